@@ -14,6 +14,9 @@ export interface AnyMessage {
   readonly type: string
 }
 
+/** Indexes a union of messages by `type`: `MessagesByType<PaxosMessage>['promise']` is the promise. */
+export type MessagesByType<Union extends AnyMessage> = { [Message in Union as Message['type']]: Message }
+
 /** How long a timer runs, µs; of a range, a time drawn anew from the node's random stream. */
 export type Delay = Micros | readonly [min: Micros, max: Micros]
 

@@ -21,11 +21,29 @@ export interface Mutant<Rules> extends PlantedBug {
  */
 export function withBug<Rules extends object>(
   rules: Rules,
-  bugs: Readonly<Record<string, Mutant<Rules>>>,
+  bugs: Readonly<Record<string, Partial<Mutant<Rules>>>>,
   bug: string | undefined,
   option = 'bug',
 ): Rules {
   if (bug === undefined) return rules
   const mutant = bugs[is.oneOf(Object.keys(bugs))(bug, option)]!
   return { ...rules, ...mutant.rules }
+}
+
+/**
+ * Creates a protocol's `selectRules(bug)`, which returns its rules with the named bug planted, or the
+ * correct rules for `undefined`. Handlers call it per event, so each variant is built only once.
+ * The selector throws a `UsageError` that names `option` if the bug is unknown.
+ */
+export function createRuleSelector<Rules extends object>(
+  rules: Rules,
+  bugs: Readonly<Record<string, Partial<Mutant<NoInfer<Rules>>>>>,
+  option?: string,
+): (bug: string | undefined) => Rules {
+  const variants = new Map<string, Rules>()
+  return (bug) => {
+    if (bug === undefined) return rules
+    if (!variants.has(bug)) variants.set(bug, withBug(rules, bugs, bug, option))
+    return variants.get(bug)!
+  }
 }

@@ -1,7 +1,7 @@
 import { type Scenario, verify } from 'lightcone'
 import { expect, it } from 'vitest'
 import told from '../../scenarios/cassandra/verify/two-compare-and-sets.ts'
-import { rulesWith } from '../../src/systems/cassandra/bugs.ts'
+import { selectRules } from '../../src/systems/cassandra/bugs.ts'
 
 const world = told as Scenario
 
@@ -10,7 +10,7 @@ it('of two compare-and-sets one at most succeeds in any of 29,033 states', () =>
 })
 
 it('CA2 overlooks-accepted-proposals lets both succeed after 29 steps', () => {
-  const rules = rulesWith('overlooks-accepted-proposals')
+  const rules = selectRules('overlooks-accepted-proposals')
   const nodes = Object.fromEntries(
     Object.entries(world.nodes).map(([id, spec]) => {
       const options = spec.options as object

@@ -7,10 +7,10 @@ import primary from '../../scenarios/primary-backup/verify/a-write-and-a-takeove
 import ranges from '../../scenarios/ranges/verify/a-split-between-a-write-and-a-read.ts'
 import viewstamped from '../../scenarios/viewstamped-replication/verify/a-write-and-a-view-change.ts'
 import zookeeper from '../../scenarios/zookeeper/verify/a-write-and-a-watched-read.ts'
-import { rulesWith as chubbyRules } from '../../src/systems/chubby/bugs.ts'
-import { rulesWith as crdtsRules } from '../../src/systems/crdts/bugs.ts'
-import { rulesWith as rangesRules } from '../../src/systems/ranges/bugs.ts'
-import { rulesWith as zookeeperRules } from '../../src/systems/zookeeper/bugs.ts'
+import { selectRules as chubbyRules } from '../../src/systems/chubby/bugs.ts'
+import { selectRules as crdtsRules } from '../../src/systems/crdts/bugs.ts'
+import { selectRules as rangesRules } from '../../src/systems/ranges/bugs.ts'
+import { selectRules as zookeeperRules } from '../../src/systems/zookeeper/bugs.ts'
 
 it.each<[string, number, Scenario]>([
   ['chubby', 715, chubby],
@@ -30,8 +30,8 @@ it.each<[string, Scenario, ((bug: string) => object) | undefined]>([
   ['reads-whatever-the-epoch', ranges, rangesRules],
   ['keeps-what-both-have', crdts, crdtsRules],
   ['answers-before-the-backups-have-it', primary, undefined],
-])('a small world is large enough to show %s', (bug, world, rulesWith) => {
-  const planted = rulesWith ? { rules: rulesWith(bug) } : { bug }
+])('a small world is large enough to show %s', (bug, world, selectRules) => {
+  const planted = selectRules ? { rules: selectRules(bug) } : { bug }
   const nodes = Object.entries(world.nodes).map(([id, spec]) => [
     id,
     spec.definition.client ? spec : { ...spec, options: { ...(spec.options as object), ...planted } },

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Quorums with one rule broken, by the names that `flexible` and `hierarchical` take as `bug`. */
@@ -22,5 +22,4 @@ export const quorumBugs = {
 /** The names of the planted bugs of quorums. */
 export type QuorumBug = keyof typeof quorumBugs
 
-/** @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, quorumBugs, bug)
+export const selectRules = createRuleSelector(rules, quorumBugs)

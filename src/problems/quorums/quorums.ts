@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { Weights } from './rules.ts'
 
 /**
@@ -126,7 +126,7 @@ export function isQuorum(quorums: Quorums, phase: QuorumPhase, members: readonly
 }
 
 function isMostOfMost(groups: readonly Weights[], members: readonly NodeId[], bug?: string): boolean {
-  const { weightOf } = rulesWith(bug)
+  const { weightOf } = selectRules(bug)
   let counted = 0
   let won = 0
   for (const group of groups) {

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import { invalid } from '../../options/messages.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { hasWeight, type Quorums, serversOfQuorums } from './quorums.ts'
 
 /** Which quorums have to meet: Paxos tells proposers by their ballots, while a term of Raft may have one leader only. */
@@ -47,7 +47,7 @@ export function quorumsApart(quorums: Quorums, phase: 1 | 2): Pair | null {
     case 'sizes': {
       const { servers, phase1 } = quorums
       const size = phase === 1 ? phase1 : quorums.phase2
-      const { sizesMeet } = rulesWith(quorums.bug)
+      const { sizesMeet } = selectRules(quorums.bug)
       return sizesMeet(phase1, size, servers.length)
         ? null
         : [servers.slice(0, phase1), servers.slice(phase1, phase1 + size)]

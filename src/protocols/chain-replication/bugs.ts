@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Chain replication with one rule broken, by the names that the option `bug` of servers takes. */
@@ -56,5 +56,4 @@ export const chainReplicationBugs = {
 /** The names of the planted bugs of chain replication. */
 export type ChainReplicationBug = keyof typeof chainReplicationBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, chainReplicationBugs, bug)
+export const selectRules = createRuleSelector(rules, chainReplicationBugs)

@@ -1,8 +1,8 @@
 import { clone } from '../../data/clone.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
-import { rulesWith } from './bugs.ts'
-import type { Configuration, MessageOf } from './messages.ts'
+import { selectRules } from './bugs.ts'
+import type { Configuration, Messages } from './messages.ts'
 import {
   type ChainServer,
   type Ctx,
@@ -22,7 +22,7 @@ function configure(state: ChainServer, configuration: Configuration, ctx: Ctx): 
   state.configuration = configuration
   const wasRemoved =
     configuration.joining === ctx.self
-      ? state.isAdmitted && rulesWith(ctx.options.bug).resetsWhenJoining()
+      ? state.isAdmitted && selectRules(ctx.options.bug).resetsWhenJoining()
       : !configuration.chain.includes(ctx.self)
   if (wasRemoved) leave(state, ctx)
   // A head has no predecessor: what the old one had sent comes too late.
@@ -64,7 +64,7 @@ function link(state: ChainServer, ctx: Ctx): void {
   state.downstream = to === null ? null : { to, starts, connection: ctx.connect(to) }
   if (state.downstream === null) return
   succeed(state, ctx)
-  if (!rulesWith(ctx.options.bug).sendsAgain()) return
+  if (!selectRules(ctx.options.bug).sendsAgain()) return
   for (const { index, entry, caller } of state.sent)
     ctx.send(state.downstream.connection, { type: 'update', index, entry, caller })
 }
@@ -90,21 +90,21 @@ function complete(state: ChainServer, ctx: Ctx): void {
 }
 
 export const linkHandlers = {
-  configure(state: ChainServer, { configuration }: MessageOf<'configure'>, ctx: Ctx): void {
+  configure(state: ChainServer, { configuration }: Messages['configure'], ctx: Ctx): void {
     configure(state, configuration, ctx)
     // The first configuration is never broadcast, so this is a reply to the server's own heartbeat.
     if (configuration.number === 1) delete state.needsConfirmation
   },
-  confirm(state: ChainServer, { configuration }: MessageOf<'confirm'>, ctx: Ctx): void {
+  confirm(state: ChainServer, { configuration }: Messages['confirm'], ctx: Ctx): void {
     configure(state, configuration, ctx)
     delete state.needsConfirmation
   },
-  succeed(state: ChainServer, message: MessageOf<'succeed'>, ctx: Ctx): void {
+  succeed(state: ChainServer, message: Messages['succeed'], ctx: Ctx): void {
     const { configuration, acknowledged } = message
     configure(state, configuration, ctx)
     // The message is for an earlier incarnation of this server.
     if (configuration.starts[ctx.self] !== state.starts) return
-    const { hasHistory, needsCopyToBeAdmitted, predatesRemoval } = rulesWith(ctx.options.bug)
+    const { hasHistory, needsCopyToBeAdmitted, predatesRemoval } = selectRules(ctx.options.bug)
     const admits = configuration.chain.includes(ctx.self)
     const isStale = admits && predatesRemoval(configuration.number, state.removedIn)
     if (isStale || predecessorOf(state, ctx.self) !== ctx.from) {
@@ -126,13 +126,13 @@ export const linkHandlers = {
       ctx.reply({ type: 'incomplete' })
     }
   },
-  incomplete: fromSuccessor<MessageOf<'incomplete'>>((state, _message, ctx) => {
+  incomplete: fromSuccessor<Messages['incomplete']>((state, _message, ctx) => {
     ctx.reply({ type: 'copy', applied: state.applied, replica: clone(state.replica) })
   }),
-  copy: fromPredecessor<MessageOf<'copy'>>((state, { applied, replica }, ctx) => {
+  copy: fromPredecessor<Messages['copy']>((state, { applied, replica }, ctx) => {
     // Each `succeed` before the first copy asks for another one, which contains nothing new.
     const isInnerServer = isUpToDate(state, ctx.self) && !isTail(state, ctx.self)
-    if (!rulesWith(ctx.options.bug).takesCopy(isInnerServer)) return
+    if (!selectRules(ctx.options.bug).takesCopy(isInnerServer)) return
     state.applied = applied
     state.latest = null
     state.replica = clone(replica)
@@ -144,7 +144,7 @@ export const linkHandlers = {
     ctx.note('a new server gets the history')
     complete(state, ctx)
   }),
-  disconnected: fromSuccessor<MessageOf<'disconnected'>>((state, _message, ctx) => {
+  disconnected: fromSuccessor<Messages['disconnected']>((state, _message, ctx) => {
     state.downstream = null
     link(state, ctx)
   }),

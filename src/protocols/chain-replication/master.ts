@@ -3,7 +3,7 @@ import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import type { ChainMessage, Configuration, MessageOf } from './messages.ts'
+import type { ChainMessage, Configuration, Messages } from './messages.ts'
 import { heartbeatOf } from './state.ts'
 
 /** The options of a chain's master. */
@@ -67,7 +67,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
     ctx.after(ctx.options.timeout ?? ms(200), 'look')
   },
   on: {
-    alive(state, { starts, number, needsConfirmation }: MessageOf<'alive'>, ctx) {
+    alive(state, { starts, number, needsConfirmation }: Messages['alive'], ctx) {
       // `heard` is lost in a restart, so the configuration also identifies dead incarnations.
       if (starts < (state.heard[ctx.from]?.starts ?? state.configuration.starts[ctx.from] ?? 0)) return
       state.heard[ctx.from] = { at: ctx.steadyNow, starts }
@@ -75,7 +75,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
       if (needsConfirmation) ctx.reply({ type: 'confirm', configuration })
       else if (number < configuration.number) ctx.reply({ type: 'configure', configuration })
     },
-    ready(state, { starts }: MessageOf<'ready'>, ctx) {
+    ready(state, { starts }: Messages['ready'], ctx) {
       const { joining, chain, starts: known } = state.configuration
       if (joining !== ctx.from || known[joining] !== starts) return
       ctx.note('the chain has a new tail')

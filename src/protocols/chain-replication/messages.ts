@@ -1,5 +1,5 @@
 import type { Disconnected } from '../../node/connection.ts'
-import type { Caller, NodeId } from '../../node/context.ts'
+import type { Caller, MessagesByType, NodeId } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 
@@ -60,4 +60,4 @@ export type ChainMessage =
   | { readonly type: 'incomplete' }
   | { readonly type: 'copy'; readonly applied: number; readonly replica: Replica }
 
-export type MessageOf<Type extends ChainMessage['type']> = Extract<ChainMessage, { readonly type: Type }>
+export type Messages = MessagesByType<ChainMessage>

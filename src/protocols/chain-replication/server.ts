@@ -5,7 +5,7 @@ import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { checkStateMachine } from '../../problems/state-machine.ts'
-import { chainReplicationBugs, rulesWith } from './bugs.ts'
+import { chainReplicationBugs, selectRules } from './bugs.ts'
 import { linkHandlers, report } from './links.ts'
 import type { ChainMessage } from './messages.ts'
 import { type ChainServer, type ChainServerOptions, type Ctx, heartbeatOf } from './state.ts'
@@ -63,7 +63,7 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
     // After a crash before `starts` was durable, the next start counts as the first. The master
     // may have removed the server since, while configurations that list it are still in flight.
     // That is ruled out only for a server that starts at time 0, together with the master.
-    if (rulesWith(ctx.options.bug).needsConfirmation(isFirstStart && !isStartOfRun(ctx)))
+    if (selectRules(ctx.options.bug).needsConfirmation(isFirstStart && !isStartOfRun(ctx)))
       state.needsConfirmation = true
     beat(state, ctx)
   },

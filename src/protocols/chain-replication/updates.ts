@@ -3,8 +3,8 @@ import type { Caller } from '../../node/context.ts'
 import { keyOf, keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { type LogRequest, loggedCommand } from '../../problems/replicated-log.ts'
 import { applyOnce } from '../../problems/sessions.ts'
-import { rulesWith } from './bugs.ts'
-import type { DirtyRead, MessageOf, Update } from './messages.ts'
+import { selectRules } from './bugs.ts'
+import type { DirtyRead, Messages, Update } from './messages.ts'
 import {
   type ChainServer,
   type Ctx,
@@ -69,7 +69,7 @@ function process(state: ChainServer, update: Update, ctx: Ctx): void {
   state.latest = { entry, after: state.applied }
   state.applied = index
   const isLast = isTail(state, ctx.self)
-  if (rulesWith(bug).answersUpdates(isHead(state, ctx.self), isLast)) ctx.replyTo(caller, answer)
+  if (selectRules(bug).answersUpdates(isHead(state, ctx.self), isLast)) ctx.replyTo(caller, answer)
   if (state.downstream !== null) ctx.send(state.downstream.connection, { type: 'update', ...update })
   state.sent.push({ index, entry, caller, answer })
   if (isLast) acknowledge(state, ctx)
@@ -92,20 +92,20 @@ export const updateHandlers = {
   register: request,
   command: request,
   query: request,
-  forward(state: ChainServer, { request: message, caller }: MessageOf<'forward'>, ctx: Ctx): void {
+  forward(state: ChainServer, { request: message, caller }: Messages['forward'], ctx: Ctx): void {
     if (!serve(state, message, caller, ctx)) ctx.replyTo(caller, { type: 'notLeader', leader: null })
   },
-  update: fromPredecessor<MessageOf<'update'>>((state, { index, entry, caller }, ctx) => {
+  update: fromPredecessor<Messages['update']>((state, { index, entry, caller }, ctx) => {
     if (!state.isComplete) return
     if (index > state.applied) process(state, { index, entry, caller }, ctx)
     else if (isTail(state, ctx.self)) acknowledge(state, ctx)
   }),
-  versionQuery(state: ChainServer, { read }: MessageOf<'versionQuery'>, ctx: Ctx): void {
+  versionQuery(state: ChainServer, { read }: Messages['versionQuery'], ctx: Ctx): void {
     if (isTail(state, ctx.self) && !state.needsConfirmation)
       ctx.reply({ type: 'version', read, index: state.applied })
     else ctx.replyTo(read.caller, { type: 'notLeader', leader: null })
   },
-  version(state: ChainServer, { read, index }: MessageOf<'version'>, ctx: Ctx): void {
+  version(state: ChainServer, { read, index }: Messages['version'], ctx: Ctx): void {
     if (!isUpToDate(state, ctx.self) || state.configuration!.number !== read.number) {
       ctx.replyTo(read.caller, { type: 'notLeader', leader: null })
       return
@@ -114,7 +114,7 @@ export const updateHandlers = {
     commit(state, index, ctx)
     answerRead(state, read, ctx)
   },
-  ack: fromSuccessor<MessageOf<'ack'>>((state, { index }, ctx) => {
+  ack: fromSuccessor<Messages['ack']>((state, { index }, ctx) => {
     commit(state, index, ctx)
     if (state.upstream !== null) ctx.send(state.upstream, { type: 'ack', index })
   }),

@@ -1,5 +1,5 @@
 import * as is from '../../options/checks.ts'
-import type { PlantedBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.ts'
 import { type PlacementBug, type PlacementMutant, placementBugs } from './placement/bugs.ts'
 import { type StoreRules, storeRules } from './rules.ts'
 
@@ -58,15 +58,4 @@ export const consistentHashingBugs: Readonly<Record<ConsistentHashingBug, Consis
 /** Validates the option `bug`. */
 export const checkBug = is.oneOf(Object.keys(consistentHashingBugs))
 
-const rulesByBug = new Map<ConsistentHashingBug, StoreRules>()
-
-/** The rules, or with a bug its variant of them. */
-export function rulesWith(bug: ConsistentHashingBug | null): StoreRules {
-  if (bug === null) return storeRules
-  let rules = rulesByBug.get(bug)
-  if (rules === undefined) {
-    rules = { ...storeRules, ...consistentHashingBugs[bug].rules }
-    rulesByBug.set(bug, rules)
-  }
-  return rules
-}
+export const selectRules = createRuleSelector(storeRules, consistentHashingBugs)

@@ -1,6 +1,6 @@
 import { ms } from '../../kernel/time.ts'
 import { type Cell, compareVersions, type KeyValueRequest, neverWritten } from '../../problems/key-value.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { copyOf, type Operation, replicasOf, type StoreContext, type StoreNode } from './store-state.ts'
 
 const RETRY_AFTER = ms(40)
@@ -89,7 +89,7 @@ export function queried(
  * replicas lag behind, the write-back is their read repair (DeCandia et al. 2007, §5).
  */
 function finishRead(state: StoreNode, operation: Operation, ctx: StoreContext): void {
-  const { writesBack } = rulesWith(state.settings.bug)
+  const { writesBack } = selectRules(state.settings.bug ?? undefined)
   const { id, cell, holders } = operation
   if (cell.counter > 0 && writesBack(holders.length, state.settings.writeQuorum)) {
     operation.phase = 'update'

@@ -2,7 +2,7 @@ import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { type ConsistentHashingBug, checkBug, rulesWith } from './bugs.ts'
+import { checkBug, selectRules } from './bugs.ts'
 import { checkMember, membershipOf } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'
 import type { StoreMessage } from './store-messages.ts'
@@ -157,7 +157,7 @@ function proceed(state: MembershipService, ctx: Ctx): void {
 
 /** Completes the view if each member has either finished its transfer or provably lost its disk. */
 function tryToComplete(state: MembershipService, ctx: Ctx): boolean {
-  const { skipsMember } = rulesWith((ctx.options.bug ?? null) as ConsistentHashingBug | null)
+  const { skipsMember } = selectRules(ctx.options.bug ?? undefined)
   const unconfirmed: NodeId[] = []
   for (const { id } of state.view.members) {
     if (state.transferred.includes(id)) continue

@@ -1,10 +1,11 @@
+import type { MessagesByType } from '../../node/context.ts'
 import type { StoreMessage } from './store-messages.ts'
 import { cellOf, merge, type StoreContext, type StoreNode, serves } from './store-state.ts'
 
-type Of<Type extends StoreMessage['type']> = Extract<StoreMessage, { readonly type: Type }>
+type Messages = MessagesByType<StoreMessage>
 
 /** Replies with the replica's cell, if it serves the key. */
-export function answerQuery(state: StoreNode, message: Of<'query'>, ctx: StoreContext): void {
+export function answerQuery(state: StoreNode, message: Messages['query'], ctx: StoreContext): void {
   const { operation, view, key } = message
   if (serves(state, state.view!, key))
     ctx.reply({ type: 'queried', operation, view, cell: cellOf(state, key) })
@@ -14,7 +15,7 @@ export function answerQuery(state: StoreNode, message: Of<'query'>, ctx: StoreCo
  * Keeps the cell if it is newer than the replica's, and acknowledges it either way. A node that is
  * still waiting for its keys keeps the write but does not count towards the quorum.
  */
-export function storeCell(state: StoreNode, message: Of<'store'>, ctx: StoreContext): void {
+export function storeCell(state: StoreNode, message: Messages['store'], ctx: StoreContext): void {
   const { operation, view, key, cell } = message
   merge(state, key, cell)
   // Only the planted bug `write-during-handoff-is-lost` lets a stale write past the view filter.

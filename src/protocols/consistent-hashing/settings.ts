@@ -80,7 +80,7 @@ export function checkStoreOptions(options: StoreOptions): StoreOptions {
 }
 
 /** The settings for valid options, with the changes that a planted bug makes. */
-export function settingsOf(options: StoreOptions): StoreSettings {
+export function resolveStoreOptions(options: StoreOptions): StoreSettings {
   const settings = withDefaults(options)
   return settings.bug === null ? settings : { ...settings, ...consistentHashingBugs[settings.bug].changes }
 }

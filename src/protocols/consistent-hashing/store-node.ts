@@ -5,7 +5,7 @@ import { compareWithAnother, repair, repairDifferences } from './anti-entropy.ts
 import { begin, queried, retry, stored } from './coordinator.ts'
 import { countEmptySource, handOver, install, pull, takeOver } from './handoff.ts'
 import { answerQuery, storeCell } from './replica.ts'
-import { checkStoreOptions, type StoreOptions, settingsOf } from './settings.ts'
+import { checkStoreOptions, resolveStoreOptions, type StoreOptions } from './settings.ts'
 import type { StoreMessage } from './store-messages.ts'
 import { type StoreNode, type StoreTimeout, sayHello } from './store-state.ts'
 import { inCurrentView } from './view-filter.ts'
@@ -15,7 +15,7 @@ const HELLO_EVERY = ms(250)
 const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeout>('store-node', {
   initial: (options, self) => ({
     id: self,
-    settings: settingsOf(options),
+    settings: resolveStoreOptions(options),
     incarnation: 0,
     admitted: false,
     boots: 0,

@@ -1,4 +1,4 @@
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { StoreMessage } from './store-messages.ts'
 import { type StoreContext, type StoreNode, sayHello } from './store-state.ts'
 
@@ -22,7 +22,9 @@ export function inCurrentView<Message>(handler: Handler<Message>): Handler<Messa
 function isCurrent({ view, settings }: StoreNode, message: ViewMessage): boolean {
   if (view === null) return false
   if (view.number === message.view) return true
-  return message.type === 'store' && rulesWith(settings.bug).takesWrites(view.number, message.view)
+  return (
+    message.type === 'store' && selectRules(settings.bug ?? undefined).takesWrites(view.number, message.view)
+  )
 }
 
 /** Updates whichever of the coordinator and this node is behind, so that the retry succeeds. */

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { overrides } from './news.ts'
 import { type Rules, rules } from './rules.ts'
 
@@ -43,5 +43,4 @@ export const swimBugs = {
 /** The names of the planted bugs of SWIM. */
 export type SwimBug = keyof typeof swimBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, swimBugs, bug)
+export const selectRules = createRuleSelector(rules, swimBugs)

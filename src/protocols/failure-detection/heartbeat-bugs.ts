@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 
 /** The rules of heartbeats that planted bugs break. */
 export const heartbeatRules = {
@@ -20,6 +20,4 @@ export const heartbeatBugs = {
 /** The names of the planted bugs of heartbeats. */
 export type HeartbeatBug = keyof typeof heartbeatBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const heartbeatRulesWith = (bug: string | undefined): typeof heartbeatRules =>
-  withBug(heartbeatRules, heartbeatBugs, bug)
+export const selectHeartbeatRules = createRuleSelector(heartbeatRules, heartbeatBugs)

@@ -3,7 +3,7 @@ import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { type HeartbeatBug, heartbeatBugs, heartbeatRulesWith } from './heartbeat-bugs.ts'
+import { type HeartbeatBug, heartbeatBugs, selectHeartbeatRules } from './heartbeat-bugs.ts'
 import { addInterval, distributionOf, firstIntervals, type Intervals } from './intervals.ts'
 import type { Standing } from './news.ts'
 import { phi } from './phi.ts'
@@ -79,7 +79,8 @@ const definition = defineNode<
     },
     look(state, ctx) {
       const late = ctx.steadyNow - state.looksAt
-      if (heartbeatRulesWith(ctx.options.bug).hasSlept(late, lookEvery(ctx))) state.awakeSince = ctx.steadyNow
+      if (selectHeartbeatRules(ctx.options.bug).hasSlept(late, lookEvery(ctx)))
+        state.awakeSince = ctx.steadyNow
       lookLater(state, ctx)
       for (const member of Object.keys(state.heard))
         if (state.opinions[member] === undefined && isSilent(member, state, ctx)) {

@@ -1,7 +1,7 @@
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { Delay, NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
-import { rulesWith, type SwimBug, swimBugs } from './bugs.ts'
+import { type SwimBug, selectRules, swimBugs } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
 /** How a member is set up that watches others by SWIM; all of it optional. */
@@ -60,7 +60,7 @@ const checkOptions = is.options<SwimOptions>({
 })
 
 /** Validates the options and fills in the defaults. @throws UsageError for invalid options. */
-export function settingsOf(options: SwimOptions): SwimSettings {
+export function resolveSwimOptions(options: SwimOptions): SwimSettings {
   const { period = seconds(1) } = checkOptions(options, 'swim()')
   const settings: SwimSettings = {
     period,
@@ -71,7 +71,7 @@ export function settingsOf(options: SwimOptions): SwimSettings {
     pushPullEvery: options.pushPullEvery ?? null,
     firstAfter: options.firstAfter ?? [0, period],
     reportTo: options.reportTo ?? null,
-    rules: rulesWith(options.bug),
+    rules: selectRules(options.bug),
   }
   is.ensure(
     settings.timeout < period,

@@ -3,7 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import { confirm, doubt, hear, hold, newsFor, welcome } from './dissemination.ts'
 import { type Standing, unheardOf } from './news.ts'
-import { type SwimSettings, settingsOf } from './options.ts'
+import { resolveSwimOptions, type SwimSettings } from './options.ts'
 import { listOf, merge, pushPullInterval } from './push-pull.ts'
 import { newRound } from './round.ts'
 import { type Ctx, type Swim, type SwimMessage, standingOf, type Timeout } from './state.ts'
@@ -108,7 +108,7 @@ const member = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', {
  * A member of a group that finds out which of them have crashed, by SWIM (Das, Gupta, Motivala 2002): each asks one other a
  * period, and what it finds goes round with the messages that are sent anyway. The group is all nodes of the kind.
  */
-export const swim = configured(member, settingsOf)
+export const swim = configured(member, resolveSwimOptions)
 
 function ping(to: NodeId, number: number, asked: NodeId | null, state: Swim, ctx: Ctx): void {
   ctx.send(to, { type: 'ping', number, asked, isNew: !state.isKnown, news: newsFor(to, state, ctx) })

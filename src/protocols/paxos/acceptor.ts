@@ -1,8 +1,14 @@
 import { defineNode } from '../../node/definition.ts'
 import { type Ballot, compareBallots } from './ballot.ts'
-import { rulesWith } from './bugs.ts'
-import type { MessageOf, PaxosMessage, Proposal } from './messages.ts'
-import { type Ctx, type PaxosOptions, settingsOf, type Timeout, withCheckedOptions } from './roles.ts'
+import { selectRules } from './bugs.ts'
+import type { Messages, PaxosMessage, Proposal } from './messages.ts'
+import {
+  type Ctx,
+  type PaxosOptions,
+  resolvePaxosOptions,
+  type Timeout,
+  withCheckedOptions,
+} from './roles.ts'
 
 /** An acceptor (Lamport 2001, §2.2): all of it is on stable storage before it answers (§2.5). */
 export interface Acceptor {
@@ -16,7 +22,7 @@ export const newAcceptor = (): Acceptor => ({ promised: null, accepted: null })
 
 export const acceptorHandlers = {
   /** Phase 1b: a promise, unless one for a higher ballot has been made. */
-  prepare(state: Acceptor, { ballot }: MessageOf<'prepare'>, ctx: Ctx): void {
+  prepare(state: Acceptor, { ballot }: Messages['prepare'], ctx: Ctx): void {
     if (compareBallots(ballot, state.promised) < 0) {
       ctx.reply({ type: 'rejected', ballot, promised: state.promised! })
       return
@@ -25,8 +31,8 @@ export const acceptorHandlers = {
     ctx.reply({ type: 'promise', ballot, accepted: state.accepted })
   },
   /** Phase 2b: accepts, "unless it has already responded to a prepare request having a number greater". */
-  accept(state: Acceptor, { ballot, value }: MessageOf<'accept'>, ctx: Ctx): void {
-    const { rules, learners } = settingsOf(ctx)
+  accept(state: Acceptor, { ballot, value }: Messages['accept'], ctx: Ctx): void {
+    const { rules, learners } = resolvePaxosOptions(ctx)
     if (!rules.mayAccept(state.promised, ballot)) {
       ctx.reply({ type: 'rejected', ballot, promised: state.promised! })
       return
@@ -36,14 +42,14 @@ export const acceptorHandlers = {
     state.accepted = { ballot, value }
     ctx.broadcast({ type: 'accepted', ballot, value }, learners)
   },
-  inquire(state: Acceptor, _message: MessageOf<'inquire'>, ctx: Ctx): void {
+  inquire(state: Acceptor, _message: Messages['inquire'], ctx: Ctx): void {
     if (state.accepted !== null) ctx.reply({ type: 'accepted', ...state.accepted })
   },
 }
 
 const definition = defineNode<Acceptor, PaxosMessage, PaxosOptions, Timeout>('acceptor', {
   initial: newAcceptor,
-  persistent: ({ bug }) => rulesWith(bug).acceptorKeeps,
+  persistent: ({ bug }) => selectRules(bug).acceptorKeeps,
   on: acceptorHandlers,
   timeout: { propose() {}, inquire() {} },
 })

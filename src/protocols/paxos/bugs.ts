@@ -1,4 +1,4 @@
-import { type PlantedBug, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** A rule of Paxos that is broken on purpose, and what stands in its place. */
@@ -56,5 +56,4 @@ export const paxosBugs = {
 /** The names of the planted bugs of Paxos. */
 export type PaxosBug = keyof typeof paxosBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, paxosBugs, bug)
+export const selectRules = createRuleSelector(rules, paxosBugs)

@@ -1,12 +1,12 @@
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import { compareBallots } from './ballot.ts'
-import type { MessageOf, PaxosMessage, Proposal, Value } from './messages.ts'
+import type { Messages, PaxosMessage, Proposal, Value } from './messages.ts'
 import {
   type Ctx,
   mayDecide,
   type PaxosOptions,
-  settingsOf,
+  resolvePaxosOptions,
   type Timeout,
   withCheckedOptions,
 } from './roles.ts'
@@ -26,7 +26,7 @@ export const newLearner = (): Learner => ({ heard: [], inquiries: 0, decided: nu
 /** Asks what has been accepted, until it is enough; if that does not help, for another proposal (Lamport 2001, §2.3). */
 export function inquire(state: Learner, ctx: Ctx): void {
   if (state.decided !== null) return
-  const { acceptors, proposers, inquireEvery } = settingsOf(ctx)
+  const { acceptors, proposers, inquireEvery } = resolvePaxosOptions(ctx)
   ctx.broadcast({ type: 'inquire' }, acceptors)
   if (state.inquiries++ > 0) ctx.broadcast({ type: 'unlearned' }, proposers)
   ctx.after(inquireEvery, 'inquire')
@@ -34,8 +34,8 @@ export function inquire(state: Learner, ctx: Ctx): void {
 
 export const learnerHandlers = {
   /** A value is chosen once a majority of acceptors has accepted it in one ballot. */
-  accepted(state: Learner, { ballot, value }: MessageOf<'accepted'>, ctx: Ctx): void {
-    const settings = settingsOf(ctx)
+  accepted(state: Learner, { ballot, value }: Messages['accepted'], ctx: Ctx): void {
+    const settings = resolvePaxosOptions(ctx)
     const before = state.heard.find(({ acceptor }) => acceptor === ctx.from)
     if (before && compareBallots(ballot, before.proposal.ballot) <= 0) return
     state.heard = state.heard.filter(({ acceptor }) => acceptor !== ctx.from)
@@ -54,7 +54,7 @@ export const learnerHandlers = {
 
 const definition = defineNode<Learner, PaxosMessage, PaxosOptions, Timeout>('learner', {
   initial: newLearner,
-  boot: (_state, ctx) => ctx.after(settingsOf(ctx).inquireEvery, 'inquire'),
+  boot: (_state, ctx) => ctx.after(resolvePaxosOptions(ctx).inquireEvery, 'inquire'),
   on: learnerHandlers,
   timeout: { inquire, propose() {} },
 })

@@ -1,3 +1,4 @@
+import type { MessagesByType } from '../../node/context.ts'
 import type { Ballot } from './ballot.ts'
 
 /** What is proposed: any plain data but `null`. */
@@ -28,4 +29,4 @@ export type PaxosMessage =
   /** A learner tells proposers that there is nothing left to propose. */
   | { readonly type: 'chosen'; readonly value: Value }
 
-export type MessageOf<Type extends PaxosMessage['type']> = Extract<PaxosMessage, { readonly type: Type }>
+export type Messages = MessagesByType<PaxosMessage>

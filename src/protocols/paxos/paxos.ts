@@ -1,10 +1,10 @@
 import { defineNode } from '../../node/definition.ts'
 import { type Acceptor, acceptorHandlers, newAcceptor } from './acceptor.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { inquire, type Learner, learnerHandlers, newLearner } from './learner.ts'
 import type { PaxosMessage } from './messages.ts'
 import { newProposer, type Proposer, propose, proposerHandlers, startProposing } from './proposer.ts'
-import { type PaxosOptions, settingsOf, type Timeout, withCheckedOptions } from './roles.ts'
+import { type PaxosOptions, resolvePaxosOptions, type Timeout, withCheckedOptions } from './roles.ts'
 
 /** A node that plays all three roles, as servers usually do (Lamport 2001, §2.5). */
 export interface PaxosNode extends Proposer, Acceptor, Learner {}
@@ -12,11 +12,11 @@ export interface PaxosNode extends Proposer, Acceptor, Learner {}
 const definition = defineNode<PaxosNode, PaxosMessage, PaxosOptions, Timeout>('paxos', {
   initial: () => ({ ...newProposer(), ...newAcceptor(), ...newLearner() }),
   persistent({ bug }) {
-    const { acceptorKeeps, proposerKeeps } = rulesWith(bug)
+    const { acceptorKeeps, proposerKeeps } = selectRules(bug)
     return [...acceptorKeeps, ...proposerKeeps]
   },
   boot(state, ctx) {
-    const { proposers, inquireEvery } = settingsOf(ctx)
+    const { proposers, inquireEvery } = resolvePaxosOptions(ctx)
     if (proposers.includes(ctx.self)) startProposing(state, ctx)
     ctx.after(inquireEvery, 'inquire')
   },

@@ -2,13 +2,13 @@ import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
 import { type Ballot, compareBallots } from './ballot.ts'
-import { rulesWith } from './bugs.ts'
-import type { MessageOf, PaxosMessage, Proposal, Value } from './messages.ts'
+import { selectRules } from './bugs.ts'
+import type { Messages, PaxosMessage, Proposal, Value } from './messages.ts'
 import {
   type Ctx,
   mayDecide,
   type PaxosOptions,
-  settingsOf,
+  resolvePaxosOptions,
   type Timeout,
   withCheckedOptions,
 } from './roles.ts'
@@ -36,20 +36,20 @@ const wishFor = (value: number) => (value === 0 ? '' : String(value))
 
 /** Each client asks for its value after a while; the first that does is heard. */
 export function startProposing(_state: Proposer, ctx: Ctx): void {
-  const { values, backOff } = settingsOf(ctx)
+  const { values, backOff } = resolvePaxosOptions(ctx)
   for (const value of values.keys()) ctx.after(backOff, 'propose', wishFor(value))
 }
 
 /** Waits a while, lest proposers that fail together try again together (§2.4). */
 function proposeLater(ctx: Ctx): void {
-  const { backOff } = settingsOf(ctx)
+  const { backOff } = resolvePaxosOptions(ctx)
   ctx.after(backOff, 'propose')
 }
 
 /** Phase 1a: a new ballot, higher than any heard of. */
 export function propose(state: Proposer, ctx: Ctx, wish: string): void {
   if (state.isDone) return
-  const { acceptors, values, rules } = settingsOf(ctx)
+  const { acceptors, values, rules } = resolvePaxosOptions(ctx)
   if (state.own === null) {
     state.own = values[Number(wish)]!
     for (const other of values.keys()) if (other > 0) ctx.cancel('propose', wishFor(other))
@@ -63,12 +63,12 @@ export function propose(state: Proposer, ctx: Ctx, wish: string): void {
 
 export const proposerHandlers = {
   /** Phase 2a, once a majority has promised. */
-  promise(state: Proposer, { ballot, accepted }: MessageOf<'promise'>, ctx: Ctx): void {
+  promise(state: Proposer, { ballot, accepted }: Messages['promise'], ctx: Ctx): void {
     const { attempt } = state
     if (!attempt?.promises || compareBallots(ballot, attempt.ballot) !== 0) return
     if (attempt.promises.some(({ acceptor }) => acceptor === ctx.from)) return
     attempt.promises.push({ acceptor: ctx.from, accepted })
-    const settings = settingsOf(ctx)
+    const settings = resolvePaxosOptions(ctx)
     const { acceptors, rules } = settings
     const promised = attempt.promises.map(({ acceptor }) => acceptor)
     if (!mayDecide(settings, 1, promised)) return
@@ -78,17 +78,17 @@ export const proposerHandlers = {
     ctx.broadcast({ type: 'accept', ballot, value: rules.valueToPropose(proposals, state.own!) }, acceptors)
   },
   /** Abandons the attempt; the next one, after a while, is above what was promised to others. */
-  rejected(state: Proposer, { ballot, promised }: MessageOf<'rejected'>): void {
+  rejected(state: Proposer, { ballot, promised }: Messages['rejected']): void {
     state.round = Math.max(state.round, promised.round)
     if (state.attempt && compareBallots(ballot, state.attempt.ballot) === 0) state.attempt = null
   },
   /** A value may be chosen though no learner can tell from what acceptors have accepted last: so proposes again. */
-  unlearned(state: Proposer, _message: MessageOf<'unlearned'>, ctx: Ctx): void {
+  unlearned(state: Proposer, _message: Messages['unlearned'], ctx: Ctx): void {
     if (!state.isDone) return
     state.isDone = false
     proposeLater(ctx)
   },
-  chosen(state: Proposer, _message: MessageOf<'chosen'>, ctx: Ctx): void {
+  chosen(state: Proposer, _message: Messages['chosen'], ctx: Ctx): void {
     state.isDone = true
     state.attempt = null
     ctx.cancel('propose')
@@ -97,7 +97,7 @@ export const proposerHandlers = {
 
 const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('proposer', {
   initial: newProposer,
-  persistent: ({ bug }) => rulesWith(bug).proposerKeeps,
+  persistent: ({ bug }) => selectRules(bug).proposerKeeps,
   boot: startProposing,
   // Acceptors tell everybody what they accept, unless their learners are named.
   on: { ...proposerHandlers, accepted: ignore },

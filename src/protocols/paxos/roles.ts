@@ -5,7 +5,7 @@ import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { isQuorum, type QuorumPhase, type Quorums, serversOfQuorums } from '../../problems/quorums/quorums.ts'
 import { validateQuorums } from '../../problems/quorums/validation.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { PaxosMessage, Value } from './messages.ts'
 
 /** The options of single-decree Paxos. Each role defaults to all nodes of the node's own kind. */
@@ -34,7 +34,7 @@ export type Timeout = 'propose' | 'inquire'
 export type Ctx = Context<PaxosMessage, PaxosOptions, Timeout>
 
 /** The settings of a node, with nothing left open. */
-export function settingsOf(ctx: Ctx) {
+export function resolvePaxosOptions(ctx: Ctx) {
   const { options, nodes, peers, self } = ctx
   const own = nodes.filter((node) => node === self || peers.includes(node))
   return {
@@ -45,13 +45,13 @@ export function settingsOf(ctx: Ctx) {
     values: options.values ?? [self],
     backOff: options.backOff ?? ([ms(50), ms(250)] as const),
     inquireEvery: options.inquireEvery ?? ms(200),
-    rules: rulesWith(options.bug),
+    rules: selectRules(options.bug),
   }
 }
 
 /** Whether these acceptors may decide for all: whose value is proposed (phase 1), or what is chosen (phase 2). */
 export function mayDecide(
-  { quorums, acceptors, rules }: ReturnType<typeof settingsOf>,
+  { quorums, acceptors, rules }: ReturnType<typeof resolvePaxosOptions>,
   phase: QuorumPhase,
   members: readonly NodeId[],
 ): boolean {
@@ -72,7 +72,7 @@ const shape: is.Shape<PaxosOptions> = {
   ),
   backOff: is.range('[ms(50), ms(250)]', 0),
   inquireEvery: is.time(),
-  bug: (given) => rulesWith(given as string),
+  bug: (given) => selectRules(given as string),
 }
 
 type Role = 'proposers' | 'acceptors' | 'learners'

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Primary–backup with one rule broken, by the names that the option `bug` of servers takes. */
@@ -26,5 +26,4 @@ export const primaryBackupBugs = {
 /** The names of the planted bugs of primary–backup. */
 export type PrimaryBackupBug = keyof typeof primaryBackupBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, primaryBackupBugs, bug)
+export const selectRules = createRuleSelector(rules, primaryBackupBugs)

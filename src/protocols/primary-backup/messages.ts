@@ -41,8 +41,3 @@ export type PrimaryBackupMessage =
   | (OfReign & { readonly type: 'ack'; readonly starts: number; readonly applied: number })
   /** From the primary to the master: who is joining has everything. */
   | (OfRoles & { readonly type: 'ready'; readonly server: NodeId })
-
-export type MessageOf<Type extends PrimaryBackupMessage['type']> = Extract<
-  PrimaryBackupMessage,
-  { readonly type: Type }
->

@@ -14,7 +14,7 @@ import {
   type Replica,
 } from '../../problems/sessions.ts'
 import { checkStateMachine, type StateMachine } from '../../problems/state-machine.ts'
-import { type PrimaryBackupBug, primaryBackupBugs, rulesWith } from './bugs.ts'
+import { type PrimaryBackupBug, primaryBackupBugs, selectRules } from './bugs.ts'
 import type { PrimaryBackupMessage, Roles } from './messages.ts'
 
 /** The options of a primary–backup server. */
@@ -152,7 +152,7 @@ function isStale(state: PrimaryBackupServer, reign: number): boolean {
 
 function isPrimary({ roles, starts, reign }: PrimaryBackupServer, { self, options }: Ctx): boolean {
   if (roles?.primary !== self || roles.starts[self] !== starts) return false
-  return !rulesWith(options.bug).isDeposed(reign, roles.reign)
+  return !selectRules(options.bug).isDeposed(reign, roles.reign)
 }
 
 /** Who has to have everything before a client hears of it: also who is joining. */
@@ -216,7 +216,7 @@ function settle(state: PrimaryBackupServer, ctx: Ctx): void {
   const { roles, waiting } = state
   if (roles === null || !isPrimary(state, ctx)) return
   const followers = followersOf(roles)
-  const { waitsFor, mayServe } = rulesWith(ctx.options.bug)
+  const { waitsFor, mayServe } = selectRules(ctx.options.bug)
   const had = Math.min(state.applied, ...waitsFor(followers).map((server) => hasOf(state, server) ?? -1))
   state.recent = state.recent.filter(({ index }) =>
     followers.some((server) => (hasOf(state, server) ?? 0) < index),

@@ -10,7 +10,7 @@ import {
   latestConfigurationIndex,
   logEnd,
 } from './log.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { newProgress, progressOf } from './progress.ts'
 import {
   becomeFollower,
@@ -58,7 +58,7 @@ function startPreVote(server: Server, ctx: Ctx): void {
   countPreVote(server, ctx.self, ctx)
 }
 
-export function preVote(server: Server, message: MessageOf<'preVote'>, ctx: Ctx): void {
+export function preVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
   const { rules } = ctx.options
   const voteGranted = !hearsLeader(server, ctx) && rules.isUpToDate(message, logEnd(server))
   if (!voteGranted) ctx.note('a pre-vote is refused')
@@ -70,7 +70,7 @@ export function preVote(server: Server, message: MessageOf<'preVote'>, ctx: Ctx)
   })
 }
 
-export function preVoteResponse(server: Server, message: MessageOf<'preVoteResponse'>, ctx: Ctx): void {
+export function preVoteResponse(server: Server, message: Messages['preVoteResponse'], ctx: Ctx): void {
   if (message.voteGranted) countPreVote(server, ctx.from, ctx)
 }
 
@@ -95,7 +95,7 @@ function startElection(server: Server, isTransfer: boolean, ctx: Ctx): void {
 }
 
 /** RequestVote RPC, receiver implementation (Figure 2). */
-export function requestVote(server: Server, message: MessageOf<'requestVote'>, ctx: Ctx): void {
+export function requestVote(server: Server, message: Messages['requestVote'], ctx: Ctx): void {
   const { checkQuorum, rules } = ctx.options
   // The term stays as it is too, or a removed server could depose one leader after another.
   if (checkQuorum && !message.isTransfer && message.term > server.currentTerm && hearsLeader(server, ctx))
@@ -132,7 +132,7 @@ function conflictingLease(server: Server, candidate: NodeId, isTransfer: boolean
 
 export function requestVoteResponse(
   server: Server,
-  message: MessageOf<'requestVoteResponse'>,
+  message: Messages['requestVoteResponse'],
   ctx: Ctx,
 ): void {
   if (message.voteGranted) countVote(server, ctx.from, ctx)

@@ -1,7 +1,7 @@
 import { trackSnapshotTransfer } from './catch-up.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import { compact, lastIndex, latestConfigurationIndex, termAt } from './log.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { answered } from './progress.ts'
 import { heardFromLeader } from './roles.ts'
 import { sendEntries } from './sending.ts'
@@ -9,7 +9,7 @@ import { restored } from './snapshots.ts'
 import type { Ctx, Leader, Server, Snapshot } from './state.ts'
 
 /** InstallSnapshot RPC, receiver implementation (Figure 13). */
-export function installSnapshot(server: Server, message: MessageOf<'installSnapshot'>, ctx: Ctx): void {
+export function installSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {
   const { term, lastIncludedIndex, lastIncludedTerm, round, sentAt } = message
   const answer = (received: number, isInstalled: boolean) =>
     ctx.reply({
@@ -44,7 +44,7 @@ export function installSnapshot(server: Server, message: MessageOf<'installSnaps
 }
 
 /** What has come of the snapshot, this chunk included; `null` when it is not the chunk that comes next. */
-function received(server: Server, message: MessageOf<'installSnapshot'>): string | null {
+function received(server: Server, message: Messages['installSnapshot']): string | null {
   const { lastIncludedIndex, lastIncludedTerm, offset } = message
   const { incoming } = server
   const isSame = incoming?.lastIndex === lastIncludedIndex && incoming.lastTerm === lastIncludedTerm
@@ -74,7 +74,7 @@ function install(server: Server, snapshot: Snapshot, ctx: Ctx): void {
 export function installSnapshotResponse(
   server: Server,
   leader: Leader,
-  message: MessageOf<'installSnapshotResponse'>,
+  message: Messages['installSnapshotResponse'],
   ctx: Ctx,
 ): void {
   const progress = answered(leader, message, ctx)

@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand } from '../../problems/sessions.ts'
 import type { Configuration } from './configuration.ts'
@@ -128,5 +128,4 @@ export type Message =
   | AdministratorRequest
   | AdministratorResponse
 
-/** The message of a type. */
-export type MessageOf<Type extends Message['type']> = Extract<Message, { readonly type: Type }>
+export type Messages = MessagesByType<Message>

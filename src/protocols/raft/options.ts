@@ -82,7 +82,7 @@ const checkOptions = is.options<RaftOptions>({
 })
 
 /** @throws UsageError for unknown or invalid options. */
-export function settingsOf(options: RaftOptions): Settings {
+export function resolveRaftOptions(options: RaftOptions): Settings {
   checkOptions(options, 'raft()')
   const electionTimeout = options.electionTimeout ?? [ms(150), ms(300)]
   const settings: Settings = {

@@ -6,7 +6,7 @@ import { checkQuorumTimeout, electionTimeout } from './election.ts'
 import { lastIndex, latestConfigurationIndex } from './log.ts'
 import { transferTimeout } from './membership.ts'
 import type { Message } from './messages.ts'
-import { type RaftOptions, type Settings, settingsOf } from './options.ts'
+import { type RaftOptions, resolveRaftOptions, type Settings } from './options.ts'
 import { changeMembership, command, query, transferLeadership } from './requests.ts'
 import { resetElectionTimer } from './roles.ts'
 import { heartbeat } from './sending.ts'
@@ -42,7 +42,7 @@ const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
  * ("dissertation"). It solves the problem *replicated log*.
  * @throws UsageError for options that make no sense.
  */
-export const raft: NodeFactory<Server, RaftOptions> = configured(definition, settingsOf)
+export const raft: NodeFactory<Server, RaftOptions> = configured(definition, resolveRaftOptions)
 
 /** Starts as a follower, from what is on stable storage (§5.2). */
 function boot(server: Server, ctx: Ctx): void {

@@ -1,7 +1,7 @@
 import { trackCatchUp } from './catch-up.ts'
 import { advanceCommitIndex, applyCommitted } from './commitment.ts'
 import { append, deleteFrom, entryAt, firstIndexOfTerm, lastIndex, lastIndexOfTerm, termAt } from './log.ts'
-import type { Entry, MessageOf, Refused } from './messages.ts'
+import type { Entry, Messages, Refused } from './messages.ts'
 import { answered } from './progress.ts'
 import { serveReads } from './reads.ts'
 import { heardFromLeader } from './roles.ts'
@@ -9,7 +9,7 @@ import { sendEntries } from './sending.ts'
 import type { Ctx, Leader, Server } from './state.ts'
 
 /** AppendEntries RPC, receiver implementation (Figure 2). */
-export function appendEntries(server: Server, message: MessageOf<'appendEntries'>, ctx: Ctx): void {
+export function appendEntries(server: Server, message: Messages['appendEntries'], ctx: Ctx): void {
   const { term, prevLogIndex, prevLogTerm, entries, leaderCommit, round, sentAt } = message
   heardFromLeader(server, term, ctx)
   const isCovered = prevLogIndex <= server.snapshot.lastIndex
@@ -38,7 +38,7 @@ type Conflict = Pick<Refused, 'conflictTerm' | 'conflictIndex'>
 
 function refuse(
   { currentTerm }: Server,
-  { prevLogIndex, round, sentAt }: MessageOf<'appendEntries'>,
+  { prevLogIndex, round, sentAt }: Messages['appendEntries'],
   { conflictTerm, conflictIndex }: Conflict,
   ctx: Ctx,
 ): void {
@@ -77,7 +77,7 @@ function conflict(server: Server, prevLogIndex: number): Conflict {
 export function appendEntriesResponse(
   server: Server,
   leader: Leader,
-  message: MessageOf<'appendEntriesResponse'>,
+  message: Messages['appendEntriesResponse'],
   ctx: Ctx,
 ): void {
   const progress = answered(leader, message, ctx)

@@ -4,7 +4,7 @@ import type { LogRequest } from '../../problems/replicated-log.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import { isCompleted, isVoter } from './configuration.ts'
 import { currentConfiguration, lastIndex } from './log.ts'
-import type { Entry, MessageOf } from './messages.ts'
+import type { Entry, Messages } from './messages.ts'
 import { hasLease } from './reads.ts'
 import { appendAndSend, broadcast } from './sending.ts'
 import type { Ctx, Leader, Server } from './state.ts'
@@ -30,7 +30,7 @@ function entryFor(message: Extract<LogRequest, { type: 'register' | 'command' }>
 }
 
 /** A client's read, which takes no place in the log (dissertation §6.4). */
-export function query(server: Server, message: MessageOf<'query'>, ctx: Ctx): void {
+export function query(server: Server, message: Messages['query'], ctx: Ctx): void {
   const leader = leading(server, ctx)
   if (leader === null) return
   // Until the no-op is committed, the leader does not know what is (step 1); the next broadcast confirms it (step 3).
@@ -54,7 +54,7 @@ function isServer(node: NodeId, ctx: Ctx): boolean {
 }
 
 /** An administrator's request for other members; answered once the change is committed. */
-export function changeMembership(server: Server, message: MessageOf<'changeMembership'>, ctx: Ctx): void {
+export function changeMembership(server: Server, message: Messages['changeMembership'], ctx: Ctx): void {
   const leader = leading(server, ctx)
   if (leader === null || isOvertaken(ctx.caller, leader)) return
   const { members, sequence } = message
@@ -90,7 +90,7 @@ function isOvertaken({ node, call }: Caller, { change }: Leader): boolean {
 }
 
 /** An administrator's wish for another leader (dissertation §3.10). */
-export function transferLeadership(server: Server, { to }: MessageOf<'transferLeadership'>, ctx: Ctx): void {
+export function transferLeadership(server: Server, { to }: Messages['transferLeadership'], ctx: Ctx): void {
   const leader = leading(server, ctx)
   if (leader === null) return
   if (to === ctx.self) {

@@ -10,14 +10,14 @@
  */
 import { preVote, preVoteResponse, requestVote, requestVoteResponse, timeoutNow } from './election.ts'
 import { installSnapshot, installSnapshotResponse } from './install-snapshot.ts'
-import { type MessageOf, noRound, type Round } from './messages.ts'
+import { type Messages, noRound, type Round } from './messages.ts'
 import { appendEntries, appendEntriesResponse } from './replication.ts'
 import { observeTerm } from './roles.ts'
 import type { Ctx, Leader, Server } from './state.ts'
 
 export const serverMessageHandlers = {
   /** The term of a pre-vote is the one that its sender would start. */
-  preVote(server: Server, message: MessageOf<'preVote'>, ctx: Ctx): void {
+  preVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
     const term = server.currentTerm
     if (message.term > term) preVote(server, message, ctx)
     else {
@@ -26,27 +26,27 @@ export const serverMessageHandlers = {
     }
   },
 
-  preVoteResponse(server: Server, message: MessageOf<'preVoteResponse'>, ctx: Ctx): void {
+  preVoteResponse(server: Server, message: Messages['preVoteResponse'], ctx: Ctx): void {
     observeTerm(server, message.term, ctx)
     if (message.forTerm === server.currentTerm + 1) preVoteResponse(server, message, ctx)
   },
 
-  requestVote(server: Server, message: MessageOf<'requestVote'>, ctx: Ctx): void {
+  requestVote(server: Server, message: Messages['requestVote'], ctx: Ctx): void {
     if (message.term >= server.currentTerm) requestVote(server, message, ctx)
     else ctx.reply({ type: 'requestVoteResponse', term: server.currentTerm, voteGranted: false })
   },
 
-  requestVoteResponse(server: Server, message: MessageOf<'requestVoteResponse'>, ctx: Ctx): void {
+  requestVoteResponse(server: Server, message: Messages['requestVoteResponse'], ctx: Ctx): void {
     observeTerm(server, message.term, ctx)
     if (ctx.options.rules.isForThisElection(message.term, server.currentTerm))
       requestVoteResponse(server, message, ctx)
   },
 
-  timeoutNow(server: Server, { term }: MessageOf<'timeoutNow'>, ctx: Ctx): void {
+  timeoutNow(server: Server, { term }: Messages['timeoutNow'], ctx: Ctx): void {
     if (term === server.currentTerm) timeoutNow(server, ctx)
   },
 
-  appendEntries(server: Server, message: MessageOf<'appendEntries'>, ctx: Ctx): void {
+  appendEntries(server: Server, message: Messages['appendEntries'], ctx: Ctx): void {
     if (message.term >= server.currentTerm) appendEntries(server, message, ctx)
     else
       ctx.reply({
@@ -61,12 +61,12 @@ export const serverMessageHandlers = {
       })
   },
 
-  appendEntriesResponse(server: Server, message: MessageOf<'appendEntriesResponse'>, ctx: Ctx): void {
+  appendEntriesResponse(server: Server, message: Messages['appendEntriesResponse'], ctx: Ctx): void {
     const leader = findAddressee(server, message, ctx)
     if (leader !== null) appendEntriesResponse(server, leader, message, ctx)
   },
 
-  installSnapshot(server: Server, message: MessageOf<'installSnapshot'>, ctx: Ctx): void {
+  installSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {
     if (message.term >= server.currentTerm) installSnapshot(server, message, ctx)
     else
       ctx.reply({
@@ -80,7 +80,7 @@ export const serverMessageHandlers = {
       })
   },
 
-  installSnapshotResponse(server: Server, message: MessageOf<'installSnapshotResponse'>, ctx: Ctx): void {
+  installSnapshotResponse(server: Server, message: Messages['installSnapshotResponse'], ctx: Ctx): void {
     const leader = findAddressee(server, message, ctx)
     if (leader !== null) installSnapshotResponse(server, leader, message, ctx)
   },

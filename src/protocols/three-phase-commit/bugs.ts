@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { rules, type ThreePhaseCommitRules } from './rules.ts'
 
 /** The names of the planted bugs of three-phase commit. */
@@ -55,6 +55,8 @@ export const threePhaseCommitBugs: Readonly<Record<ThreePhaseCommitBug, Mutant<T
   },
 }
 
-/** The rules, or those of a planted bug. @throws UsageError for an unknown bug. */
-export const rulesWith = (bug: string | undefined): ThreePhaseCommitRules =>
-  withBug(rules, threePhaseCommitBugs, bug, 'the bug of threePhaseCommit({ bug })')
+export const selectRules = createRuleSelector(
+  rules,
+  threePhaseCommitBugs,
+  'the bug of threePhaseCommit({ bug })',
+)

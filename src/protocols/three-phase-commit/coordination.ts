@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { becomeCommittable, canPromise, decide, prepare, readFor, refuse, spread } from './decision.ts'
 import { type Ctx, type Open, operational, type Site, type ThreePhaseCommitOptions } from './site.ts'
 
@@ -86,6 +86,6 @@ export function countAck(site: Site, transaction: TransactionId, ctx: Ctx): void
 
 function commitIfAcknowledged(site: Site, transaction: TransactionId, ctx: Ctx): void {
   const round = operational(site, transaction)?.round
-  if (round?.awaits !== 'acks' || !rulesWith(ctx.options.bug).mayCommit(round.missing.length)) return
+  if (round?.awaits !== 'acks' || !selectRules(ctx.options.bug).mayCommit(round.missing.length)) return
   decide(site, transaction, 'commit', ctx)
 }

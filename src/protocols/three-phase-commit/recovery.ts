@@ -1,5 +1,5 @@
 import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { decide, prepare, settle } from './decision.ts'
 import { type Ctx, isOpen, type Open, processesOf, type Report, type Site } from './site.ts'
 import { coordinatorTimeout } from './termination.ts'
@@ -48,7 +48,7 @@ export function hearOf(site: Site, transaction: TransactionId, report: Report, c
 
 /** Total failure: when the last to fail are back, their states decide. */
 function decideIfLast(site: Site, transaction: TransactionId, open: Open, ctx: Ctx): void {
-  const { lastToFail, terminate } = rulesWith(ctx.options.bug)
+  const { lastToFail, terminate } = selectRules(ctx.options.bug)
   const recovered = open.recovered ?? {}
   const last = lastToFail(recovered, processesOf(open))
   if (last === null) return

@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { answersTimeout, preCommit } from './coordination.ts'
 import { decide, spread } from './decision.ts'
 import {
@@ -109,7 +109,7 @@ function conclude(
   reports: Readonly<Record<NodeId, Undecided>>,
   ctx: Ctx,
 ): void {
-  if (rulesWith(ctx.options.bug).terminate([open.status, ...Object.values(reports)]) === 'abort') {
+  if (selectRules(ctx.options.bug).terminate([open.status, ...Object.values(reports)]) === 'abort') {
     ctx.note('all who are up are uncertain, and abort')
     decide(site, transaction, 'abort', ctx)
     return

@@ -4,7 +4,7 @@ import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { checkResource } from '../../problems/transactional-resource.ts'
-import { rulesWith, threePhaseCommitBugs } from './bugs.ts'
+import { selectRules, threePhaseCommitBugs } from './bugs.ts'
 import { begin, countAck, countVote } from './coordination.ts'
 import {
   becomeCommittable,
@@ -113,13 +113,13 @@ const definition = defineNode<
     answers(site, ctx, transaction) {
       const awaits = operational(site, transaction)?.round?.awaits
       if (awaits === 'votes') decide(site, transaction, 'abort', ctx)
-      else if (awaits === 'acks') decide(site, transaction, rulesWith(ctx.options.bug).withoutAcks(), ctx)
+      else if (awaits === 'acks') decide(site, transaction, selectRules(ctx.options.bug).withoutAcks(), ctx)
       else if (awaits === 'states') askThoseWhoAnswered(site, transaction, ctx)
     },
     coordinator(site, ctx, transaction) {
       const open = operational(site, transaction)
       if (open === null) return
-      if (rulesWith(ctx.options.bug).mayAbortAlone(open.status)) decide(site, transaction, 'abort', ctx)
+      if (selectRules(ctx.options.bug).mayAbortAlone(open.status)) decide(site, transaction, 'abort', ctx)
       else elect(site, transaction, ctx)
     },
     others(site, ctx, transaction) {

@@ -1,5 +1,5 @@
 import * as is from '../../options/checks.ts'
-import { type PlantedBug, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.ts'
 import { write } from './log.ts'
 import { rules, type TwoPhaseCommitRules } from './rules.ts'
 
@@ -33,7 +33,4 @@ export const twoPhaseCommitBugs: Readonly<
 /** Validates the option `bug`. */
 export const checkBug = is.oneOf(Object.keys(twoPhaseCommitBugs))
 
-/** The rules, or those of a planted bug. */
-export function rulesWith(bug: string | undefined): TwoPhaseCommitRules {
-  return withBug(rules, twoPhaseCommitBugs, bug)
-}
+export const selectRules = createRuleSelector(rules, twoPhaseCommitBugs)

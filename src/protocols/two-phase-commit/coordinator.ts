@@ -4,7 +4,7 @@ import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
-import { checkBug, rulesWith, type TwoPhaseCommitBug } from './bugs.ts'
+import { checkBug, selectRules, type TwoPhaseCommitBug } from './bugs.ts'
 import { type DtLog, write } from './log.ts'
 import type { TwoPhaseCommitMessage } from './messages.ts'
 
@@ -146,7 +146,7 @@ function begin(
 
 function commit(state: Coordinator, transaction: TransactionId, voting: Voting, ctx: Ctx): void {
   const participants = [...voting.participants]
-  rulesWith(ctx.options.bug).logCommit(state, { type: 'commit', transaction, participants })
+  selectRules(ctx.options.bug).logCommit(state, { type: 'commit', transaction, participants })
   const { client, results } = voting
   if (client) ctx.replyTo(client, { type: 'outcome', transaction, decision: 'commit', results })
   delete state.voting[transaction]

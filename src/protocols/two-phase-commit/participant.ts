@@ -15,7 +15,7 @@ import {
   fixedVote,
   type TransactionalResource,
 } from '../../problems/transactional-resource.ts'
-import { checkBug, rulesWith, type TwoPhaseCommitBug } from './bugs.ts'
+import { checkBug, selectRules, type TwoPhaseCommitBug } from './bugs.ts'
 import { type DtLog, force, write } from './log.ts'
 import type { TwoPhaseCommitMessage } from './messages.ts'
 
@@ -68,7 +68,7 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
         const standing = state.transactions[transaction]
         if (standing === undefined && canPromise(state, work, ctx)) {
           const vote: CommitStep = { type: 'yes', transaction, coordinator: ctx.from, participants, work }
-          rulesWith(ctx.options.bug).logYes(state, vote)
+          selectRules(ctx.options.bug).logYes(state, vote)
           prepare(state, vote, ctx)
           ctx.after(ctx.options.timeout ?? usualTimeout, 'decision', transaction)
         } else if (standing === undefined) refuse(state, transaction, ctx)
@@ -92,7 +92,7 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
     },
     timeout: {
       decision(state, ctx, transaction) {
-        if (rulesWith(ctx.options.bug).mayAbortAlone()) decide(state, transaction, 'abort', ctx)
+        if (selectRules(ctx.options.bug).mayAbortAlone()) decide(state, transaction, 'abort', ctx)
         else ask(state, transaction, ctx)
       },
     },

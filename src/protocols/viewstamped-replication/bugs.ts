@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Viewstamped replication with one rule broken, by the names that the option `bug` takes. */
@@ -32,5 +32,4 @@ export const viewstampedReplicationBugs = {
 /** The names of the planted bugs of viewstamped replication. */
 export type ViewstampedReplicationBug = keyof typeof viewstampedReplicationBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, viewstampedReplicationBugs, bug)
+export const selectRules = createRuleSelector(rules, viewstampedReplicationBugs)

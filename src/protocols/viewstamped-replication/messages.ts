@@ -1,3 +1,4 @@
+import type { MessagesByType } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 
@@ -62,7 +63,4 @@ export type ViewstampedReplicationMessage =
       readonly commitNumber: number
     })
 
-export type MessageOf<Type extends ViewstampedReplicationMessage['type']> = Extract<
-  ViewstampedReplicationMessage,
-  { readonly type: Type }
->
+export type Messages = MessagesByType<ViewstampedReplicationMessage>

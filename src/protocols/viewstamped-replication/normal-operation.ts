@@ -1,7 +1,7 @@
 import { type LogRequest, loggedCommand } from '../../problems/replicated-log.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { commitUpTo } from './log.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { refuse, sendCommit } from './reads.ts'
 import {
   type Ctx,
@@ -62,7 +62,7 @@ function findUncommitted(
   message: Extract<LogRequest, { type: 'register' | 'command' }>,
   ctx: Ctx,
 ): number | null {
-  if (message.type === 'register' || !rulesWith(ctx.options.bug).recognizesRetries(message.session))
+  if (message.type === 'register' || !selectRules(ctx.options.bug).recognizesRetries(message.session))
     return null
   for (let index = log.length - 1; index >= commitNumber - checkpoint.opNumber; index--) {
     const entry = log[index]!
@@ -94,7 +94,7 @@ function follows(state: ViewstampedReplica, viewNumber: number, ctx: Ctx): boole
 /** Tells the primary how far its log has come, asks for what is missing, and executes what is committed. */
 function keepUp(
   state: ViewstampedReplica,
-  { opNumber, commitNumber }: MessageOf<'prepare' | 'commit'>,
+  { opNumber, commitNumber }: Messages['prepare' | 'commit'],
   round: number,
   ctx: Ctx,
 ): void {
@@ -109,17 +109,17 @@ function keepUp(
 }
 
 export const normalHandlers = {
-  prepare(state: ViewstampedReplica, message: MessageOf<'prepare'>, ctx: Ctx): void {
+  prepare(state: ViewstampedReplica, message: Messages['prepare'], ctx: Ctx): void {
     if (!follows(state, message.viewNumber, ctx)) return
     if (message.opNumber === opNumberOf(state) + 1) state.log.push(message.command)
     keepUp(state, message, 0, ctx)
   },
-  commit(state: ViewstampedReplica, message: MessageOf<'commit'>, ctx: Ctx): void {
+  commit(state: ViewstampedReplica, message: Messages['commit'], ctx: Ctx): void {
     if (follows(state, message.viewNumber, ctx)) keepUp(state, message, message.round, ctx)
   },
   prepareOk(
     state: ViewstampedReplica,
-    { viewNumber, opNumber, round }: MessageOf<'prepareOk'>,
+    { viewNumber, opNumber, round }: Messages['prepareOk'],
     ctx: Ctx,
   ): void {
     const { status } = state

@@ -1,5 +1,5 @@
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { type Ctx, isMajority, type Primary, primaryOf, type ViewstampedReplica } from './state.ts'
 
 /** Tells a client who may serve it. */
@@ -11,7 +11,7 @@ export function refuse({ status, viewNumber }: ViewstampedReplica, ctx: Ctx): vo
  * A read takes no place in the log. The paper has the primary answer under leases (§6.3); this one asks a majority, after the
  * read came, whether they are still in its view, and so needs no clocks.
  */
-export function query(state: ViewstampedReplica, { command }: MessageOf<'query'>, ctx: Ctx): void {
+export function query(state: ViewstampedReplica, { command }: Messages['query'], ctx: Ctx): void {
   const { status, commitNumber } = state
   if (status.type !== 'primary') {
     refuse(state, ctx)

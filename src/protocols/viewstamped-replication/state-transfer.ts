@@ -1,5 +1,5 @@
 import { endOf, logAfter } from './log.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { type Ctx, opNumberOf, type ViewstampedReplica } from './state.ts'
 import { enterView } from './view-change.ts'
 
@@ -8,12 +8,12 @@ import { enterView } from './view-change.ts'
  * asks. This one keeps it until the answer is there: in a view change in between, it may be the one that has an operation.
  */
 export const stateTransferHandlers = {
-  getState(state: ViewstampedReplica, { viewNumber, opNumber }: MessageOf<'getState'>, ctx: Ctx): void {
+  getState(state: ViewstampedReplica, { viewNumber, opNumber }: Messages['getState'], ctx: Ctx): void {
     const { status, commitNumber } = state
     if (status.type !== 'primary' || viewNumber !== state.viewNumber) return
     ctx.reply({ type: 'newState', viewNumber, log: logAfter(state, opNumber), commitNumber })
   },
-  newState(state: ViewstampedReplica, message: MessageOf<'newState'>, ctx: Ctx): void {
+  newState(state: ViewstampedReplica, message: Messages['newState'], ctx: Ctx): void {
     const { status, viewNumber, commitNumber } = state
     const { log } = message
     const isOfOwnView = message.viewNumber === viewNumber && status.type !== 'viewChange'

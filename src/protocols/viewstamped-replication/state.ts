@@ -3,7 +3,7 @@ import type { Caller, Context, NodeId } from '../../node/context.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import type { ViewstampedReplicationBug } from './bugs.ts'
-import type { Checkpoint, MessageOf, ViewstampedReplicationMessage } from './messages.ts'
+import type { Checkpoint, Messages, ViewstampedReplicationMessage } from './messages.ts'
 
 /** The options of a replica. */
 export interface ViewstampedReplicationOptions {
@@ -48,13 +48,13 @@ export interface ViewChange {
   readonly startedBy: NodeId[]
   hasSentLog: boolean
   /** At the primary of the new view. */
-  readonly logs: (MessageOf<'doViewChange'> & { readonly from: NodeId })[]
+  readonly logs: (Messages['doViewChange'] & { readonly from: NodeId })[]
 }
 
 /** A replica that has restarted, and lost its log. */
 export interface Recovering {
   readonly type: 'recovering'
-  responses: (MessageOf<'recoveryResponse'> & { readonly from: NodeId })[]
+  responses: (Messages['recoveryResponse'] & { readonly from: NodeId })[]
 }
 
 /** A replica; its log is in memory alone. */

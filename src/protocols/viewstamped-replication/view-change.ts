@@ -1,6 +1,6 @@
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { commitUpTo, endOf, logAfter, replaceLog } from './log.ts'
-import type { LogPart, MessageOf } from './messages.ts'
+import type { LogPart, Messages } from './messages.ts'
 import { awaitPrimary, serveAsPrimary } from './normal-operation.ts'
 import {
   type Ctx,
@@ -81,7 +81,7 @@ function sendLog(state: ViewstampedReplica, change: ViewChange, ctx: Ctx): void 
  */
 function startView(state: ViewstampedReplica, { hasSentLog, logs }: ViewChange, ctx: Ctx): void {
   if (!hasSentLog || !isMajority(logs.length, ctx)) return
-  const { isBetterLog } = rulesWith(ctx.options.bug)
+  const { isBetterLog } = selectRules(ctx.options.bug)
   const summary = ({ lastNormalView, log }: (typeof logs)[number]) => ({
     lastNormalView,
     opNumber: endOf(log),
@@ -106,18 +106,18 @@ function changeTo(state: ViewstampedReplica, viewNumber: number, ctx: Ctx): View
 }
 
 export const viewChangeHandlers = {
-  startViewChange(state: ViewstampedReplica, { viewNumber }: MessageOf<'startViewChange'>, ctx: Ctx): void {
+  startViewChange(state: ViewstampedReplica, { viewNumber }: Messages['startViewChange'], ctx: Ctx): void {
     const change = changeTo(state, viewNumber, ctx)
     if (change !== null) sendLog(state, change, ctx)
   },
-  doViewChange(state: ViewstampedReplica, message: MessageOf<'doViewChange'>, ctx: Ctx): void {
+  doViewChange(state: ViewstampedReplica, message: Messages['doViewChange'], ctx: Ctx): void {
     const change = changeTo(state, message.viewNumber, ctx)
     if (change === null || change.logs.some(({ from }) => from === ctx.from)) return
     change.logs.push({ ...message, from: ctx.from })
     if (change.hasSentLog) startView(state, change, ctx)
     else sendLog(state, change, ctx)
   },
-  startView(state: ViewstampedReplica, message: MessageOf<'startView'>, ctx: Ctx): void {
+  startView(state: ViewstampedReplica, message: Messages['startView'], ctx: Ctx): void {
     const { status, viewNumber } = state
     if (message.viewNumber === viewNumber && status.type !== 'viewChange') return
     enterView(state, message, ctx)

@@ -4,7 +4,7 @@ import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { checkStateMachine } from '../../problems/state-machine.ts'
-import { rulesWith, viewstampedReplicationBugs } from './bugs.ts'
+import { selectRules, viewstampedReplicationBugs } from './bugs.ts'
 import type { ViewstampedReplicationMessage } from './messages.ts'
 import { awaitPrimary, beat, normalHandlers, request, serveAsPrimary } from './normal-operation.ts'
 import { query } from './reads.ts'
@@ -40,7 +40,7 @@ const replica = defineNode<
   persistent: ['starts', 'viewNumber'],
   boot(state, ctx) {
     state.starts++
-    if (rulesWith(ctx.options.bug).mustRecover(state.starts)) {
+    if (selectRules(ctx.options.bug).mustRecover(state.starts)) {
       state.status = { type: 'recovering', responses: [] }
       recover(state, ctx)
     } else if (primaryOf(state.viewNumber, ctx) === ctx.self) serveAsPrimary(state, ctx)

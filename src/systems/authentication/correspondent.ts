@@ -46,45 +46,52 @@ const checked = is.settings({
   bug: is.nullable(is.name()),
 })
 
-function settingsOf(options: CorrespondentOptions) {
+function resolveCorrespondentOptions(options: CorrespondentOptions) {
   const { bug, ...settings } = checked(options, 'correspondent')
   return { ...settings, rules: withBug(rules, authenticationBugs, bug ?? undefined) }
 }
 
-const node = defineNode<Correspondent, Sealed, ReturnType<typeof settingsOf>, 'write'>('correspondent', {
-  initial: ({ secrets, windowSize }, self) => ({
-    endpoint: newEndpoint(self, { secrets, windowSize }),
-    letters: 0,
-    log: [],
-  }),
-  persistent: ['endpoint', 'letters'],
-  boot({ endpoint }, ctx) {
-    if (!ctx.options.rules.keepsWindows()) endpoint.inbound = {}
-    ctx.after(ctx.options.arrivals, 'write')
-  },
-  timeout: {
-    write(state, ctx) {
-      const { endpoint, log } = state
-      const { via, changeKeyAfter, secrets } = ctx.options
+const node = defineNode<Correspondent, Sealed, ReturnType<typeof resolveCorrespondentOptions>, 'write'>(
+  'correspondent',
+  {
+    initial: ({ secrets, windowSize }, self) => ({
+      endpoint: newEndpoint(self, { secrets, windowSize }),
+      letters: 0,
+      log: [],
+    }),
+    persistent: ['endpoint', 'letters'],
+    boot({ endpoint }, ctx) {
+      if (!ctx.options.rules.keepsWindows()) endpoint.inbound = {}
       ctx.after(ctx.options.arrivals, 'write')
-      const letter = { type: 'letter', text: `letter ${++state.letters} of ${ctx.self}` }
-      const sealed = sealBy(ctx.options.rules, endpoint, ctx.randomPeer(), letter)
-      log.push({ fate: 'sent', sealed })
-      ctx.send(via ?? sealed.to, sealed)
-      if (state.letters % changeKeyAfter !== 0 || endpoint.keyId + 1 === secrets.length) return
-      ctx.note('a key is changed')
-      changeKey(endpoint)
+    },
+    timeout: {
+      write(state, ctx) {
+        const { endpoint, log } = state
+        const { via, changeKeyAfter, secrets } = ctx.options
+        ctx.after(ctx.options.arrivals, 'write')
+        const letter = { type: 'letter', text: `letter ${++state.letters} of ${ctx.self}` }
+        const sealed = sealBy(ctx.options.rules, endpoint, ctx.randomPeer(), letter)
+        log.push({ fate: 'sent', sealed })
+        ctx.send(via ?? sealed.to, sealed)
+        if (state.letters % changeKeyAfter !== 0 || endpoint.keyId + 1 === secrets.length) return
+        ctx.note('a key is changed')
+        changeKey(endpoint)
+      },
+    },
+    on: {
+      sealed({ endpoint, log }, sealed, ctx) {
+        const fate = unsealBy(ctx.options.rules, endpoint, sealed)
+        log.push({ fate, sealed })
+        if (fate !== 'accepted') ctx.note(`a message is refused as ${fate}`)
+        else if (sealed.number < endpoint.inbound[sealed.from]!.highest)
+          ctx.note('a late message is accepted')
+      },
     },
   },
-  on: {
-    sealed({ endpoint, log }, sealed, ctx) {
-      const fate = unsealBy(ctx.options.rules, endpoint, sealed)
-      log.push({ fate, sealed })
-      if (fate !== 'accepted') ctx.note(`a message is refused as ${fate}`)
-      else if (sealed.number < endpoint.inbound[sealed.from]!.highest) ctx.note('a late message is accepted')
-    },
-  },
-})
+)
 
 /** Writes sealed letters to the others of its kind, and judges what comes. */
-export const correspondent: NodeFactory<Correspondent, CorrespondentOptions> = configured(node, settingsOf)
+export const correspondent: NodeFactory<Correspondent, CorrespondentOptions> = configured(
+  node,
+  resolveCorrespondentOptions,
+)

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from '../../protocols/scheduling/messages.ts'
 import type { Chunk } from './records.ts'
 
@@ -65,4 +65,4 @@ export type BatchMessage =
   | { readonly type: 'outputCommitted'; readonly job: number; readonly files: readonly string[] }
   | { readonly type: 'filesRefused'; readonly job: number; readonly error: string }
 
-export type MessageOf<Type> = Extract<BatchMessage, { readonly type: Type }>
+export type Messages = MessagesByType<BatchMessage>

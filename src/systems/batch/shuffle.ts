@@ -1,7 +1,7 @@
 import type { NodeId } from '../../node/context.ts'
 import { type AttemptId, pingsPerTimeout } from '../../protocols/scheduling/messages.ts'
 import { readCached } from './cache.ts'
-import type { MessageOf, StoredInput } from './messages.ts'
+import type { Messages, StoredInput } from './messages.ts'
 import { type Chunk, grouped } from './records.ts'
 import type { BatchWorker, WorkerContext } from './worker-state.ts'
 
@@ -31,7 +31,7 @@ export function fetchInputs(
 
 export function readStored(
   state: BatchWorker,
-  { request, inputs }: Omit<MessageOf<'fetch'>, 'type'>,
+  { request, inputs }: Omit<Messages['fetch'], 'type'>,
   type: 'served' | 'readLocally',
   ctx: WorkerContext,
 ): void {
@@ -58,7 +58,7 @@ export function fill({ attempts }: BatchWorker, id: AttemptId, slot: number, chu
 export function endFetch(
   state: BatchWorker,
   worker: NodeId,
-  { request, chunks }: Omit<MessageOf<'fetched'>, 'type'>,
+  { request, chunks }: Omit<Messages['fetched'], 'type'>,
   ctx: WorkerContext,
 ): AttemptId | null {
   const fetches = state.sources[worker]?.fetches

@@ -47,8 +47,8 @@ const checked = is.settings({
   bug: is.nullable(is.oneOf(['leaves-invalidation-to-writers'])),
 })
 
-const settingsOf = (options: DatabaseOptions) => withRules(checked(options, 'database'))
-type Settings = ReturnType<typeof settingsOf>
+const resolveDatabaseOptions = (options: DatabaseOptions) => withRules(checked(options, 'database'))
+type Settings = ReturnType<typeof resolveDatabaseOptions>
 type Ctx = Context<CachingMessage, Settings, 'ship'>
 
 /** Who is down for long is not sent an ever longer log. */
@@ -92,7 +92,7 @@ export const database: NodeFactory<Database, DatabaseOptions> = configured(
     },
     timeout: { ship },
   }),
-  settingsOf,
+  resolveDatabaseOptions,
 )
 
 function append(state: Database, write: LoggedWrite, ctx: Ctx): void {

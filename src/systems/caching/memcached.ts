@@ -52,8 +52,8 @@ const checked = is.settings({
   bug: is.nullable(is.oneOf(['stores-without-a-token', 'leases-to-every-miss', 'adds-without-hold-off'])),
 })
 
-const settingsOf = (options: MemcachedOptions) => withRules(checked(options, 'memcached'))
-type Settings = ReturnType<typeof settingsOf>
+const resolveMemcachedOptions = (options: MemcachedOptions) => withRules(checked(options, 'memcached'))
+type Settings = ReturnType<typeof resolveMemcachedOptions>
 type Ctx = Context<CachingMessage, Settings, never>
 
 /** A cache server with leases, which evicts what was least recently used. */
@@ -109,7 +109,7 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = configured(
       },
     },
   }),
-  settingsOf,
+  resolveMemcachedOptions,
 )
 
 function itemOf({ items }: Memcached, key: string, ctx: Ctx): Item | undefined {

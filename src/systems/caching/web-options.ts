@@ -70,9 +70,9 @@ const checked = is.settings({
   bug: is.nullable(is.oneOf(['deletes-before-writing'])),
 })
 
-export function settingsOf(options: WebServerOptions) {
+export function resolveWebServerOptions(options: WebServerOptions) {
   const settings = withRules(checked(options, 'webServer'))
   return { ...settings, drawKey: keyChooser(settings) }
 }
 
-export type WebServerSettings = ReturnType<typeof settingsOf>
+export type WebServerSettings = ReturnType<typeof resolveWebServerOptions>

@@ -4,7 +4,7 @@ import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode, type NodeFactory } from '../../node/definition.ts'
 import { beginLife } from '../../problems/request-ids.ts'
 import type { CachingMessage } from './messages.ts'
-import { settingsOf, type WebServerOptions, type WebServerSettings } from './web-options.ts'
+import { resolveWebServerOptions, type WebServerOptions, type WebServerSettings } from './web-options.ts'
 
 /** A read under way. */
 export interface CachedRead {
@@ -93,7 +93,7 @@ export const webServer: NodeFactory<WebServer, WebServerOptions> = configured(
       write: (state, ctx, id) => endStep(state, id, 0, ctx),
     },
   }),
-  settingsOf,
+  resolveWebServerOptions,
 )
 
 function arrival(state: WebServer, ctx: Ctx): void {

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Cassandra with one rule broken, by the names that the option `bug` of nodes and clients takes. */
@@ -63,5 +63,4 @@ export const cassandraBugs = {
 /** The names of the planted bugs of Cassandra. */
 export type CassandraBug = keyof typeof cassandraBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, cassandraBugs, bug)
+export const selectRules = createRuleSelector(rules, cassandraBugs)

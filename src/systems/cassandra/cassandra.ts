@@ -12,9 +12,9 @@ import {
   takeAck2,
 } from './gossip.ts'
 import { hinted } from './hints.ts'
-import type { Answer, CassandraMessage, MessageOf, Statement } from './messages.ts'
+import type { Answer, CassandraMessage, Messages, Statement } from './messages.ts'
 import { agreedRing, decommission, move, newMoving, ringKnown, streamCame, streamTaken } from './movement.ts'
-import { type CassandraOptions, type CassandraSettings, settingsOf } from './options.ts'
+import { type CassandraOptions, type CassandraSettings, resolveCassandraOptions } from './options.ts'
 import { accept, commit, promise } from './paxos-registers.ts'
 import { coordinateRead, readAnswered, repairAcknowledged, sendRead, speculate } from './reads.ts'
 import { agree, compareTrees, repair, synchronise, synchronised, validate } from './repair.ts'
@@ -60,13 +60,13 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     move(state, ctx)
   },
   on: {
-    select: whenReady((state, statement: MessageOf<'select'>, ctx) => {
+    select: whenReady((state, statement: Messages['select'], ctx) => {
       const { consistency } = statement
       if (consistency === 'SERIAL' || consistency === 'LOCAL_SERIAL')
         coordinateTransaction(state, statement, ctx)
       else coordinateRead(state, { key: statement.key, consistency }, ctx)
     }),
-    update: whenReady((state, statement: MessageOf<'update'>, ctx) => {
+    update: whenReady((state, statement: Messages['update'], ctx) => {
       if (statement.if === undefined) coordinateWrite(state, statement, ctx)
       else coordinateTransaction(state, statement, ctx)
     }),
@@ -146,7 +146,7 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
  * are one cluster.
  */
 export const cassandra: NodeFactory<CassandraNode, CassandraOptions> = Object.assign(
-  (options: CassandraOptions = {}) => node(settingsOf(options)),
+  (options: CassandraOptions = {}) => node(resolveCassandraOptions(options)),
   { kind: node.kind, definition: node.definition! },
 )
 

@@ -12,7 +12,7 @@ import { registerWorkload } from '../../workloads/mixes.ts'
 import { type PaceOptions, paceShape, pauseDrawer } from '../../workloads/pace.ts'
 import type { Workload } from '../../workloads/workload.ts'
 import { checkWorkload } from '../../workloads/workload.ts'
-import { type CassandraBug, rulesWith } from './bugs.ts'
+import { type CassandraBug, selectRules } from './bugs.ts'
 import { type Consistency, checkConsistency } from './consistency.ts'
 import type { Answer, Statement } from './messages.ts'
 
@@ -129,7 +129,7 @@ const checkOptions = is.options<CassandraClientOptions>(
     workload: checkWorkload,
     operations: is.integer(undefined, 0),
     timeout: is.time(),
-    bug: (bug) => rulesWith(bug as string),
+    bug: (bug) => selectRules(bug as string),
   },
   ['nodes'],
 )
@@ -224,7 +224,7 @@ function giveUp(state: CassandraClient, ctx: Ctx): void {
   const { attempts = 1, bug } = ctx.options
   // Drivers give each write its time, so that it is the same write when it comes again.
   const isIdempotent = !(current.statement?.type === 'update' && current.statement.if !== undefined)
-  if (current.attempts < attempts && rulesWith(bug).mayRepeat(isIdempotent)) {
+  if (current.attempts < attempts && selectRules(bug).mayRepeat(isIdempotent)) {
     ask(state, ctx)
     return
   }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../node/context.ts'
 import { addInterval, distributionOf, firstIntervals } from '../../protocols/failure-detection/intervals.ts'
 import { deliverHints } from './hints.ts'
-import type { Heartbeat, MessageOf } from './messages.ts'
+import type { Heartbeat, Messages } from './messages.ts'
 import type { Ring } from './ring.ts'
 import type { CassandraNode, Ctx, Gossip } from './state.ts'
 
@@ -78,7 +78,7 @@ const isNewer = (a: Heartbeat, b: Heartbeat | undefined) =>
 
 export function answerSyn(
   state: CassandraNode,
-  { digests, epoch }: MessageOf<'gossipDigestSyn'>,
+  { digests, epoch }: Messages['gossipDigestSyn'],
   ctx: Ctx,
 ): void {
   const { heartbeats } = state.gossip
@@ -91,7 +91,7 @@ export function answerSyn(
 
 export function answerAck(
   state: CassandraNode,
-  { news, wanted, epoch }: MessageOf<'gossipDigestAck'>,
+  { news, wanted, epoch }: Messages['gossipDigestAck'],
   ctx: Ctx,
 ): void {
   hear(state, news, ctx)
@@ -103,7 +103,7 @@ export function answerAck(
   compareRings(state, epoch, ctx)
 }
 
-export function takeAck2(state: CassandraNode, { news }: MessageOf<'gossipDigestAck2'>, ctx: Ctx): void {
+export function takeAck2(state: CassandraNode, { news }: Messages['gossipDigestAck2'], ctx: Ctx): void {
   hear(state, news, ctx)
 }
 
@@ -127,7 +127,7 @@ function hear({ gossip, ring }: CassandraNode, news: Readonly<Record<NodeId, Hea
   }
 }
 
-export function echoed(state: CassandraNode, _message: MessageOf<'echoed'>, ctx: Ctx): void {
+export function echoed(state: CassandraNode, _message: Messages['echoed'], ctx: Ctx): void {
   const { gossip } = state
   if (gossip.down[ctx.from] === undefined) return
   delete gossip.down[ctx.from]

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import type { Row } from './rows.ts'
 import { type CassandraNode, type Ctx, isUp } from './state.ts'
 
@@ -24,7 +24,7 @@ export function deliverHints(state: CassandraNode, ctx: Ctx): void {
   }
 }
 
-export function hinted(state: CassandraNode, { hint: name }: MessageOf<'hinted'>, ctx: Ctx): void {
+export function hinted(state: CassandraNode, { hint: name }: Messages['hinted'], ctx: Ctx): void {
   if (state.hints[name] === undefined) return
   delete state.hints[name]
   ctx.note('a hint is delivered')

@@ -1,6 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Disconnected } from '../../node/connection.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { Ballot } from '../../protocols/paxos/ballot.ts'
 import type { Consistency } from './consistency.ts'
 import type { MerkleTree } from './merkle-tree.ts'
@@ -191,7 +191,4 @@ export type CassandraMessage =
     }
   | { readonly type: 'streamTaken'; readonly epoch: number }
 
-export type MessageOf<Type extends CassandraMessage['type']> = Extract<
-  CassandraMessage,
-  { readonly type: Type }
->
+export type Messages = MessagesByType<CassandraMessage>

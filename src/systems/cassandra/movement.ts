@@ -1,5 +1,5 @@
 import { ms } from '../../kernel/time.ts'
-import type { Answer, MessageOf } from './messages.ts'
+import type { Answer, Messages } from './messages.ts'
 import { membersAfter, type Ring, ringKey } from './ring.ts'
 import { answer, type CassandraNode, type Ctx, type Moving } from './state.ts'
 import { stream, takeStream } from './streaming.ts'
@@ -38,7 +38,7 @@ function wish({ moving, hasLeft }: CassandraNode, { members }: Ring, ctx: Ctx): 
 }
 
 /** Has this node leave. */
-export function decommission(state: CassandraNode, { command }: MessageOf<'decommission'>, ctx: Ctx): void {
+export function decommission(state: CassandraNode, { command }: Messages['decommission'], ctx: Ctx): void {
   const { ring, moving } = state
   if (ring === null) return
   if (ring.keepers.includes(ctx.self)) {
@@ -97,15 +97,15 @@ export function agreedRing({ moving }: CassandraNode, message: Answer): Ring | n
   return message.isApplied ? proposed : ((message.columns.ring as Ring | undefined) ?? null)
 }
 
-export function ringKnown(state: CassandraNode, { epoch }: MessageOf<'ringKnown'>, ctx: Ctx): void {
+export function ringKnown(state: CassandraNode, { epoch }: Messages['ringKnown'], ctx: Ctx): void {
   takeNote(state, 'knownTo', epoch, ctx)
 }
 
-export function streamTaken(state: CassandraNode, { epoch }: MessageOf<'streamTaken'>, ctx: Ctx): void {
+export function streamTaken(state: CassandraNode, { epoch }: Messages['streamTaken'], ctx: Ctx): void {
   takeNote(state, 'streamed', epoch, ctx)
 }
 
-export function streamCame(state: CassandraNode, message: MessageOf<'stream'>, ctx: Ctx): void {
+export function streamCame(state: CassandraNode, message: Messages['stream'], ctx: Ctx): void {
   if (!takeStream(state, message, ctx)) return
   if (state.ring!.moving?.node === ctx.self) takeNote(state, 'streamed', message.epoch, ctx)
   else ctx.reply({ type: 'streamTaken', epoch: message.epoch })

@@ -3,9 +3,9 @@ import { configured } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import type { Done, MessageOf } from './messages.ts'
+import type { Done, Messages } from './messages.ts'
 
-type Command = MessageOf<'repair'> | MessageOf<'decommission'>
+type Command = Messages['repair'] | Messages['decommission']
 
 /** What an operator does, and when. */
 export interface NodetoolOptions {

@@ -1,6 +1,6 @@
 import { type Micros, minutes, ms, seconds } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { type CassandraBug, rulesWith } from './bugs.ts'
+import { type CassandraBug, selectRules } from './bugs.ts'
 import type { Replication } from './ring.ts'
 import type { Rules } from './rules.ts'
 
@@ -60,7 +60,7 @@ const checkOptions = is.options<CassandraOptions>({
 })
 
 /** The options with what was left open. @throws UsageError for those that make no sense. */
-export function settingsOf(options: CassandraOptions): CassandraSettings {
+export function resolveCassandraOptions(options: CassandraOptions): CassandraSettings {
   checkOptions(options, 'cassandra()')
   return {
     replication: options.replication ?? 3,
@@ -74,6 +74,6 @@ export function settingsOf(options: CassandraOptions): CassandraSettings {
     gcGrace: options.gcGrace ?? hours(240),
     onlyPurgeRepairedTombstones: options.onlyPurgeRepairedTombstones ?? false,
     bootstrap: options.bootstrap ?? false,
-    rules: rulesWith(options.bug),
+    rules: selectRules(options.bug),
   }
 }

@@ -1,5 +1,5 @@
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
-import type { MessageOf, PaxosRegisters, Proposed } from './messages.ts'
+import type { Messages, PaxosRegisters, Proposed } from './messages.ts'
 import { isOfRing, keep } from './replica.ts'
 import { emptyRow } from './rows.ts'
 import type { CassandraNode, Ctx } from './state.ts'
@@ -12,7 +12,7 @@ function mayPromise({ promised }: PaxosRegisters, ballot: Ballot): boolean {
 }
 
 /** A promise to accept nothing older, with all that the coordinator has to know of the key. */
-export function promise(state: CassandraNode, message: MessageOf<'paxosPrepare'>, ctx: Ctx): void {
+export function promise(state: CassandraNode, message: Messages['paxosPrepare'], ctx: Ctx): void {
   const { request, epoch, key, ballot } = message
   if (!isOfRing(state, epoch, ctx)) return
   const registers = state.paxos[key] ?? untouched

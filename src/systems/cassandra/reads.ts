@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import { type Consistency, isMet, type Need, needsOf } from './consistency.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import type { PlaceOf } from './ring.ts'
 import { digestOf, emptyRow, merged, type Row, valuesOf } from './rows.ts'
 import {
@@ -88,7 +88,7 @@ function enough(nodes: readonly NodeId[], needs: readonly Need[], placeOf: Place
 
 export function readAnswered(
   state: CassandraNode,
-  { request, digest, row }: MessageOf<'readResponse'>,
+  { request, digest, row }: Messages['readResponse'],
   ctx: Ctx,
 ): void {
   const reading = state.requests[request]

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import { differences, leafOf, merkleTree } from './merkle-tree.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { isOfRing, keep, purge } from './replica.ts'
 import { isSystemKey } from './ring.ts'
 import { digestOf, lastDeleted, type Row } from './rows.ts'
@@ -10,7 +10,7 @@ import { answer, type CassandraNode, type Ctx, layoutOf, type Repair } from './s
  * Anti-entropy: a node compares all keys of which it is the first replica with the others that hold them, by Merkle trees, and they
  * exchange the rows of those leaves in which they differ.
  */
-export function repair(state: CassandraNode, { command }: MessageOf<'repair'>, ctx: Ctx): void {
+export function repair(state: CassandraNode, { command }: Messages['repair'], ctx: Ctx): void {
   beginRound(state, { command, caller: ctx.caller, round: 1 }, ctx)
 }
 
@@ -33,12 +33,12 @@ function digestsOf(state: CassandraNode, primary: NodeId, ctx: Ctx): Record<stri
   return Object.fromEntries(keys.map((key) => [key, digestOf(state.rows[key]!)]))
 }
 
-export function validate(state: CassandraNode, { repair, epoch }: MessageOf<'validation'>, ctx: Ctx): void {
+export function validate(state: CassandraNode, { repair, epoch }: Messages['validation'], ctx: Ctx): void {
   if (isOfRing(state, epoch, ctx))
     ctx.reply({ type: 'validated', repair, tree: merkleTree(digestsOf(state, ctx.from, ctx)) })
 }
 
-export function compareTrees(state: CassandraNode, message: MessageOf<'validated'>, ctx: Ctx): void {
+export function compareTrees(state: CassandraNode, message: Messages['validated'], ctx: Ctx): void {
   const repair = current(state, message.repair)
   if (repair === null || repair.differing[ctx.from] !== undefined) return
   const layout = layoutOf(state.ring!, ctx)
@@ -76,14 +76,14 @@ function rowsIn(
   return Object.fromEntries(rows)
 }
 
-export function synchronise(state: CassandraNode, message: MessageOf<'sync'>, ctx: Ctx): void {
+export function synchronise(state: CassandraNode, message: Messages['sync'], ctx: Ctx): void {
   const { repair, leaves, rows } = message
   const own = rowsIn(state, leaves, ctx.from, ctx.from, ctx)
   for (const [key, row] of Object.entries(rows)) keep(state, key, row, ctx)
   ctx.reply({ type: 'synced', repair, rows: own })
 }
 
-export function synchronised(state: CassandraNode, message: MessageOf<'synced'>, ctx: Ctx): void {
+export function synchronised(state: CassandraNode, message: Messages['synced'], ctx: Ctx): void {
   const repair = current(state, message.repair)
   if (repair === null) return
   for (const [key, row] of Object.entries(message.rows)) {
@@ -120,7 +120,7 @@ function settle(state: CassandraNode, repair: Repair, ctx: Ctx): void {
   state.repair = null
 }
 
-export function agree(state: CassandraNode, { digests }: MessageOf<'agreed'>, ctx: Ctx): void {
+export function agree(state: CassandraNode, { digests }: Messages['agreed'], ctx: Ctx): void {
   for (const [key, digest] of Object.entries(digests)) {
     if (state.rows[key] === undefined) continue
     state.repaired[key] = digest

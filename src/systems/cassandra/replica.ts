@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { MessageOf, Mutation } from './messages.ts'
+import type { Messages, Mutation } from './messages.ts'
 import { digestOf, emptyRow, lastDeleted, merged, type Row, withoutTombstones } from './rows.ts'
 import { type CassandraNode, type Ctx, layoutOf } from './state.ts'
 
@@ -64,7 +64,7 @@ export function write(state: CassandraNode, { request, epoch, key, row }: Mutati
   ctx.reply({ type: 'mutated', request })
 }
 
-export function read(state: CassandraNode, message: MessageOf<'read'>, ctx: Ctx): void {
+export function read(state: CassandraNode, message: Messages['read'], ctx: Ctx): void {
   const { request, epoch, key, isDigest } = message
   if (!isOfRing(state, epoch, ctx)) return
   const row = state.rows[key] ?? emptyRow
@@ -72,7 +72,7 @@ export function read(state: CassandraNode, message: MessageOf<'read'>, ctx: Ctx)
 }
 
 /** What was kept for this node while it was away; by now others may have the key. */
-export function takeHint(state: CassandraNode, { hint, key, row }: MessageOf<'hint'>, ctx: Ctx): void {
+export function takeHint(state: CassandraNode, { hint, key, row }: Messages['hint'], ctx: Ctx): void {
   if (state.ring === null) return
   const { natural, pending } = layoutOf(state.ring, ctx).replicasOf(key)
   if (natural.includes(ctx.self) || pending.includes(ctx.self)) keep(state, key, row, ctx)

@@ -8,7 +8,7 @@ import type {
   CassandraMessage,
   Done,
   Heartbeat,
-  MessageOf,
+  Messages,
   PaxosRegisters,
   Promised,
   Proposal,
@@ -120,7 +120,7 @@ export interface Reading {
 /** A lightweight transaction under way. */
 export interface Proposing {
   readonly type: 'propose'
-  readonly statement: MessageOf<'select'> | MessageOf<'update'>
+  readonly statement: Messages['select'] | Messages['update']
   readonly caller: Caller
   ballot: Ballot
   /** `back-off` when another coordinator has been promised more. */

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import { compareBallots } from '../../protocols/paxos/ballot.ts'
-import type { MessageOf, PaxosRegisters } from './messages.ts'
+import type { Messages, PaxosRegisters } from './messages.ts'
 import { keep } from './replica.ts'
 import { isSystemKey } from './ring.ts'
 import { type CassandraNode, type Ctx, layoutOf } from './state.ts'
@@ -33,7 +33,7 @@ function keysGained(state: CassandraNode, to: NodeId, ctx: Ctx): readonly string
   })
 }
 
-export function takeStream(state: CassandraNode, message: MessageOf<'stream'>, ctx: Ctx): boolean {
+export function takeStream(state: CassandraNode, message: Messages['stream'], ctx: Ctx): boolean {
   const { epoch, rows, paxos } = message
   if (epoch !== state.ring?.epoch) return false
   for (const [key, row] of Object.entries(rows)) keep(state, key, row, ctx)

@@ -3,7 +3,7 @@ import { ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
 import { isMet, needsOf } from './consistency.ts'
-import type { Answer, MessageOf, Proposal, SerialConsistency } from './messages.ts'
+import type { Answer, Messages, Proposal, SerialConsistency } from './messages.ts'
 import { ANY_RING } from './replica.ts'
 import { isSystemKey } from './ring.ts'
 import { type Columns, emptyRow, merged, type Row, updateOf, valuesOf } from './rows.ts'
@@ -97,7 +97,7 @@ function awaiting(
   return compareBallots(ballot, expected) === 0 ? proposing : null
 }
 
-export function promised(state: CassandraNode, message: MessageOf<'paxosPromise'>, ctx: Ctx): void {
+export function promised(state: CassandraNode, message: Messages['paxosPromise'], ctx: Ctx): void {
   const proposing = awaiting(state, message, 'prepare')
   if (proposing === null) return
   const { accepted, committed, row } = message
@@ -169,7 +169,7 @@ function propose(
   ctx.broadcast({ type: 'paxosPropose', request: name, epoch, key: statement.key, proposal }, sentTo)
 }
 
-export function accepted(state: CassandraNode, message: MessageOf<'paxosAccepted'>, ctx: Ctx): void {
+export function accepted(state: CassandraNode, message: Messages['paxosAccepted'], ctx: Ctx): void {
   const proposing = awaiting(state, message, 'propose')
   if (proposing === null) return
   if (!isEnough(proposing, ctx)) {
@@ -204,7 +204,7 @@ function sendCommit(
   ctx.broadcast({ type: 'paxosCommit', request: name, epoch, key: statement.key, proposal }, lacking)
 }
 
-export function committed(state: CassandraNode, message: MessageOf<'paxosCommitted'>, ctx: Ctx): void {
+export function committed(state: CassandraNode, message: Messages['paxosCommitted'], ctx: Ctx): void {
   const proposing = awaiting(state, message, 'commit')
   if (proposing === null || !isEnough(proposing, ctx)) return
   if (proposing.result === null) prepare(state, message.request, proposing, ctx)
@@ -212,7 +212,7 @@ export function committed(state: CassandraNode, message: MessageOf<'paxosCommitt
 }
 
 /** Somebody else has been promised more: it gets some time, and then it is tried again. */
-export function rejected(state: CassandraNode, message: MessageOf<'paxosRejected'>, ctx: Ctx): void {
+export function rejected(state: CassandraNode, message: Messages['paxosRejected'], ctx: Ctx): void {
   const { request, promised: other } = message
   const proposing = awaiting(state, message, 'prepare') ?? awaiting(state, message, 'propose')
   if (proposing === null) return

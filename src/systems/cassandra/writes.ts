@@ -1,7 +1,7 @@
 import type { NodeId } from '../../node/context.ts'
 import { isMet, needsOf } from './consistency.ts'
 import { hint } from './hints.ts'
-import type { Answer, MessageOf } from './messages.ts'
+import type { Answer, Messages } from './messages.ts'
 import { type Row, updateOf } from './rows.ts'
 import {
   answer,
@@ -18,7 +18,7 @@ import {
 /** Any node coordinates any write: it goes to all replicas, and returns when as many have it as its consistency level says. */
 export function coordinateWrite(
   state: CassandraNode,
-  statement: MessageOf<'update'> | MessageOf<'delete'>,
+  statement: Messages['update'] | Messages['delete'],
   ctx: Ctx,
 ): void {
   const { key, consistency, timestamp = nextTimestamp(state, ctx) } = statement

@@ -41,12 +41,12 @@ export interface CheckpointModel {
 }
 
 type Replica = CheckpointModel['replicas'][number]
-type Settings = ReturnType<typeof settingsOf>
+type Settings = ReturnType<typeof resolveModelOptions>
 
 const blank = { executed: 0, lease: 0, reported: 0, turn: 'none' } as const
 const checked = is.settings({ replicas: is.integer(3), leases: is.integer(2), bug: is.nullable(is.name()) })
 
-function settingsOf(options: CheckpointModelOptions = {}) {
+function resolveModelOptions(options: CheckpointModelOptions = {}) {
   const { bug, ...sizes } = checked(options, 'checkpointModel')
   return { ...sizes, rules: withBug(rules, checkpointLeaseBugs, bug ?? undefined) }
 }
@@ -137,7 +137,7 @@ export const checkpointModel: NodeFactory<CheckpointModel, CheckpointModelOption
     }),
     stepsOf,
   ),
-  settingsOf,
+  resolveModelOptions,
 )
 
 /** In the model, no two replicas believe at the same time that they may take a checkpoint. */

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Chubby with one rule broken, by the names that the option `bug` of cells and clients takes. */
@@ -45,5 +45,4 @@ export const chubbyBugs = {
 /** The names of the planted bugs of Chubby. */
 export type ChubbyBug = keyof typeof chubbyBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, chubbyBugs, bug)
+export const selectRules = createRuleSelector(rules, chubbyBugs)

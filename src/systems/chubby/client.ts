@@ -6,7 +6,7 @@ import type {
   ChubbyMessage,
   FileRequest,
   Granted,
-  MessageOf,
+  Messages,
   Notice,
   Outcome,
   Path,
@@ -188,7 +188,7 @@ function isBehind(request: FileRequest, number: number, calls: ChubbyClient['cal
   )
 }
 
-function returned(state: ChubbyClient, message: MessageOf<'returned'>, ctx: Ctx): void {
+function returned(state: ChubbyClient, message: Messages['returned'], ctx: Ctx): void {
   checkLease(state, ctx)
   const { session, number, outcome, isCacheable } = message
   const pending = state.calls[number]
@@ -244,7 +244,7 @@ function sendKeepAlive({ session, master, epoch, heard }: ChubbyClient, ctx: Ctx
     ctx.send(master, { type: 'keepAlive', session, epoch, sent: ctx.steadyNow, heard })
 }
 
-function followMaster(state: ChubbyClient, { master, epoch }: MessageOf<'master'>, ctx: Ctx): void {
+function followMaster(state: ChubbyClient, { master, epoch }: Messages['master'], ctx: Ctx): void {
   if (epoch < state.epoch) return
   state.isAnswered = true
   const isNew = epoch > state.epoch
@@ -253,7 +253,7 @@ function followMaster(state: ChubbyClient, { master, epoch }: MessageOf<'master'
   else if (isNew) sendAll(state, ctx)
 }
 
-function sessionOpened(state: ChubbyClient, message: MessageOf<'sessionOpened'>, ctx: Ctx): void {
+function sessionOpened(state: ChubbyClient, message: Messages['sessionOpened'], ctx: Ctx): void {
   const { session, epoch, granted } = message
   // One that was asked for twice ends by itself.
   if (state.session !== null || epoch !== state.epoch) return
@@ -263,7 +263,7 @@ function sessionOpened(state: ChubbyClient, message: MessageOf<'sessionOpened'>,
 }
 
 /** A KeepAlive is answered: the session lives on, and the next goes out at once (§2.8). */
-function kept(state: ChubbyClient, message: MessageOf<'kept'>, ctx: Ctx): void {
+function kept(state: ChubbyClient, message: Messages['kept'], ctx: Ctx): void {
   const { session, epoch, granted, notices } = message
   if (session !== state.session || epoch !== state.epoch) return
   state.isAnswered = true

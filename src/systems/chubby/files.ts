@@ -1,13 +1,13 @@
 import { mayDo } from './access.ts'
 import { changeAlone, mayCache, usageOf } from './caches.ts'
 import { childrenOf, isValid, locked, refusalBy } from './database.ts'
-import type { MessageOf, Outcome, Path, RequestOf, SessionId, Stat } from './messages.ts'
+import type { Messages, Outcome, Path, RequestOf, SessionId, Stat } from './messages.ts'
 import { isOfLock } from './requests.ts'
 import { keepSession, tell } from './sessions.ts'
 import type { Call, Cell, Purpose } from './state.ts'
 
 /** A client asks for something: the master reads for itself, and changes go through the log. */
-export function serve(cell: Cell, message: MessageOf<'call'>): void {
+export function serve(cell: Cell, message: Messages['call']): void {
   const { master, ctx } = cell
   const { session, number, waiting, instance, request, sequencer } = message
   const lease = master.sessions[session]
@@ -54,16 +54,16 @@ function isKept(type: string, outcome: Outcome): boolean {
 }
 
 function asRuled(
-  request: MessageOf<'call'>['request'],
+  request: Messages['call']['request'],
   { lockDelay }: Cell['ctx']['options']['rules'],
-): MessageOf<'call'>['request'] {
+): Messages['call']['request'] {
   return (request.type === 'acquire' || request.type === 'tryAcquire') && request.lockDelay !== undefined
     ? { ...request, lockDelay: lockDelay(request.lockDelay) }
     : request
 }
 
 /** The answer to a request that changes nothing; `null` for others. */
-function answerByReading(cell: Cell, { session, instance, request }: MessageOf<'call'>): Outcome | null {
+function answerByReading(cell: Cell, { session, instance, request }: Messages['call']): Outcome | null {
   const { database } = cell
   const { path } = request
   const file = database.files[path]

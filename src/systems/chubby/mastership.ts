@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import { forget } from './caches.ts'
 import { beginLockDelays, close, discardUnopened } from './files.ts'
-import type { MessageOf, Notice, SessionId } from './messages.ts'
+import type { Messages, Notice, SessionId } from './messages.ts'
 import { answerInTime, holdKeepAlive, keepSession, tell } from './sessions.ts'
 import type { Cell, Master } from './state.ts'
 
@@ -47,7 +47,7 @@ export function takeOver(cell: Cell): void {
 }
 
 /** A client keeps its session alive, and so says what it has heard. */
-export function keepAlive(cell: Cell, message: MessageOf<'keepAlive'>): void {
+export function keepAlive(cell: Cell, message: Messages['keepAlive']): void {
   const { session } = message
   const lease = cell.master.sessions[session]
   if (lease === undefined) {

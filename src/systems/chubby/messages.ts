@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 
 /** The name of a file or directory, such as `/ls/local/leader`. */
 export type Path = string
@@ -146,6 +146,6 @@ export type MasterMessage =
 
 export type ChubbyMessage = ClientMessage | MasterMessage
 
-export type MessageOf<Type extends ChubbyMessage['type']> = Extract<ChubbyMessage, { readonly type: Type }>
+export type Messages = MessagesByType<ChubbyMessage>
 
 export type RequestOf<Type extends FileRequest['type']> = Extract<FileRequest, { readonly type: Type }>

@@ -3,7 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { validateDriftBound } from '../../problems/leases.ts'
-import { type ChubbyBug, rulesWith } from './bugs.ts'
+import { type ChubbyBug, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
 interface CommonOptions {
@@ -62,7 +62,7 @@ export function cellSettings(options: ChubbyOptions): CellSettings {
     masterLease: options.masterLease ?? seconds(2),
     sweepAfter: options.sweepAfter ?? seconds(60),
     driftBound: options.driftBound ?? 10_000,
-    rules: rulesWith(options.bug),
+    rules: selectRules(options.bug),
   }
   if (settings.longLease < lease)
     throw invalid(
@@ -76,7 +76,7 @@ export const clientShape: is.Shape<ChubbyClientOptions> = {
   gracePeriod: is.time(),
   retryEvery: is.time(),
   driftBound: validateDriftBound,
-  bug: (bug) => rulesWith(bug as string),
+  bug: (bug) => selectRules(bug as string),
 }
 
 const checkClientOptions = is.options<ChubbyClientOptions>(clientShape, ['cell'])
@@ -89,6 +89,6 @@ export function clientSettings(options: ChubbyClientOptions): ClientSettings {
     gracePeriod: options.gracePeriod ?? seconds(45),
     retryEvery: options.retryEvery ?? ms(500),
     driftBound: options.driftBound ?? 10_000,
-    rules: rulesWith(options.bug),
+    rules: selectRules(options.bug),
   }
 }

@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { MessageOf, Notice, SessionId } from './messages.ts'
+import type { Messages, Notice, SessionId } from './messages.ts'
 import type { Cell, Lease, Master } from './state.ts'
 
 /** What a notice says, without its number. */
@@ -37,7 +37,7 @@ function grant(master: Master, session: SessionId, until: Micros): void {
 export function holdKeepAlive(
   { ctx }: Cell,
   lease: Lease,
-  { sent, heard }: MessageOf<'keepAlive'>,
+  { sent, heard }: Messages['keepAlive'],
 ): readonly Notice[] {
   lease.keepAlive = { caller: ctx.caller, sent, since: ctx.steadyNow }
   const acknowledged = lease.notices.filter(({ number }) => number <= heard)

@@ -1,5 +1,5 @@
 import { identical } from '../../data/equal.ts'
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Replicated data types with one rule broken, by the names that the option `bug` takes. */
@@ -46,5 +46,4 @@ export const crdtBugs = {
 /** The names of the planted bugs of replicated data. */
 export type CrdtBug = keyof typeof crdtBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, crdtBugs, bug)
+export const selectRules = createRuleSelector(rules, crdtBugs)

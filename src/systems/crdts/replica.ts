@@ -10,7 +10,7 @@ import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode, type NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { type CrdtBug, rulesWith } from './bugs.ts'
+import { type CrdtBug, selectRules } from './bugs.ts'
 import type { KnownUpdate, ReplicatedType, Tally } from './replicated-type.ts'
 import type { Rules } from './rules.ts'
 
@@ -145,11 +145,11 @@ const checkOptions = is.options<CrdtOptions>(
 )
 
 /** A replica of a conflict-free replicated data type; all of a scenario replicate the same data. */
-export const crdtReplica: NodeFactory<CrdtReplica, CrdtOptions> = configured(replica, settingsOf)
+export const crdtReplica: NodeFactory<CrdtReplica, CrdtOptions> = configured(replica, resolveCrdtOptions)
 
-function settingsOf(options: CrdtOptions): Settings {
+function resolveCrdtOptions(options: CrdtOptions): Settings {
   const { data, gossipEvery = ms(50), deltas = true, bug } = checkOptions(options, 'crdtReplica()')
-  return { data, gossipEvery, deltas, rules: rulesWith(bug) }
+  return { data, gossipEvery, deltas, rules: selectRules(bug) }
 }
 
 function typeOf({ options: { data, rules } }: Ctx): AnyReplicatedType {

@@ -14,7 +14,7 @@ import {
   type Timeout,
 } from './client/state.ts'
 import { advance, dropNode, open, pipelineAck, takeResult } from './client/writing.ts'
-import { type MessageOf, sizes } from './messages.ts'
+import { type Messages, sizes } from './messages.ts'
 import { ackTimeout, checkPath, recordsShape } from './options.ts'
 import {
   done,
@@ -155,7 +155,7 @@ function useFile(state: HdfsClient, request: RequestOf<'write' | 'hflush' | 'clo
   advance(state, output, ctx)
 }
 
-function nameNodeReply(state: HdfsClient, reply: MessageOf<'nameNodeReply'>, ctx: Ctx): void {
+function nameNodeReply(state: HdfsClient, reply: Messages['nameNodeReply'], ctx: Ctx): void {
   const pending = settled(state, reply, ctx)
   if (!pending?.asker) return
   const { call, asker } = pending

@@ -11,7 +11,7 @@ import { isFree } from './name-node/directories.ts'
 import { nameNodeWith } from './name-node/name-node.ts'
 import { change, emptyNamespace, type Namespace, nextBlock, nextFile } from './name-node/namespace.ts'
 import type { NameNode } from './name-node/state.ts'
-import { type ExistingFile, type HdfsOptions, type Settings, settingsOf } from './options.ts'
+import { type ExistingFile, type HdfsOptions, resolveHdfsOptions, type Settings } from './options.ts'
 import { chooseTargets } from './placement.ts'
 import type { HdfsClientOptions } from './requests.ts'
 
@@ -33,7 +33,7 @@ export interface HdfsCluster<Id extends NodeId = NodeId, Standby extends boolean
 export function hdfsCluster<const Id extends NodeId, const Standby extends boolean = false>(
   options: HdfsOptions<Id, Standby>,
 ): HdfsCluster<Id, Standby> {
-  const settings = settingsOf(options)
+  const settings = resolveHdfsOptions(options)
   const { nameNodes, journalNodes, dataNodes, packetSize, heartbeat, timeout, softLimit } = settings
   const image = emptyNamespace()
   const random = new Random(`hdfs/${options.layout ?? 1}`)

@@ -1,6 +1,6 @@
 import type { Bytes } from '../../kernel/bytes.ts'
 import type { Disconnected } from '../../node/connection.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { Sizes } from '../../node/sizes.ts'
 import { type Block, type BlockId, bytesOf, type Packet } from './blocks.ts'
 import type { Edit, FileId, Namespace } from './name-node/namespace.ts'
@@ -174,7 +174,7 @@ export type HdfsMessage =
   | JournalReply
   | { readonly type: 'putImage'; readonly image: Namespace }
 
-export type MessageOf<Type extends HdfsMessage['type']> = Extract<HdfsMessage, { readonly type: Type }>
+export type Messages = MessagesByType<HdfsMessage>
 
 const header = 64
 

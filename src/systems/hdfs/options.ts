@@ -145,7 +145,7 @@ const checkOptions = is.options<HdfsOptions>({
 })
 
 /** @throws UsageError for options that make no sense. */
-export function settingsOf(options: HdfsOptions): Settings {
+export function resolveHdfsOptions(options: HdfsOptions): Settings {
   checkOptions(options, 'hdfsCluster()')
   const rackOf = racksOfNodes(options.racks)
   const { racks, standby, replication = 3, blockSize = megabytes(128), checkpointEdits = 1_000_000 } = options

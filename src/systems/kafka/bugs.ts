@@ -126,6 +126,6 @@ export const assignorBugs: readonly string[] = [
 ] satisfies KafkaBug[]
 
 /** The rules of a variant, with the bug of that name. */
-export function rulesWith(bug: KafkaBug | undefined, variant: ReplicationVariant = 'kip-966'): Rules {
+export function selectKafkaRules(bug: KafkaBug | undefined, variant: ReplicationVariant = 'kip-966'): Rules {
   return withBug<Rules>({ ...rules, ...variants[variant] }, kafkaBugs, bug)
 }

@@ -3,7 +3,7 @@ import { broker } from './broker/broker.ts'
 import type { KafkaBroker } from './broker/state.ts'
 import { controller } from './controller/controller.ts'
 import type { KafkaController } from './controller/state.ts'
-import { type KafkaOptions, settingsOf } from './options.ts'
+import { type KafkaOptions, resolveKafkaOptions } from './options.ts'
 
 /**
  * The nodes of a cluster: controllers `c1`, `c2`, … and brokers `b1`, `b2`, ….
@@ -13,7 +13,7 @@ export function kafka<const Brokers extends number = 3, const Controllers extend
   options: KafkaOptions<Brokers, Controllers>,
 ): ReturnType<typeof cluster<KafkaController, Controllers, 'c'>> &
   ReturnType<typeof cluster<KafkaBroker, Brokers, 'b'>> {
-  const settings = settingsOf(options)
+  const settings = resolveKafkaOptions(options)
   return {
     ...cluster(settings.controllers.length as Controllers, controller(settings), 'c'),
     ...cluster(settings.brokers.length as Brokers, broker(settings), 'b'),

@@ -1,5 +1,5 @@
 import type { Disconnected } from '../../node/connection.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { Entry, Log, Position } from './log/log.ts'
 import type { LogStart } from './log/partition-log.ts'
 import type { PartitionState } from './metadata.ts'
@@ -105,4 +105,4 @@ export type Message =
   | KafkaApplicationMessage
   | Disconnected
 
-export type MessageOf<Type extends Message['type']> = Extract<Message, { readonly type: Type }>
+export type Messages = MessagesByType<Message>

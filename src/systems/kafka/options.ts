@@ -3,7 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { withoutUndefined } from '../../options/defaults.ts'
 import { invalid } from '../../options/messages.ts'
-import { assignorBugs, type KafkaBug, kafkaBugs, rulesWith } from './bugs.ts'
+import { assignorBugs, type KafkaBug, kafkaBugs, selectKafkaRules } from './bugs.ts'
 import { checkName } from './names.ts'
 import { type PartitionCounts, topicOf } from './partitions.ts'
 import { type ReplicationVariant, type Rules, variants } from './rules.ts'
@@ -90,7 +90,7 @@ export interface Settings extends Readonly<typeof usualTimes> {
 }
 
 /** @throws UsageError for options that make no sense. */
-export function settingsOf(options: KafkaOptions): Settings {
+export function resolveKafkaOptions(options: KafkaOptions): Settings {
   const {
     topics,
     brokers: brokerCount = 3,
@@ -146,7 +146,7 @@ export function settingsOf(options: KafkaOptions): Settings {
     heartbeatInterval: Math.ceil((times.sessionTimeout * 2) / 9),
     groupHeartbeatInterval: Math.ceil(times.groupSessionTimeout / 9),
     backoff: Math.ceil(times.fetchWait / 5),
-    rules: rulesWith(bug, replication),
+    rules: selectKafkaRules(bug, replication),
   }
 }
 

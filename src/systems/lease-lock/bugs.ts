@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 const violates = 'mutual exclusion at the store'
@@ -23,5 +23,4 @@ export const leaseLockBugs = {
 /** The names of the planted bugs of lease locks. */
 export type LeaseLockBug = keyof typeof leaseLockBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, leaseLockBugs, bug)
+export const selectRules = createRuleSelector(rules, leaseLockBugs)

@@ -5,8 +5,8 @@ import { defineNode, type NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { sureLength, validateDriftBound } from '../../problems/leases.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
-import { type LeaseLockBug, rulesWith } from './bugs.ts'
-import type { LeaseMessage, MessageOf } from './messages.ts'
+import { type LeaseLockBug, selectRules } from './bugs.ts'
+import type { LeaseMessage, Messages } from './messages.ts'
 import type { Rules } from './rules.ts'
 
 /** How a client of lease locks is set up. */
@@ -117,7 +117,7 @@ export const leaseLock: NodeFactory<LeaseLock, LeaseLockOptions> = configured(
     const { servers, ttl = seconds(10), driftBound = 10_000, bug } = checkOptions(options, 'leaseLock()')
     const lease = sureLength(ttl, driftBound)
     const renewEvery = is.time()(options.renewEvery ?? Math.ceil(lease / 10), 'leaseLock({ renewEvery })')
-    return { servers, lease, renewEvery, rules: rulesWith(bug) }
+    return { servers, lease, renewEvery, rules: selectRules(bug) }
   },
 )
 
@@ -136,7 +136,7 @@ function renew(state: LeaseLock, ctx: Ctx, name: string): void {
 }
 
 /** A lease counts from when it was asked for: the servers count from later. */
-function renewed(state: LeaseLock, { owner, sent, token }: MessageOf<'renewed'>, ctx: Ctx): void {
+function renewed(state: LeaseLock, { owner, sent, token }: Messages['renewed'], ctx: Ctx): void {
   const found = Object.entries(state.wanted).find(([, wanted]) => wanted.owner === owner)
   if (found === undefined) return
   const [name, wanted] = found

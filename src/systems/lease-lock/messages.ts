@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 
 /** What a client and the servers of a lease lock say to each other. */
 export type LeaseMessage =
@@ -10,4 +10,4 @@ export type LeaseMessage =
   | { readonly type: 'renewed'; readonly owner: string; readonly sent: Micros; readonly token: number | null }
   | { readonly type: 'notLeading'; readonly leader: NodeId | null }
 
-export type MessageOf<Type extends LeaseMessage['type']> = Extract<LeaseMessage, { readonly type: Type }>
+export type Messages = MessagesByType<LeaseMessage>

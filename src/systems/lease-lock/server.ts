@@ -8,8 +8,8 @@ import type { LogResponse } from '../../problems/replicated-log.ts'
 import type { RaftOptions } from '../../protocols/raft/options.ts'
 import { raft } from '../../protocols/raft/raft.ts'
 import type { Server } from '../../protocols/raft/state.ts'
-import { type LeaseLockBug, rulesWith } from './bugs.ts'
-import type { LeaseMessage, MessageOf } from './messages.ts'
+import { type LeaseLockBug, selectRules } from './bugs.ts'
+import type { LeaseMessage, Messages } from './messages.ts'
 import { lockQueues, type Place, placeOf, type QueueCommand, type Queues } from './queues.ts'
 import type { Rules } from './rules.ts'
 
@@ -110,7 +110,7 @@ export const leaseServer: NodeFactory<LeaseServer, LeaseServerOptions> = configu
       bug,
       ...options
     } = checkOptions(given, 'leaseServer()')
-    return { ttl, lookEvery, raft: { ...options, machine: lockQueues }, rules: rulesWith(bug) }
+    return { ttl, lookEvery, raft: { ...options, machine: lockQueues }, rules: selectRules(bug) }
   },
 )
 
@@ -119,7 +119,7 @@ function queuesOf(state: LeaseServer): Queues {
   return log.at(state).replica.machine as Queues
 }
 
-function renew(state: LeaseServer, { name, owner, sent }: MessageOf<'renew'>, ctx: Ctx): void {
+function renew(state: LeaseServer, { name, owner, sent }: Messages['renew'], ctx: Ctx): void {
   const { reign } = state
   if (reign === null) {
     const { role } = log.at(state)

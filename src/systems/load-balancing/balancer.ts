@@ -2,8 +2,8 @@ import { configured } from '../../node/configured.ts'
 import { defineNode, type NodeFactory } from '../../node/definition.ts'
 import { beginLife } from '../../problems/request-ids.ts'
 import { checkHealth, endEjection, passCheck, sweep, watchForOutlier } from './health.ts'
-import type { MessageOf, Refusal, ServingMessage } from './messages.ts'
-import { type BalancerOptions, type BalancerSettings, settingsOf } from './options.ts'
+import type { Messages, Refusal, ServingMessage } from './messages.ts'
+import { type BalancerOptions, type BalancerSettings, resolveBalancerOptions } from './options.ts'
 import { backoffOf, countOutcome, halveThrottle, throttles } from './overload.ts'
 import { choose } from './policies.ts'
 import { rotationOf, validateSites } from './rotation.ts'
@@ -80,7 +80,7 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = configured(
       halfLife: halveThrottle,
     },
   }),
-  settingsOf,
+  resolveBalancerOptions,
 )
 
 /** Sends a request to a server, or says why not. */
@@ -145,7 +145,7 @@ function refuse({ caller, id }: Forwarded, reason: Refusal, isFinal: boolean, ct
   ctx.replyTo(caller, { type: 'reject', id, reason, isFinal })
 }
 
-function scaleTo(state: Balancer, { version, servers }: MessageOf<'scaleTo'>, ctx: Ctx): void {
+function scaleTo(state: Balancer, { version, servers }: Messages['scaleTo'], ctx: Ctx): void {
   if (version > state.version) {
     state.version = version
     state.servers = [...servers]

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import type { Balancer, Ctx } from './state.ts'
 import type { Upstream } from './upstream.ts'
 
@@ -19,7 +19,7 @@ export function checkHealth(state: Balancer, ctx: Ctx): void {
   ctx.after(ctx.options.healthChecks!.every, 'healthCheck')
 }
 
-export function passCheck(state: Balancer, { round, load }: MessageOf<'healthy'>, ctx: Ctx): void {
+export function passCheck(state: Balancer, { round, load }: Messages['healthy'], ctx: Ctx): void {
   const upstream = state.upstreams[ctx.from]
   if (round !== state.healthRound || !upstream?.owesCheck) return
   upstream.owesCheck = false

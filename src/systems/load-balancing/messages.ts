@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../node/context.ts'
 
 /** Why a request was not served. */
 export type Refusal = 'error' | 'overloaded' | 'timed out' | 'no server' | 'breaker open' | 'throttled'
@@ -20,4 +20,4 @@ export type ServingMessage =
   /** `awaited`: former servers whose answers the balancer still waits for. */
   | { type: 'scaled'; version: number; awaited: readonly NodeId[] }
 
-export type MessageOf<Type> = Extract<ServingMessage, { type: Type }>
+export type Messages = MessagesByType<ServingMessage>

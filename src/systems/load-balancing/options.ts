@@ -104,7 +104,7 @@ const checked = is.settings({
 })
 
 /** The options with what was left open. @throws UsageError for those that make no sense. */
-export function settingsOf(options: BalancerOptions) {
+export function resolveBalancerOptions(options: BalancerOptions) {
   const { bug, ...settings } = checked(options, 'balancer')
   const { servers, weights, policy, retry, budget, spillBelow, panicBelow } = settings
   const known = new Set(servers)
@@ -134,7 +134,7 @@ export function settingsOf(options: BalancerOptions) {
   }
 }
 
-export type BalancerSettings = ReturnType<typeof settingsOf>
+export type BalancerSettings = ReturnType<typeof resolveBalancerOptions>
 
 /** A ring is no plain data, and follows from its servers alone: the last one is kept beside the state. */
 function ringsBy(weights: Readonly<Record<NodeId, number>>): (servers: readonly NodeId[]) => RingPlacement {

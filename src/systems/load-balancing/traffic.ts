@@ -43,12 +43,12 @@ const checked = is.settings({
   skew: is.oneOf([0, 1, 2], 0),
 })
 
-function settingsOf(options: TrafficOptions) {
+function resolveTrafficOptions(options: TrafficOptions) {
   const settings = checked(options, 'traffic')
   return { ...settings, drawKey: keyChooser(settings) }
 }
 
-type Settings = ReturnType<typeof settingsOf>
+type Settings = ReturnType<typeof resolveTrafficOptions>
 type Timeout = 'arrival' | 'second'
 type Ctx = Context<ServingMessage, Settings, Timeout>
 
@@ -115,7 +115,7 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = configured(
       },
     },
   }),
-  settingsOf,
+  resolveTrafficOptions,
 )
 
 /** Deadlines pass in the order of ids, so no request needs a timer. */

@@ -2,8 +2,8 @@ import { seconds } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Attempt, Scheduler } from '../../protocols/scheduling/state.ts'
 import { hold, kill, setStatus, shun } from '../../protocols/scheduling/task-sets.ts'
-import type { MessageOf, StoredInput } from '../batch/messages.ts'
-import { rulesWith } from './bugs.ts'
+import type { Messages, StoredInput } from '../batch/messages.ts'
+import { selectRules } from './bugs.ts'
 import type { Ctx, MapReduceMaster, RunningJob } from './state.ts'
 
 /** The master's side of the shuffle: it tells reducers where map output is, and has it made again when it is lost. */
@@ -62,7 +62,7 @@ function rerun(scheduler: Scheduler, run: RunningJob, map: number, ctx: Ctx): vo
 }
 
 export function workerLost({ scheduler, running }: MapReduceMaster, worker: NodeId, ctx: Ctx): void {
-  if (!rulesWith(ctx.options.bug).rerunsMapsOfLostWorkers()) return
+  if (!selectRules(ctx.options.bug).rerunsMapsOfLostWorkers()) return
   for (const run of Object.values(running))
     if (run.sets.map in scheduler.sets)
       for (const [map, output] of run.mapOutputs.entries())
@@ -72,7 +72,7 @@ export function workerLost({ scheduler, running }: MapReduceMaster, worker: Node
 export function fetchFailed(
   { scheduler, running }: MapReduceMaster,
   reducer: Attempt,
-  { inputs }: MessageOf<'fetchFailed'>,
+  { inputs }: Messages['fetchFailed'],
   ctx: Ctx,
 ): void {
   const run = running[reducer.job]!
@@ -89,7 +89,7 @@ export function fetchFailed(
   }
   const shuffling = shufflers(scheduler, run).length
   for (const map of maps) {
-    if (!rulesWith(ctx.options.bug).isUnfetchable(++run.mapOutputs[map]!.failedFetches, shuffling)) continue
+    if (!selectRules(ctx.options.bug).isUnfetchable(++run.mapOutputs[map]!.failedFetches, shuffling)) continue
     ctx.note('failed fetches are held against a map')
     shun(scheduler, scheduler.sets[run.sets.map]!, worker, 'its output cannot be fetched')
     rerun(scheduler, run, map, ctx)

@@ -12,8 +12,8 @@ import {
   partOf,
 } from '../batch/job-files.ts'
 import { bootMaster, newBatchMaster, recordOutcome } from '../batch/master-state.ts'
-import type { BatchMessage, MessageOf, Report } from '../batch/messages.ts'
-import { rulesWith } from './bugs.ts'
+import type { BatchMessage, Messages, Report } from '../batch/messages.ts'
+import { selectRules } from './bugs.ts'
 import { inputsOf, reducersOf } from './job.ts'
 import {
   fetchFailed,
@@ -41,7 +41,7 @@ function describe(state: MapReduceMaster, attempt: Attempt, ctx: Ctx): MapReduce
   const { run, phase, name, history, writesOutput } = taskOf(state, attempt, ctx)
   const part = partOf(state.outputs[job]!, attempt)
   const output = writesOutput
-    ? { ...part, temporary: rulesWith(ctx.options.bug).writesTo(part.temporary, part.path) }
+    ? { ...part, temporary: selectRules(ctx.options.bug).writesTo(part.temporary, part.path) }
     : ({ to: 'disk', id: outputId(attempt) } as const)
   const task = { name, job, attempt: id, phase, skipped: history.skipped, output }
   if (phase === 'map') {
@@ -61,7 +61,7 @@ function reported(state: MapReduceMaster, attempt: Attempt, report: Report<Count
     return
   }
   const { run, history, writesOutput } = taskOf(state, attempt, ctx)
-  if (rulesWith(ctx.options.bug).counts(history.wasCounted))
+  if (selectRules(ctx.options.bug).counts(history.wasCounted))
     run.counters = sumOf([run.counters, report.facts])
   history.wasCounted = true
   const isLast = complete(scheduler, attempt, ctx)
@@ -94,7 +94,7 @@ function advance(state: MapReduceMaster, job: number, ctx: Ctx): void {
     findSplits(state, job, inputsOf(ctx.options.jobs[job]!), ctx)
 }
 
-function begin(state: MapReduceMaster, { job, splits: found }: MessageOf<'splitsFound'>, ctx: Ctx): void {
+function begin(state: MapReduceMaster, { job, splits: found }: Messages['splitsFound'], ctx: Ctx): void {
   const { scheduler } = state
   const submission = ctx.options.jobs[job]!
   const [splits, reducers] = [found.flat(), reducersOf(submission)]
@@ -159,7 +159,7 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
       fetchFailed: master.ofAttempt(fetchFailed),
       shuffled: master.ofAttempt(({ running }, { job, id }) => delete running[job]!.shuffling[id]),
       commitPending: master.ofAttempt((state, attempt, _message, ctx) =>
-        arbitrate(state, attempt, rulesWith(ctx.options.bug).mayCommit, ctx),
+        arbitrate(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
       ),
       outputCommitted: (state, { job }, ctx) => end(state, job, null, ctx),
       filesRefused: (state, { job, error }, ctx) => end(state, job, error, ctx),

@@ -2,7 +2,7 @@ import type { NodeKind } from '../../node/definition.ts'
 import { complaintOf, type Records, recordsOf } from '../batch/records.ts'
 import { batchWorker } from '../batch/worker.ts'
 import { type BatchWorker, type Computation, newBatchWorker } from '../batch/worker-state.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { reducersOf } from './job.ts'
 import {
   BadRecord,
@@ -29,7 +29,7 @@ function run(task: MapReduceTask, records: Records, { jobs, bug }: MapReduceSett
   }
   const { pairs, counters } = mapped(job, records, task.skipped)
   const regions =
-    reducersOf(job) === 0 ? [pairs] : partitioned(job, combined(rulesWith(bug).combinerOf(job), pairs))
+    reducersOf(job) === 0 ? [pairs] : partitioned(job, combined(selectRules(bug).combinerOf(job), pairs))
   return { type: 'succeeded', regions, facts: counters, cost: records.length * (job.costPerRecord ?? 0) }
 }
 

@@ -10,7 +10,7 @@ import { type Balances, type BankInput, bank } from '../../problems/machines/ban
 import { everyOperationOf } from '../../workloads/client-progress.ts'
 import { bankWorkload } from '../../workloads/mixes.ts'
 import { type PaceOptions, paceShape, pauseDrawer } from '../../workloads/pace.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { newRouter, perform, type Router, type RoutingCtx, type RoutingOptions } from './client.ts'
 import type { RangesMessage } from './messages.ts'
 
@@ -53,7 +53,7 @@ const checkOptions = is.options<RangeBankOptions>(
     operations: is.integer(undefined, 0),
     timeout: is.time(),
     ...paceShape,
-    bug: (bug) => rulesWith(bug as string),
+    bug: (bug) => selectRules(bug as string),
   },
   ['accounts', 'driver'],
 )

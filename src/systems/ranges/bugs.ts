@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { contains } from './routes.ts'
 import { mayServe, type Rules, rules } from './rules.ts'
 
@@ -37,5 +37,4 @@ export const rangeBugs = {
 /** The names of the planted bugs of ranges. */
 export type RangeBug = keyof typeof rangeBugs
 
-/** @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, rangeBugs, bug)
+export const selectRules = createRuleSelector(rules, rangeBugs)

@@ -10,7 +10,7 @@ import { keyValueWorkload } from '../../workloads/mixes.ts'
 import { type PaceOptions, paceShape, pauseDrawer } from '../../workloads/pace.ts'
 import type { Workload } from '../../workloads/workload.ts'
 import { checkWorkload } from '../../workloads/workload.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { DataInput } from './data.ts'
 import type { RangeResponse, RangesMessage } from './messages.ts'
 import { forgetRoute, learnRoute, type Route, routeOf } from './routes.ts'
@@ -55,7 +55,7 @@ export type RoutingCtx<Options extends RoutingOptions = RoutingOptions> = Progra
 /** Does something with a key, wherever that is by now. */
 export function* perform(state: Router, ctx: RoutingCtx, input: DataInput): Wait<unknown> {
   const { driver, timeout = ms(300) } = ctx.options
-  const rules = rulesWith(ctx.options.bug)
+  const rules = selectRules(ctx.options.bug)
   const sequence = ++state.sequence
   for (;;) {
     const route = routeOf(state.routes, input.key)
@@ -83,7 +83,7 @@ function* rerouted(state: Router, route: Route, answer: RangeResponse | null, ct
     const { current } = answer
     // Where it is merged, or not the key's any more, the driver has to tell.
     if (current.version > route.version)
-      learnRoute(state.routes, { ...route, ...current }, rulesWith(ctx.options.bug))
+      learnRoute(state.routes, { ...route, ...current }, selectRules(ctx.options.bug))
     yield* ctx.sleep(ms(5))
     return
   }
@@ -126,7 +126,7 @@ const checkOptions = is.options<RangeClientOptions>(
     operations: is.integer(undefined, 0),
     timeout: is.time(),
     ...paceShape,
-    bug: (bug) => rulesWith(bug as string),
+    bug: (bug) => selectRules(bug as string),
   },
   ['driver'],
 )

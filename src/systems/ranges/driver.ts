@@ -3,7 +3,7 @@ import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { Order, RangeReport, RangesMessage, RouteRequest } from './messages.ts'
 import { learnRoute, type Route, routeOf } from './routes.ts'
 
@@ -61,7 +61,7 @@ const definition = defineNode<
   },
   on: {
     report(state, { route, keys, requests }, ctx) {
-      if (!learnRoute(state.routes, route, rulesWith(ctx.options.bug))) return
+      if (!learnRoute(state.routes, route, selectRules(ctx.options.bug))) return
       state.reports[route.id] = { keys, requests }
     },
     locate(state, { key }: RouteRequest, ctx) {
@@ -103,7 +103,7 @@ const checkOptions = is.options<PlacementDriverOptions>(
     balances: is.boolean(),
     draws: is.integer(undefined, 0),
     steps: is.list(checkStep),
-    bug: (bug) => rulesWith(bug as string),
+    bug: (bug) => selectRules(bug as string),
   },
   ['stores'],
 )

@@ -5,7 +5,7 @@ import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { validateDriftBound } from '../../problems/leases.ts'
 import type { RaftOptions } from '../../protocols/raft/options.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
 /** How a store of ranges is set up. */
@@ -52,7 +52,7 @@ const checkOptions = is.options<RangeStoreOptions>(
 )
 
 /** @throws UsageError for options that make no sense. */
-export function settingsOf(options: RangeStoreOptions): StoreSettings {
+export function resolveRangeStoreOptions(options: RangeStoreOptions): StoreSettings {
   checkOptions(options, 'rangeStore()')
   const { driver, splits = [], replicas = 3, reportEvery = ms(100), bug, ...group } = options
   const electionTimeout = group.electionTimeout ?? [ms(300), ms(600)]
@@ -60,7 +60,7 @@ export function settingsOf(options: RangeStoreOptions): StoreSettings {
     throw invalid(
       `Expected rangeStore({ splits }) to be keys in order, such as ['g', 'p'], got ${formatValue(splits)}.`,
     )
-  const rules = rulesWith(bug)
+  const rules = selectRules(bug)
   return {
     driver,
     splits,

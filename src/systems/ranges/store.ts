@@ -1,5 +1,5 @@
 import { clone } from '../../data/clone.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
+import type { Caller, Context, MessagesByType, NodeId } from '../../node/context.ts'
 import { defineNode, type NodeFactory } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
 import { parts } from '../../node/parts/part.ts'
@@ -12,7 +12,7 @@ import { raft } from '../../protocols/raft/raft.ts'
 import { beginWith } from '../../protocols/raft/snapshots.ts'
 import type { Server } from '../../protocols/raft/state.ts'
 import type { Order, RangeRequest, RangesMessage } from './messages.ts'
-import { type RangeStoreOptions, type StoreSettings, settingsOf } from './options.ts'
+import { type RangeStoreOptions, resolveRangeStoreOptions, type StoreSettings } from './options.ts'
 import { newRange, type Range, type RangeCommand, type RangeOutput, rangeMachine } from './range.ts'
 import type { Route } from './routes.ts'
 
@@ -27,7 +27,7 @@ export interface RangeStore {
 }
 
 type Ctx = Context<RangesMessage, StoreSettings, 'report' | 'bury'>
-type MessageOf<Type extends RangesMessage['type']> = Extract<RangesMessage, { readonly type: Type }>
+type Messages = MessagesByType<RangesMessage>
 
 /** Whom the answer of a group is for: a client, another store, or nobody. */
 type About = { readonly caller: Caller } | null
@@ -156,7 +156,7 @@ function askToTakeOver(source: Range, ctx: Ctx): void {
 
 const isStore = (ctx: Ctx) => (node: NodeId) => node === ctx.self || ctx.peers.includes(node)
 
-function takeOver(state: RangeStore, message: MessageOf<'takeOver'>, ctx: Ctx): void {
+function takeOver(state: RangeStore, message: Messages['takeOver'], ctx: Ctx): void {
   const { into, version, source } = message
   const absorbed = state.over[into]
   if (absorbed !== undefined)
@@ -174,7 +174,7 @@ function takeOver(state: RangeStore, message: MessageOf<'takeOver'>, ctx: Ctx): 
  * The neighbour has taken it over, or never will, as it has changed since. The answer is for one attempt: an old refusal must not end
  * a later one, which may succeed yet.
  */
-function merged(state: RangeStore, message: MessageOf<'merged'>, ctx: Ctx): void {
+function merged(state: RangeStore, message: Messages['merged'], ctx: Ctx): void {
   const { source, sourceVersion: version, isMerged } = message
   const group = led(state, source)
   if (group === null || rangeOf(group).merging === null || rangeOf(group).version !== version) return
@@ -182,7 +182,7 @@ function merged(state: RangeStore, message: MessageOf<'merged'>, ctx: Ctx): void
   propose(state, source, { type: isMerged ? 'end' : 'rollbackMerge', version }, null, ctx)
 }
 
-function rangeIsOver(state: RangeStore, { range, absorbed }: MessageOf<'rangeIsOver'>, ctx: Ctx): void {
+function rangeIsOver(state: RangeStore, { range, absorbed }: Messages['rangeIsOver'], ctx: Ctx): void {
   state.over[range] ??= absorbed
   groups.remove(state, ctx, range)
 }
@@ -257,6 +257,6 @@ const definition = defineNode<RangeStore, RangesMessage, StoreSettings, 'report'
  * @throws UsageError for options that make no sense.
  */
 export const rangeStore: NodeFactory<RangeStore, RangeStoreOptions> = Object.assign(
-  (options: RangeStoreOptions) => definition(settingsOf(options)),
+  (options: RangeStoreOptions) => definition(resolveRangeStoreOptions(options)),
   { kind: definition.kind, definition: definition.definition! },
 )

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 const violates = 'mutual exclusion at the store'
@@ -28,5 +28,4 @@ export const redlockBugs = {
 /** The names of the planted bugs of Redlock. */
 export type RedlockBug = keyof typeof redlockBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, redlockBugs, bug)
+export const selectRules = createRuleSelector(rules, redlockBugs)

@@ -4,7 +4,7 @@ import { configured } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { type RedlockBug, redlockBugs, rulesWith } from './bugs.ts'
+import { type RedlockBug, redlockBugs, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
 /** How an instance of Redlock is set up; all of it optional. */
@@ -78,7 +78,7 @@ const checkOptions = is.options<InstanceOptions>({
 /** One of the independent servers on which Redlock sets its keys. */
 export const redlockInstance = configured(instance, (options: InstanceOptions): Settings => {
   const { longestTtl = seconds(10), bug } = checkOptions(options, 'redlockInstance()')
-  return { longestTtl, rules: rulesWith(bug) }
+  return { longestTtl, rules: selectRules(bug) }
 })
 
 function timeOf(ctx: Ctx): Micros {

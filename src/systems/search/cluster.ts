@@ -1,7 +1,7 @@
 import type { NodeSpec } from '../../node/definition.ts'
 import { indexOf, type SearchDocument, statisticsOf } from './inverted-index.ts'
 import { leafWith } from './leaf.ts'
-import { type SearchOptions, settingsOf, shardOf } from './options.ts'
+import { resolveSearchOptions, type SearchOptions, shardOf } from './options.ts'
 import { propertiesOf, type SearchProperties } from './properties.ts'
 import { rootWith } from './root.ts'
 
@@ -19,7 +19,7 @@ export function searchCluster(
   options: SearchOptions,
   clients: Readonly<Record<string, NodeSpec>> = {},
 ): SearchCluster {
-  const settings = settingsOf(options)
+  const settings = resolveSearchOptions(options)
   const { leaves, shards, scoring, work } = settings
   const statistics = statisticsOf(options.documents)
   const held = leaves.map((): SearchDocument[] => [])

@@ -85,7 +85,7 @@ const checked = is.settings({
 })
 
 /** @throws UsageError for options that make no sense. */
-export function settingsOf(options: SearchOptions) {
+export function resolveSearchOptions(options: SearchOptions) {
   const { documents, bug, ...settings } = checked(options, 'searchCluster')
   const { shards, replicas, tied, hedge } = settings
   const needed = 1 + Number(tied) + Number(hedge !== null)
@@ -108,7 +108,7 @@ export function settingsOf(options: SearchOptions) {
   return { ...settings, leaves, rules: withBug(rules, searchBugs, bug ?? undefined) }
 }
 
-export type Settings = ReturnType<typeof settingsOf>
+export type Settings = ReturnType<typeof resolveSearchOptions>
 
 /** The shard of a document, from 0. */
 export const shardOf = (id: string, shards: number): number => (hashText(id) >>> 0) % shards

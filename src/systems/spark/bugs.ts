@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Spark with one rule broken, by the names that the option `bug` takes. */
@@ -44,5 +44,4 @@ export const sparkBugs = {
 /** The names of the planted bugs of Spark. */
 export type SparkBug = keyof typeof sparkBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, sparkBugs, bug)
+export const selectRules = createRuleSelector(rules, sparkBugs)

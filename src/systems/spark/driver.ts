@@ -5,9 +5,9 @@ import { type Attempt, schedulerTimeouts } from '../../protocols/scheduling/stat
 import { closeSet, complete, shun } from '../../protocols/scheduling/task-sets.ts'
 import { arbitrate, beginOutput, masterDfs, partOf } from '../batch/job-files.ts'
 import { bootMaster, newBatchMaster } from '../batch/master-state.ts'
-import type { BatchMessage, MessageOf, Report } from '../batch/messages.ts'
+import type { BatchMessage, Messages, Report } from '../batch/messages.ts'
 import { beginApplication, deliver, endAction, newRdds } from './actions.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { added } from './lineage.ts'
 import { evicted, executorLost, fetchFailed, mapOutputId } from './losses.ts'
 import { addStage, failStage, stageName, submitStages } from './stages.ts'
@@ -23,7 +23,7 @@ import {
 } from './state.ts'
 import { partitionsOf, planOf } from './task-plan.ts'
 
-function submitJob(state: SparkDriver, { job, splits }: MessageOf<'splitsFound'>, ctx: Ctx): void {
+function submitJob(state: SparkDriver, { job, splits }: Messages['splitsFound'], ctx: Ctx): void {
   const application = state.applications[job]!
   const request = sessionOf(application, ctx).request!
   const { name, rdd } = request
@@ -118,7 +118,7 @@ function takeIn(
   application.tasksRun++
   for (const name of cached) application.cached[name] = { worker, id: `${name}/${id}` }
   for (const [name, update] of Object.entries(updates)) {
-    if (rulesWith(ctx.options.bug).replacesUpdates())
+    if (selectRules(ctx.options.bug).replacesUpdates())
       application.sums = added(application.sums, application.updates[name] ?? [], -1)
     application.sums = added(application.sums, update)
     application.updates[name] = update
@@ -142,7 +142,7 @@ export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, T
     fetchFailed: master.ofAttempt(fetchFailed),
     evicted,
     commitPending: master.ofAttempt((state, attempt, _message, ctx) =>
-      arbitrate(state, attempt, rulesWith(ctx.options.bug).mayCommit, ctx),
+      arbitrate(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
     ),
     outputCommitted(state, { job, files }, ctx) {
       const application = state.applications[job]!

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Attempt } from '../../protocols/scheduling/state.ts'
 import { kill, setStatus } from '../../protocols/scheduling/task-sets.ts'
-import type { MessageOf } from '../batch/messages.ts'
+import type { Messages } from '../batch/messages.ts'
 import { endAction } from './actions.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { failStage } from './stages.ts'
 import { type Application, type Ctx, type Location, partitionOf, type SparkDriver } from './state.ts'
 
@@ -29,7 +29,7 @@ function strikeOff(
 export function executorLost(state: SparkDriver, executor: NodeId, ctx: Ctx): void {
   for (const application of Object.values(state.applications)) {
     if (!ctx.options.shuffleService) strikeOff(state, application, ({ worker }) => worker === executor)
-    if (!rulesWith(ctx.options.bug).forgetsLostCaches()) continue
+    if (!selectRules(ctx.options.bug).forgetsLostCaches()) continue
     for (const [name, { worker }] of Object.entries(application.cached)) {
       if (worker !== executor) continue
       ctx.note('a cached partition is lost')
@@ -49,7 +49,7 @@ export function evicted({ applications }: SparkDriver, { ids }: { readonly ids: 
 export function fetchFailed(
   state: SparkDriver,
   attempt: Attempt,
-  { inputs }: MessageOf<'fetchFailed'>,
+  { inputs }: Messages['fetchFailed'],
   ctx: Ctx,
 ): void {
   const application = state.applications[attempt.job]!
@@ -64,7 +64,7 @@ export function fetchFailed(
   ctx.note('a fetch fails')
   // News of output that is struck off already says nothing of what the host has made since, and costs the stage no attempt.
   if (!isRegistered(application, failed.id)) return
-  const { strikesOff } = rulesWith(ctx.options.bug)
+  const { strikesOff } = selectRules(ctx.options.bug)
   strikeOff(state, application, (output) => output.worker === worker && strikesOff(output.id, failed.id))
   if (stage.status === 'running' && ++stage.failedAttempts >= ctx.options.maxStageAttempts)
     endAction(

@@ -1,7 +1,7 @@
 import { ms } from '../../kernel/time.ts'
 import { closeSet, hold, openSet } from '../../protocols/scheduling/task-sets.ts'
 import { endAction, uncache } from './actions.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { Lineage } from './lineage.ts'
 import { type Application, type Ctx, type SparkDriver, type Stage, sessionOf } from './state.ts'
 import { planOf } from './task-plan.ts'
@@ -103,7 +103,7 @@ export function failStage({ scheduler }: SparkDriver, { job }: Application, stag
  * when the job fails, as it has delivered some of that.
  */
 function rollBack(state: SparkDriver, application: Application, shuffle: Lineage, ctx: Ctx): string[] | null {
-  const rules = rulesWith(ctx.options.bug)
+  const rules = selectRules(ctx.options.bug)
   if (shuffle.type !== 'shuffle' || !shuffle.isIndeterminate || !rules.rollsBack()) return []
   ctx.note('an indeterminate stage is rolled back')
   const { job, mapOutputs, results } = application

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** ZooKeeper with one rule broken, by the names that the option `bug` of servers and of the lock recipe takes. */
@@ -38,5 +38,4 @@ export const zookeeperBugs = {
 /** The names of the planted bugs of ZooKeeper's servers and lock recipe. */
 export type ZookeeperBug = keyof typeof zookeeperBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, zookeeperBugs, bug)
+export const selectRules = createRuleSelector(rules, zookeeperBugs)

@@ -6,7 +6,7 @@ import { defineNode, type NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import {
   isWrite,
-  type MessageOf,
+  type Messages,
   type Path,
   type SessionId,
   type WatchKind,
@@ -166,7 +166,7 @@ function connect(state: ZookeeperClient, ctx: Ctx): void {
   ctx.after(Math.ceil(state.timeout / ensemble.length), 'connect')
 }
 
-function connected(state: ZookeeperClient, { session, timeout }: MessageOf<'connected'>, ctx: Ctx): void {
+function connected(state: ZookeeperClient, { session, timeout }: Messages['connected'], ctx: Ctx): void {
   if (ctx.connection !== state.connection) return
   ctx.cancel('connect')
   state.status = 'connected'
@@ -206,7 +206,7 @@ function send({ connection }: ZookeeperClient, pending: ZookeeperClient['pending
   ctx.send(connection!, { type: 'request', xid: pending.xid, request: pending.request })
 }
 
-function answered(state: ZookeeperClient, { xid, zxid, outcome }: MessageOf<'reply'>, ctx: Ctx): void {
+function answered(state: ZookeeperClient, { xid, zxid, outcome }: Messages['reply'], ctx: Ctx): void {
   if (ctx.connection !== state.connection || state.pending[0]?.xid !== xid) return
   const { caller, request } = state.pending.shift()!
   if (isAfter(zxid, state.lastZxid)) state.lastZxid = zxid
@@ -224,7 +224,7 @@ function answered(state: ZookeeperClient, { xid, zxid, outcome }: MessageOf<'rep
   )
 }
 
-function event({ watches, connection }: ZookeeperClient, { change }: MessageOf<'event'>, ctx: Ctx): void {
+function event({ watches, connection }: ZookeeperClient, { change }: Messages['event'], ctx: Ctx): void {
   if (ctx.connection !== connection) return
   for (const kind of heardBy[change.type]) {
     const watch = watches[kind][change.path]

@@ -4,7 +4,7 @@ import { defineNode, type NodeFactory } from '../../node/definition.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
-import { rulesWith, type ZookeeperBug } from './bugs.ts'
+import { selectRules, type ZookeeperBug } from './bugs.ts'
 import {
   sessionShape,
   type ZookeeperAnswer,
@@ -112,7 +112,7 @@ export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = 
   client,
   (options: ZookeeperLockOptions) => {
     const { bug, ...session } = checkOptions(options, 'zookeeperLock()')
-    return { session, rules: rulesWith(bug) }
+    return { session, rules: selectRules(bug) }
   },
 )
 

@@ -1,5 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Connection, Disconnected } from '../../node/connection.ts'
+import type { MessagesByType } from '../../node/context.ts'
 import type { Change, Outcome } from './tree.ts'
 import type { Zxid } from './zab/history.ts'
 
@@ -108,10 +109,7 @@ export type ZookeeperMessage =
   | { readonly type: 'touch'; readonly sessions: readonly SessionId[] }
   | Disconnected
 
-export type MessageOf<Type extends ZookeeperMessage['type']> = Extract<
-  ZookeeperMessage,
-  { readonly type: Type }
->
+export type Messages = MessagesByType<ZookeeperMessage>
 
 export function isWrite(request: ZookeeperRequest): request is WriteRequest {
   return request.type !== 'getData' && request.type !== 'exists' && request.type !== 'getChildren'

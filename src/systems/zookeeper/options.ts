@@ -1,5 +1,5 @@
 import * as is from '../../options/checks.ts'
-import { rulesWith, type ZookeeperBug } from './bugs.ts'
+import { selectRules, type ZookeeperBug } from './bugs.ts'
 import type { Rules } from './rules.ts'
 import { type ZabOptions, type ZabSettings, zabSettings, zabShape } from './zab/options.ts'
 
@@ -17,5 +17,5 @@ export interface ZookeeperSettings extends Omit<ZabSettings, 'machine' | 'rules'
 export function zookeeperSettings(given: ZookeeperOptions): ZookeeperSettings {
   const { bug, ...options } = is.options<ZookeeperOptions>(zabShape)(given, 'zookeeper()')
   const { tick, initLimit, syncLimit, finalizeWait, snapCount } = zabSettings(options)
-  return { tick, initLimit, syncLimit, finalizeWait, snapCount, rules: rulesWith(bug) }
+  return { tick, initLimit, syncLimit, finalizeWait, snapCount, rules: selectRules(bug) }
 }

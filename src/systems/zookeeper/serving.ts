@@ -1,7 +1,7 @@
 import type { Connection } from '../../node/connection.ts'
 import {
   isWrite,
-  type MessageOf,
+  type Messages,
   type ReadRequest,
   type SessionId,
   type Submission,
@@ -17,7 +17,7 @@ export type Submit = (submission: Submission) => void
 /** A client comes, with a session that it has or for a new one. */
 export function welcome(
   server: ZookeeperServer,
-  { lastZxid, watches }: MessageOf<'connect'>,
+  { lastZxid, watches }: Messages['connect'],
   session: SessionId,
   { connection }: Ctx,
 ): void {
@@ -67,7 +67,7 @@ export function turnAway(
 /** What a client asks for is answered in the order in which it asked. */
 export function request(
   server: ZookeeperServer,
-  { xid, request }: MessageOf<'request'>,
+  { xid, request }: Messages['request'],
   ctx: Ctx,
   submit: Submit,
 ): void {

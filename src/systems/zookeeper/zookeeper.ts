@@ -3,7 +3,7 @@ import type { NodeId } from '../../node/context.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { defineNode } from '../../node/definition.ts'
 import { part } from '../../node/parts/part.ts'
-import type { MessageOf, Submission, ZookeeperMessage } from './messages.ts'
+import type { Messages, Submission, ZookeeperMessage } from './messages.ts'
 import { type ZookeeperOptions, type ZookeeperSettings, zookeeperSettings } from './options.ts'
 import { admit, answerWrite, clientWith, request, turnAway, welcome } from './serving.ts'
 import { begun, sessionTimeout, silentSessions, touch } from './sessions.ts'
@@ -135,7 +135,7 @@ function isLeader({ reign, leader }: ZookeeperServer): boolean {
   return reign !== null && leader === null
 }
 
-function connect(state: ZookeeperServer, message: MessageOf<'connect'>, ctx: Ctx): void {
+function connect(state: ZookeeperServer, message: Messages['connect'], ctx: Ctx): void {
   const { session, timeout, lastZxid } = message
   // It would show the client older data than another server has.
   if (state.reign === null || !ctx.options.rules.mayServe(state.lastZxid, lastZxid)) {
@@ -166,10 +166,10 @@ function connect(state: ZookeeperServer, message: MessageOf<'connect'>, ctx: Ctx
 /** The leader says whether a session lives, which comes by another server from now on. */
 function revalidated(
   state: ZookeeperServer,
-  { client, session }: MessageOf<'revalidate'>,
+  { client, session }: Messages['revalidate'],
   owner: NodeId,
   ctx: Ctx,
-): MessageOf<'revalidated'> {
+): Messages['revalidated'] {
   const timeout = state.sessions[session]?.timeout ?? null
   if (timeout !== null) state.sessions[session] = begun(timeout, owner, ctx)
   return { type: 'revalidated', client, session, timeout }
@@ -177,7 +177,7 @@ function revalidated(
 
 function admitOrTurnAway(
   state: ZookeeperServer,
-  { client: connection, session, timeout }: MessageOf<'revalidated'>,
+  { client: connection, session, timeout }: Messages['revalidated'],
   ctx: Ctx,
 ): void {
   const client = clientWith(state, session)
@@ -211,7 +211,7 @@ function accept(state: ZookeeperServer, submission: Submission, from: NodeId, ct
 /** A client whose session seems to be at another server has to come again, so that the leader knows better. */
 function notSubmitted(
   state: ZookeeperServer,
-  { session, xid, why }: MessageOf<'notSubmitted'>,
+  { session, xid, why }: Messages['notSubmitted'],
   ctx: Ctx,
 ): void {
   if (why === 'sessionExpired') {

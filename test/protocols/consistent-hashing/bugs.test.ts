@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { consistentHashingBugs, placementBugs } from '../../../src/lightcone.ts'
-import { type ConsistentHashingBug, rulesWith } from '../../../src/protocols/consistent-hashing/bugs.ts'
+import { type ConsistentHashingBug, selectRules } from '../../../src/protocols/consistent-hashing/bugs.ts'
 import { storeRules } from '../../../src/protocols/consistent-hashing/rules.ts'
 
 const names = Object.keys(consistentHashingBugs) as ConsistentHashingBug[]
@@ -25,23 +25,23 @@ describe('the planted bugs of consistent hashing', () => {
   })
 
   it('leave all rules but their own as they are', () => {
-    expect(rulesWith(null)).toBe(storeRules)
+    expect(selectRules(undefined)).toBe(storeRules)
     for (const name of names) {
       const { rules = {} } = consistentHashingBugs[name]
-      expect(rulesWith(name)).toEqual({ ...storeRules, ...rules })
+      expect(selectRules(name)).toEqual({ ...storeRules, ...rules })
     }
   })
 })
 
 describe('the rules', () => {
   it('let a replica take writes of its own view only; H2 those of earlier views too', () => {
-    const { takesWrites } = rulesWith('write-during-handoff-is-lost')
+    const { takesWrites } = selectRules('write-during-handoff-is-lost')
     expect([1, 2, 3].map((view) => storeRules.takesWrites(2, view))).toEqual([false, true, false])
     expect([1, 2, 3].map((view) => takesWrites(2, view))).toEqual([true, true, false])
   })
 
   it('have a read write back what fewer than W replicas have; Q1 never', () => {
-    const { writesBack } = rulesWith('read-without-write-back')
+    const { writesBack } = selectRules('read-without-write-back')
     expect([1, 2, 3].map((holders) => storeRules.writesBack(holders, 2))).toEqual([true, false, false])
     expect([1, 2, 3].map((holders) => writesBack(holders, 2))).toEqual([false, false, false])
   })

@@ -1,27 +1,27 @@
 import { describe, expect, it } from 'vitest'
 import { consistentHashingBugs, storeNode, UsageError } from '../../../src/lightcone.ts'
-import { type StoreOptions, settingsOf } from '../../../src/protocols/consistent-hashing/settings.ts'
+import { resolveStoreOptions, type StoreOptions } from '../../../src/protocols/consistent-hashing/settings.ts'
 
 const membership = 'membership'
 
-describe('settingsOf', () => {
+describe('resolveStoreOptions', () => {
   it('has three replicas on a hash ring and majorities as quorums unless told', () => {
-    expect(settingsOf({ membership })).toMatchObject({
+    expect(resolveStoreOptions({ membership })).toMatchObject({
       replicas: 3,
       readQuorum: 2,
       writeQuorum: 2,
       placement: 'ring',
       bug: null,
     })
-    expect(settingsOf({ membership, replicas: 5 })).toMatchObject({ readQuorum: 3, writeQuorum: 3 })
-    expect(settingsOf({ membership, replicas: 1 })).toMatchObject({ readQuorum: 1, writeQuorum: 1 })
+    expect(resolveStoreOptions({ membership, replicas: 5 })).toMatchObject({ readQuorum: 3, writeQuorum: 3 })
+    expect(resolveStoreOptions({ membership, replicas: 1 })).toMatchObject({ readQuorum: 1, writeQuorum: 1 })
   })
 
   it('refuses quorums that do not overlap, and names the bug that shows why', () => {
     expect(() => storeNode({ membership, readQuorum: 1, writeQuorum: 2 })).toThrow(
       /sum to more than the 3 replicas.*got 1 \+ 2.*quorums-do-not-overlap/,
     )
-    expect(settingsOf({ membership, readQuorum: 1, writeQuorum: 3 }).readQuorum).toBe(1)
+    expect(resolveStoreOptions({ membership, readQuorum: 1, writeQuorum: 3 }).readQuorum).toBe(1)
   })
 
   it.each<[string, StoreOptions]>([
@@ -40,8 +40,8 @@ describe('settingsOf', () => {
 
   it('knows every planted bug by name', () => {
     for (const bug of Object.keys(consistentHashingBugs))
-      expect(settingsOf({ membership, bug }).bug).toBe(bug)
-    expect(settingsOf({ membership, bug: 'quorums-do-not-overlap' })).toMatchObject({
+      expect(resolveStoreOptions({ membership, bug }).bug).toBe(bug)
+    expect(resolveStoreOptions({ membership, bug: 'quorums-do-not-overlap' })).toMatchObject({
       readQuorum: 1,
       writeQuorum: 1,
     })

@@ -14,7 +14,7 @@ import {
   simulate,
 } from '../../../src/lightcone.ts'
 import type { Entry } from '../../../src/protocols/raft/messages.ts'
-import { settingsOf } from '../../../src/protocols/raft/options.ts'
+import { resolveRaftOptions } from '../../../src/protocols/raft/options.ts'
 import { newServer, type Role } from '../../../src/protocols/raft/state.ts'
 
 const noOps = (...terms: number[]): Entry[] => terms.map((term) => ({ term, type: 'noOp' }))
@@ -40,7 +40,7 @@ function verdict(
     index,
     kind: raft.kind,
     up: true,
-    state: newServer(settingsOf({})),
+    state: newServer(resolveRaftOptions({})),
   }))
   const monitor = property.monitor(nodes)
   const sentences = steps.map(([id, state]) => {

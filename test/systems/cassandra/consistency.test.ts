@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { type Consistency, isMet, needsOf } from '../../../src/systems/cassandra/consistency.ts'
-import { settingsOf } from '../../../src/systems/cassandra/options.ts'
+import { resolveCassandraOptions } from '../../../src/systems/cassandra/options.ts'
 import { firstRing, Layout, type PlaceOf } from '../../../src/systems/cassandra/ring.ts'
 
 const hour = 3_600_000_000
 
 it('begins with the settings of the documentation', () => {
-  expect(settingsOf({})).toMatchObject({
+  expect(resolveCassandraOptions({})).toMatchObject({
     timeout: 2_000_000,
     gossipEvery: 1_000_000,
     phiThreshold: 8,

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest'
 import { type DataNode, hdfsCluster, hdfsLiveness, hdfsUser } from '../../../src/entries/hdfs.ts'
 import { at, ms, type Scenario, Simulation, scenario, seconds, wipe } from '../../../src/index.ts'
 import { Random } from '../../../src/kernel/random.ts'
-import { settingsOf } from '../../../src/systems/hdfs/options.ts'
+import { resolveHdfsOptions } from '../../../src/systems/hdfs/options.ts'
 import { chooseTargets, maxReplicasPerRack, type Wanted } from '../../../src/systems/hdfs/placement.ts'
 
-const topology = settingsOf({
+const topology = resolveHdfsOptions({
   racks: { a: ['a1', 'a2', 'a3'], b: ['b1', 'b2', 'b3'], c: ['c1', 'c2', 'c3'] },
 })
 

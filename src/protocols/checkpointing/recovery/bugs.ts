@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Recovery with one rule broken, by the names that the option `bug` of `recoverable` takes. */
@@ -15,5 +15,4 @@ export const recoveryBugs = {
 /** The names of the planted bugs of recovery. */
 export type RecoveryBug = keyof typeof recoveryBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, recoveryBugs, bug)
+export const selectRules = createRuleSelector(rules, recoveryBugs)

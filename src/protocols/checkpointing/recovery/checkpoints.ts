@@ -1,4 +1,4 @@
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import { since } from './determinants.ts'
 import type { Line } from './messages.ts'
 import { copyOfPoint, countSent, happenTo, type Point } from './point.ts'
@@ -25,7 +25,7 @@ export function takeCheckpoint(state: Recoverable, number: number, ctx: Ctx): vo
 export function keepPace(state: Recoverable, checkpoint: number, ctx: Ctx): void {
   const { checkpoints = 'uncoordinated', bug } = ctx.options
   if (checkpoints === 'uncoordinated') return
-  if (!rulesWith(bug).mustCheckpointFirst(checkpoint, numberOf(state))) return
+  if (!selectRules(bug).mustCheckpointFirst(checkpoint, numberOf(state))) return
   takeCheckpoint(state, checkpoint, ctx)
 }
 

@@ -4,7 +4,7 @@ import type { Context, NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { type Determinants, together } from './determinants.ts'
-import type { Line, MessageOf, RecoveryMessage } from './messages.ts'
+import type { Line, Messages, RecoveryMessage } from './messages.ts'
 import { type Reach, recoveryLine } from './recovery-line.ts'
 import { repeatAfter } from './state.ts'
 
@@ -23,7 +23,7 @@ export interface RecoveryCoordinator {
   line: Line | null
   checkpoint: number
   /** What they have answered: in a recovery, `null` while there is none, and as checkpoints were asked for. */
-  halted: Record<NodeId, MessageOf<'halted'>> | null
+  halted: Record<NodeId, Messages['halted']> | null
   checkpointed: Record<NodeId, readonly Reach[] | null>
   /** Who has not said that it goes on. */
   returning: NodeId[]

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../../node/context.ts'
 import type { Determinants } from './determinants.ts'
 import type { Reach } from './recovery-line.ts'
 
@@ -49,7 +49,4 @@ export type RecoveryMessage =
   /** Nobody will ever go back beyond these points. */
   | (OfEpoch & { readonly type: 'forget'; readonly events: Readonly<Record<NodeId, number>> })
 
-export type MessageOf<Type extends RecoveryMessage['type']> = Extract<
-  RecoveryMessage,
-  { readonly type: Type }
->
+export type Messages = MessagesByType<RecoveryMessage>

@@ -3,7 +3,7 @@ import { configured } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { checkInterval, checkProcess } from '../options.ts'
-import { recoveryBugs, rulesWith } from './bugs.ts'
+import { recoveryBugs, selectRules } from './bugs.ts'
 import {
   forget,
   goBack,
@@ -15,7 +15,7 @@ import {
   writeLog,
 } from './checkpoints.ts'
 import { determinantOf, together } from './determinants.ts'
-import type { MessageOf, RecoveryMessage } from './messages.ts'
+import type { Messages, RecoveryMessage } from './messages.ts'
 import { countSent, type Happening, happenTo, sentTo, startOf } from './point.ts'
 import {
   type Ctx,
@@ -81,7 +81,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
   },
   on: {
     message: whileRunning(receive),
-    ack: whileRunning<MessageOf<'ack'>>((state, { received, kept }, ctx) => {
+    ack: whileRunning<Messages['ack']>((state, { received, kept }, ctx) => {
       const { from } = ctx
       state.acknowledged[from] = Math.max(state.acknowledged[from] ?? 0, received)
       const { forgotten, messages } = sentTo(state.now, from)
@@ -115,7 +115,7 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
       }
       if (state.status === 'running') ctx.reply({ type: 'goesOn', epoch })
     },
-    checkpointRequest: whileRunning<MessageOf<'checkpointRequest'>>((state, { epoch, checkpoint }, ctx) => {
+    checkpointRequest: whileRunning<Messages['checkpointRequest']>((state, { epoch, checkpoint }, ctx) => {
       if (ctx.options.checkpoints === 'coordinated') keepPace(state, checkpoint, ctx)
       ctx.reply({ type: 'checkpointDone', epoch, checkpoint, reaches: reachesOf(state, ctx, false) })
     }),
@@ -171,7 +171,7 @@ function happen(state: Recoverable, happening: Happening, ctx: Ctx): void {
   const { now } = state
   const before = ctx.peers.map((peer) => countSent(now, peer))
   const done = happenTo(now, happening, placeOf(ctx), () => ctx.random.int(0, 999_999))
-  if (logging === 'pessimistic' && rulesWith(bug).logsFirst()) state.log.push(done)
+  if (logging === 'pessimistic' && selectRules(bug).logsFirst()) state.log.push(done)
   else if (logging === 'pessimistic' || logging === 'optimistic') state.unlogged.push(done)
   else if (logging === 'causal' && !isKnown(state, ctx)) {
     const { after, list } = state.determinants[ctx.self]!
@@ -198,7 +198,7 @@ function nextKnown({ determinants, now }: Recoverable, { self }: Ctx) {
   return own?.list[now.events - own.after]
 }
 
-function receive(state: Recoverable, message: MessageOf<'message'>, ctx: Ctx): void {
+function receive(state: Recoverable, message: Messages['message'], ctx: Ctx): void {
   const { epoch, place, content, checkpoint, determinants } = message
   const { from } = ctx
   const next = nextKnown(state, ctx)

@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Snapshots with one rule broken, by the names that the option `bug` takes. */
@@ -20,5 +20,4 @@ export const snapshotBugs = {
 /** The names of the planted bugs of snapshots. */
 export type SnapshotBug = keyof typeof snapshotBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, snapshotBugs, bug)
+export const selectRules = createRuleSelector(rules, snapshotBugs)

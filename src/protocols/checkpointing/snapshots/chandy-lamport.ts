@@ -6,7 +6,7 @@ import { defineNode } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { checkInterval, checkProcess } from '../options.ts'
 import type { Surroundings } from '../process.ts'
-import { rulesWith, snapshotBugs } from './bugs.ts'
+import { selectRules, snapshotBugs } from './bugs.ts'
 import { checkStableProperty } from './stable-properties.ts'
 import type { Ctx, LocalRecord, SnapshotMessage, SnapshotOptions, SnapshotProcess } from './state.ts'
 
@@ -44,7 +44,7 @@ const definition = defineNode<SnapshotProcess, SnapshotMessage, SnapshotOptions,
     on: {
       message(state, { content }, ctx) {
         state.received[ctx.from] = (state.received[ctx.from] ?? 0) + 1
-        if (rulesWith(ctx.options.bug).recordsChannels())
+        if (selectRules(ctx.options.bug).recordsChannels())
           for (const { record: recorded, open } of Object.values(state.recordings))
             if (open.includes(ctx.from)) (recorded.channels[ctx.from] ??= []).push(content)
         ctx.options.process.receive(state.process, content, ctx.from, surroundingsOf(state, ctx))
@@ -109,7 +109,7 @@ function record(by: NodeId, number: number, state: SnapshotProcess, ctx: Ctx): v
   const { process, sent, received } = state
   const own = clone({ state: process, sent, received, channels: {} })
   state.recordings[by] = { number, record: own, open: [...ctx.peers] }
-  rulesWith(ctx.options.bug).beforeMarkers(() => act(state, ctx))
+  selectRules(ctx.options.bug).beforeMarkers(() => act(state, ctx))
   ctx.broadcast({ type: 'marker', by, number })
 }
 

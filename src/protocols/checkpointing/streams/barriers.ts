@@ -1,13 +1,13 @@
 import { clone } from '../../../data/clone.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { rulesWith } from './bugs.ts'
+import { selectRules } from './bugs.ts'
 import type { Ctx, StreamTask, TaskCheckpoint, Waiting } from './state.ts'
 
 /** Its barrier has been read: with those of all inputs, the task has a state that fits theirs. */
 export function align(state: StreamTask, from: NodeId, checkpoint: number, ctx: Ctx): void {
   const { inputs = [], bug } = ctx.options
   state.arrived.push(from)
-  if (rulesWith(bug).waitsForBarriers()) state.blocked.push(from)
+  if (selectRules(bug).waitsForBarriers()) state.blocked.push(from)
   if (state.arrived.length < inputs.length) return
   save(state, { checkpoint, work: clone(state.work), waiting: [] }, ctx)
   passOn(state, checkpoint, ctx)

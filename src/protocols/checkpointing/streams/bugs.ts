@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Streams with one rule broken, by the names that the option `bug` of `streamTask` takes. */
@@ -21,5 +21,4 @@ export const streamBugs = {
 /** The names of the planted bugs of streams. */
 export type StreamBug = keyof typeof streamBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, streamBugs, bug)
+export const selectRules = createRuleSelector(rules, streamBugs)

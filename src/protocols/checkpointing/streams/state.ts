@@ -1,6 +1,6 @@
 import type { Micros } from '../../../kernel/time.ts'
 import type { Connection, Disconnected } from '../../../node/connection.ts'
-import type { Context, NodeId } from '../../../node/context.ts'
+import type { Context, MessagesByType, NodeId } from '../../../node/context.ts'
 import type { StreamBug } from './bugs.ts'
 
 /** How a task of a stream is set up. One without inputs is a source, one without outputs a sink. */
@@ -96,7 +96,7 @@ export type StreamMessage =
   | (OfAttempt & { readonly type: 'checkpointDone'; readonly checkpoint: number })
   | (OfAttempt & { readonly type: 'complete'; readonly checkpoint: number })
 
-export type MessageOf<Type extends StreamMessage['type']> = Extract<StreamMessage, { readonly type: Type }>
+export type Messages = MessagesByType<StreamMessage>
 
 export type Ctx = Context<StreamMessage, StreamTaskOptions, 'next' | 'repeat'>
 

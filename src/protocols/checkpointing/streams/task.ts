@@ -4,10 +4,10 @@ import { configured } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { align, overtake, passOn, recordWaiting, save } from './barriers.ts'
-import { rulesWith, streamBugs } from './bugs.ts'
+import { selectRules, streamBugs } from './bugs.ts'
 import {
   type Ctx,
-  type MessageOf,
+  type Messages,
   type StreamMessage,
   type StreamTask,
   type StreamTaskOptions,
@@ -44,7 +44,7 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
       if (attempt > state.attempt) deploy(state, attempt, checkpoint, ctx)
       if (attempt === state.attempt && state.isDeployed) ctx.reply({ type: 'deployed', attempt })
     },
-    trigger: whileDeployed<MessageOf<'trigger'>>((state, { attempt, checkpoint }, ctx) => {
+    trigger: whileDeployed<Messages['trigger']>((state, { attempt, checkpoint }, ctx) => {
       if (state.checkpoints.some((one) => one.checkpoint === checkpoint))
         ctx.reply({ type: 'checkpointDone', attempt, checkpoint })
       else if (ctx.options.inputs === undefined && checkpoint > state.checkpoint) {
@@ -53,13 +53,13 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
         wake(state, ctx)
       }
     }),
-    record: whileDeployed<MessageOf<'record'>>((state, { place, checkpoint }, ctx) => {
+    record: whileDeployed<Messages['record']>((state, { place, checkpoint }, ctx) => {
       const waiting = { type: 'record', place, checkpoint, from: ctx.from } as const
       state.waiting.push(waiting)
       recordWaiting(state, waiting)
       wake(state, ctx)
     }),
-    barrier: whileDeployed<MessageOf<'barrier'>>((state, { checkpoint }, ctx) => {
+    barrier: whileDeployed<Messages['barrier']>((state, { checkpoint }, ctx) => {
       if (ctx.options.barriers === 'unaligned') {
         overtake(state, ctx.from, checkpoint, ctx)
         return
@@ -174,7 +174,7 @@ function take(state: StreamTask, next: Waiting, ctx: Ctx): void {
   }
   tally(state.work.applied, next.from, next.place)
   if (ctx.options.outputs !== undefined) emit(state, next.checkpoint, ctx)
-  else if (rulesWith(ctx.options.bug).isLate(next.checkpoint, state.checkpoint))
+  else if (selectRules(ctx.options.bug).isLate(next.checkpoint, state.checkpoint))
     state.transactions.find(({ checkpoint }) => checkpoint === state.checkpoint)?.records.push(next)
   else state.open.push(next)
 }

@@ -1,13 +1,13 @@
 import { followChosen, isKnownChosen, knowledgeFrom } from './learning.ts'
 import { grantLease } from './master-lease.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import type { Ctx, MultiPaxosNode } from './state.ts'
 
 /**
  * Phase 1b, for all requested slots. It reports everything accepted and everything known to be
  * chosen: if any were left out, the new leader could fill that slot with another value.
  */
-export function prepareAll(state: MultiPaxosNode, { ballot, from }: MessageOf<'prepareAll'>, ctx: Ctx): void {
+export function prepareAll(state: MultiPaxosNode, { ballot, from }: Messages['prepareAll'], ctx: Ctx): void {
   const accepted = Object.entries(state.accepted)
     .filter(([slot]) => Number(slot) >= from)
     .map(([slot, proposal]) => ({ slot: Number(slot), ...proposal }))
@@ -15,7 +15,7 @@ export function prepareAll(state: MultiPaxosNode, { ballot, from }: MessageOf<'p
 }
 
 /** Phase 2b. */
-export function acceptSlot(state: MultiPaxosNode, message: MessageOf<'acceptSlot'>, ctx: Ctx): void {
+export function acceptSlot(state: MultiPaxosNode, message: Messages['acceptSlot'], ctx: Ctx): void {
   const { ballot, slot, value } = message
   if (!isKnownChosen(state, slot)) state.accepted[slot] = { ballot, value }
   ctx.reply({ type: 'acceptedSlot', ballot, slot })
@@ -23,7 +23,7 @@ export function acceptSlot(state: MultiPaxosNode, message: MessageOf<'acceptSlot
 }
 
 /** Confirms the leader, and renews its master lease. */
-export function heartbeat(state: MultiPaxosNode, message: MessageOf<'heartbeat'>, ctx: Ctx): void {
+export function heartbeat(state: MultiPaxosNode, message: Messages['heartbeat'], ctx: Ctx): void {
   const { ballot, round } = message
   grantLease(state, ctx)
   ctx.reply({ type: 'heartbeatHeard', ballot, round })

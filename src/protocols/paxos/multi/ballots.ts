@@ -13,46 +13,46 @@ import { selectRules } from './bugs.ts'
 import { countAccepted, follow, outbid, promiseAll } from './leading.ts'
 import { catchUp, learnAll } from './learning.ts'
 import { isBound } from './master-lease.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { heartbeatHeard } from './reads.ts'
 import type { Ctx, MultiPaxosNode } from './state.ts'
 
 export const replicaMessageHandlers = {
-  prepareAll(state: MultiPaxosNode, message: MessageOf<'prepareAll'>, ctx: Ctx): void {
+  prepareAll(state: MultiPaxosNode, message: Messages['prepareAll'], ctx: Ctx): void {
     if (isBound(state, message.ballot.proposer, ctx)) return
     if (admitRequest(state, message.ballot, null, ctx)) prepareAll(state, message, ctx)
   },
 
-  acceptSlot(state: MultiPaxosNode, message: MessageOf<'acceptSlot'>, ctx: Ctx): void {
+  acceptSlot(state: MultiPaxosNode, message: Messages['acceptSlot'], ctx: Ctx): void {
     if (admitRequest(state, message.ballot, ctx.from, ctx)) acceptSlot(state, message, ctx)
   },
 
-  heartbeat(state: MultiPaxosNode, message: MessageOf<'heartbeat'>, ctx: Ctx): void {
+  heartbeat(state: MultiPaxosNode, message: Messages['heartbeat'], ctx: Ctx): void {
     if (admitRequest(state, message.ballot, ctx.from, ctx)) heartbeat(state, message, ctx)
   },
 
-  promiseAll(state: MultiPaxosNode, message: MessageOf<'promiseAll'>, ctx: Ctx): void {
+  promiseAll(state: MultiPaxosNode, message: Messages['promiseAll'], ctx: Ctx): void {
     const { role } = state
     if (role.type === 'candidate' && isCurrent(state, message.ballot)) promiseAll(state, role, message, ctx)
   },
 
-  acceptedSlot(state: MultiPaxosNode, { ballot, slot }: MessageOf<'acceptedSlot'>, ctx: Ctx): void {
+  acceptedSlot(state: MultiPaxosNode, { ballot, slot }: Messages['acceptedSlot'], ctx: Ctx): void {
     const { role } = state
     if (role.type === 'leader' && isCurrent(state, ballot)) countAccepted(state, role, slot, ctx.from, ctx)
   },
 
-  heartbeatHeard(state: MultiPaxosNode, { ballot, round }: MessageOf<'heartbeatHeard'>, ctx: Ctx): void {
+  heartbeatHeard(state: MultiPaxosNode, { ballot, round }: Messages['heartbeatHeard'], ctx: Ctx): void {
     const { role } = state
     if (role.type === 'leader' && isCurrent(state, ballot)) heartbeatHeard(state, role, round, ctx)
   },
 
-  outbid(state: MultiPaxosNode, { promised }: MessageOf<'outbid'>, ctx: Ctx): void {
+  outbid(state: MultiPaxosNode, { promised }: Messages['outbid'], ctx: Ctx): void {
     if (compareBallots(promised, state.promised) > 0) outbid(state, promised, ctx)
   },
 
   catchUp,
 
-  known(state: MultiPaxosNode, { known }: MessageOf<'known'>, ctx: Ctx): void {
+  known(state: MultiPaxosNode, { known }: Messages['known'], ctx: Ctx): void {
     if (selectRules(ctx.options.bug).mayCatchUp(state.role)) learnAll(state, known, ctx)
   },
 }

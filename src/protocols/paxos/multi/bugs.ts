@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Multi-Paxos with one rule broken, by the names that `multiPaxos({ bug })` takes. */
@@ -12,6 +12,4 @@ export const multiPaxosBugs = {
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>
 
-/** The rules with the named bug planted, if any. @throws UsageError for an unknown bug. */
-export const selectRules = (bug: string | undefined): Rules =>
-  withBug(rules, multiPaxosBugs, bug, 'multiPaxos({ bug })')
+export const selectRules = createRuleSelector(rules, multiPaxosBugs, 'multiPaxos({ bug })')

@@ -3,7 +3,7 @@ import { type LogRequest, loggedCommand } from '../../../problems/replicated-log
 import { type Ballot, compareBallots } from '../ballot.ts'
 import { applyChosen, isKnownChosen, learn, learnAll } from './learning.ts'
 import { findLeaseEnd, isBound } from './master-lease.ts'
-import type { MessageOf, SlotValue } from './messages.ts'
+import type { Messages, SlotValue } from './messages.ts'
 import { sendHeartbeat } from './reads.ts'
 import {
   type Candidate,
@@ -58,7 +58,7 @@ export function follow(state: MultiPaxosNode, leader: string | null, ctx: Ctx): 
 export function promiseAll(
   state: MultiPaxosNode,
   candidate: Candidate,
-  { accepted, known }: MessageOf<'promiseAll'>,
+  { accepted, known }: Messages['promiseAll'],
   ctx: Ctx,
 ): void {
   if (candidate.promises.some(({ from }) => from === ctx.from)) return

@@ -1,6 +1,6 @@
 import { clone } from '../../../data/clone.ts'
 import { applyOnce } from '../../../problems/sessions.ts'
-import type { Knowledge, MessageOf, SlotValue } from './messages.ts'
+import type { Knowledge, Messages, SlotValue } from './messages.ts'
 import { serveReads } from './reads.ts'
 import { type Ctx, type MultiPaxosNode, machineOf } from './state.ts'
 
@@ -86,7 +86,7 @@ export function learnAll(state: MultiPaxosNode, { snapshot, chosen }: Knowledge,
  */
 export function followChosen(
   state: MultiPaxosNode,
-  message: MessageOf<'heartbeat' | 'acceptSlot'>,
+  message: Messages['heartbeat' | 'acceptSlot'],
   ctx: Ctx,
 ): void {
   const { ballot, chosenUpTo } = message
@@ -103,6 +103,6 @@ export function followChosen(
 }
 
 /** Any replica answers with what it knows to be chosen. */
-export function catchUp(state: MultiPaxosNode, { from }: MessageOf<'catchUp'>, ctx: Ctx): void {
+export function catchUp(state: MultiPaxosNode, { from }: Messages['catchUp'], ctx: Ctx): void {
   ctx.reply({ type: 'known', known: knowledgeFrom(state, from, slotsInMessage) })
 }

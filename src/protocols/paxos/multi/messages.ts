@@ -1,3 +1,4 @@
+import type { MessagesByType } from '../../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
 import type { Ballot } from '../ballot.ts'
@@ -66,7 +67,4 @@ export type MultiPaxosMessage =
   | { readonly type: 'catchUp'; readonly from: number }
   | { readonly type: 'known'; readonly known: Knowledge }
 
-export type MessageOf<Type extends MultiPaxosMessage['type']> = Extract<
-  MultiPaxosMessage,
-  { readonly type: Type }
->
+export type Messages = MessagesByType<MultiPaxosMessage>

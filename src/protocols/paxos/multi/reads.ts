@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../node/context.ts'
 import { askForLease, takeLease } from './master-lease.ts'
-import type { MessageOf } from './messages.ts'
+import type { Messages } from './messages.ts'
 import { type Ctx, type Leader, type MultiPaxosNode, machineOf, mayDecide, replicasOf } from './state.ts'
 
 /**
@@ -8,7 +8,7 @@ import { type Ctx, type Leader, type MultiPaxosNode, machineOf, mayDecide, repli
  * is the highest they have promised: then whatever is chosen, and so all that any client was told, was chosen in this
  * ballot or before it; and once it has applied that.
  */
-export function query(state: MultiPaxosNode, { command }: MessageOf<'query'>, ctx: Ctx): void {
+export function query(state: MultiPaxosNode, { command }: Messages['query'], ctx: Ctx): void {
   const { role } = state
   if (role.type !== 'leader') {
     ctx.reply({ type: 'notLeader', leader: role.type === 'follower' ? role.leader : null })

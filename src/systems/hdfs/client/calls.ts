@@ -1,5 +1,5 @@
 import type { Micros } from '../../../kernel/time.ts'
-import type { Call, MessageOf } from '../messages.ts'
+import type { Call, Messages } from '../messages.ts'
 import type { Ctx, HdfsClient, PendingCall } from './state.ts'
 
 /** Calls go one at a time, so that the NameNode has only the last of each client to remember. */
@@ -47,7 +47,7 @@ export function resume(state: HdfsClient, ctx: Ctx, key: string): void {
 /** The call that a reply settles; `null` when it is an old one, or the call has to be made again. */
 export function settled(
   state: HdfsClient,
-  { client, id, epoch, result }: MessageOf<'nameNodeReply'>,
+  { client, id, epoch, result }: Messages['nameNodeReply'],
   ctx: Ctx,
 ): PendingCall | null {
   const { heartbeat, nameNodes } = ctx.options

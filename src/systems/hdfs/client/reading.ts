@@ -1,7 +1,7 @@
 import { type Connection, peerOf } from '../../../node/connection.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { areIntact, bytesOf, versionOf } from '../blocks.ts'
-import type { CallResult, MessageOf } from '../messages.ts'
+import type { CallResult, Messages } from '../messages.ts'
 import { type HdfsRequest, refused } from '../requests.ts'
 import { callNameNode, postpone } from './calls.ts'
 import { type Ctx, type HdfsClient, type InputStream, keepWatch } from './state.ts'
@@ -82,7 +82,7 @@ function nextHolder(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   keepWatch(state, ctx)
 }
 
-export function blockData(state: HdfsClient, { packets }: MessageOf<'blockData'>, ctx: Ctx): void {
+export function blockData(state: HdfsClient, { packets }: Messages['blockData'], ctx: Ctx): void {
   const input = hangUp(state, ctx.connection, ctx)
   if (input === undefined) return
   delete state.suspects[ctx.from]

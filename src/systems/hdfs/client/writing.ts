@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../node/context.ts'
 import { type Block, cutPacket, emptyBacklog, versionOf, withPacket } from '../blocks.ts'
-import type { Call, CallResult, MessageOf } from '../messages.ts'
+import type { Call, CallResult, Messages } from '../messages.ts'
 import { done, type HdfsRefusal, refused } from '../requests.ts'
 import { callNameNode } from './calls.ts'
 import { type Ctx, type HdfsClient, keepWatch, type OutputStream, type Pipeline } from './state.ts'
@@ -190,7 +190,7 @@ export function takeResult(
 
 export function pipelineAck(
   state: HdfsClient,
-  { failed }: Pick<MessageOf<'pipelineAck'>, 'failed'>,
+  { failed }: Pick<Messages['pipelineAck'], 'failed'>,
   ctx: Ctx,
 ): void {
   const output = state.outputs[state.paths[ctx.connection] ?? '']

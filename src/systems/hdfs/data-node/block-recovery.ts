@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../node/context.ts'
 import { type Block, type BlockId, upTo, versionOf } from '../blocks.ts'
-import type { DataNodeCommand, MessageOf, ReplicaReport } from '../messages.ts'
+import type { DataNodeCommand, Messages, ReplicaReport } from '../messages.ts'
 import type { Rules } from '../rules.ts'
 import { stopWriter } from './pipeline.ts'
 import {
@@ -28,7 +28,7 @@ export function recoverBlock(
 
 export function initReplicaRecovery(
   state: DataNode,
-  { block, recoveryId }: MessageOf<'initReplicaRecovery'>,
+  { block, recoveryId }: Messages['initReplicaRecovery'],
   ctx: Ctx,
 ): void {
   const { id } = block
@@ -51,7 +51,7 @@ export function initReplicaRecovery(
 
 export function updateReplicaUnderRecovery(
   state: DataNode,
-  { block }: MessageOf<'updateReplicaUnderRecovery'>,
+  { block }: Messages['updateReplicaUnderRecovery'],
   ctx: Ctx,
 ): void {
   const { id, generationStamp: recoveryId, length } = block
@@ -64,7 +64,7 @@ export function updateReplicaUnderRecovery(
 
 export function replicaRecoveryInfo(
   state: DataNode,
-  { id, recoveryId, isUpdated, replica }: MessageOf<'replicaRecoveryInfo'>,
+  { id, recoveryId, isUpdated, replica }: Messages['replicaRecoveryInfo'],
   ctx: Ctx,
 ): void {
   const recovery = state.recoveries[id]

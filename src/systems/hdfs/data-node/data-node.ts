@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../node/context.ts'
 import { defineNode, type NodeKind } from '../../../node/definition.ts'
 import { type Block, bytesOf, upTo } from '../blocks.ts'
-import { type DataNodeCommand, type HdfsMessage, type MessageOf, sizes } from '../messages.ts'
+import { type DataNodeCommand, type HdfsMessage, type Messages, sizes } from '../messages.ts'
 import {
   initReplicaRecovery,
   proceed,
@@ -120,7 +120,7 @@ function register(state: DataNode, nameNode: NodeId, ctx: Ctx): void {
   ctx.send(state.nameNodes[nameNode], { type: 'registerDatanode', ...fullReport(state) })
 }
 
-function heartbeatReply(state: DataNode, { epoch, commands }: MessageOf<'heartbeatReply'>, ctx: Ctx): void {
+function heartbeatReply(state: DataNode, { epoch, commands }: Messages['heartbeatReply'], ctx: Ctx): void {
   if (state.nameNodes[ctx.from] !== ctx.connection) return
   if (epoch > state.epoch) {
     // The report is also a promise: nothing in it will be deleted for an earlier Active.
@@ -155,7 +155,7 @@ function invalidate(state: DataNode, block: Block, ctx: Ctx): void {
 }
 
 /** A copy replaces only what is stale or corrupt: the block may have been appended to since it was ordered. */
-function copyWritten(state: DataNode, { block, packets }: MessageOf<'copyWritten'>, ctx: Ctx): void {
+function copyWritten(state: DataNode, { block, packets }: Messages['copyWritten'], ctx: Ctx): void {
   delete state.temporary[block.id]
   const own = state.replicas[block.id]
   if (latestStamp(own) > block.generationStamp || isCurrent(own, block)) return
@@ -164,7 +164,7 @@ function copyWritten(state: DataNode, { block, packets }: MessageOf<'copyWritten
 }
 
 /** The reader verifies the checksums. */
-function readBlock(state: DataNode, { block, isUnderConstruction }: MessageOf<'readBlock'>, ctx: Ctx): void {
+function readBlock(state: DataNode, { block, isUnderConstruction }: Messages['readBlock'], ctx: Ctx): void {
   const replica = state.replicas[block.id]
   if (!isCurrent(replica, block) || (isUnderConstruction && !knowsVisibleLength(replica, block))) {
     ctx.reply({ type: 'blockData', packets: null })

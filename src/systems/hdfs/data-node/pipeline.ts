@@ -1,12 +1,12 @@
 import type { NodeId } from '../../../node/context.ts'
 import { type BlockId, bytesOf, endOf, lengthOf } from '../blocks.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { ackTimeout } from '../options.ts'
 import { amend, isCurrent, latestStamp, replicaOf, store, verify } from './replicas.ts'
 import type { Ctx, DataNode } from './state.ts'
 
 /** Takes a place in a pipeline: for a new block, an append, or after a failure. */
-export function writeBlock(state: DataNode, message: MessageOf<'writeBlock'>, ctx: Ctx): void {
+export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx: Ctx): void {
   const { block, newStamp, downstream: behind, newcomers, copy } = message
   const { id } = block
   const own = state.replicas[id]
@@ -45,7 +45,7 @@ export function writeBlock(state: DataNode, message: MessageOf<'writeBlock'>, ct
 }
 
 /** Passes a packet on while the disk writes it. After a recovery, it may have it already. */
-export function packet(state: DataNode, message: MessageOf<'packet'>, ctx: Ctx): void {
+export function packet(state: DataNode, message: Messages['packet'], ctx: Ctx): void {
   const id = state.connections[ctx.connection]
   if (id === undefined) return
   const receiver = state.receivers[id]!
@@ -58,7 +58,7 @@ export function packet(state: DataNode, message: MessageOf<'packet'>, ctx: Ctx):
   ctx.work({ disk: message.packet.bytes }, { type: 'packetWritten', upstream: receiver.upstream })
 }
 
-export function packetWritten(state: DataNode, { upstream }: MessageOf<'packetWritten'>, ctx: Ctx): void {
+export function packetWritten(state: DataNode, { upstream }: Messages['packetWritten'], ctx: Ctx): void {
   const id = state.connections[upstream]
   if (id === undefined) return
   const receiver = state.receivers[id]!
@@ -67,7 +67,7 @@ export function packetWritten(state: DataNode, { upstream }: MessageOf<'packetWr
   acknowledge(state, id, ctx)
 }
 
-export function pipelineAck(state: DataNode, { failed }: MessageOf<'pipelineAck'>, ctx: Ctx): void {
+export function pipelineAck(state: DataNode, { failed }: Messages['pipelineAck'], ctx: Ctx): void {
   const id = state.connections[ctx.connection]
   if (id === undefined) return
   if (failed !== null) {

@@ -1,5 +1,5 @@
 import { bytesOf, versionOf } from '../blocks.ts'
-import type { Call, CallResult, MessageOf } from '../messages.ts'
+import type { Call, CallResult, Messages } from '../messages.ts'
 import { done, type LocatedBlock, refused } from '../requests.ts'
 import { entryAt, fileAt, filesBelow, isFree } from './directories.ts'
 import { logEdit, replyWhenSynced } from './edit-log.ts'
@@ -20,7 +20,7 @@ const readOnly: ReadonlySet<Call['type']> = new Set(['locate', 'list', 'renewLea
 /** A client makes one call at a time, and repeats it until it is answered. */
 export function nameNodeCall(
   state: NameNode,
-  { client, id, epoch, call }: MessageOf<'nameNodeCall'>,
+  { client, id, epoch, call }: Messages['nameNodeCall'],
   ctx: Ctx,
 ): void {
   const reply = { type: 'nameNodeReply', client, id, epoch: state.epoch } as const

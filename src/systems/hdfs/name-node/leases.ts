@@ -1,6 +1,6 @@
 import type { Micros } from '../../../kernel/time.ts'
 import { type Block, versionOf } from '../blocks.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { logEdit, sync } from './edit-log.ts'
 import { goodHolders, isHeard, located } from './locations.ts'
 import { type BlockInfo, type FileId, incompleteBlocksOf, lastBlockOf } from './namespace.ts'
@@ -82,7 +82,7 @@ function recoverBlock(state: NameNode, block: BlockInfo, ctx: Ctx): void {
 
 export function commitBlockSynchronization(
   state: NameNode,
-  { block }: MessageOf<'commitBlockSynchronization'>,
+  { block }: Messages['commitBlockSynchronization'],
   ctx: Ctx,
 ): void {
   const file = state.namespace.blocks[block.id]?.file

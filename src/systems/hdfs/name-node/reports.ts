@@ -1,13 +1,13 @@
 import type { Connection } from '../../../node/connection.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { BlockId } from '../blocks.ts'
-import type { MessageOf, ReplicaReport } from '../messages.ts'
+import type { Messages, ReplicaReport } from '../messages.ts'
 import { deadAfter } from '../options.ts'
 import { replyWhenSynced } from './edit-log.ts'
 import { examine, isRedundant } from './redundancy.ts'
 import { type Ctx, type DataNodeDescriptor, isInCharge, type NameNode } from './state.ts'
 
-type FullReport = Pick<MessageOf<'blockReport'>, 'epoch' | 'replicas'>
+type FullReport = Pick<Messages['blockReport'], 'epoch' | 'replicas'>
 
 /** What was ordered over an earlier connection is done by now, and shows in the report, or never will be. */
 export function register(
@@ -56,7 +56,7 @@ export function blockReport(state: NameNode, report: FullReport, ctx: Ctx): void
 
 export function incrementalReport(
   state: NameNode,
-  { id, replica }: MessageOf<'blockReceivedAndDeleted' | 'reportBadBlocks'>,
+  { id, replica }: Messages['blockReceivedAndDeleted' | 'reportBadBlocks'],
   ctx: Ctx,
 ): void {
   if (speaker(state, ctx) !== undefined) record(state, ctx.from, id, replica, ctx)

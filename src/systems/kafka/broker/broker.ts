@@ -13,7 +13,7 @@ import {
 } from '../coordinators/transactions.ts'
 import { compact, deleteBefore } from '../log/cleaner.ts'
 import { flush, recover } from '../log/partition-log.ts'
-import type { Message, MessageOf } from '../messages.ts'
+import type { Message, Messages } from '../messages.ts'
 import { emptyImage } from '../metadata.ts'
 import { type Settings, topicWith } from '../options.ts'
 import { isInternal } from '../partitions.ts'
@@ -164,7 +164,7 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
 /** Of the 50 partitions of an internal topic, each is made when it is first asked for. */
 function findLeader(
   { image, controller }: KafkaBroker,
-  { partition }: MessageOf<'findLeader'>,
+  { partition }: Messages['findLeader'],
   ctx: Ctx,
 ): void {
   const state = image.partitions[partition]

@@ -1,6 +1,6 @@
 import { commonEnd, endOf, lastEpoch } from '../log/log.ts'
 import { appendAll, partitionLog, setHighWatermark, truncateTo } from '../log/partition-log.ts'
-import type { FetchId, MessageOf } from '../messages.ts'
+import type { FetchId, Messages } from '../messages.ts'
 import { wakeReaders } from './reading.ts'
 import { type Ctx, type Follower, type Hosted, hosted, isFollowed, type KafkaBroker } from './state.ts'
 
@@ -59,25 +59,25 @@ function answer<Answer extends { readonly id: FetchId }>(
 }
 
 export const answersOfLeaders = {
-  replicaFetched: answer<MessageOf<'replicaFetched'>>((at, { entries, highWatermark }, ctx) => {
+  replicaFetched: answer<Messages['replicaFetched']>((at, { entries, highWatermark }, ctx) => {
     appendAll(at.log, entries, ctx.options.flushInterval === 0)
     takeWatermark(at, highWatermark, ctx)
   }),
-  divergingEpoch: answer<MessageOf<'divergingEpoch'>>((at, { end, highWatermark }, ctx) => {
+  divergingEpoch: answer<Messages['divergingEpoch']>((at, { end, highWatermark }, ctx) => {
     if (!ctx.options.rules.truncatesBeforeWatermark) takeWatermark(at, highWatermark, ctx)
     dropFrom(at, commonEnd(at.log, end), ctx)
   }),
-  epochEnd: answer<MessageOf<'epochEnd'>>((at, { end }, ctx) => {
+  epochEnd: answer<Messages['epochEnd']>((at, { end }, ctx) => {
     const { log, role } = at
     const goesOn = end !== null && ctx.options.rules.truncation === 'askUntilCommon'
     dropFrom(at, goesOn ? commonEnd(log, end) : (end?.offset ?? log.highWatermark), ctx)
     role.isTruncating = goesOn && log.endOffset > 0 && lastEpoch(log) !== end.epoch
   }),
-  logStart: answer<MessageOf<'logStart'>>(({ log }, { start, epochs }, ctx) => {
+  logStart: answer<Messages['logStart']>(({ log }, { start, epochs }, ctx) => {
     ctx.note('a follower is behind all that is retained')
     Object.assign(log, partitionLog(start, epochs))
   }),
-  fetchRefused(broker: KafkaBroker, { id }: MessageOf<'fetchRefused'>, ctx: Ctx): void {
+  fetchRefused(broker: KafkaBroker, { id }: Messages['fetchRefused'], ctx: Ctx): void {
     if (awaiting(broker, id) !== null) ctx.after(ctx.options.backoff, 'fetch', id.partition)
   },
 }

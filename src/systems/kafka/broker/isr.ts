@@ -1,7 +1,7 @@
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { setHighWatermark } from '../log/partition-log.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { isEligible, type PartitionState } from '../metadata.ts'
 import { released } from '../purgatory.ts'
 import { wakeReaders } from './reading.ts'
@@ -69,7 +69,7 @@ export function shrinkIsr(at: Led, ctx: Ctx): void {
 function propose(
   at: Led,
   isr: readonly NodeId[],
-  joining: MessageOf<'alterPartition'>['joining'],
+  joining: Messages['alterPartition']['joining'],
   ctx: Ctx,
 ): void {
   const { partition, role, replica } = at

@@ -10,7 +10,7 @@ import {
   type Stamp,
 } from '../log/log.ts'
 import { appendAll } from '../log/partition-log.ts'
-import type { FetchId, Message, MessageOf } from '../messages.ts'
+import type { FetchId, Message, Messages } from '../messages.ts'
 import { advanceWatermark, expandIsr } from './isr.ts'
 import { type Ctx, hosted, isLed, isUnderMinIsr, type KafkaBroker, type Led } from './state.ts'
 
@@ -34,7 +34,7 @@ export function onceCommitted({ log, role }: Led, message: Message, ctx: Ctx, to
   else role.purgatory.push({ offset: log.endOffset, to, message })
 }
 
-export function produce(at: Led, { acks, records, stamp, header }: MessageOf<'produce'>, ctx: Ctx): void {
+export function produce(at: Led, { acks, records, stamp, header }: Messages['produce'], ctx: Ctx): void {
   const { log } = at
   if (acks === 'all' && isUnderMinIsr(at)) {
     ctx.note('a write finds too few replicas in sync')
@@ -68,14 +68,14 @@ function ledFor(broker: KafkaBroker, id: FetchId, isFenced: boolean, ctx: Ctx): 
 
 export function offsetForLeaderEpoch(
   broker: KafkaBroker,
-  { id, epoch }: MessageOf<'offsetForLeaderEpoch'>,
+  { id, epoch }: Messages['offsetForLeaderEpoch'],
   ctx: Ctx,
 ): void {
   const at = ledFor(broker, id, ctx.options.rules.fencesFollowers, ctx)
   if (at !== null) ctx.reply({ type: 'epochEnd', id, end: endOfEpoch(at.log, epoch) })
 }
 
-export function replicaFetch(broker: KafkaBroker, { id, end }: MessageOf<'replicaFetch'>, ctx: Ctx): void {
+export function replicaFetch(broker: KafkaBroker, { id, end }: Messages['replicaFetch'], ctx: Ctx): void {
   const at = ledFor(broker, id, ctx.options.rules.fencesWatermark, ctx)
   if (at === null) return
   const { log, role } = at

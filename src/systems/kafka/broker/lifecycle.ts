@@ -3,7 +3,7 @@ import { loaded } from '../coordinators/state.ts'
 import { resumeTransactions } from '../coordinators/transactions.ts'
 import { beginEpoch, truncate } from '../log/log.ts'
 import { type PartitionLog, partitionLog } from '../log/partition-log.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { applyEntry, type PartitionState } from '../metadata.ts'
 import { isInternal } from '../partitions.ts'
 import { follow } from './following.ts'
@@ -34,7 +34,7 @@ export function tryNextController(broker: KafkaBroker, ctx: Ctx): void {
   fetchMetadata(broker, ctx)
 }
 
-export function notController(broker: KafkaBroker, { leader }: MessageOf<'notController'>, ctx: Ctx): void {
+export function notController(broker: KafkaBroker, { leader }: Messages['notController'], ctx: Ctx): void {
   if (ctx.from !== broker.controller) return
   if (leader === null) ctx.after(ctx.options.fetchWait, 'metadata')
   else {
@@ -46,7 +46,7 @@ export function notController(broker: KafkaBroker, { leader }: MessageOf<'notCon
 /** A broker acts on what a fetch comes to, and so may never see the epochs in between. */
 export function metadataFetched(
   broker: KafkaBroker,
-  { offset, entries }: MessageOf<'metadataFetched'>,
+  { offset, entries }: Messages['metadataFetched'],
   ctx: Ctx,
 ): void {
   if (offset !== broker.metadataOffset || ctx.from !== broker.controller) return

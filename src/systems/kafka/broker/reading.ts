@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../node/context.ts'
 import { divergence, read } from '../log/log.ts'
 import { isAborted } from '../log/producers.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { type Ctx, type Hosted, hosted, isLed, type KafkaBroker, type Led } from './state.ts'
 
 /** Consumers read what is committed, from the leader or from a follower in sync (KIP-392). */
-export function fetch(broker: KafkaBroker, request: MessageOf<'fetch'>, ctx: Ctx): void {
+export function fetch(broker: KafkaBroker, request: Messages['fetch'], ctx: Ctx): void {
   const { header, position } = request
   const at = hosted(broker, header.partition)
   if (
@@ -29,7 +29,7 @@ export function fetch(broker: KafkaBroker, request: MessageOf<'fetch'>, ctx: Ctx
 
 function readableEnd(
   { log }: Hosted,
-  { readsCommitted }: MessageOf<'fetch' | 'listOffsets'>,
+  { readsCommitted }: Messages['fetch' | 'listOffsets'],
   ctx: Ctx,
 ): number {
   return readsCommitted
@@ -70,7 +70,7 @@ export function answerReader(at: Hosted, consumer: NodeId, ctx: Ctx): void {
 }
 
 /** A new leader does not tell its watermark while that may be behind the old leader's. */
-export function listOffsets(at: Led, request: MessageOf<'listOffsets'>, ctx: Ctx): void {
+export function listOffsets(at: Led, request: Messages['listOffsets'], ctx: Ctx): void {
   const { log, role } = at
   const { header } = request
   if (log.highWatermark < role.epochStartOffset)

@@ -2,7 +2,7 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../node/context.ts'
 import type { Coordinator } from '../coordinators/state.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
-import type { FetchId, Message, MessageOf } from '../messages.ts'
+import type { FetchId, Message, Messages } from '../messages.ts'
 import type { Image, PartitionState } from '../metadata.ts'
 import type { Settings } from '../options.ts'
 import type { Delayed } from '../purgatory.ts'
@@ -26,7 +26,7 @@ export interface Leader {
   readonly followers: Record<NodeId, Progress>
   /** Whom the watermark waits for. */
   maximalIsr: readonly NodeId[]
-  pending: MessageOf<'alterPartition'> | null
+  pending: Messages['alterPartition'] | null
   readonly purgatory: Delayed[]
   /** What the log says, of a partition of an internal topic. */
   readonly coordinator: Coordinator | null
@@ -44,7 +44,7 @@ export interface Replica {
   metadata: PartitionState
   role: Leader | Follower
   /** The fetches of consumers that wait for records. */
-  readonly readers: Record<NodeId, { readonly to: Caller; readonly request: MessageOf<'fetch'> } | null>
+  readonly readers: Record<NodeId, { readonly to: Caller; readonly request: Messages['fetch'] } | null>
 }
 
 /** A broker; `logs` and `replicas` go by partitions, such as `orders-0`. */

@@ -5,7 +5,7 @@ import { defineNode, type NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
 import { invalid } from '../../../options/messages.ts'
-import type { Message, MessageOf } from '../messages.ts'
+import type { Message, Messages } from '../messages.ts'
 import { checkName } from '../names.ts'
 import { nodesOfCluster } from './calls.ts'
 
@@ -54,7 +54,7 @@ const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kaf
   },
 })
 
-function createRequest(command: number, { commands }: KafkaAdminOptions): MessageOf<'administer'> {
+function createRequest(command: number, { commands }: KafkaAdminOptions): Messages['administer'] {
   const { partition, replicas = null, leader = null } = commands[command]!
   return { type: 'administer', command, partition, replicas, leader }
 }

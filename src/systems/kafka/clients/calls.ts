@@ -2,7 +2,7 @@ import { UsageError } from '../../../kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../../kernel/time.ts'
 import type { Connection } from '../../../node/connection.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
-import type { Message, MessageOf } from '../messages.ts'
+import type { Message, Messages } from '../messages.ts'
 import type { PartitionState } from '../metadata.ts'
 import type { KafkaError, Request, Response } from '../requests.ts'
 
@@ -35,7 +35,7 @@ export interface Call {
 }
 
 export interface Client {
-  cluster: Omit<MessageOf<'topics'>, 'type' | 'header'> | null
+  cluster: Omit<Messages['topics'], 'type' | 'header'> | null
   brokers: readonly NodeId[]
   /** By partition; `turn` says which broker is asked for its leader next. */
   readonly routes: Record<string, { metadata: PartitionState | null; turn: number; readonly calls: Call[] }>
@@ -182,7 +182,7 @@ export function callHandlers<State extends Client, Options>(answered: Answered<S
     else backOff(made, ctx)
   }
   return {
-    response(state: State, response: MessageOf<Response['type']>, ctx: Ctx<Options>): void {
+    response(state: State, response: Messages[Response['type']], ctx: Ctx<Options>): void {
       const { partition, slot, correlation } = response.header
       const made = callIn(state, partition, slot)
       const passes = response.type === 'refused' && response.error in retriable
@@ -192,11 +192,7 @@ export function callHandlers<State extends Client, Options>(answered: Answered<S
       else finish(state, made, response, ctx)
     },
     /** A client never goes back to an earlier leader (KIP-320). */
-    leaderFound(
-      state: State,
-      { partition, state: found }: MessageOf<'leaderFound'>,
-      ctx: Ctx<Options>,
-    ): void {
+    leaderFound(state: State, { partition, state: found }: Messages['leaderFound'], ctx: Ctx<Options>): void {
       const route = state.routes[partition]
       if (route === undefined || found.partitionEpoch <= (route.metadata?.partitionEpoch ?? -1)) return
       const isNew = found.leaderEpoch !== route.metadata?.leaderEpoch

@@ -5,7 +5,7 @@ import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
 import { invalid } from '../../../options/messages.ts'
-import { assignorBugs, type KafkaBug, rulesWith } from '../bugs.ts'
+import { assignorBugs, type KafkaBug, selectKafkaRules } from '../bugs.ts'
 import { checkName } from '../names.ts'
 import type { ConsumedRecord, GroupProtocol } from '../requests.ts'
 import type { Ctx, KafkaClientOptions } from './calls.ts'
@@ -51,7 +51,7 @@ export interface KafkaConsumer extends Member {
 
 type Settings = KafkaConsumerOptions & MemberSettings
 
-function settingsOf(options: KafkaConsumerOptions): Settings {
+function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
   const { bug, ...given } = withoutUndefined(
     is.options<typeof options>(
       {
@@ -76,7 +76,7 @@ function settingsOf(options: KafkaConsumerOptions): Settings {
     throw invalid(
       `Expected kafkaConsumer({ protocol: '${given.protocol}' }) to have a group, such as group: 'billing', got none.`,
     )
-  return { protocol: 'eager', ...given, rules: rulesWith(bug) }
+  return { protocol: 'eager', ...given, rules: selectKafkaRules(bug) }
 }
 
 /** A consumer, alone or in a group. */
@@ -85,7 +85,7 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
   KafkaConsumerOptions,
   Settings
 >('kafka-consumer', {
-  settings: settingsOf,
+  settings: resolveConsumerOptions,
   initial: ({ topics, group, offsetReset, isolation }) => ({
     ...newMember(),
     topics,

@@ -76,7 +76,7 @@ const bufferSize = 10_000
 
 const measureEvery = ms(250)
 
-function settingsOf(options: KafkaProducerOptions): Settings {
+function resolveProducerOptions(options: KafkaProducerOptions): Settings {
   const where = 'kafkaProducer()'
   const settings = {
     ...usualSending,
@@ -124,7 +124,7 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
   KafkaProducerOptions,
   Settings
 >('kafka-producer', {
-  settings: settingsOf,
+  settings: resolveProducerOptions,
   initial: () => ({
     ...newClient(),
     producer: null,

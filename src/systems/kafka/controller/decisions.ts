@@ -2,7 +2,7 @@ import { equal } from '../../../data/equal.ts'
 import { UsageError } from '../../../kernel/errors.ts'
 import type { NodeId } from '../../../node/context.ts'
 import * as is from '../../../options/checks.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { type Image, isEligible, isUnfenced, type PartitionState, type Registration } from '../metadata.ts'
 import { topicWith } from '../options.ts'
 import { indexOf, partitionsOf, topicOf } from '../partitions.ts'
@@ -78,7 +78,7 @@ function changeBroker(
 export function registerBroker(
   state: KafkaController,
   active: Active,
-  { incarnation }: MessageOf<'registerBroker'>,
+  { incarnation }: Messages['registerBroker'],
   ctx: Ctx,
 ): void {
   const { from } = ctx
@@ -98,7 +98,7 @@ export function registerBroker(
 export function brokerHeartbeat(
   state: KafkaController,
   active: Active,
-  { brokerEpoch }: MessageOf<'brokerHeartbeat'>,
+  { brokerEpoch }: Messages['brokerHeartbeat'],
   ctx: Ctx,
 ): void {
   const { from } = ctx
@@ -170,7 +170,7 @@ export function create(
 export function alterPartition(
   state: KafkaController,
   active: Active,
-  { partition, partitionEpoch, isr, joining }: MessageOf<'alterPartition'>,
+  { partition, partitionEpoch, isr, joining }: Messages['alterPartition'],
   ctx: Ctx,
 ): void {
   const { image } = active
@@ -194,7 +194,7 @@ export function alterPartition(
 export function administer(
   state: KafkaController,
   active: Active,
-  message: MessageOf<'administer'>,
+  message: Messages['administer'],
   ctx: Ctx,
 ): void {
   validateCommand(message, ctx)
@@ -219,7 +219,7 @@ export function administer(
 function mayBeOutdated(
   { log }: KafkaController,
   { image, epochStartOffset }: Active,
-  { partition, replicas, leader }: MessageOf<'administer'>,
+  { partition, replicas, leader }: Messages['administer'],
 ): boolean {
   const showsEffect = ({ partitions: { [partition]: state } }: Image) =>
     state !== undefined &&
@@ -231,7 +231,7 @@ function mayBeOutdated(
 }
 
 function validateCommand(
-  { partition, replicas, leader }: MessageOf<'administer'>,
+  { partition, replicas, leader }: Messages['administer'],
   { options, from }: Ctx,
 ): void {
   const where = `a command of ${from}`

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../node/context.ts'
 import { configurationOf, isMajority } from '../../../protocols/raft/configuration.ts'
 import { rules as raft } from '../../../protocols/raft/rules.ts'
 import { endOf, type Position } from '../log/log.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { applyEntry, emptyImage, isUnfenced } from '../metadata.ts'
 import { fetch, fetchTimeout, record } from './replication.ts'
 import type { Active, Ctx, KafkaController } from './state.ts'
@@ -43,7 +43,7 @@ export function campaign(state: KafkaController, ctx: Ctx): void {
 
 const asOfRaft = ({ epoch, offset }: Position) => ({ lastLogTerm: epoch, lastLogIndex: offset })
 
-export function vote(state: KafkaController, { epoch, end }: MessageOf<'vote'>, ctx: Ctx): void {
+export function vote(state: KafkaController, { epoch, end }: Messages['vote'], ctx: Ctx): void {
   observe(state, epoch, null, ctx)
   const isFree =
     epoch === state.epoch && state.role.type === 'unattached' && (state.votedFor ?? ctx.from) === ctx.from
@@ -55,7 +55,7 @@ export function vote(state: KafkaController, { epoch, end }: MessageOf<'vote'>, 
   ctx.reply({ type: 'voted', epoch: state.epoch, isGranted })
 }
 
-export function voted(state: KafkaController, { epoch, isGranted }: MessageOf<'voted'>, ctx: Ctx): void {
+export function voted(state: KafkaController, { epoch, isGranted }: Messages['voted'], ctx: Ctx): void {
   observe(state, epoch, null, ctx)
   if (isGranted && epoch === state.epoch) count(state, ctx.from, ctx)
 }
@@ -118,7 +118,7 @@ export function successorBackoff(place: number, successors: number, longest: Mic
 
 export function endQuorumEpoch(
   state: KafkaController,
-  { epoch, successors }: MessageOf<'endQuorumEpoch'>,
+  { epoch, successors }: Messages['endQuorumEpoch'],
   ctx: Ctx,
 ): void {
   observe(state, epoch, null, ctx)

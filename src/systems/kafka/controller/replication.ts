@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../node/context.ts'
 import { configurationOf, reachedByMajority } from '../../../protocols/raft/configuration.ts'
 import { append, commonEnd, divergence, endOf, entriesOf, type Position, read, truncate } from '../log/log.ts'
-import type { Message, MessageOf } from '../messages.ts'
+import type { Message, Messages } from '../messages.ts'
 import { applyEntry, type Image } from '../metadata.ts'
 import { released } from '../purgatory.ts'
 import type { Active, Ctx, KafkaController } from './state.ts'
@@ -41,7 +41,7 @@ function commit(state: KafkaController, active: Active, ctx: Ctx): void {
 export function serveVoter(
   state: KafkaController,
   active: Active,
-  { serial, end }: MessageOf<'quorumFetch'>,
+  { serial, end }: Messages['quorumFetch'],
   ctx: Ctx,
 ): void {
   const voter = active.voters[ctx.from]!
@@ -61,7 +61,7 @@ export function serveVoter(
 export function serveObserver(
   state: KafkaController,
   active: Active,
-  { offset }: MessageOf<'metadataFetch'>,
+  { offset }: Messages['metadataFetch'],
   ctx: Ctx,
 ): void {
   active.observers[ctx.from] = offset
@@ -97,7 +97,7 @@ export function fetch({ role, epoch, log }: KafkaController, ctx: Ctx): void {
 
 export function fetched(
   state: KafkaController,
-  { epoch, serial, diverging, entries, highWatermark }: MessageOf<'quorumFetched'>,
+  { epoch, serial, diverging, entries, highWatermark }: Messages['quorumFetched'],
   ctx: Ctx,
 ): void {
   const { role, log } = state

@@ -1,6 +1,6 @@
 import { onceCommitted } from '../broker/leading.ts'
 import type { Ctx, Led } from '../broker/state.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import type { Assignment, Subscription } from '../requests.ts'
 import { heardIn } from './sessions.ts'
 import { type Group, groupIn, type Parked, type Rebalance, rosterOf } from './state.ts'
@@ -21,7 +21,7 @@ function rebalancing(group: Group, ctx: Ctx): Rebalance {
   return group.rebalance
 }
 
-export function joinGroup(at: Led, request: MessageOf<'joinGroup'>, ctx: Ctx): void {
+export function joinGroup(at: Led, request: Messages['joinGroup'], ctx: Ctx): void {
   const { member, protocol, subscription, header } = request
   const group = heardIn(at, request, ctx, protocol)
   if (group === null) return
@@ -59,7 +59,7 @@ function completeJoin(at: Led, name: string, group: Group, ctx: Ctx): void {
   if (leader === undefined) settle(at, name, group, {}, ctx)
 }
 
-export function syncGroup(at: Led, request: MessageOf<'syncGroup'>, ctx: Ctx): void {
+export function syncGroup(at: Led, request: Messages['syncGroup'], ctx: Ctx): void {
   const { member, assignment, header } = request
   const group = heardIn(at, request, ctx)
   if (group === null) return
@@ -90,7 +90,7 @@ function tellAssignment(
   onceCommitted(at, { type: 'assigned', generation, partitions: assignment[memberId]!, header }, ctx, to)
 }
 
-export function groupHeartbeat(at: Led, request: MessageOf<'heartbeat'>, ctx: Ctx): void {
+export function groupHeartbeat(at: Led, request: Messages['heartbeat'], ctx: Ctx): void {
   const { member, header } = request
   const group = heardIn(at, request, ctx)
   if (group === null) return

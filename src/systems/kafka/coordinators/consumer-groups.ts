@@ -1,17 +1,13 @@
 import { stickyAssignment } from '../assignors.ts'
 import { onceCommitted } from '../broker/leading.ts'
 import type { Ctx, Led } from '../broker/state.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { heardIn } from './sessions.ts'
 import type { Group, Member } from './state.ts'
 import { write } from './writing.ts'
 
 /** KIP-848: the coordinator assigns, and each heartbeat takes its member a step towards that, while the others read on. */
-export function consumerGroupHeartbeat(
-  at: Led,
-  request: MessageOf<'consumerGroupHeartbeat'>,
-  ctx: Ctx,
-): void {
+export function consumerGroupHeartbeat(at: Led, request: Messages['consumerGroupHeartbeat'], ctx: Ctx): void {
   const { topics, owned, header } = request
   const { group: name, memberId } = request.member
   const group = heardIn(at, request, ctx, 'kip-848')

@@ -1,6 +1,6 @@
 import { onceCommitted } from '../broker/leading.ts'
 import type { Ctx, Led } from '../broker/state.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import type { Membership, Offsets } from '../requests.ts'
 import { removeClassicMember } from './classic-groups.ts'
 import { setMember } from './consumer-groups.ts'
@@ -28,7 +28,7 @@ export function expireMember(at: Led, ctx: Ctx, name: string, memberId: string):
   }
 }
 
-export function leaveGroup(at: Led, request: MessageOf<'leaveGroup'>, ctx: Ctx): void {
+export function leaveGroup(at: Led, request: Messages['leaveGroup'], ctx: Ctx): void {
   const group = heardIn(at, request, ctx)
   if (group === null) return
   remove(at, request.member.group, group, request.member.memberId, ctx)
@@ -45,7 +45,7 @@ function mayCommit(group: Group, { memberId, generation }: Membership, offsets: 
 
 export function commitOffsets(
   at: Led,
-  request: MessageOf<'offsetCommit' | 'txnOffsetCommit'>,
+  request: Messages['offsetCommit' | 'txnOffsetCommit'],
   ctx: Ctx,
 ): void {
   const { member, offsets, header } = request
@@ -71,7 +71,7 @@ export function commitOffsets(
 /** A new owner waits for the end of a transaction that has the old owner's offsets (KIP-447). */
 export function fetchOffsets(
   at: Led,
-  { group, partitions, header }: MessageOf<'offsetFetch'>,
+  { group, partitions, header }: Messages['offsetFetch'],
   ctx: Ctx,
 ): void {
   const coordinator = coordinatorOf(at)

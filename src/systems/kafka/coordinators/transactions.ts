@@ -1,6 +1,6 @@
 import { appendBatch, onceCommitted } from '../broker/leading.ts'
 import { type Ctx, hosted, isLed, isUnderMinIsr, type KafkaBroker, type Led } from '../broker/state.ts'
-import type { MessageOf } from '../messages.ts'
+import type { Messages } from '../messages.ts'
 import { transactionPartition } from '../partitions.ts'
 import { apply, type Transaction } from './state.ts'
 import { coordinatorOf, refuse, stampFor, write } from './writing.ts'
@@ -21,7 +21,7 @@ function update(at: Led, id: string, change: Partial<Transaction>, ctx: Ctx): vo
 
 export function initTransactions(
   at: Led,
-  { producerId, header }: MessageOf<'initTransactions'>,
+  { producerId, header }: Messages['initTransactions'],
   ctx: Ctx,
 ): void {
   const known = transactionOf(at, producerId)
@@ -37,7 +37,7 @@ export function initTransactions(
 
 export function addPartitionsToTxn(
   at: Led,
-  { producer, partitions, header }: MessageOf<'addPartitionsToTxn'>,
+  { producer, partitions, header }: Messages['addPartitionsToTxn'],
   ctx: Ctx,
 ): void {
   const known = transactionOf(at, producer.producerId)
@@ -59,7 +59,7 @@ export function addPartitionsToTxn(
   }
 }
 
-export function endTxn(at: Led, { producer, commits, header }: MessageOf<'endTxn'>, ctx: Ctx): void {
+export function endTxn(at: Led, { producer, commits, header }: Messages['endTxn'], ctx: Ctx): void {
   const { producerId } = producer
   const before = transactionOf(at, producerId)
   if (producer.producerEpoch === before.producerEpoch) {
@@ -111,7 +111,7 @@ function sendMarkers(at: Led, producerId: string, ctx: Ctx): void {
 /** At the leader of a partition that took part. A marker that comes again must not end the producer's next transaction. */
 export function writeTxnMarker(
   broker: KafkaBroker,
-  { partition, producer, commits }: MessageOf<'writeTxnMarker'>,
+  { partition, producer, commits }: Messages['writeTxnMarker'],
   ctx: Ctx,
 ): void {
   const at = hosted(broker, partition)
@@ -131,7 +131,7 @@ export function writeTxnMarker(
 
 export function txnMarkerWritten(
   broker: KafkaBroker,
-  { partition, producer }: MessageOf<'txnMarkerWritten'>,
+  { partition, producer }: Messages['txnMarkerWritten'],
   ctx: Ctx,
 ): void {
   const { producerId } = producer

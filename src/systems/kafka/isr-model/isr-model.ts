@@ -5,7 +5,7 @@ import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
 import { stepModel } from '../../../problems/step-model.ts'
-import { rulesWith } from '../bugs.ts'
+import { selectKafkaRules } from '../bugs.ts'
 import type { ReplicationVariant } from '../rules.ts'
 import { type IsrModel, type ModelSettings, stepsOf } from './steps.ts'
 
@@ -76,7 +76,7 @@ export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
       maxLeaderEpoch: 2,
       symmetry: false,
       ...given,
-      rules: rulesWith(bug, replication),
+      rules: selectKafkaRules(bug, replication),
     })
   },
   { kind: model.kind },

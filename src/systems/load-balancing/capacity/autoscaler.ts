@@ -68,7 +68,7 @@ const checked = is.settings({
   bug: is.nullable(is.name()),
 })
 
-function settingsOf(options: AutoscalerOptions) {
+function resolveAutoscalerOptions(options: AutoscalerOptions) {
   const { bug, ...settings } = checked(options, 'autoscaler')
   const { servers, spare, min, target, tolerance } = settings
   const all = is.names()([...servers, ...spare], 'autoscaler.servers with autoscaler.spare')
@@ -83,7 +83,7 @@ function settingsOf(options: AutoscalerOptions) {
   return { ...settings, rules: withBug(rules, autoscalerBugs, bug ?? undefined, 'autoscaler.bug') }
 }
 
-type Settings = ReturnType<typeof settingsOf>
+type Settings = ReturnType<typeof resolveAutoscalerOptions>
 type Timeout = 'ask' | 'decide'
 type Ctx = Context<ServingMessage, Settings, Timeout>
 
@@ -139,7 +139,7 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = configured
       decide,
     },
   }),
-  settingsOf,
+  resolveAutoscalerOptions,
 )
 
 function decide(state: Autoscaler, ctx: Ctx): void {

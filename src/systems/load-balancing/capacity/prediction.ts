@@ -24,7 +24,7 @@ const checked = is.settings({
   measure: is.name('formula'),
 })
 
-function settingsOf(options: PredictionOptions) {
+function resolvePredictionOptions(options: PredictionOptions) {
   const { of, ...settings } = checked(options, 'prediction')
   const length = of.utilisation < 1 ? 999 : 0
   return { ...settings, quantiles: Array.from({ length }, (_, index) => of.percentile((index + 1) / 10)) }
@@ -35,7 +35,7 @@ function settingsOf(options: PredictionOptions) {
  * them beside those of the run. Of a queue without an equilibrium it writes nothing.
  */
 export const prediction: NodeFactory<object, PredictionOptions> = configured(
-  defineNode<object, AnyMessage, ReturnType<typeof settingsOf>, 'predict'>('prediction', {
+  defineNode<object, AnyMessage, ReturnType<typeof resolvePredictionOptions>, 'predict'>('prediction', {
     client: true,
     initial: () => ({}),
     boot: (_state, ctx) => ctx.after(ctx.options.at, 'predict'),
@@ -45,5 +45,5 @@ export const prediction: NodeFactory<object, PredictionOptions> = configured(
       },
     },
   }),
-  settingsOf,
+  resolvePredictionOptions,
 )

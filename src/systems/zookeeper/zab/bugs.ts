@@ -1,4 +1,4 @@
-import { type Mutant, withBug } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { isAfter, lastZxidOf, zxidAt } from './history.ts'
 import { type Rules, rules } from './rules.ts'
 
@@ -68,5 +68,4 @@ export const zabBugs = {
 /** The names of the planted bugs of Zab. */
 export type ZabBug = keyof typeof zabBugs
 
-/** The rules with the bug of that name, or as they should be. @throws UsageError for a bug there is not. */
-export const rulesWith = (bug: string | undefined): Rules => withBug(rules, zabBugs, bug, 'zab({ bug })')
+export const selectRules = createRuleSelector(rules, zabBugs, 'zab({ bug })')

@@ -1,10 +1,10 @@
 import { follow } from './following.ts'
 import { lead } from './leading.ts'
 import { count, notificationOf, ownVote, tellAll, votesFor } from './looking.ts'
-import type { MessageOf, Notification, Vote } from './messages.ts'
+import type { Messages, Notification, Vote } from './messages.ts'
 import { type Ctx, isQuorum, type Looking, type ZabServer } from './state.ts'
 
-export function notification(server: ZabServer, message: MessageOf<'notification'>, ctx: Ctx): void {
+export function notification(server: ZabServer, message: Messages['notification'], ctx: Ctx): void {
   const { role } = server
   const { vote, electionEpoch, state } = message
   if (role.type !== 'looking') {

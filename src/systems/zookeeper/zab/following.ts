@@ -3,7 +3,7 @@ import type { Connection } from '../../../node/connection.ts'
 import { deliver } from './delivery.ts'
 import { lengthOf, lengthUpTo, type Transaction } from './history.ts'
 import { look } from './looking.ts'
-import type { MessageOf, Vote } from './messages.ts'
+import type { Messages, Vote } from './messages.ts'
 import { installSnapshot } from './snapshots.ts'
 import type { Ctx, Following, ZabServer } from './state.ts'
 
@@ -35,7 +35,7 @@ export function leave(server: ZabServer, { connection }: Following, ctx: Ctx): v
 export function newEpoch(
   server: ZabServer,
   role: Following,
-  { epoch }: MessageOf<'newEpoch'>,
+  { epoch }: Messages['newEpoch'],
   ctx: Ctx,
 ): void {
   if (epoch < server.acceptedEpoch) {
@@ -51,24 +51,19 @@ export function newEpoch(
 }
 
 /** Drops what its leader does not have (phase 2). */
-export function trunc(server: ZabServer, _role: Following, { zxid }: MessageOf<'trunc'>, ctx: Ctx): void {
+export function trunc(server: ZabServer, _role: Following, { zxid }: Messages['trunc'], ctx: Ctx): void {
   ctx.note('a follower truncates its history')
   server.history.splice(lengthUpTo(server, zxid) - server.purged.length)
   server.lastCommitted = Math.min(server.lastCommitted, lengthOf(server))
 }
 
 /** It lacks transactions that its leader has purged. */
-export function snap(server: ZabServer, _role: Following, { snapshot }: MessageOf<'snap'>, ctx: Ctx): void {
+export function snap(server: ZabServer, _role: Following, { snapshot }: Messages['snap'], ctx: Ctx): void {
   ctx.note('a follower is sent a snapshot')
   installSnapshot(server, snapshot)
 }
 
-export function diff(
-  server: ZabServer,
-  role: Following,
-  { transactions }: MessageOf<'diff'>,
-  ctx: Ctx,
-): void {
+export function diff(server: ZabServer, role: Following, { transactions }: Messages['diff'], ctx: Ctx): void {
   const { rules } = ctx.options
   if (rules.waitsForDisk('diff')) {
     for (const transaction of transactions) writeLater(server, transaction, null, ctx)
@@ -103,19 +98,14 @@ function log(server: ZabServer, role: Following): void {
 export function newLeader(
   server: ZabServer,
   _role: Following,
-  { epoch }: MessageOf<'newLeader'>,
+  { epoch }: Messages['newLeader'],
   ctx: Ctx,
 ): void {
   server.currentEpoch = epoch
   ctx.reply({ type: 'ackLd' })
 }
 
-export function commitLd(
-  server: ZabServer,
-  role: Following,
-  { zxid }: MessageOf<'commitLd'>,
-  ctx: Ctx,
-): void {
+export function commitLd(server: ZabServer, role: Following, { zxid }: Messages['commitLd'], ctx: Ctx): void {
   log(server, role)
   role.phase = 'broadcast'
   deliver(server, zxid, ctx)
@@ -126,7 +116,7 @@ export function commitLd(
 export function propose(
   server: ZabServer,
   role: Following,
-  { transaction }: MessageOf<'propose'>,
+  { transaction }: Messages['propose'],
   ctx: Ctx,
 ): void {
   if (server.unwritten.length > 0 || ctx.options.rules.waitsForDisk('proposal')) {
@@ -138,7 +128,7 @@ export function propose(
   ctx.reply({ type: 'ack', zxid: transaction.zxid })
 }
 
-export function commit(server: ZabServer, _role: Following, { zxid }: MessageOf<'commit'>, ctx: Ctx): void {
+export function commit(server: ZabServer, _role: Following, { zxid }: Messages['commit'], ctx: Ctx): void {
   deliver(server, zxid, ctx)
 }
 

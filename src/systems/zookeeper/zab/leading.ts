@@ -2,7 +2,7 @@ import type { LogRequest } from '../../../problems/replicated-log.ts'
 import { deliver } from './delivery.ts'
 import { isAfter, isSameZxid, lastZxidOf, lengthOf, lengthUpTo, type Transaction, zxidAt } from './history.ts'
 import { look } from './looking.ts'
-import type { MessageOf, Vote } from './messages.ts'
+import type { Messages, Vote } from './messages.ts'
 import { type Ctx, type Hello, isQuorum, type Leading, type Learner, type ZabServer } from './state.ts'
 
 /** Leads, should a majority follow in time. */
@@ -43,7 +43,7 @@ export function stepDown(server: ZabServer, { learners, waiting }: Leading, ctx:
 }
 
 /** A server asks to follow this one, which may not know yet that it leads. */
-export function cEpoch(server: ZabServer, { acceptedEpoch }: MessageOf<'cEpoch'>, ctx: Ctx): void {
+export function cEpoch(server: ZabServer, { acceptedEpoch }: Messages['cEpoch'], ctx: Ctx): void {
   const { role } = server
   const hello = { connection: ctx.connection, node: ctx.from, acceptedEpoch }
   if (role.type === 'following') ctx.close(ctx.connection)
@@ -89,7 +89,7 @@ export function ackEpoch(
   server: ZabServer,
   role: Leading,
   learner: Learner,
-  { currentEpoch, lastZxid }: MessageOf<'ackEpoch'>,
+  { currentEpoch, lastZxid }: Messages['ackEpoch'],
   ctx: Ctx,
 ): void {
   if (currentEpoch !== null && role.phase === 'discovery') {
@@ -136,7 +136,7 @@ export function ackLd(
   server: ZabServer,
   role: Leading,
   learner: Learner,
-  _message: MessageOf<'ackLd'>,
+  _message: Messages['ackLd'],
   ctx: Ctx,
 ): void {
   learner.acknowledged = learner.sent
@@ -170,7 +170,7 @@ function beginBroadcast(server: ZabServer, role: Leading, ctx: Ctx): void {
 }
 
 /** A client's request, to which the leader gives the next zxid. */
-export function request(server: ZabServer, message: LogRequest | MessageOf<'broadcast'>, ctx: Ctx): void {
+export function request(server: ZabServer, message: LogRequest | Messages['broadcast'], ctx: Ctx): void {
   const { role, history, currentEpoch } = server
   if (role.type !== 'leading' || role.phase !== 'broadcast') {
     ctx.reply({ type: 'notLeader', leader: role.type === 'following' ? role.vote.leader : null })
@@ -194,7 +194,7 @@ export function ack(
   server: ZabServer,
   role: Leading,
   learner: Learner,
-  { zxid: [, counter] }: MessageOf<'ack'>,
+  { zxid: [, counter] }: Messages['ack'],
   ctx: Ctx,
 ): void {
   learner.acknowledged = role.initialLength + counter

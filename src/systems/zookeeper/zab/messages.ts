@@ -1,5 +1,5 @@
 import type { Disconnected } from '../../../node/connection.ts'
-import type { NodeId } from '../../../node/context.ts'
+import type { MessagesByType, NodeId } from '../../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../../problems/replicated-log.ts'
 import type { Snapshot, Transaction, Zxid } from './history.ts'
 
@@ -45,4 +45,4 @@ export interface Notification {
   readonly state: 'looking' | 'following' | 'leading'
 }
 
-export type MessageOf<Type extends ZabMessage['type']> = Extract<ZabMessage, { readonly type: Type }>
+export type Messages = MessagesByType<ZabMessage>

@@ -3,7 +3,7 @@ import * as is from '../../../options/checks.ts'
 import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
 import type { StateMachine } from '../../../problems/state-machine.ts'
 import { checkStateMachine } from '../../../problems/state-machine.ts'
-import { rulesWith, type ZabBug } from './bugs.ts'
+import { selectRules, type ZabBug } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
 /** How the servers of an ensemble are set up, all alike; all of it optional. */
@@ -48,6 +48,6 @@ export function zabSettings(options: ZabOptions): ZabSettings {
     syncLimit: options.syncLimit ?? 5,
     finalizeWait: options.finalizeWait ?? ms(200),
     snapCount: options.snapCount ?? 100_000,
-    rules: rulesWith(options.bug),
+    rules: selectRules(options.bug),
   }
 }

@@ -19,7 +19,7 @@ import {
 import { noZxid } from './history.ts'
 import { ack, ackEpoch, ackLd, asLeader, cEpoch, lose, ping, request, stepDown } from './leading.ts'
 import { look, tellAgain } from './looking.ts'
-import type { MessageOf, ZabMessage } from './messages.ts'
+import type { Messages, ZabMessage } from './messages.ts'
 import { type ZabOptions, type ZabSettings, zabSettings } from './options.ts'
 import { loadSnapshot, takeSnapshot } from './snapshots.ts'
 import type { Ctx, Timeout, ZabServer } from './state.ts'
@@ -89,7 +89,7 @@ export const zab: NodeFactory<ZabServer, ZabOptions> = Object.assign(
   { kind: server.kind, definition: server.definition! },
 )
 
-function disconnected(state: ZabServer, message: MessageOf<'disconnected'>, ctx: Ctx): void {
+function disconnected(state: ZabServer, message: Messages['disconnected'], ctx: Ctx): void {
   const { role } = state
   if (role.type === 'looking')
     role.early = role.early.filter(({ connection }) => connection !== ctx.connection)
