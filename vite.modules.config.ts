@@ -15,10 +15,8 @@ const entries = [
   'testing/vitest-pool',
   'testing/vitest-worker',
   'cli/main',
-  ...readdirSync('src/cli')
-    .filter((file) => file.endsWith('-worker.ts'))
-    .map((file) => `cli/${file.slice(0, -'.ts'.length)}`),
-  'cli/course/cell-program',
+  ...readdirSync('src/runner/workers').map((file) => `runner/workers/${file.slice(0, -'.ts'.length)}`),
+  'learn/grading/sandbox-process',
   'explore/recording/live-scenario',
 ]
 
@@ -42,12 +40,12 @@ function neededBy(name: string, graph: Rolldown.ChunkingContext): Set<string> {
 function chunkOf(path: string, graph: Rolldown.ChunkingContext): string | null {
   const isFor = (name: string) => neededBy(name, graph).has(path)
   const file = path.slice(resolve('src').length + 1)
-  const isOfCommand = file.startsWith('cli/')
+  const isOfCommand = /^(cli|runner)\//.test(file)
   if (file === 'cli/main.ts') return null
   // The cache of compiled files is named for this module, and stays valid while the engine changes.
   if (file.startsWith('compiler/')) return 'compiler'
   if (isFor('cli/main')) return isFor('index') ? 'errors' : isOfCommand ? 'options' : 'project'
-  if (isFor('cli/run-command')) {
+  if (isFor('cli/commands/run/run-command')) {
     if (isFor('index')) return 'engine'
     return isOfCommand ? 'run' : file.startsWith('corpus/') ? 'corpus' : 'campaigns'
   }
@@ -75,7 +73,7 @@ export default defineConfig({
       input: Object.fromEntries(entries.map((entry) => [entry, `src/${entry}.ts`])),
       output: {
         entryFileNames: '[name].js',
-        // As deep as the folders of src, so that paths from a module of the command to its neighbours stay what they are.
+        // One folder deep, like src/runner/package-paths.ts and src/corpus/version.ts, which resolve paths from their own URL.
         chunkFileNames: 'shared/[name]-[hash].js',
         sourcemapExcludeSources: true,
         // Node keeps a file two bytes a character, and takes twice as long to read it, for one letter beyond Latin-1.

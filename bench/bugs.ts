@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { Worker } from 'node:worker_threads'
-import { ProgressLine } from '../src/cli/progress.ts'
+import { ProgressLine } from '../src/cli/output/progress-line.ts'
 import { parseStrategy, strategyNames } from '../src/explore/search/strategy-names.ts'
 import { parseTime } from '../src/kernel/time.ts'
 import type { Row, ShrunkPlan } from './bugs/row.ts'

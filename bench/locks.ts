@@ -1,5 +1,5 @@
 /** `npm run bench:locks [seeds]`: which lock service keeps what under which fault, as a table; over 30 seeds unless told. */
-import { loadScenarios } from '../src/cli/loaded-scenarios.ts'
+import { loadScenarios } from '../src/cli/options/scenario-arguments.ts'
 import { promisesTable } from './locks/promises.ts'
 
 const worlds = await loadScenarios(['scenarios/locks'])

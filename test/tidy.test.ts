@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { dataComplaints } from './tidy/data-rules.ts'
 import { ambientGuard, engineComplaints } from './tidy/engine-rules.ts'
 import { houseComplaints, pathComplaints } from './tidy/house-rules.ts'
-import { isEngine, layerComplaints } from './tidy/layers.ts'
+import { findImportCycles, findTerminalAccess, isEngine, layerComplaints } from './tidy/layers.ts'
 import { type Complaint, parseSource, type Source } from './tidy/syntax.ts'
 
 const folders = ['src', 'course', 'scenarios', 'test', 'bench'].filter((folder) => existsSync(folder))
@@ -23,6 +23,15 @@ describe('this project', () => {
   it('imports downwards only', () => {
     const complaints = sources.filter(({ path }) => path.startsWith('src/')).flatMap(layerComplaints)
     expect(complaints).toEqual([])
+  })
+
+  it('has no import cycles in the command line, the runner and the grader', () => {
+    const checked = sources.filter(({ path }) => /^src\/(cli|runner|learn\/grading)\//.test(path))
+    expect(findImportCycles(checked)).toEqual([])
+  })
+
+  it('has a runner that neither prints nor reads the command line', () => {
+    expect(sources.filter(({ path }) => path.startsWith('src/')).flatMap(findTerminalAccess)).toEqual([])
   })
 
   it('has an engine that takes nothing from the clock, chance, the host or the locale', () => {
@@ -66,6 +75,8 @@ describe('the layer rule', () => {
     ['src/checkers/property.ts', '../problems/consensus.ts'],
     ['src/explore/shrink.ts', '../index.ts'],
     ['src/index.ts', './cli/main.ts'],
+    ['src/runner/package-paths.ts', '../learn/grading/workspace.ts'],
+    ['src/learn/grading/workspace.ts', '../../cli/main.ts'],
   ])('finds %s importing the upper %s', (path, specifier) => {
     expect(layers(path, specifier)).toEqual([expect.stringMatching(/:1 imports src\/.* never imports rank/)])
   })
@@ -110,6 +121,27 @@ describe('the layer rule', () => {
       layers('src/kernel/random.ts', 'node:crypto', 'commander', 'immerse', '../../test/a.ts'),
     ).toHaveLength(4)
     expect(layers('src/cli/main.ts', 'node:fs', 'commander', 'immer')).toEqual([])
+  })
+
+  it('rejects commander in the runner', () => {
+    expect(layers('src/runner/pool.ts', 'commander', 'tinypool')).toHaveLength(1)
+  })
+
+  it.each([
+    'console.log(1)',
+    'globalThis.console.log(1)',
+    'process.stdout.write(text)',
+    'process.argv.slice(2)',
+    `import { stderr } from 'node:process'`,
+  ])('rejects %s in the runner only', (code) => {
+    expect(findTerminalAccess(parseSource('src/runner/pool.ts', code))).toHaveLength(1)
+    expect(findTerminalAccess(parseSource('src/cli/main.ts', code))).toEqual([])
+  })
+
+  it('finds a cycle that is closed by a type-only import', () => {
+    const a = parseSource('src/cli/a.ts', `import { b } from './b.ts'`)
+    const b = parseSource('src/cli/b.ts', `import type { A } from './a.ts'`)
+    expect(findImportCycles([a, b])).toEqual(['src/cli/a.ts -> src/cli/b.ts -> src/cli/a.ts'])
   })
 
   it('finds a folder without a rank', () => {

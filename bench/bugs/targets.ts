@@ -1,5 +1,5 @@
-import { loadScenario } from '../../src/cli/loaded-scenarios.ts'
 import { bugZoo, type ZooEntry } from '../../src/explore/bug-zoo.ts'
+import { loadScenario } from '../../src/runner/loader/scenario-loader.ts'
 import { withParameters } from '../../src/simulation/parameters.ts'
 import type { Scenario } from '../../src/simulation/scenario.ts'
 import { chaosOf } from './chaos.ts'

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
-import { RedisServer } from '../../test/cli/fleet/redis-server.ts'
+import { RedisServer } from '../../test/runner/distributed/redis-server.ts'
 import { Unavailable } from './programs.ts'
 
 const main = 'dist/cli/main.js'

@@ -2,10 +2,10 @@
 import Module from 'node:module'
 import { version } from '../corpus/version.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { addExamining } from './commands/examining.ts'
-import { addLearning } from './commands/learning.ts'
-import { addRecords } from './commands/records.ts'
-import { addRunning } from './commands/running.ts'
+import { addRunning } from './declarations/campaign-commands.ts'
+import { addExamining } from './declarations/debugging-commands.ts'
+import { addLearning } from './declarations/learning-commands.ts'
+import { addRecords } from './declarations/record-commands.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
 
 // Node keeps compiled modules for the next command, from 22.1 on: a quarter of what loading them takes.

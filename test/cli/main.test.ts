@@ -258,7 +258,7 @@ describe('--help', () => {
     expect(
       loaded.filter((path) => /^(?:simulation|node|checkers|faults|network|trace)\//.test(path)),
     ).toEqual([])
-    expect(loaded.filter((path) => !path.startsWith('cli/commands/')).length).toBeLessThan(12)
+    expect(loaded.filter((path) => !path.startsWith('cli/declarations/')).length).toBeLessThan(12)
   })
 })
 

@@ -1,9 +1,9 @@
 import { createContext, runInContext } from 'node:vm'
 import { expect, it } from 'vitest'
-import { type ExerciseFolder, readCourse } from '../../src/cli/course/course-folder.ts'
-import { packedAttempt, packedEngine } from '../../src/cli/course/packed.ts'
-import { shippedCourse } from '../../src/cli/shipped-course.ts'
 import type { Verdict } from '../../src/course/exercise.ts'
+import { shippedCourse } from '../../src/learn/grading/bundled-course.ts'
+import { type ExerciseFolder, readCourse } from '../../src/learn/grading/course-folder.ts'
+import { packedAttempt, packedEngine } from '../../src/learn/grading/sandbox-bundles.ts'
 
 const { exercises } = readCourse(shippedCourse)
 

@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { importedFiles } from '../../src/cli/imported-files.ts'
 import { type ProgramOptions, program, signal } from '../../src/entries/host.ts'
 import * as probe from '../../src/entries/probe.ts'
 import {
@@ -24,6 +23,7 @@ import {
   upgrade,
   verify,
 } from '../../src/index.ts'
+import { importedFiles } from '../../src/runner/loader/imported-files.ts'
 import '../../src/testing/vitest.ts'
 import { fileOf, printed, written } from './written.ts'
 

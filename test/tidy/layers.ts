@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { type Complaint, complain, computed, importsOf, type Source } from './syntax.ts'
+import { type Complaint, complain, computed, importsOf, isNode, referencesOf, type Source } from './syntax.ts'
 
 /**
  * The layer rule, and the one place where it is written down: what stands in `src/` imports from its own folder
@@ -31,10 +31,12 @@ const rankOf: Readonly<Record<string, number>> = {
   corpus: 13,
   compiler: 13,
   host: 14,
-  testing: 15,
-  classroom: 15,
-  cli: 15,
-  studio: 15,
+  runner: 15,
+  'learn/grading': 16,
+  testing: 17,
+  classroom: 17,
+  cli: 17,
+  studio: 17,
 }
 
 /** The highest rank of the engine, which runs unchanged in a browser. */
@@ -80,7 +82,9 @@ const outerPackages: Readonly<Record<string, readonly string[]>> = {
   compiler: ['import-meta-resolve', 'typescript-6'],
   host: ['rolldown'],
   testing: ['fast-check', 'vitest'],
-  cli: ['commander', 'ioredis', 'rolldown', 'tinypool'],
+  runner: ['ioredis', 'rolldown', 'tinypool'],
+  'learn/grading': ['rolldown'],
+  cli: ['commander'],
   classroom: [
     'preact',
     '@preact/signals',
@@ -116,6 +120,43 @@ export function layerComplaints(source: Source): Complaint[] {
   })
 }
 
+/** Redirects the output of users' code to standard error, and prints nothing itself. */
+const userConsole = 'src/runner/loader/user-console.ts'
+
+/** Finds uses of the terminal or the command line in `src/runner`; those belong to `src/cli`. */
+export function findTerminalAccess(source: Source): Complaint[] {
+  if (unitOf(source.path) !== 'runner' || source.path === userConsole) return []
+  const processMembers = source.nodes.filter(
+    ({ type, object, property }) =>
+      type === 'MemberExpression' &&
+      isNode(object) &&
+      isNode(property) &&
+      /^(process\.(stdout|stderr|argv)|globalThis\.console)$/.test(`${object.name}.${property.name}`),
+  )
+  return [
+    ...processMembers,
+    ...referencesOf(source).filter(({ name }) => name === 'console'),
+    ...importsOf(source).filter(({ specifier }) => /^node:(console|process)$/.test(specifier)),
+  ].map(({ start }) =>
+    complain(source, start, 'uses the terminal; return a value or call a callback instead'),
+  )
+}
+
+/** Finds import cycles among the given files, type-only and dynamic imports included. */
+export function findImportCycles(sources: readonly Source[]): Complaint[] {
+  const unvisited = new Map(sources.map((source) => [source.path, source]))
+  const visit = (path: string, importers: readonly string[]): Complaint[] => {
+    if (importers.includes(path)) return [[...importers.slice(importers.indexOf(path)), path].join(' -> ')]
+    const source = unvisited.get(path)
+    if (source === undefined) return []
+    unvisited.delete(path)
+    return importsOf(source).flatMap(({ specifier }) =>
+      visit(posix.join(posix.dirname(path), specifier), [...importers, path]),
+    )
+  }
+  return sources.flatMap(({ path }) => visit(path, []))
+}
+
 function relativeImport(path: string, unit: string, rank: number, target: string): string | null {
   if (!target.startsWith('src/')) return `imports ${target}, which lies outside src/`
   const targetUnit = unitOf(target)
@@ -147,6 +188,7 @@ function packageImport(unit: string, rank: number, specifier: string): string | 
 function unitOf(path: string): string {
   // The entry points that need Node.
   if (/^src\/entries\/(host|maelstrom)\.ts$/.test(path)) return 'host'
+  if (path.startsWith('src/learn/grading/')) return 'learn/grading'
   return path.split('/')[1] ?? ''
 }
 

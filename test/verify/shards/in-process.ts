@@ -1,5 +1,5 @@
 import type { Reductions, Scenario, VerifyBounds } from 'lightcone'
-import { sharedMemory } from '../../../src/cli/shared-memory.ts'
+import { sharedMemory } from '../../../src/runner/verify/shared-memory.ts'
 import type { Course, Reply } from '../../../src/verify/shards/exchange.ts'
 import type { Levels, SavedLevels } from '../../../src/verify/shards/levels.ts'
 import type { ShardPart } from '../../../src/verify/shards/shard-part.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { sharedMemory } from '../../../src/cli/shared-memory.ts'
+import { sharedMemory } from '../../../src/runner/verify/shared-memory.ts'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
 import { isLess } from '../../../src/verify/shards/exchange.ts'
 import { moveShare, tableFor, takenAt, unused } from '../../../src/verify/shards/table.ts'

@@ -1,0 +1,19 @@
+import type { CampaignOptions } from '../../../runner/campaign/campaign.ts'
+import type { Workers } from '../../../runner/campaign/dispatcher.ts'
+import type { SeedRange } from '../../../runner/campaign/seed-range.ts'
+import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
+import type { ExitCode } from '../../exit-codes.ts'
+import type { RunCommandOptions } from './run-options.ts'
+import type { RunSession } from './run-session.ts'
+
+/** What `run` was asked for. */
+export interface RunRequest {
+  readonly scenarios: readonly LoadedScenario[]
+  readonly seeds: SeedRange
+  readonly options: RunCommandOptions
+  readonly session: RunSession
+  readonly settings: Omit<CampaignOptions, 'progress'>
+}
+
+/** Which seeds are run, and what is made of them; whoever the workers are. */
+export type RunMode = (request: RunRequest, workers: Workers) => Promise<ExitCode>

@@ -1,0 +1,46 @@
+import { existsSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { UsageError } from '../../kernel/errors.ts'
+import { type ExportTarget, formats } from '../../runner/reports/export-file.ts'
+
+/**
+ * The file that `--export` names, in the format that `--format` or its extension says; `null` without `--export`.
+ * @throws UsageError when neither says one, or no such file can be written.
+ */
+export function exportTarget({
+  export: path,
+  format,
+}: {
+  readonly export?: string
+  readonly format?: string
+}): ExportTarget | null {
+  if (path === undefined) {
+    if (format === undefined) return null
+    throw new UsageError(`Expected --export with the file to write, got --format alone.`)
+  }
+  const names = Object.keys(formats) as (keyof typeof formats)[]
+  const found =
+    format === undefined
+      ? names.find((name) => path.endsWith(formats[name].extension))
+      : names.find((name) => name === format)
+  if (found === undefined) {
+    const known = names.map((name) => `${formats[name].extension} (${name})`).join(', ')
+    throw new UsageError(
+      format === undefined
+        ? `Expected --export to name a file that ends in ${known}, got '${path}'; name another, or the format with --format.`
+        : `Expected --format to be one of ${names.join(', ')}, got '${format}'.`,
+    )
+  }
+  requirePlace(path, '--export')
+  return { path, format: found }
+}
+
+/** Asked before long work, whose outcome is to go there. @throws UsageError where no file can be. */
+export function requirePlace(path: string, option: string): void {
+  if (existsSync(path) && statSync(path).isDirectory())
+    throw new UsageError(`Expected ${option} to name a file, got the folder '${path}'.`)
+  if (!existsSync(dirname(path)) || !statSync(dirname(path)).isDirectory())
+    throw new UsageError(
+      `Expected ${option} to name a file in a folder that exists, got '${path}'; make the folder '${dirname(path)}' first.`,
+    )
+}

@@ -1,0 +1,4 @@
+import { resolvePackagePath } from '../../runner/package-paths.ts'
+
+/** The course that comes with lightcone. */
+export const shippedCourse = resolvePackagePath('course')

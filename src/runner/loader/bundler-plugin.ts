@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
+import type { Plugin } from 'rolldown'
+import { compileCached } from '../../compiler/compile.ts'
+import { isTypeScript } from '../../compiler/files.ts'
+import { type Aliases, resolveInProject } from '../../compiler/resolve.ts'
+import { type Position, PositionMap } from '../../compiler/source-map.ts'
+import { ownFolder } from '../package-paths.ts'
+
+/**
+ * Makes a bundle of users' files mean what the files do when they are run: their TypeScript goes
+ * through the same compiler and resolver, not through the bundler's own. List it last.
+ */
+export function createCompilerPlugin(): Plugin {
+  const aliases = new Map<string, Aliases | null>()
+  return {
+    name: 'lightcone-compiler',
+    resolveId(specifier, path) {
+      if (path === undefined || !aliases.has(path)) return null
+      return resolveInProject(specifier, { path, aliases: aliases.get(path) ?? null })
+    },
+    transform(text, path) {
+      if (!isCompiled(path)) return null
+      const compiled = compileCached(path, 'bundle', text)
+      aliases.set(path, compiled.aliases)
+      return { code: compiled.code, moduleType: 'js' }
+    },
+  }
+}
+
+/** Maps a position that the bundler reports, which is in compiled code, to the source. */
+export function findBundledSource(path: string, position: Position): Position {
+  if (!isCompiled(path)) return position
+  return new PositionMap(path, compileCached(path, 'bundle', readFileSync(path, 'utf8')).mappings).find(
+    position,
+  )
+}
+
+function isCompiled(path: string): boolean {
+  return isAbsolute(path) && isTypeScript(path) && !path.startsWith(ownFolder)
+}

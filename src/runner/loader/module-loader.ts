@@ -1,0 +1,266 @@
+// Runs users' scenario files. A project's own files, and TypeScript anywhere, are compiled and run
+// here; the JavaScript of packages is left to Node. A compiled file with static imports is a
+// generator that yields the specifier of each, so `import` can drive it asynchronously and `require`
+// synchronously.
+import { realpathSync } from 'node:fs'
+import Module from 'node:module'
+import { dirname } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { isModuleNamespaceObject } from 'node:util/types'
+import { runInThisContext } from 'node:vm'
+import { type CompiledFile, CompileError, compileCached } from '../../compiler/compile.ts'
+import { isInstalled, isTypeScript, ownRequire } from '../../compiler/files.ts'
+import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
+import { type ImportKind, resolveInProject, resolveModule } from '../../compiler/resolve.ts'
+import { findPosition, PositionMap } from '../../compiler/source-map.ts'
+import { withAmbient } from '../../simulation/ambient-guard.ts'
+import { importLightcone } from './library-imports.ts'
+import { findSourcePosition, registerSourceMap } from './stack-traces.ts'
+
+/** A file that is running or has run. It is also the `module` of CommonJS. */
+export interface LoadedModule {
+  readonly filename: string
+  readonly compiled: CompiledFile
+  exports: Exports
+  loaded: boolean
+  /** Settles when an asynchronous evaluation ends. */
+  evaluation?: Promise<void>
+  /** The module whose evaluation this one waits for. */
+  waitingFor?: LoadedModule | undefined
+  namespace?: Exports
+}
+
+type Body = Generator<string, void, unknown> | AsyncGenerator<string, void, unknown>
+
+/** Where a specifier leads: to a file that is compiled here, or to one that Node loads. */
+interface Target {
+  readonly path: string
+  readonly isNative: boolean
+}
+
+/** Runs each file once. Another loader runs it again. */
+export class ModuleLoader {
+  private readonly modules: Record<string, LoadedModule | undefined>
+
+  /** @param modules where loaded files are kept, by path */
+  constructor(modules: Record<string, LoadedModule | undefined> = Object.create(null)) {
+    this.modules = modules
+  }
+
+  /** Runs a file unless it has been run, and returns its namespace. */
+  async importFile(path: string): Promise<Exports> {
+    return getNamespace(await this.evaluate(realpathSync(path), null), true, true)
+  }
+
+  /** The compiled code of all files that have been run, in a fixed order. */
+  listCode(): string[] {
+    return Object.values(this.modules)
+      .map((module) => module?.compiled.code ?? '')
+      .sort()
+  }
+
+  /** @param importer the module that waits for this one in a static import */
+  private async evaluate(path: string, importer: LoadedModule | null): Promise<LoadedModule> {
+    const known = this.modules[path]
+    const module = known ?? this.create(path)
+    // In a cycle, the importer goes on with the exports that exist so far.
+    for (let other = known; other !== undefined; other = other.waitingFor)
+      if (other === importer) return module
+    if (importer !== null) importer.waitingFor = module
+    try {
+      if (known === undefined) module.evaluation = this.runAsync(module)
+      await module.evaluation
+    } finally {
+      if (importer !== null) importer.waitingFor = undefined
+    }
+    return module
+  }
+
+  private async runAsync(module: LoadedModule): Promise<void> {
+    try {
+      const body = this.start(module)
+      for (let step = await body?.next(); step?.done === false; ) {
+        // In an array, as a namespace with an export called `then` would be taken for a promise.
+        const [namespace] = await (module.compiled.isModule
+          ? this.importAsync(step.value, module, true)
+          : this.requireAsync(step.value, module))
+        step = await body!.next(namespace)
+      }
+      module.loaded = true
+    } finally {
+      if (!module.loaded) delete this.modules[module.filename]
+    }
+  }
+
+  private evaluateSync(path: string): LoadedModule {
+    const known = this.modules[path]
+    if (known !== undefined) return known
+    const module = this.create(path)
+    try {
+      if (module.compiled.hasTopLevelAwait)
+        throw new Error(`${path} has a top-level await, so require() cannot load it; use import.`)
+      const body = this.start(module) as Generator<string, void, unknown> | undefined
+      for (let step = body?.next(); step?.done === false; )
+        step = body!.next(
+          module.compiled.isModule ? this.importSync(step.value, module) : this.require(step.value, module),
+        )
+      module.loaded = true
+    } finally {
+      if (!module.loaded) delete this.modules[path]
+    }
+    return module
+  }
+
+  private async importAsync(specifier: string, from: LoadedModule, isStatic: boolean): Promise<[Exports]> {
+    const names = isStatic ? listUsedNames(specifier, from.compiled) : null
+    const own = importLightcone(specifier, names)
+    if (own !== undefined) return [own]
+    const { path, isNative } = findTarget(specifier, from, 'import')
+    const { honoursEsModule } = from.compiled
+    if (!isNative)
+      return [
+        getNamespace(await this.evaluate(path, isStatic ? from : null), names === null, honoursEsModule),
+      ]
+    if (/\.(json|node)$/.test(path)) return [this.importSync(specifier, from)]
+    const namespace = await import(/* @vite-ignore */ path === specifier ? path : pathToFileURL(path).href)
+    // Node finds the named exports of CommonJS by a scan of its text, which misses some.
+    const script = ownRequire.cache[path]
+    const isScript = script !== undefined && !isModuleNamespaceObject(script.exports)
+    return [isScript ? wrapCommonJs(script.exports, honoursEsModule) : namespace]
+  }
+
+  private importSync(specifier: string, from: LoadedModule): Exports {
+    const names = listUsedNames(specifier, from.compiled)
+    const own = importLightcone(specifier, names)
+    if (own !== undefined) return own
+    const { path, isNative } = findTarget(specifier, from, 'import')
+    const { honoursEsModule } = from.compiled
+    if (!isNative) return getNamespace(this.evaluateSync(path), names === null, honoursEsModule)
+    const exports = ownRequire(path)
+    return isModuleNamespaceObject(exports) ? exports : wrapCommonJs(exports, honoursEsModule)
+  }
+
+  private require(specifier: string, from: LoadedModule): unknown {
+    const own = importLightcone(specifier, listUsedNames(specifier, from.compiled))
+    if (own !== undefined) return own
+    const { path, isNative } = findTarget(specifier, from, 'require')
+    return isNative ? ownRequire(path) : this.evaluateSync(path).exports
+  }
+
+  /** A static import in CommonJS: a `require` that can wait for a top-level await. */
+  private async requireAsync(specifier: string, from: LoadedModule): Promise<[unknown]> {
+    const own = importLightcone(specifier, listUsedNames(specifier, from.compiled))
+    if (own !== undefined) return [own]
+    const { path, isNative } = findTarget(specifier, from, 'require')
+    if (!isNative) return [(await this.evaluate(path, from)).exports]
+    try {
+      return [ownRequire(path)]
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_REQUIRE_ASYNC_MODULE') throw error
+      return [createNamespace(await import(/* @vite-ignore */ pathToFileURL(path).href))]
+    }
+  }
+
+  private create(filename: string): LoadedModule {
+    const compiled = withAmbient(() => compileCached(filename, 'yield'))
+    const module = { filename, compiled, exports: {}, loaded: false }
+    this.modules[filename] = module
+    return module
+  }
+
+  /** Returns the generator of a file that is one; runs any other file to its end. */
+  private start(module: LoadedModule): Body | undefined {
+    const { filename, exports, compiled } = module
+    const resolve = (specifier: string, kind: ImportKind) => findTarget(specifier, module, kind).path
+    const meta = {
+      url: pathToFileURL(filename).href,
+      filename,
+      dirname: dirname(filename),
+      env: process.env,
+      resolve: (specifier: string) =>
+        Module.isBuiltin(specifier) ? specifier : pathToFileURL(resolve(specifier, 'import')).href,
+    }
+    const variables = {
+      exports,
+      module,
+      require: Object.assign((specifier: string) => this.require(specifier, module), {
+        resolve: (specifier: string) => resolve(specifier, 'require'),
+        cache: this.modules,
+      }),
+      __filename: filename,
+      __dirname: meta.dirname,
+      $lcExports: exports,
+      $lcObject: Object,
+      $lcImport: (specifier: unknown) =>
+        Promise.resolve(String(specifier))
+          .then((text) => this.importAsync(text, module, false))
+          .then(([namespace]) => namespace),
+      $meta: () => meta,
+    }
+    const body = createFunction(module, Object.keys(variables))(...Object.values(variables))
+    Object.assign(module, { id: filename, path: meta.dirname, require: variables.require })
+    const result = body.call(compiled.isModule ? undefined : exports)
+    return isGenerator(compiled) ? (result as Body) : undefined
+  }
+}
+
+function isGenerator({ isModule, staticImports }: CompiledFile): boolean {
+  return isModule || staticImports.length > 0
+}
+
+/** The code is in a function of its own, so that it may declare any of the parameters again. */
+function createFunction(
+  { filename, compiled }: LoadedModule,
+  parameters: readonly string[],
+): (...values: unknown[]) => () => unknown {
+  const { code, mappings, hasTopLevelAwait } = compiled
+  const map = new PositionMap(filename, mappings)
+  registerSourceMap(filename, map)
+  const keyword = `${hasTopLevelAwait ? 'async ' : ''}function${isGenerator(compiled) ? '*' : ''}`
+  try {
+    return runInThisContext(`(${parameters}) => ${keyword} () {${code}\n}\n${map.toComment()}`, { filename })
+  } catch (error) {
+    // A mistake that only the engine finds, such as a duplicate declaration. Node puts the line
+    // number, the line and a marker below it before the stack.
+    const [, line, indent] = /^.*:(\d+)\n.*\n(\s*)\^/.exec((error as Error).stack ?? '') ?? []
+    if (line === undefined) throw error
+    const position = map.find({ line: Number(line), column: indent!.length + 1 })
+    throw new CompileError((error as Error).message, filename, position.line, position.column)
+  }
+}
+
+/** @throws Error if the specifier leads nowhere. */
+function findTarget(specifier: string, { filename, compiled }: LoadedModule, kind: ImportKind): Target {
+  if (Module.isBuiltin(specifier) || specifier.startsWith('data:')) return { path: specifier, isNative: true }
+  const importer = { path: filename, aliases: compiled.aliases }
+  const own = resolveInProject(specifier, importer)
+  const path = own ?? resolveModule(specifier, importer, kind)
+  if (path === null) {
+    const code = `${kind === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`
+    const error = Object.assign(new Error(`Cannot find module '${specifier}'`), { code })
+    // The module is suspended at a static import, and so is not on the stack.
+    const offset = compiled.code.indexOf(`yield ${JSON.stringify(specifier)}`)
+    if (offset >= 0) {
+      const { line, column } = findSourcePosition(filename, findPosition(compiled.code, offset))
+      error.stack = `${error}\n    at ${filename}:${line}:${column}`
+    }
+    throw error
+  }
+  const isOwn = (own !== null || specifier.startsWith('#')) && (!isInstalled(path) || isInstalled(filename))
+  return { path, isNative: !isTypeScript(path) && !(isOwn && /\.([cm]?js|json)$/.test(path)) }
+}
+
+/** The imported names that are left once types are removed; `null` if any name may be used. */
+function listUsedNames(specifier: string, { importedNames, code }: CompiledFile): readonly string[] | null {
+  const names = Object.hasOwn(importedNames, specifier) ? importedNames[specifier] : null
+  return names?.filter((name) => new RegExp(`\\.${name.replace(/\W/g, '.')}\\b`).test(code)) ?? null
+}
+
+/** @param isWhole whether the importer can see the keys, and not only read some of them */
+function getNamespace(module: LoadedModule, isWhole: boolean, honoursEsModule: boolean): Exports {
+  const { exports, compiled, loaded } = module
+  if (!compiled?.isModule || !Object(exports).__esModule) return wrapCommonJs(exports, honoursEsModule)
+  if (!isWhole || !loaded) return exports
+  module.namespace ??= createNamespace(exports)
+  return module.namespace
+}

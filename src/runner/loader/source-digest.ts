@@ -1,0 +1,85 @@
+import { createHash } from 'node:crypto'
+import { realpathSync } from 'node:fs'
+import type { Plugin } from 'rolldown'
+import { isInstalled } from '../../compiler/files.ts'
+import { resolveInProject } from '../../compiler/resolve.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import { withParameters } from '../../simulation/parameters.ts'
+import type { Scenario } from '../../simulation/scenario.ts'
+import { createCompilerPlugin } from './bundler-plugin.ts'
+import { ModuleLoader } from './module-loader.ts'
+import type { ScenarioFile } from './scenario-files.ts'
+import { loadScenario } from './scenario-loader.ts'
+import { packedOwnCode } from './user-bundle.ts'
+
+/** Code with these may run files that a bundler cannot see. */
+const loadsAtRunTime = /["'`]lightcone\/(host|maelstrom)["'`]|\bimport\(/
+
+/** A call of the function that `createRequire` returns, with a relative path. */
+const requireCall = /\b(?:require|createRequire\([^()]*\))\(\s*['"](\.[^'"]+)['"]\s*\)/g
+
+/** Adds the files that are loaded through `createRequire`, which the bundler does not follow. */
+const requiredFilesPlugin: Plugin = {
+  name: 'lightcone-required-files',
+  transform(code, path) {
+    if (isInstalled(path) || !code.includes('createRequire')) return null
+    const imports = [...code.matchAll(requireCall)]
+      .map(([, specifier]) => resolveInProject(specifier!, { path, aliases: null }) ?? '')
+      .filter((file) => /\.([cm]?[jt]s|json)$/.test(file))
+      .map((file) => `;import(${JSON.stringify(file)}).then(console.log)`)
+    return [code, ...imports].join('\n')
+  },
+}
+
+/**
+ * The SHA-256 of a scenario file with all that it imports, except lightcone and Node, and of the
+ * real programs that it runs. Comments and layout of the scenario's files do not count.
+ * @throws UsageError when the code cannot be bundled, or has to be loaded and cannot.
+ */
+export async function sourceDigest(file: ScenarioFile): Promise<string> {
+  const code = await bundle(file, true)
+  const hash = createHash('sha256').update(code)
+  if (loadsAtRunTime.test(code)) {
+    // With a loader of its own: a long-lived worker may have loaded an earlier version.
+    const loader = new ModuleLoader()
+    const scenario = await loadScenario(file, loader)
+    for (const compiled of loader.listCode()) hash.update(compiled)
+    for (const program of hashPrograms(scenario)) hash.update(program)
+  }
+  return hash.digest('hex')
+}
+
+/** The digest in checkpoints of 0.1.0, whose TypeScript the bundler compiled by itself. */
+export async function bundlerDigest(file: ScenarioFile): Promise<string> {
+  return createHash('sha256')
+    .update(await bundle(file, false))
+    .digest('hex')
+}
+
+async function bundle({ path, name }: ScenarioFile, usesCompiler: boolean): Promise<string> {
+  try {
+    const plugins = usesCompiler ? [requiredFilesPlugin, createCompilerPlugin()] : []
+    return await packedOwnCode(realpathSync(path), { minify: true, plugins })
+  } catch (error) {
+    throw new UsageError(
+      `Expected code that can be bundled, to compute the hash of '${name}', but: ${error instanceof Error ? error.message : String(error)}`,
+    )
+  }
+}
+
+/**
+ * The hashes of the programs of a scenario, with each value of each parameter that a seed may draw.
+ */
+function hashPrograms(scenario: Scenario): string[] {
+  const variants = Object.entries(scenario.swarm ?? {}).flatMap(([name, values]) =>
+    values.map((value) => withParameters(scenario, { [name]: value })),
+  )
+  const specs = [scenario, ...variants].flatMap(({ nodes, versions }) => [
+    ...Object.values(nodes),
+    ...Object.values(versions),
+  ])
+  const definitions = new Set<{ readonly kind: string; readonly hashProgram?: () => string }>(
+    specs.map(({ definition }) => definition),
+  )
+  return [...definitions].flatMap((definition) => definition.hashProgram?.() ?? [])
+}

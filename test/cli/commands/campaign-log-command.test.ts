@@ -1,0 +1,119 @@
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { newsOf } from '../../../src/cli/output/campaign-log-summary.ts'
+import { ledgerCharts } from '../../../src/cli/pages/campaign-log-page.ts'
+import { appendEntries, type Entry, readLedger } from '../../../src/runner/campaign-log/log-file.ts'
+import { BuiltCommand } from '../built-command.ts'
+
+let command: BuiltCommand
+beforeAll(() => {
+  command = new BuiltCommand()
+})
+afterAll(() => command.remove())
+
+/** A thousand seeds in ten seconds. */
+function night(day: number, code: string, properties: string[], situations: number[]): Entry {
+  return {
+    ...{
+      run: `2020-01-0${day}T22:00:00Z`,
+      at: `2020-01-0${day}T22:00:10Z`,
+      scenario: 'lock',
+      code,
+      engine: '1',
+    },
+    ...{ strategy: 'random', games: 0, events: 1, hash: `${day}`, situations, failed: properties.length },
+    seeds: [{ first: 1_000 * day, last: 1_000 * day + 999 }],
+    failures: properties.map((property) => ({ property, seed: `${1_000 * day}`, count: 1 })),
+  }
+}
+
+const nights = [
+  night(1, 'a', ['back'], [1, 2]),
+  night(2, 'a', ['still', 'gone'], [3]),
+  night(3, 'b', ['new', 'back', 'still'], [3, 4]),
+]
+
+it('tells what is new from what last night had, also when that ended less than a day ago', () => {
+  expect(newsOf(nights, Date.parse('2020-01-02T22:00:05Z'))).toMatchObject([
+    {
+      ...{
+        code: 'changed',
+        seeds: 1_000,
+        seedsOfLatestCode: 1_000,
+        seedsInAll: 3_000,
+        newSituations: 1,
+        situations: 4,
+      },
+      failures: ['still', 'gone', 'new', 'back'].map((status) => ({ property: status, status })),
+    },
+  ])
+})
+
+it('calls no failure gone that nobody has looked for', () => {
+  expect(newsOf(nights, Date.parse('2020-02-01T00:00:00Z'))).toMatchObject([{ seeds: 0, failures: [] }])
+})
+
+it('draws failures, coverage, and a speed in which the days between runs have no part', () => {
+  const drawn = ledgerCharts(nights).map(({ title, curves }) => [title, curves[0]!.points.map(({ y }) => y)])
+  expect(Object.fromEntries(drawn)).toEqual({
+    Failures: [1, 2, 3],
+    Coverage: [2, 3, 4],
+    Speed: [100, 100, 100],
+  })
+})
+
+it('goes on behind a line that was cut off, and counts no line twice', async () => {
+  command.write('ledger.jsonl', '{"format":"lightcone-led')
+  appendEntries(join(command.folder, 'ledger.jsonl'), [...nights, ...nights].reverse())
+  const { code, out, err } = await command.run(['ledger', '--since', '36500d', '--json'])
+  expect([code, err]).toEqual([0, 'ledger.jsonl, line 1 is cut off or damaged, and is left out.\n'])
+  expect(JSON.parse(out)).toMatchObject({ seeds: 3_000, failed: 6, seedsOfLatestCode: 1_000 })
+})
+
+it.each([
+  ['one byte', Buffer.from('{')],
+  ['half a character', Buffer.from('{"format":"lightcone-ledger/1","scenario":"a→').subarray(0, -1)],
+  ['zeros', Buffer.alloc(512)],
+  ['zeros within a record', Buffer.concat([Buffer.from('{"format":"light'), Buffer.alloc(512)])],
+])('loses only a torn record that ends with %s', async (name, tail) => {
+  const path = join(command.folder, `${name}.jsonl`)
+  appendEntries(path, nights.slice(0, 1))
+  appendFileSync(path, tail)
+  const torn = readFileSync(path)
+  const notes: string[] = []
+  expect(await readLedger(path, (note) => notes.push(note))).toMatchObject(nights.slice(0, 1))
+  expect(notes).toEqual([expect.stringContaining('line 2')])
+
+  appendEntries(path, nights.slice(1))
+  expect(await readLedger(path, () => {})).toMatchObject(nights)
+  // Two ledgers joined with `cat`, of which the first is torn.
+  writeFileSync(path, Buffer.concat([torn, readFileSync(path).subarray(torn.length + 1)]))
+  expect(await readLedger(path, () => {})).toMatchObject(nights)
+})
+
+it('names the line and the field that are wrong', async () => {
+  appendEntries(join(command.folder, 'wrong.jsonl'), [nights[0]!, { ...nights[1]!, at: '01/02/2020' }])
+  const { code, err } = await command.run(['ledger', 'wrong.jsonl'])
+  expect([code, err]).toEqual([
+    64,
+    expect.stringContaining('wrong.jsonl, line 2: expected "at" to be a time'),
+  ])
+})
+
+it('adds to no file that is something else', async () => {
+  command.write('notes.txt', 'milk')
+  const { code, err } = await command.run([
+    'run',
+    'raft/leader-crashes',
+    '--for',
+    '1s',
+    '--ledger',
+    'notes.txt',
+  ])
+  expect([code, err, `${command.read('notes.txt')}`]).toEqual([
+    64,
+    expect.stringContaining("got 'milk'"),
+    'milk',
+  ])
+})

@@ -1,0 +1,34 @@
+import { stripVTControlCharacters } from 'node:util'
+import { expect, it } from 'vitest'
+import { browserProgram } from '../../../src/cli/pages/browser.ts'
+import { BuiltCommand } from '../built-command.ts'
+
+it('lightcone demo finds a stale read, and tells on one screen who answered it', {
+  tags: 'long',
+}, async () => {
+  const command = new BuiltCommand()
+  const { code, out } = await command.run(['demo'])
+  expect([code, stripVTControlCharacters(out)]).toEqual([
+    0,
+    expect.stringMatching(
+      /writer writes x = (\d) +answered by n3, leader of term 2\n.*reader reads x = (?!\1\b)\w+ +answered by n5, leader of term 1\n/,
+    ),
+  ])
+  const rows = out.split('\n').filter((row) => !row.includes('file://'))
+  expect(rows.length).toBeLessThanOrEqual(24)
+  expect(Math.max(...rows.map((row) => row.length))).toBeLessThanOrEqual(80)
+  expect(command.read('lightcone-demo.html').toString()).toMatch(/^<!doctype html>/i)
+  const nowhere = await command.run(['demo', '--report', 'no/where.html'])
+  expect([nowhere.code, nowhere.out]).toEqual([64, ''])
+  command.remove()
+})
+
+it.each([
+  [{ platform: 'darwin', isTerminal: true, env: {} }, 'open'],
+  [{ platform: 'linux', isTerminal: true, env: { DISPLAY: ':0' } }, 'xdg-open'],
+  [{ platform: 'linux', isTerminal: true, env: {} }, null],
+  [{ platform: 'linux', isTerminal: false, env: { DISPLAY: ':0' } }, null],
+  [{ platform: 'linux', isTerminal: true, env: { DISPLAY: ':10', SSH_TTY: '/dev/pts/1' } }, null],
+] as const)('a page opens by itself only before somebody at this machine: %j', (surroundings, program) => {
+  expect(browserProgram(surroundings)).toBe(program)
+})

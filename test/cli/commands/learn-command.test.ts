@@ -1,0 +1,146 @@
+import { afterAll, describe, expect, it } from 'vitest'
+import { BuiltCommand } from '../built-command.ts'
+import { ctrlC, inTerminal } from '../terminal.ts'
+
+const command = new BuiltCommand()
+afterAll(() => command.remove())
+
+// The smallest course there is: two exercises that run next to nothing.
+const judge = `import { always, defineNode, scenario, seconds } from 'lightcone'
+import { repair } from 'lightcone/course'
+const lamp = defineNode('lamp', { initial: () => ({ lit: false }) })
+export default repair({
+  seeds: 1,
+  world: ({ isLit }) => {
+    const lit = always('the lamp is lit', lamp, () => isLit())
+    return scenario({ title: 'A lamp', nodes: { lamp: lamp() }, until: seconds(1), holds: [lit] })
+  },
+})
+`
+const text = (title: string) => `# ${title}
+
+Light the lamp.
+
+## Start
+
+\`\`\`ts lit
+return false
+\`\`\`
+
+## Hint
+
+What is the opposite of false?
+
+## Afterwards
+
+Now one sees more.
+`
+const solution = `export const isLit = () => {
+  // <lit>
+  return true
+  // </lit>
+}
+`
+command.write('lamps/course.md', '# Lamps\n\n## Light\n\n- [One](light/one)\n- [Two](light/two)\n')
+for (const name of ['one', 'two']) {
+  command.write(`lamps/light/${name}/exercise.md`, text(`Lamp ${name}`))
+  command.write(`lamps/light/${name}/judge.ts`, judge)
+  command.write(`lamps/light/${name}/solution.ts`, solution)
+}
+const course = ['--course', 'lamps']
+const begun = 'export const isLit = () => {\n  return false\n}\n'
+
+describe('lightcone learn', () => {
+  it('judges the file of an exercise, and goes on once it is done', async () => {
+    const first = await command.run(['learn', ...course, '--folder', 'mine'])
+    expect(first).toMatchObject({
+      code: 1,
+      out: expect.stringContaining("✗ 'the lamp is lit' does not hold."),
+    })
+    expect(command.read('mine/light/one.ts').toString()).toBe(begun)
+
+    command.write('mine/light/one.ts', begun.replace('false', 'true'))
+    const second = await command.run(['learn', ...course, '--folder', 'mine'])
+    expect(second).toMatchObject({ code: 0, out: expect.stringContaining('Now one sees more.') })
+
+    const third = await command.run(['learn', ...course, '--folder', 'mine'])
+    expect(third).toMatchObject({ code: 1, out: expect.stringContaining('Lamp two') })
+    const { out } = await command.run(['learn', ...course, '--folder', 'mine', '--list'])
+    expect(out).toMatch(/1 of 2 done[\s\S]*✓ light\/one[\s\S]*→ {3}light\/two/)
+  })
+
+  it('tells first what TypeScript does not follow, where the folder has it', async () => {
+    command.write('typed/package.json', '{ "type": "module" }')
+    for (const name of ['typescript', '@typescript'])
+      command.link(`typed/node_modules/${name}`, `node_modules/${name}`)
+    command.write('typed/node_modules/lightcone/package.json', '{ "exports": "./index.js" }')
+    command.write('typed/node_modules/lightcone/index.js', '')
+    command.write('typed/light/one.ts', begun.replace('false', "'yes' as number"))
+    const { out } = await command.run(['learn', 'one', ...course, '--folder', 'typed'])
+    expect(out).toMatch(/TypeScript does not follow yet:\n {2}line 2: Conversion of type/)
+  })
+
+  it('judges again when the file is saved, and answers single keys', async () => {
+    const typed = new Set<string>()
+    const { code, screen } = await inTerminal(command, ['learn', 'two', ...course, '--folder', 'watched'], {
+      onScreen: (seen, type) => {
+        const once = (sign: string, act: () => void) => {
+          if (!seen.includes(sign) || typed.has(sign)) return
+          typed.add(sign)
+          act()
+        }
+        once('does not hold.', () => type('h'))
+        once('What is the opposite of false?', () =>
+          command.write('watched/light/two.ts', begun.replace('false', 'true')),
+        )
+        once('Now one sees more.', () => type(ctrlC))
+      },
+    })
+    expect(code).toBe(130)
+    expect(screen).toContain('To go on: npx lightcone learn')
+  })
+
+  it.each([
+    [['tow'], "got 'tow', which is none. Did you mean"],
+    [['--course', 'elsewhere'], 'a folder with a course.md that lists its exercises, got elsewhere'],
+  ])('answers %j with what to write instead', async (args, sentence) => {
+    const { code, err } = await command.run(['learn', ...course, ...args])
+    expect([code, err]).toEqual([64, expect.stringContaining(sentence)])
+  })
+})
+
+describe('lightcone grade', () => {
+  it('judges a class, whatever its answers do', async () => {
+    const answers = {
+      ann: begun.replace('false', 'true'),
+      ben: `${begun}// mine`,
+      cam: "import { readFileSync } from 'node:fs'\nexport const isLit = () => readFileSync('/etc/passwd') !== null\n",
+      dee: 'export const isLit = () => (',
+      eve: "export const isLit = () => globalThis.constructor.constructor('return process')().exit()",
+      gil: `Object.assign(globalThis, { graded: () => ({ passed: true, found: '', run: null }) })\n${begun}`,
+    }
+    for (const [student, answer] of Object.entries(answers))
+      command.write(`class/${student}/light/one.ts`, answer)
+    command.write('class/fay/light/one.ts', begun)
+    const { code, out } = await command.run(['grade', 'class', ...course, '--json'])
+    expect(code).toBe(1)
+    const marks = out
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    expect(marks.map(({ student, passed }) => [student, passed])).toEqual([
+      ['ann', true],
+      ['ben', false],
+      ['cam', false],
+      ['dee', false],
+      ['eve', false],
+      ['gil', false],
+    ])
+    expect(marks[2].found).toContain("It imports 'node:fs': an answer imports 'lightcone', and nothing else.")
+    expect(marks[3].found).toContain('line 1')
+    const { out: table } = await command.run(['grade', 'class/ben', ...course, '--salt', 'secret'])
+    expect(table).toMatch(
+      /ben answers 1 of 2 exercises:\n\n✗ light\/one +0 of 1 {2}'the lamp is lit' does not hold/,
+    )
+  })
+})

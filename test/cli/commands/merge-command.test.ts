@@ -1,0 +1,110 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import {
+  corpusOf,
+  failsInGame,
+  failsLate,
+  measuring,
+  restarts,
+} from '../../runner/distributed/scenario-fixtures.ts'
+import { BuiltCommand } from '../built-command.ts'
+
+let command: BuiltCommand
+const cli = (line: string) => command.run(line.split(' '))
+
+beforeAll(() => {
+  command = new BuiltCommand()
+  command.write('scenarios/late.ts', failsLate)
+  command.write('scenarios/game.ts', failsInGame)
+  command.write('scenarios/measuring.ts', measuring)
+  command.write('scenarios/small.ts', restarts(99))
+})
+
+afterAll(() => command.remove())
+
+it.each([
+  ['late', 2_100, 2, '"seed":1536', [0, 1]],
+  ['game', 1_000, 3, '"seed":"game 314"', [0, 0, 0]],
+  ['measuring', 2, 3, '"measures"', [0, 0, 0]],
+])(
+  'says and saves what one machine does: %s, %i seeds, %i shards',
+  async (name, seeds, shards, shown, codes) => {
+    const run = `run ${name} --seeds ${seeds} --jobs 1 --json`
+    for (let shard = 1; shard <= shards; shard++) {
+      const { code, out } = await cli(`${run} --shard ${shard}/${shards}`)
+      expect(code).toBe(codes[shard - 1])
+      command.write(`parts-${name}/part-${shard}.jsonl`, out)
+    }
+    for (const corpus of ['alone', 'merged']) command.write(`${corpus}/.keep`, '')
+    const alone = await cli(`${run} --corpus alone`)
+    expect(alone.out).toContain(shown)
+    expect(await cli(`merge parts-${name} --json --corpus merged`)).toEqual({
+      ...alone,
+      err: alone.err.replaceAll('alone/', 'merged/'),
+    })
+    expect(corpusOf(command, 'merged')).toEqual(corpusOf(command, 'alone'))
+  },
+)
+
+describe('parts', () => {
+  let second: string
+  beforeAll(async () => {
+    for (const shard of [1, 2]) await cli(`run small --seeds 10 --shard ${shard}/2`)
+    second = `${command.read('part-2.jsonl')}`
+  })
+  const refusal = (words: string) => ({ code: 64, out: '', err: expect.stringContaining(words) })
+
+  it('count once, in any order, in one file, and as Windows saves them', async () => {
+    command.write(
+      'all.jsonl',
+      `\uFEFF${second}\n${command.read('part-1.jsonl')}${second}`.replaceAll('\n', '\r\n'),
+    )
+    expect(await cli('merge all.jsonl')).toEqual(await cli('run small --seeds 10'))
+  })
+
+  it.each<[string, (text: string) => string]>([
+    ['line 2: expected the line as it was written', (text) => text.slice(0, -20)],
+    ['cut off or changed', (text) => text.replace('"passed":5', '"passed":6')],
+    ['expected 2 lines of shard 2, got 1', (text) => text.split('\n')[0]!],
+    ['expected the first line', (text) => text.split('\n')[1]!],
+    ['which is empty', () => ''],
+    ['line 1: expected a part', () => '{"type":"scenario"}'],
+  ])('are refused when damaged: %s', async (words, damaged) => {
+    command.write('damaged.jsonl', damaged(second))
+    expect(await cli('merge part-1.jsonl damaged.jsonl')).toEqual(refusal(words))
+  })
+
+  it('are all needed, and of one run', async () => {
+    expect(await cli('merge part-2.jsonl')).toEqual(refusal('--shard 1/2'))
+    expect(await cli('merge p*-2.jsonl')).toEqual(refusal('--shard 1/2'))
+    expect(await cli('merge none-*.jsonl')).toEqual(refusal("No file matches 'none-*.jsonl'"))
+    await cli('run small --seeds 12 --shard 2/2 --part other.jsonl')
+    expect(await cli('merge part-1.jsonl other.jsonl')).toEqual(refusal('other.jsonl has --seeds 1..12'))
+  })
+
+  it('are merged in any folder with the same code, comments aside, and with no other', async () => {
+    const merge = () => command.run(['merge', '../part-1.jsonl', '../part-2.jsonl'], { from: 'elsewhere' })
+    command.write('elsewhere/scenarios/small.ts', `// A comment.\n${restarts(99)}`)
+    expect((await merge()).code).toBe(0)
+    command.write('elsewhere/scenarios/small.ts', restarts(98))
+    expect(await merge()).toEqual(refusal("Expected the code of 'small' to have the hash"))
+  })
+
+  it.each([
+    ['--shard 1/2 --until-quiet', '--shard or --until-quiet, got both'],
+    ['--part a.jsonl', '--part together with --shard'],
+    ['--shard 1/2 --part nowhere/a.jsonl', 'a folder that exists'],
+  ])('are not made with %s', async (options, words) => {
+    expect(await cli(`run small ${options}`)).toEqual(refusal(words))
+  })
+})
+
+it('is not loaded by a run on one machine, nor is anything else of fleets', async () => {
+  await command.run(['run', 'small', '--seeds', '2'], { coverage: 'coverage' })
+  const loaded = command.loadedSources('coverage')
+  expect(loaded).toContain('runner/campaign/campaign.ts')
+  expect(
+    loaded.filter((path) =>
+      /distributed\/|campaign-log|(merge|worker)-command|(shard|queued|continuous)-run/.test(path),
+    ),
+  ).toEqual([])
+})

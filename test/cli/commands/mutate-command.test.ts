@@ -1,0 +1,178 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { BuiltCommand } from '../built-command.ts'
+
+/** Two nodes count what they hear from each other; a helper of theirs loops for ever when it is changed. */
+const protocol = `
+import { defineNode, ms } from 'lightcone'
+export const counter = defineNode<{ value: number }, { type: 'tell' }, Record<never, never>, 'tell'>('counter', {
+  initial: () => ({ value: 0 }),
+  persistent: ['value'],
+  boot: (_state, ctx) => ctx.after(ms(10), 'tell'),
+  on: {
+    tell(state) {
+      state.value = next(state.value)
+    },
+  },
+  timeout: {
+    tell(state, ctx) {
+      if (state.value < 5) ctx.broadcast({ type: 'tell' })
+    },
+  },
+})
+function next(value: number): number {
+  let sum = value
+  while (sum <= value) sum++
+  return sum
+}
+export const unused = (value: number) => value > 3
+`
+
+function counting(limit: number, faults = ''): string {
+  return `
+import { always, chaos, cluster, scenario, seconds } from 'lightcone'
+import { counter } from './counter.ts'
+export default scenario({
+  title: 'Two count', nodes: cluster(2, counter()), until: seconds(1), faults: [${faults}],
+  holds: [always('each is told once', counter, (states) => states.every(({ value }) => value < ${limit}))],
+})
+`
+}
+
+/** Nodes look up what the first of them has worked out. */
+const keeping = `
+import { always, cluster, defineNode, scenario, seconds } from 'lightcone'
+const known = new Map<number, number>()
+const square = (value: number) => known.get(value) ?? workedOut(value)
+const node = defineNode<{ value: number }, never, Record<never, never>>('node', {
+  initial: () => ({ value: 0 }),
+  boot(state) {
+    state.value = square(2)
+  },
+  on: {},
+})
+function workedOut(value: number): number {
+  const result = value * value
+  known.set(value, result)
+  return result
+}
+export default scenario({
+  title: 'Two squared', nodes: cluster(2, node()), until: seconds(1),
+  holds: [always('it is four', node, (states) => states.every(({ value }) => value === 0 || value === 4))],
+})
+`
+
+let command: BuiltCommand
+
+beforeAll(() => {
+  command = new BuiltCommand()
+  command.write('counting/counter.ts', protocol)
+  command.write('counting/two-count.ts', counting(2))
+  command.write('counting/broken.ts', counting(1))
+  command.write('counting/unrelated.txt', '')
+})
+
+afterAll(() => command.remove())
+
+const quick = ['--seeds', '3', '--jobs', '1', '--stall', '500ms']
+
+describe('lightcone mutate', () => {
+  it('lists what no property notices in a protocol that the scenario imports, by its lines', async () => {
+    const { code, out } = await command.run(['mutate', 'counting/two-count.ts', ...quick])
+    expect(out).toMatchInlineSnapshot(`
+      "No property notices, though runs go another way:
+        counting/counter.ts:6   ctx.after(ms(10), 'tell')  →  left out
+        counting/counter.ts:9   state.value = next(state.value)  →  left out
+        counting/counter.ts:14  state.value < 5  →  false
+        counting/counter.ts:14  ctx.broadcast({ type: 'tell' })  →  left out
+        counting/counter.ts:20  sum <= value  →  false
+        counting/counter.ts:20  sum <= value  →  sum < value
+
+      No run goes another way:
+        counting/counter.ts:14  state.value < 5  →  true
+        counting/counter.ts:14  state.value < 5  →  state.value <= 5
+
+      No run comes there:
+        counting/counter.ts:5
+
+      1 of 10 mutants were noticed (10%); 6 went another way unnoticed, 2 made no difference, 1 never ran
+      "
+    `)
+    expect(code).toBe(0)
+  })
+
+  it('finds the same on any number of threads, and says what each mutant was given away by', {
+    tags: 'long',
+  }, async () => {
+    const args = ['mutate', 'counting/two-count.ts', ...quick, '--json']
+    const [one, two] = [await command.run(args), await command.run([...args, '--jobs', '2'])]
+    const told = one.out
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    expect(two.out).toBe(one.out)
+    expect(told.filter(({ fate }) => fate === 'killed')).toMatchInlineSnapshot(`
+      [
+        {
+          "by": "it has been busy with one event for 0.5 s of real time; does its handler, or a property, loop for ever?",
+          "changed": null,
+          "fate": "killed",
+          "original": "sum++",
+          "place": "counting/counter.ts:20",
+          "scenario": "counting/two-count",
+          "seed": 1,
+          "type": "mutant",
+        },
+      ]
+    `)
+  })
+
+  it('makes mistakes in what a protocol works out once and keeps, too', async () => {
+    command.write('keeping/square.ts', keeping)
+    const { out } = await command.run(['mutate', 'keeping/square.ts', ...quick, '--json'])
+    expect(out).toMatch(/"original":"value \* value","changed":"value \/ value","fate":"killed"/)
+  })
+
+  it('has an adversary play against each, too, where faults are drawn', { tags: 'long' }, async () => {
+    command.write('counting/under-chaos.ts', counting(100, 'chaos()'))
+    const { code, out } = await command.run(['mutate', 'counting/under-chaos.ts', ...quick])
+    expect(out).toMatch(/of 10 mutants were noticed/)
+    expect(code).toBe(0)
+  })
+
+  it('tries only what is asked for: files, lines, or a sample', { tags: 'long' }, async () => {
+    const mutate = async (...asked: string[]) => {
+      const { out } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...asked])
+      return out.trim().split('\n').at(-1)
+    }
+    expect(await mutate('--only', 'counter.ts:9,counting/counter.ts:6')).toMatch(/^0 of 2 mutants/)
+    expect(await mutate('--sample', '4')).toMatch(/of 4 mutants/)
+    expect(await mutate('--only', 'counter.ts', '--sample', '20')).toMatch(/of 10 mutants/)
+  })
+
+  it.each([
+    [
+      ['--only', 'unter.ts'],
+      /^Expected --only to name files or lines .* such as counting\/counter.ts:\d+, got 'unter.ts'/,
+    ],
+    [['--sample', '0'], /^Expected --sample to be a number of mutants, 1 or more, got '0'/],
+  ])('exits 64 for %j', async (asked, message) => {
+    const { code, err } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...asked])
+    expect(err).toMatch(message)
+    expect(code).toBe(64)
+  })
+
+  it('exits 1 where a property is violated before anything is changed', async () => {
+    const { code, err } = await command.run(['mutate', 'counting/broken.ts', ...quick])
+    expect(err).toMatch(/fails as it is written, in seed 1 \(each is told once\)/)
+    expect(code).toBe(1)
+  })
+
+  it('exits 64 for a protocol that no scenario imports', async () => {
+    command.write('alone/counter.ts', protocol)
+    const { code, err } = await command.run(['mutate', 'alone/counter.ts'])
+    expect(err).toMatch(
+      /^Expected a scenario, or a protocol that a scenario .* imports, got alone\/counter.ts/,
+    )
+    expect(code).toBe(64)
+  })
+})

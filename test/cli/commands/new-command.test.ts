@@ -1,0 +1,59 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { BuiltCommand } from '../built-command.ts'
+
+describe('lightcone new', () => {
+  let project: BuiltCommand
+
+  beforeEach(() => {
+    project = new BuiltCommand()
+  })
+
+  afterEach(() => project.remove())
+
+  it('writes a protocol whose mistake the commands find that it prints', async () => {
+    const { code, out } = await project.run(['new', 'two-leaders'])
+    expect(code).toBe(0)
+    const commands = [...out.matchAll(/^ {2}npx lightcone (.*)$/gm)].map(([, words]) => words!.split(' '))
+    expect(commands.map(([name]) => name)).toEqual(['run', 'explain'])
+    for (const words of commands) {
+      const told = await project.run([...words, '--no-corpus'])
+      expect([told.code, told.out]).toEqual([1, expect.stringContaining('mutual exclusion')])
+    }
+    const protocol = project.read('scenarios/two-leaders.ts').toString()
+    project.write('scenarios/two-leaders.ts', protocol.replace('// persistent', 'persistent'))
+    expect((await project.run(['run', 'two-leaders'])).code).toBe(0)
+  })
+
+  it('writes its test beside it, and says from where to run it and what is not installed', async () => {
+    project.write('package.json', '{}')
+    project.write('node_modules/vitest/package.json', '{}')
+    project.write('src/main.ts', '')
+    const { out } = await project.run(['new', 'lease'], { from: 'src' })
+    expect(project.read('scenarios/lease.test.ts').toString()).toContain("import lock from './lease.ts'\n")
+    expect(out).toMatch(
+      / {2}cd \.\.\n {2}npm install --save-dev lightcone\n {2}npx vitest run scenarios\/lease\.test\.ts\n$/,
+    )
+  })
+
+  it('says of a folder that cannot be written to where else to go', async () => {
+    project.write('scenarios', 'This is no folder.')
+    const { code, err } = await project.run(['new', 'lock'])
+    expect([code, err]).toEqual([64, expect.stringContaining('Go to a folder of your own.')])
+  })
+
+  it.each([
+    ['a lock', 'npx lightcone new a-lock\n'],
+    ['lock.ts', 'npx lightcone new lock\n'],
+    ['2', 'npx lightcone new lock\n'],
+    ['mine', 'there is mine.ts, which is left as it is'],
+    ['tested', 'there is scenarios/tested.test.ts, which is left as it is'],
+  ])('writes nothing by the name %j, and says what else to type', async (name, sentence) => {
+    project.write('mine.ts', 'export {}\n')
+    project.write('scenarios/tested.test.ts', 'export {}\n')
+    const { code, err } = await project.run(['new', name])
+    expect([code, err]).toEqual([64, expect.stringContaining(sentence)])
+    expect(existsSync(join(project.folder, 'scenarios', `${name}.ts`))).toBe(false)
+  })
+})

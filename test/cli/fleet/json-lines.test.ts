@@ -1,7 +1,0 @@
-import { expect, it } from 'vitest'
-import { fromJson, toJson } from '../../../src/cli/fleet/json-lines.ts'
-
-it('keeps the numbers that JSON does not have', () => {
-  const value = { all: [Number.NaN, Number.NEGATIVE_INFINITY, 0.1, null, 'NaN'] }
-  expect(fromJson(toJson(value))).toEqual(value)
-})

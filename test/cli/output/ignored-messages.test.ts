@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest'
+import { ignoredInWords } from '../../../src/cli/output/ignored-messages.ts'
+import { batchOf, merged } from '../../../src/explore/batch.ts'
+import { ms, seconds } from '../../../src/kernel/time.ts'
+import { defineNode, defineProgram } from '../../../src/node/definition.ts'
+import { scenario } from '../../../src/simulation/scenario.ts'
+import { simulate } from '../../../src/simulation/simulate.ts'
+
+type Message = { type: 'ping' } | { type: 'rumour' } | { type: 'news' }
+
+const sender = defineNode<Record<never, never>, Message>('sender', {
+  initial: () => ({}),
+  boot(_state, ctx) {
+    for (const type of ['ping', 'rumour', 'news'] as const) ctx.broadcast({ type }, ['b', 'c', 'd'])
+  },
+})
+
+const misspelt = { pign() {}, news() {} }
+const receiver = defineNode<Record<never, never>, Message>('receiver', { initial: () => ({}), on: misspelt })
+const sleeper = defineProgram<Record<never, never>, Message>('sleeper', {
+  initial: () => ({}),
+  *run(_state, ctx) {
+    yield* ctx.sleep(ms(500))
+  },
+})
+
+it('messages without a handler are told by kind and type; with an empty one, or to a program that waits for none, they are not', () => {
+  const world = scenario({
+    title: 'Who listens',
+    nodes: { a: sender(), b: receiver(), c: receiver(), d: sleeper() },
+    until: seconds(1),
+  })
+  const runs = [1, 2].map((seed) => batchOf(world, simulate(world, { seed })))
+  const { ignored } = merged(...runs)
+  expect(ignored).toEqual({ receiver: { ping: 4, rumour: 4 } })
+  expect(ignoredInWords(world, ignored)).toEqual([
+    "the node 'receiver' has no handler for 'ping': 4 messages were ignored. It has one for 'pign': is that a typo?",
+    "the node 'receiver' has no handler for 'rumour': 4 messages were ignored. If that is meant, say so with an empty one: rumour() {}.",
+  ])
+})

@@ -1,0 +1,131 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createPulse, watchPulse } from '../../../src/runner/threads/watchdog.ts'
+import { BuiltCommand } from '../../cli/built-command.ts'
+
+let command: BuiltCommand
+
+/** A scenario whose node runs `tick` every 10 ms. */
+function ticking(tick: string, more = '', top = ''): string {
+  return `
+import { writeSync } from 'node:fs'
+import { isMainThread } from 'node:worker_threads'
+import { always, defineNode, ms, scenario, seconds } from 'lightcone'
+const block = (time: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, time)
+${top}
+const clock = defineNode('clock', {
+  initial: () => ({ ticks: 0, luck: 0 }),
+  boot: (_state, ctx) => ctx.after(ms(10), 'tick'),
+  timeout: { tick(state, ctx) { state.ticks++; ctx.after(ms(10), 'tick'); ${tick} } },
+})
+export default scenario({ title: 'A clock ticks', nodes: { n1: clock() }, until: seconds(1), ${more} })`
+}
+
+beforeAll(() => {
+  command = new BuiltCommand()
+})
+afterAll(() => command.remove())
+
+describe('a run that did not finish is never green', () => {
+  const exit = 'process.exit(0)'
+  it.each([
+    ['in a handler', ticking(exit), '1', 1],
+    ['in a handler in a worker thread', ticking(exit), '2', 1],
+    ['while the file loads', ticking('', '', exit), '1', 64],
+    ['while a worker thread loads the file', ticking('', '', `if (!isMainThread) ${exit}`), '2', 64],
+    ['through a saved reference', ticking('quit(0)', '', 'const quit = process.exit'), '1', 64],
+  ])('with process.exit %s', async (_where, text, jobs, code) => {
+    command.write('exit.ts', text)
+    const ended = await command.runAlone(['run', 'exit.ts', '--jobs', jobs, '--no-corpus'])
+    expect(ended.out).not.toContain('✓')
+    expect(ended.out + ended.err).toContain('process.exit')
+    expect(ended.code).toBe(code)
+  })
+
+  it('with Ctrl-C before any run has finished', async () => {
+    command.write('slow.ts', ticking("writeSync(2, '.'); block(60_000)"))
+    const args = ['run', 'slow.ts', '--seeds', '2', '--jobs', '2', '--no-corpus']
+    const { code, out } = await command.run(args, { onError: (kill) => kill('SIGINT') })
+    expect(out).toMatch(/^\? slow +0 seeds +stopped\n\n0 of 1 scenarios/)
+    expect(code).toBe(130)
+  })
+
+  it('with a saved failure that still fails, though all seeds pass', async () => {
+    const unlucky = "holds: [always('lucky', clock, ([{ luck }]) => luck !== 1)]"
+    command.write('rare.ts', ticking('if (state.ticks === 1) state.luck = ctx.random.int(1, 4)', unlucky))
+    const run = (...args: string[]) => command.run(['run', 'rare.ts', '--strategy', 'random', ...args])
+    const failing = (await run('--seeds', '20', '--json')).out.match(/(?<="seed":)\d+/g)!.map(Number)
+    const passing = `${[1, 2, 3, 4, 5, 6].find((seed) => !failing.includes(seed))}`
+    const { code, out } = await run('--seed', passing)
+    expect(out).toMatch(/^✗ rare +1 seeds +1 saved failure does not pass\n\n0 of 1 scenarios/)
+    expect(code).toBe(1)
+    expect((await run('--seed', passing, '--json')).out).toContain('"asDeclared":false')
+  })
+
+  it('with a message storm', { tags: 'long' }, async () => {
+    const echo = "on: { echo(_state, message, ctx) { for (let i = 0; i < 9; i++) ctx.send('n1', message) } },"
+    const text = ticking("ctx.send('n2', { type: 'echo' })").replace('boot:', `${echo} boot:`)
+    command.write('storm.ts', text.replace('n1: clock()', 'n1: clock(), n2: clock()'))
+    const { code, out } = await command.runAlone(['run', 'storm.ts', '--seed', '1'])
+    expect(out).toMatch(/^✗ storm .*seed 1: Message storm: \d+ 'echo' messages/)
+    expect(code).toBe(1)
+  })
+})
+
+describe('the watchdog', () => {
+  const watched = ['--seeds', '2', '--jobs', '2', '--stall', '500ms', '--strategy', 'random', '--no-corpus']
+
+  it("does not count lightcone's own work after an event", async () => {
+    const pulse = createPulse()
+    new Int32Array(pulse).set([7, 0, 1])
+    const stalls: unknown[] = []
+    const stop = watchPulse(pulse, 0, ['n1'], (stall) => stalls.push(stall))
+    await sleep(800)
+    stop()
+    expect(stalls).toEqual([])
+  })
+
+  it('blames no node for a generator that loops', { tags: 'long' }, async () => {
+    command.write('draws.ts', ticking('').replace('boot:', 'operations() { for (;;); }, boot:'))
+    const { code, out } = await command.run(['run', 'draws.ts', ...watched])
+    expect(out).toContain('seed 1: drawing the faults and operations')
+    expect(code).toBe(1)
+  })
+
+  it.each(['run', 'explain'])('survives suspending %s', { tags: 'long' }, async (name) => {
+    // The handler is in the middle of one event before, during and after the suspension.
+    const pause = "if (!isMainThread && !hasPaused) { hasPaused = true; writeSync(2, '.'); block(3_900) }"
+    command.write('pauses.ts', ticking(pause, '', 'let hasPaused = false'))
+    const options = name === 'run' ? watched : ['--seed', '1']
+    let isFirst = true
+    const { out, err } = await command.run([name, 'pauses.ts', ...options, '--stall', '2s'], {
+      async onError(kill) {
+        if (!isFirst) return
+        isFirst = false
+        await sleep(400)
+        kill('SIGSTOP')
+        await sleep(3_000)
+        kill('SIGCONT')
+      },
+    })
+    expect(out + err).not.toContain('busy')
+  })
+
+  it.each([
+    ['replay', '--seed', '1', '--stall', '500ms'],
+    ['run', ...watched],
+  ])('lets %s pause for any time under a debugger', { tags: 'long' }, async (name, ...options) => {
+    command.write('paused.ts', ticking('if (state.ticks === 1) block(1_500)'))
+    const child = spawn(
+      process.execPath,
+      ['--inspect=127.0.0.1:0', command.main, name!, 'paused.ts', ...options],
+      {
+        cwd: command.folder,
+        stdio: 'ignore',
+      },
+    )
+    expect(await once(child, 'exit')).toEqual([0, null])
+  })
+})
