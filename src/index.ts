@@ -89,7 +89,8 @@ export {
 export { type Explanation, explain } from './explore/explain/explain.ts'
 export { explanationText } from './explore/explain/explanation-text.ts'
 export type { PlanSize } from './explore/shrink/plan-size.ts'
-export { type ShrinkOptions, type Shrunk, shrink } from './explore/shrink/shrink.ts'
+export { shrink } from './explore/shrink/shrink.ts'
+export type { ShrinkOptions, Shrunk } from './explore/shrink/shrinking.ts'
 // Faults
 export type { Budget } from './faults/budget.ts'
 export { type DelayOptions, delayMessages } from './faults/delay.ts'
@@ -158,40 +159,33 @@ export { type Measures, Series, type Summary } from './measures/series.ts'
 // Networks and disks
 export type { ConnectionTimeouts } from './network/connection-timeouts.ts'
 export { bimodal, constant, exponential, type Latency, logNormal, uniform } from './network/latency.ts'
-export type { LinkOptions } from './network/link.ts'
+export type { LinkOptions } from './network/link-behaviour.ts'
 export type { NetworkOptions } from './network/network.ts'
 export type { PartitionShape } from './network/partition.ts'
 export { type Location, lan, type Topology, threeZones, worldWide } from './network/topology.ts'
 // Nodes
 export { type Arrivals, bursts, daily, evenly, poisson, type RatePoint } from './node/arrivals.ts'
 export type { ClockOptions } from './node/clock.ts'
-export type { Connection, Disconnected } from './node/connection.ts'
+export type { Disconnected } from './node/connection.ts'
 export type {
   AnyMessage,
   BaseContext,
   Caller,
+  Connection,
   Context,
   Delay,
   Disk,
   NodeId,
+  NodeKind,
   ProgramContext,
   Removal,
   Suspension,
   Synced,
   Wait,
 } from './node/context.ts'
-export {
-  cluster,
-  defineNode,
-  defineProgram,
-  later,
-  type NodeFactory,
-  type NodeKind,
-  type NodeParts,
-  type NodeSpec,
-  type Outlook,
-  type ProgramParts,
-} from './node/definition.ts'
+export { cluster, defineNode, defineProgram, later } from './node/define-node.ts'
+export type { NodeFactory, NodeSpec, Outlook } from './node/definition.ts'
+export type { NodeParts, ProgramParts } from './node/definition-fields.ts'
 export type { Hardware, MachineHardware } from './node/hardware.ts'
 export { hmac } from './node/hmac.ts'
 export { type MachineOptions, racks } from './node/machine.ts'
@@ -262,25 +256,27 @@ export { type Applied, applyOnce, type LoggedCommand, newReplica, type Replica }
 export type { StateMachine } from './problems/state-machine.ts'
 export { transactionalRegisters } from './problems/transactional-registers.ts'
 export { fixedVote, type TransactionalResource } from './problems/transactional-resource.ts'
+export { scenario } from './simulation/define-scenario.ts'
 // Runs
-export { noCrash, type PropertyReport, type Violation } from './simulation/judge.ts'
-export { type Parameters, type Variable, withParameters } from './simulation/parameters.ts'
+export { noCrash, type PropertyReport } from './simulation/judge.ts'
+export { withParameters } from './simulation/parameters.ts'
 export type { Danger, Peril } from './simulation/perils.ts'
 export type { Pin, PinnedNetwork, SentMessage } from './simulation/pinned-network.ts'
 export { type OtherChance, type Plan, planOf, type RandomSource, type Seed } from './simulation/plan.ts'
-export type { Run, Trace } from './simulation/run.ts'
 export {
   isScenario,
   type MeasureOptions,
+  type Parameters,
   type Scenario,
   type ScenarioParts,
-  scenario,
+  type Variable,
 } from './simulation/scenario.ts'
 export { rewind, simulate } from './simulation/simulate.ts'
-export { Simulation, type SimulationOptions } from './simulation/simulation.ts'
+export { type Run, Simulation, type SimulationOptions, type Trace } from './simulation/simulation.ts'
 export type { MessageCounts, Statistics } from './simulation/statistics.ts'
 export type { TimerPin } from './simulation/timer-pins.ts'
 export type { VerifyBounds, VerifyNetwork } from './simulation/verify-bounds.ts'
+export type { Violation } from './simulation/violation.ts'
 export type { DiskFaultKind } from './storage/disk.ts'
 export { decodeRecords, encodeRecord, type ReadRecords } from './storage/records.ts'
 // Traces
@@ -297,7 +293,8 @@ export type { Reductions } from './verify/states/transition-system.ts'
 export type { Happening, Step as VerifyStep, StepType } from './verify/step.ts'
 export { type Choice, Stepper } from './verify/stepper.ts'
 export type { Verification } from './verify/verification.ts'
-export { type VerifyOptions, verify } from './verify/verify.ts'
+export { verify } from './verify/verify.ts'
+export type { VerifyOptions } from './verify/verify-options.ts'
 export type { NodeStates, VisitedState } from './verify/visited-state.ts'
 export type { Witness } from './verify/witness.ts'
 // Workloads

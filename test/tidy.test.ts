@@ -25,9 +25,8 @@ describe('this project', () => {
     expect(complaints).toEqual([])
   })
 
-  it('has no import cycles in the command line, the runner and the grader', () => {
-    const checked = sources.filter(({ path }) => /^src\/(cli|runner|learn\/grading)\//.test(path))
-    expect(findImportCycles(checked)).toEqual([])
+  it('has no import cycles, type-only imports included', () => {
+    expect(findImportCycles(sources.filter(({ path }) => path.startsWith('src/')))).toEqual([])
   })
 
   it('has a runner that neither prints nor reads the command line', () => {

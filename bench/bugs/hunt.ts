@@ -1,9 +1,9 @@
 import { Games } from '../../src/explore/adversary/games-to-play.ts'
 import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
-import type { Violation } from '../../src/simulation/judge.ts'
 import type { Plan } from '../../src/simulation/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
+import type { Violation } from '../../src/simulation/violation.ts'
 
 /** What came of a hunt. */
 export interface Hunt {

@@ -1,4 +1,4 @@
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
 import {
   type Answer,

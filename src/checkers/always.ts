@@ -1,4 +1,4 @@
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
 import { evaluation, evaluator, kindsRead, type StatesOf } from './predicate.ts'
 import { type Answer, type NodeView, type Property, requireAnswer, violation } from './property.ts'

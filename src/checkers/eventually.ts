@@ -1,5 +1,5 @@
 import { formatTime, type Micros } from '../kernel/time.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 import { validateProperty } from './arguments.ts'
 import { type Evaluation, evaluation, evaluator, kindsRead, type StatesOf } from './predicate.ts'

@@ -1,4 +1,4 @@
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 import { type Answer, type NodeView, ofKind, type WatchedNodes } from './property.ts'
 
 /** The states of each of several kinds. */

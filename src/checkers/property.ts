@@ -1,7 +1,7 @@
 import type { Micros } from '../kernel/time.ts'
 import type { Estimate } from '../measures/estimate.ts'
 import type { Measures } from '../measures/series.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 import type { News } from '../node/news.ts'
 import { formatValue, invalid } from '../options/messages.ts'
 import type { History } from './history.ts'

@@ -1,8 +1,8 @@
 import { type ReplayOutcome, replay } from '../explore/replay/replay.ts'
 import { UsageError } from '../kernel/errors.ts'
-import type { Violation } from '../simulation/judge.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import type { SimulationOptions } from '../simulation/simulation.ts'
+import type { Violation } from '../simulation/violation.ts'
 import type { SavedFailure } from './corpus.ts'
 
 /** What came of a saved failure now. */

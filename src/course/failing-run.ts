@@ -1,10 +1,10 @@
 import { explain } from '../explore/explain/explain.ts'
 import type { ToldEvent } from '../explore/explain/story.ts'
 import { judgedByOne } from '../explore/shrink/trials.ts'
-import type { Violation } from '../simulation/judge.ts'
 import type { Plan } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import { simulate } from '../simulation/simulate.ts'
+import type { Violation } from '../simulation/violation.ts'
 import type { Grading, ShownRun } from './exercise.ts'
 import { eventsIn, inPlainWords, matters, type Telling, telling } from './told-run.ts'
 

@@ -13,7 +13,6 @@ export {
 } from '../protocols/consistent-hashing/bugs.ts'
 export { nodesServeOnlyAfterTransfer, storeInvariants } from '../protocols/consistent-hashing/invariants.ts'
 export {
-  type MembershipChange,
   type MembershipOptions,
   type MembershipService,
   membershipService,
@@ -86,7 +85,7 @@ export {
 } from '../protocols/consistent-hashing/preference-list.ts'
 export { noReadQuorumIsStale } from '../protocols/consistent-hashing/quorum-properties.ts'
 export type { StoreOptions, StoreSettings } from '../protocols/consistent-hashing/settings.ts'
-export type { StoreMessage } from '../protocols/consistent-hashing/store-messages.ts'
+export type { MembershipChange, StoreMessage } from '../protocols/consistent-hashing/store-messages.ts'
 export { storeNode } from '../protocols/consistent-hashing/store-node.ts'
 export {
   allReachTheLastView,

@@ -1,7 +1,7 @@
 import { formatValue } from '../data/format.ts'
 import { formatTime, type Micros } from '../kernel/time.ts'
 import type { Latency } from '../network/latency.ts'
-import type { LinkOptions } from '../network/link.ts'
+import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import type { Delay } from './delay.ts'
 import type { Fault, TimedFault } from './fault.ts'

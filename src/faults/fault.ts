@@ -1,5 +1,5 @@
 import type { Micros } from '../kernel/time.ts'
-import type { LinkOptions } from '../network/link.ts'
+import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import * as is from '../options/checks.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'

@@ -2,7 +2,7 @@ import { UsageError } from '../kernel/errors.ts'
 import type { PerMillion } from '../kernel/probability.ts'
 import { type Micros, parseTime } from '../kernel/time.ts'
 import type { Latency } from '../network/latency.ts'
-import type { LinkOptions } from '../network/link.ts'
+import type { LinkOptions } from '../network/link-behaviour.ts'
 
 /**
  * How links change, from the words of `describeFault`: `loss 30 %, latency 1 ms … 5 ms`.

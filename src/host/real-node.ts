@@ -1,6 +1,7 @@
 import { deserialize, serialize } from '../data/serialize.ts'
 import type { AnyMessage } from '../node/context.ts'
-import { defineNode, type NodeDefinition, type NodeSpec } from '../node/definition.ts'
+import { defineNode } from '../node/define-node.ts'
+import type { NodeDefinition, NodeSpec } from '../node/definition.ts'
 import type { Host } from '../node/host.ts'
 import type { HostContext } from '../node/host-context.ts'
 import { restorers } from '../simulation/ambient-guard.ts'
@@ -15,6 +16,9 @@ import { taskKinds } from './loop/agenda.ts'
 import { reportsOf } from './reports.ts'
 import { type Packet, packetSizes, packetTypes } from './sockets/packets.ts'
 import { portsOf } from './sockets/ports.ts'
+
+/** Real programs run only in the simulator, where the node behind a context is a `Host`. */
+type RealContext = HostContext & { readonly host: Host }
 
 type Handler<Given extends unknown[]> = (state: unknown, ...given: Given) => void
 
@@ -46,7 +50,7 @@ export function realNode<State>(launch: Launch, adapter?: Adapter): NodeSpec<Sta
   const { kind, client = false, operations, signals = [] } = launch
   const initial = serialize(launch.state ?? {}, { prefersToJson: true })
 
-  function start(state: unknown, { host }: HostContext): void {
+  function start(state: unknown, { host }: RealContext): void {
     if (isUnheard) return
     guests.set(host, new Guest(host, launch))
     turn(state, host, ({ jobs }) => {
@@ -57,7 +61,7 @@ export function realNode<State>(launch: Launch, adapter?: Adapter): NodeSpec<Sta
     })
   }
 
-  function boot(state: unknown, ctx: HostContext): void {
+  function boot(state: unknown, ctx: RealContext): void {
     const { disk, world } = ctx.host
     disk.mounted ??= new Volume(ctx.host, launch)
     for (const [index, { at }] of signals.entries())
@@ -65,7 +69,7 @@ export function realNode<State>(launch: Launch, adapter?: Adapter): NodeSpec<Sta
     start(state, ctx)
   }
 
-  const timeout = new Map<string, Handler<[HostContext, string]>>()
+  const timeout = new Map<string, Handler<[RealContext, string]>>()
   for (const name of taskKinds)
     timeout.set(name, (state, { host }) => {
       turn(state, host, wake)
@@ -73,11 +77,11 @@ export function realNode<State>(launch: Launch, adapter?: Adapter): NodeSpec<Sta
   timeout.set('restart', start)
   timeout.set('signal', (state, ctx, index) => signalled(state, signals[Number(index)]!, ctx))
 
-  const on = new Map<string, Handler<[never, HostContext]>>(packetTypes.map((type) => [type, received]))
+  const on = new Map<string, Handler<[never, RealContext]>>(packetTypes.map((type) => [type, received]))
   on.set('SIGNAL', signalled)
   if (adapter !== undefined) {
     const known = new Map(on)
-    const other: Handler<[AnyMessage, HostContext]> = (state, message, { host }) => {
+    const other: Handler<[AnyMessage, RealContext]> = (state, message, { host }) => {
       turn(state, host, ({ jobs }) => jobs.run(() => adapter.received(message)))
     }
     on.get = (type) => known.get(type) ?? other
@@ -106,11 +110,11 @@ function wake(guest: Guest): void {
   guest.wake(isUnheard)
 }
 
-function signalled(state: unknown, { signal }: { readonly signal: string }, { host }: HostContext): void {
+function signalled(state: unknown, { signal }: { readonly signal: string }, { host }: RealContext): void {
   turn(state, host, (guest) => guest.jobs.run(() => guest.signal(signal)))
 }
 
-function received(state: unknown, packet: Packet, ctx: HostContext): void {
+function received(state: unknown, packet: Packet, ctx: RealContext): void {
   const isHeard = turn(state, ctx.host, (guest) => portsOf(guest).receive(packet, ctx.from, ctx.connection))
   if (!isHeard && packet.type === 'SYN' && ctx.connection !== '') ctx.close(ctx.connection)
 }

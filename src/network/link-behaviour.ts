@@ -1,9 +1,26 @@
+import type { Bytes } from '../kernel/bytes.ts'
 import { mix } from '../kernel/mix.ts'
 import type { PerMillion } from '../kernel/probability.ts'
 import { purpose } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import { type Latency, type LatencySampler, latencySampler } from './latency.ts'
-import type { LinkOptions } from './link.ts'
+
+/** How one direction of a link behaves; plain data. */
+export interface LinkOptions {
+  readonly latency: Latency
+  /** Messages that vanish, in millionths. */
+  readonly loss: PerMillion
+  /** Messages that arrive twice, each copy with a latency of its own, in millionths. */
+  readonly duplication: PerMillion
+  /** Messages damaged on the way, in millionths. */
+  readonly corruption: PerMillion
+  /** `detected`: a checksum gives the damage away; `silent`: one field of the payload differs and nobody is told. */
+  readonly corruptionIs: 'detected' | 'silent'
+  /** `free`: each message takes its own time and may overtake; `fifo`: in the order sent, as over TCP. */
+  readonly order: 'free' | 'fifo'
+  /** Bytes a second, with an unbounded queue before the link; `null` for no limit. */
+  readonly bandwidth: Bytes | null
+}
 
 // What the one draw of a message is spread into; the latency takes the draw itself.
 const lossDraw = purpose(1)

@@ -1,27 +1,9 @@
 import { measureJson } from '../data/serialize.ts'
 import type { Bytes } from '../kernel/bytes.ts'
-import type { PerMillion } from '../kernel/probability.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
-import { checkLatency, type Latency, uniform } from './latency.ts'
-import { type LinkBehaviour, secondDraw } from './link-behaviour.ts'
-
-/** How one direction of a link behaves; plain data. */
-export interface LinkOptions {
-  readonly latency: Latency
-  /** Messages that vanish, in millionths. */
-  readonly loss: PerMillion
-  /** Messages that arrive twice, each copy with a latency of its own, in millionths. */
-  readonly duplication: PerMillion
-  /** Messages damaged on the way, in millionths. */
-  readonly corruption: PerMillion
-  /** `detected`: a checksum gives the damage away; `silent`: one field of the payload differs and nobody is told. */
-  readonly corruptionIs: 'detected' | 'silent'
-  /** `free`: each message takes its own time and may overtake; `fifo`: in the order sent, as over TCP. */
-  readonly order: 'free' | 'fifo'
-  /** Bytes a second, with an unbounded queue before the link; `null` for no limit. */
-  readonly bandwidth: Bytes | null
-}
+import { checkLatency, uniform } from './latency.ts'
+import { type LinkBehaviour, type LinkOptions, secondDraw } from './link-behaviour.ts'
 
 /** A quiet local network. */
 export const defaultLink: LinkOptions = {

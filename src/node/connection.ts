@@ -1,12 +1,5 @@
 import { UsageError } from '../kernel/errors.ts'
-import type { AnyMessage, NodeId } from './context.ts'
-
-/**
- * A connection between two nodes, as TCP gives them: what is sent over it arrives once and in order, until it ends, which
- * each end is told by a message {@link Disconnected}. It is a name such as `n1~n2#3`, the third that n1 has made to n2; a
- * state may hold it, and compare it by `===`.
- */
-export type Connection = string
+import type { AnyMessage, Connection, NodeId } from './context.ts'
 
 /**
  * The last message of a connection that has ended, for the message types of nodes that have any. Its peer has `closed` it;

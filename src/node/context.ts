@@ -2,12 +2,17 @@ import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Location } from '../network/topology.ts'
 import type { Arrivals } from './arrivals.ts'
-import type { Connection } from './connection.ts'
-import type { NodeKind } from './definition.ts'
 import type { Cost, Load } from './work.ts'
 
 /** The name of a node; never numeric-looking, as JavaScript reorders such keys. */
 export type NodeId = string
+
+/** A kind of node, by which properties name what they read. */
+export interface NodeKind<State> {
+  readonly kind: string
+  /** Never present: it carries the type of the state. */
+  readonly stateType?: State
+}
 
 /** What all messages have: a `type`, by which the handler is found. */
 export interface AnyMessage {
@@ -16,6 +21,13 @@ export interface AnyMessage {
 
 /** Indexes a union of messages by `type`: `MessagesByType<PaxosMessage>['promise']` is the promise. */
 export type MessagesByType<Union extends AnyMessage> = { [Message in Union as Message['type']]: Message }
+
+/**
+ * A connection between two nodes, as TCP gives them: what is sent over it arrives once and in order, until it ends, which
+ * each end is told by a message {@link Disconnected}. It is a name such as `n1~n2#3`, the third that n1 has made to n2; a
+ * state may hold it, and compare it by `===`.
+ */
+export type Connection = string
 
 /** How long a timer runs, µs; of a range, a time drawn anew from the node's random stream. */
 export type Delay = Micros | readonly [min: Micros, max: Micros]

@@ -5,25 +5,26 @@ import { latencySampler } from '../network/latency.ts'
 import type { Location } from '../network/topology.ts'
 import { checkDelay } from './argument-checks.ts'
 import { type Arrivals, nextArrival } from './arrivals.ts'
-import { type Connecting, type Connection, connectionName, disconnected } from './connection.ts'
+import { type Connecting, connectionName, disconnected } from './connection.ts'
 import type {
   AnyMessage,
   Caller,
+  Connection,
   Context,
   Delay,
   Disk,
   NodeId,
+  NodeKind,
   ProgramContext,
   Removal,
   Wait,
 } from './context.ts'
-import type { NodeKind } from './definition.ts'
-import type { Host, World } from './host.ts'
 import { HostDisk } from './host-disk.ts'
 import { waits } from './idle-waits.ts'
 import type { Kindred } from './parts/part-context.ts'
 import { isOfKind, type Place } from './place.ts'
-import { type Cost, type Load, type SettledCost, takeOn } from './work.ts'
+import type { Cost, Load, SettledCost } from './work.ts'
+import { type RunningNode, takeOn, type World } from './world.ts'
 
 /** The one context of a node, entered anew for each event. */
 export class HostContext implements Context, ProgramContext, Connecting, Kindred {
@@ -46,7 +47,7 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
   private listed: readonly NodeId[] | null = null
   /** Its draws; `null` until it draws. */
   stream: Random | null = null
-  host!: Host
+  host!: RunningNode
   private world: World
 
   /** It serves no host yet. */
@@ -62,7 +63,7 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
   }
 
   /** Serves a host from now on. */
-  moveTo(host: Host): void {
+  moveTo(host: RunningNode): void {
     this.host = host
     this.world = host.world
     this.disk = new HostDisk(host)

@@ -1,12 +1,12 @@
 import type { Micros } from '../kernel/time.ts'
 import type { Disk } from './context.ts'
-import type { Host } from './host.ts'
+import type { RunningNode } from './world.ts'
 
 /** A node's files as its handlers reach them: what they do takes the scenario's time. */
 export class HostDisk implements Disk {
-  private readonly host: Host
+  private readonly host: RunningNode
 
-  constructor(host: Host) {
+  constructor(host: RunningNode) {
     this.host = host
   }
 

@@ -1,13 +1,11 @@
 import { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { Location } from '../network/topology.ts'
-import { DiskImage, type DiskWorld } from '../storage/disk.ts'
+import { DiskImage } from '../storage/disk.ts'
 import { LongLogs } from '../storage/long-logs.ts'
 import { type Snapshot, snapshotOfFields } from '../storage/snapshot.ts'
 import type { NodeClock } from './clock.ts'
-import type { Connection } from './connection.ts'
-import type { AnyMessage, Delay, NodeId, Synced } from './context.ts'
-import type { NodeDefinition, NodeKind, NodeSpec } from './definition.ts'
+import type { AnyMessage, Connection, NodeId, Synced } from './context.ts'
+import type { NodeSpec } from './definition.ts'
 import { HostContext } from './host-context.ts'
 import type { News } from './news.ts'
 import type { Place } from './place.ts'
@@ -16,64 +14,7 @@ import { statuses } from './status.ts'
 import { createState, type NodeInput, recoverState, step } from './step.ts'
 import { readDurable, survivors } from './survivors.ts'
 import { Timers } from './timers.ts'
-import type { Order, Workers } from './work.ts'
-
-/** What a node needs of the world around it; the simulation provides it. */
-export interface World extends DiskWorld {
-  readonly now: Micros
-  readonly nodes: readonly NodeId[]
-  /** Whether programs are written down, so that they can be lived again. */
-  readonly rewindable: boolean
-  /** Whether it is written down where programs make their waits, to tell the place of a forgotten `yield*`. */
-  readonly placesWaits: boolean
-  readonly storage: StorageLatencies
-  readonly workers: Workers
-  /** Says how long timers run instead of what their nodes ask for; `null` when nothing does. */
-  readonly timerFates: {
-    next(node: NodeId, timer: string, key: string, delay: Micros, span: Delay, now: Micros): Micros
-  } | null
-  steadyNow(host: Host): Micros
-  /**
-   * The index of the node that a message is to go to, or a higher number under which it goes over a connection, once.
-   * @throws UsageError when there is none of that name.
-   */
-  address(from: Host, to: NodeId | Connection): number
-  /** Makes a connection, of whose end each side is told so; the how many-th it is from that node to that other. */
-  connect(from: Host, to: NodeId, ending: AnyMessage, farEnding: AnyMessage): number
-  close(from: Host, connection: Connection): void
-  /** Where a node stands. @throws UsageError when there is none of that name. */
-  locate(from: Host, node: NodeId): Location
-  /** Has a node come after a delay, µs; its index, or −1 when there is none left to come. @throws UsageError when none is declared. */
-  addNode(from: Host, node: NodeId | NodeKind<unknown>, delay: Micros): number
-  /** Has a node go. @throws UsageError when there is none of that name. */
-  removeNode(from: Host, node: NodeId, keepsDisk: boolean): void
-  /** `type` is the message's, read by who sends it: where fewer shapes of messages pass, engines find it sooner. */
-  send(from: Host, to: number, type: string, message: AnyMessage, call: number): void
-  setTimer(host: Host, at: Micros, timer: number): void
-  fsync(host: Host, file: string, completion: string): void
-  /** Checks a broadcast to the peers of a node that has none. @throws UsageError if it never can. */
-  checkEmptyBroadcast(from: Host, message: AnyMessage): void
-  newCall(): number
-  /** What all nodes of a kind do with messages. */
-  handlersOf(spec: NodeSpec): MessageHandlers
-  note(host: Host, label: string): void
-  /** Shows a line of a real program's output in the journal; neither the hash nor the statistics know of it. */
-  print?(host: Host, line: string): void
-  measure(host: Host, name: string, value: number, unit: string): void
-  invoke(host: Host, input: unknown): number
-  complete(host: Host, operation: number, output: unknown): void
-  fail(host: Host, operation: number, reason: unknown): void
-}
-
-/** How long a node's storage holds it up, µs; all zero unless the scenario says so. */
-export interface StorageLatencies {
-  /** Making persistent fields durable, after each handler that changed one. */
-  readonly persist: Micros
-  readonly read: Micros
-  readonly write: Micros
-  /** From the start of an fsync to its completion; the node goes on meanwhile. */
-  readonly fsync: Micros
-}
+import type { MessageHandler, MessageHandlers, Order, RunningNode, World } from './world.ts'
 
 /** A type of message, and its number in this run: types are counted from 0 as they first occur. */
 export interface NumberedType {
@@ -81,13 +22,8 @@ export interface NumberedType {
   readonly number: number
 }
 
-type MessageHandler = NodeDefinition['on'] extends ReadonlyMap<string, infer Handler> ? Handler : never
-
-/** What nodes do with messages, by the number of their type; `undefined` for nothing, or when nobody has looked yet. */
-export type MessageHandlers = (MessageHandler | undefined)[]
-
 /** A node at run time: what it is, what it knows, and whether it runs. */
-export class Host {
+export class Host implements RunningNode {
   readonly id: NodeId
   readonly index: number
   readonly world: World

@@ -1,8 +1,7 @@
 import { cloneGraph } from '../data/clone.ts'
 import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { Connection } from './connection.ts'
-import type { AnyMessage, NodeId } from './context.ts'
+import type { AnyMessage, Connection, NodeId } from './context.ts'
 
 /** Something that happens to a program. */
 export type ProgramInput =

@@ -1,11 +1,10 @@
 import { cloneGraph } from '../data/clone.ts'
 import { UsageError } from '../kernel/errors.ts'
-import type { Connection } from './connection.ts'
-import type { AnyMessage, Caller, NodeId, Suspension } from './context.ts'
+import type { AnyMessage, Caller, Connection, NodeId, Suspension } from './context.ts'
 import type { NodeDefinition } from './definition.ts'
-import type { Host } from './host.ts'
 import { IdleWaits } from './idle-waits.ts'
 import { ProgramTape } from './program-tape.ts'
+import type { RunningNode } from './world.ts'
 
 const wakeUp = 'wake-up'
 
@@ -14,20 +13,20 @@ export class ProgramRun {
   /** What happens to it, if the run is to be rewound. */
   readonly tape: ProgramTape | null
   readonly waits: IdleWaits
-  private host: Host
+  private host: RunningNode
   private body: Generator<Suspension, void, unknown> | null = null
   private waitsFor: Suspension | null = null
   private answers: { from: NodeId; message: AnyMessage }[] = []
   private readonly mailbox: { from: NodeId; caller: Caller; message: AnyMessage }[] = []
 
-  constructor(host: Host) {
+  constructor(host: RunningNode) {
     this.host = host
     this.waits = new IdleWaits(host.spec.kind, host.world.placesWaits)
     this.tape = host.world.rewindable ? new ProgramTape(host.state, host.ctx.stream) : null
   }
 
   /** Runs at another host from now on. */
-  moveTo(host: Host): void {
+  moveTo(host: RunningNode): void {
     this.host = host
   }
 

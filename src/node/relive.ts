@@ -5,9 +5,9 @@ import type { Location } from '../network/topology.ts'
 import { isConnection } from './connection.ts'
 import type { NodeId } from './context.ts'
 import type { NodeSpec } from './definition.ts'
-import { Host, type MessageHandlers, type World } from './host.ts'
+import { Host } from './host.ts'
 import type { ProgramTape } from './program-tape.ts'
-import type { Workers } from './work.ts'
+import type { MessageHandlers, Workers, World } from './world.ts'
 
 /** Gives a node the program of a tape, after the first `count` things that happened to it; nobody else notices. */
 export function relive(host: Host, { inputs, numbers, state, stream }: ProgramTape, count: number): void {

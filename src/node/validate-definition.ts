@@ -1,7 +1,8 @@
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import type { AnyMessage } from './context.ts'
-import type { NodeParts, NodeSpec, ProgramParts } from './definition.ts'
+import type { NodeSpec } from './definition.ts'
+import type { NodeParts, ProgramParts } from './definition-fields.ts'
 import { checkPool } from './work.ts'
 
 type AnyNodeParts = NodeParts<Record<string, unknown>, AnyMessage, unknown, string, string>

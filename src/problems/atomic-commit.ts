@@ -5,8 +5,7 @@ import {
   remembering,
   type WatchedNodes,
 } from '../checkers/property.ts'
-import type { NodeId } from '../node/context.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeId, NodeKind } from '../node/context.ts'
 
 /** The name of a transaction, which no other has. */
 export type TransactionId = string

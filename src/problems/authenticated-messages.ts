@@ -1,7 +1,7 @@
 import { always } from '../checkers/always.ts'
 import type { NodeView, Property } from '../checkers/property.ts'
 import { fingerprint } from '../data/fingerprint.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 
 /** Which numbers a receiver has had of a sender; plain data. */
 export interface ReplayWindow {

@@ -1,7 +1,6 @@
 import { alwaysStep } from '../checkers/always-step.ts'
 import type { Property } from '../checkers/property.ts'
-import type { NodeId } from '../node/context.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeId, NodeKind } from '../node/context.ts'
 
 /** A coordinator that counts what clients ask of it. */
 interface Requested {

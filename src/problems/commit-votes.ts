@@ -1,7 +1,6 @@
 import { alwaysWithMemory } from '../checkers/always-with-memory.ts'
 import type { Property } from '../checkers/property.ts'
-import type { NodeId } from '../node/context.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeId, NodeKind } from '../node/context.ts'
 import type { TransactionId } from './atomic-commit.ts'
 
 /** A participant that knows how it stands with each transaction while it is up. */

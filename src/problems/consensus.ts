@@ -5,7 +5,7 @@ import { clone } from '../data/clone.ts'
 import { equal } from '../data/equal.ts'
 import { formatValue } from '../data/format.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 
 /**

@@ -1,7 +1,6 @@
 import { type Answer, type Property, remembering, type WatchedNodes } from '../checkers/property.ts'
 import { getField, setField } from '../data/kind.ts'
-import type { NodeId } from '../node/context.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeId, NodeKind } from '../node/context.ts'
 
 /**
  * When a value was written: versions are ordered by counter, then by writer, so that no two writes share one (Attiya,

@@ -3,7 +3,7 @@ import { each } from '../checkers/each.ts'
 import type { Property } from '../checkers/property.ts'
 import { configured } from '../node/configured.ts'
 import type { NodeId } from '../node/context.ts'
-import { defineNode } from '../node/definition.ts'
+import { defineNode } from '../node/define-node.ts'
 import * as is from '../options/checks.ts'
 
 /**

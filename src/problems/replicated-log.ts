@@ -3,8 +3,7 @@ import type { Property } from '../checkers/property.ts'
 import { clone } from '../data/clone.ts'
 import { equal } from '../data/equal.ts'
 import { formatValue } from '../data/format.ts'
-import type { NodeId } from '../node/context.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeId, NodeKind } from '../node/context.ts'
 import type { Applied, LoggedCommand } from './sessions.ts'
 
 /**

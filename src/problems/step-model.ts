@@ -1,6 +1,7 @@
 import { ms } from '../kernel/time.ts'
 import type { Context } from '../node/context.ts'
-import { defineNode, type NodeFactory } from '../node/definition.ts'
+import { defineNode } from '../node/define-node.ts'
+import type { NodeFactory } from '../node/definition.ts'
 
 /** What can happen next, by its description, and what it changes. */
 export type Steps<State> = Map<string, () => Partial<State>>

@@ -1,9 +1,7 @@
 import { equal } from '../data/equal.ts'
 import { placeIn } from '../kernel/stack-place.ts'
 import type { TraceEvent } from '../trace/journal.ts'
-import type { Violation } from './judge.ts'
-import { withMessageLater } from './later-message.ts'
-import type { Run } from './run.ts'
+import { type Violation, withMessageLater } from './violation.ts'
 
 /**
  * What becomes of messages between nodes.
@@ -14,8 +12,14 @@ import type { Run } from './run.ts'
  */
 export type MessageCare = 'shared' | 'trusted' | 'copied' | 'frozen'
 
+/** The fields of a run that are compared between repetitions. */
+interface RunOutcome {
+  readonly hash: string
+  readonly violations: readonly Violation[]
+}
+
 /** What a repeated run shows. */
-export interface Repeated extends Pick<Run, 'hash' | 'violations'> {
+export interface Repeated extends RunOutcome {
   /** Of one whose messages were frozen: the event in which a handler threw, if one did. */
   readonly thrownIn?: TraceEvent | null
 }
@@ -37,7 +41,7 @@ export function withChanges(violations: readonly Violation[], hash: string, repe
 }
 
 /** What violations say once the run has been repeated with a copy of each message for its receiver. */
-function messagesOf(run: Pick<Run, 'hash' | 'violations'>, repeat: Repeat): string[] {
+function messagesOf(run: RunOutcome, repeat: Repeat): string[] {
   const apart = repeat('copied')
   const messages = run.violations.map(({ message }) => message)
   if (equal(outcomeOf(apart), outcomeOf(run))) return messages
@@ -76,6 +80,6 @@ function whileIn({ kind, peer, detail }: TraceEvent): string {
   }
 }
 
-function outcomeOf({ hash, violations }: Pick<Run, 'hash' | 'violations'>): unknown {
+function outcomeOf({ hash, violations }: RunOutcome): unknown {
   return [hash, violations.map(({ property, node, at, message }) => [property, node, at, message])]
 }

@@ -4,7 +4,7 @@
  */
 import type { AnyMessage, NodeId, Synced } from '../node/context.ts'
 import { Host, type NumberedType } from '../node/host.ts'
-import type { Order } from '../node/work.ts'
+import type { Order } from '../node/world.ts'
 import { NodeWorld } from './node-world.ts'
 
 /** An event that is about to run code of a node. */

@@ -6,8 +6,8 @@ import type { Host } from '../node/host.ts'
 import type { News } from '../node/news.ts'
 import { describeCrash } from '../node/step.ts'
 import { isOfFrozen } from './changed-messages.ts'
-import { withMessageLater } from './later-message.ts'
 import type { Scenario } from './scenario.ts'
+import { type Violation, withMessageLater } from './violation.ts'
 
 /** The property that every handler returns instead of throwing; always judged, and may stand under `violates`. */
 export const noCrash: Property = {
@@ -15,21 +15,6 @@ export const noCrash: Property = {
   type: 'always',
   kinds: [],
   monitor: () => ({ exercised: () => 0 }),
-}
-
-/** A property that did not hold. */
-export interface Violation {
-  readonly property: string
-  /** The node whose change showed it; `null` when it showed at the end. */
-  readonly node: string | null
-  /** When, µs of virtual time. */
-  readonly at: Micros
-  /** After how many events. */
-  readonly event: number
-  /** How it did not hold. */
-  readonly message: string
-  /** Where a handler threw. */
-  readonly stack?: string
 }
 
 /** How a property fared in a run. */

@@ -2,7 +2,7 @@ import type { Fault } from '../faults/fault.ts'
 import { faultLabel } from '../faults/label.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Host } from '../node/host.ts'
-import type { Target } from './fault-injector.ts'
+import type { Target } from './fault-target.ts'
 
 type StopFault = Extract<Fault, { type: 'crash' | 'wipe' | 'upgrade' }>
 type PauseFault = Extract<Fault, { type: 'pause' }>

@@ -1,17 +1,6 @@
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
-import type { Scenario } from './scenario.ts'
-
-/** The parameters of a scenario, each with its value. */
-export type Parameters = Readonly<Record<string, number | string | boolean>>
-
-/** A scenario's parameters, and the function that builds it for other values. */
-export interface Variable {
-  readonly parameters: Parameters
-  readonly build: (parameters: Parameters) => Scenario
-  /** What `build` returned for `parameters`, before any caller replaced a part of it. */
-  readonly original: Scenario
-}
+import type { Parameters, Scenario, Variable } from './scenario.ts'
 
 /**
  * The scenario with other values for some of its parameters. Seeds do not draw these from `swarm`.

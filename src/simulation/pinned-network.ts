@@ -1,7 +1,6 @@
 import { UsageError } from '../kernel/errors.ts'
 import { type Micros, us } from '../kernel/time.ts'
-import type { Connection } from '../node/connection.ts'
-import type { AnyMessage, NodeId } from '../node/context.ts'
+import type { AnyMessage, Connection, NodeId } from '../node/context.ts'
 
 /** What becomes of one message, whatever the network would have drawn. */
 export interface Pin {

@@ -3,9 +3,8 @@ import { UsageError } from '../kernel/errors.ts'
 import type { Journal } from '../trace/journal.ts'
 import type { Checkpoints } from './checkpoints.ts'
 import type { Plan } from './plan.ts'
-import type { Run, Trace } from './run.ts'
 import type { Scenario } from './scenario.ts'
-import { Simulation, type SimulationOptions } from './simulation.ts'
+import { type Run, Simulation, type SimulationOptions, type Trace } from './simulation.ts'
 
 /**
  * The trace of a run of which nothing was kept, as its plan is all it takes: who looks at what happened for the first
@@ -35,7 +34,7 @@ export class RepeatedTrace implements Trace {
   }
 
   /** @throws UsageError when the run goes another way now. */
-  get checkpoints(): Checkpoints {
+  get checkpoints(): Checkpoints<Simulation> {
     return this.look().checkpoints
   }
 

@@ -1,6 +1,6 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeKind } from '../node/context.ts'
 import type { Host } from '../node/host.ts'
 import { type Place, places } from '../node/place.ts'
 import { type EventList, entryKinds } from './event-list.ts'

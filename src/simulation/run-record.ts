@@ -10,14 +10,13 @@ import type { Host } from '../node/host.ts'
 import { type EventKind, eventKinds, Journal, kindNumbers } from '../trace/journal.ts'
 import type { MessageCare } from './changed-messages.ts'
 import type { EventList } from './event-list.ts'
-import type { Gauges } from './gauges.ts'
 import { HistoryRecorder } from './history-recorder.ts'
-import type { Violation } from './judge.ts'
 import { Measuring } from './measuring.ts'
 import { type MessageType, MessageTypes } from './message-types.ts'
 import { type Pin, SentMessages } from './pinned-network.ts'
 import { shownValue } from './shown-value.ts'
 import { Counters, type LossReason, type Statistics } from './statistics.ts'
+import type { Violation } from './violation.ts'
 
 /** What is kept of a run besides its hash, its numbers and its history. */
 export interface RecordOptions {
@@ -33,6 +32,12 @@ const double = new DataView(new ArrayBuffer(8))
 
 /** So many events at one instant are taken for a loop. */
 const instantLimit = 1_000_000
+
+/** Counts delivered messages (`arrived`) and records a periodic sample (`read`). */
+interface GaugeSampler {
+  arrived(from: number, to: number, message: AnyMessage): void
+  read(): void
+}
 
 /** What is written down of a run as it happens: how many events, their hash, statistics, the clients' history, and the journal. */
 export class RunRecord {
@@ -58,7 +63,7 @@ export class RunRecord {
   private readonly vitals: Int32Array | null
   private isWatched: boolean
   /** What reads queues and messages, if the scenario asks for it. */
-  gauges: Gauges | null = null
+  gauges: GaugeSampler | null = null
   /** What is measured; `null` until something is. */
   private measuring: Measuring | null = null
   private readonly nodes: readonly NodeId[]
@@ -169,7 +174,7 @@ export class RunRecord {
   }
 
   /** Has all that reaches nodes shown to gauges, too. */
-  watchWith(gauges: Gauges): void {
+  watchWith(gauges: GaugeSampler): void {
     this.gauges = gauges
     this.isWatched = true
   }

@@ -1,4 +1,3 @@
-import { ofParts } from '../checkers/parts/of-parts.ts'
 import type { Property } from '../checkers/property.ts'
 import type { ConditionalFault, States, TimedFault } from '../faults/fault.ts'
 import type { FaultGenerator } from '../faults/generator.ts'
@@ -7,13 +6,8 @@ import type { NetworkOptions } from '../network/network.ts'
 import type { ClockOptions } from '../node/clock.ts'
 import type { NodeSpec } from '../node/definition.ts'
 import type { Hardware } from '../node/hardware.ts'
-import type { StorageLatencies } from '../node/host.ts'
 import type { MachineOptions } from '../node/machine.ts'
-import * as is from '../options/checks.ts'
-import { withoutUndefined } from '../options/defaults.ts'
-import type { Parameters, Variable } from './parameters.ts'
-import { checkSwarm, type Swarm } from './swarm.ts'
-import { validateParameters, validateParts } from './validate-scenario.ts'
+import type { StorageLatencies } from '../node/world.ts'
 import type { VerifyBounds } from './verify-bounds.ts'
 
 /** How a run is measured; plain data. */
@@ -24,7 +18,7 @@ export interface MeasureOptions {
   readonly warmUp?: Micros
 }
 
-type Nodes = Readonly<Record<string, NodeSpec>>
+export type Nodes = Readonly<Record<string, NodeSpec>>
 
 /** The states of a scenario's nodes, by name. */
 export type StatesOfNodes<N extends Nodes> = {
@@ -110,76 +104,19 @@ export interface Scenario {
   readonly swarm?: Swarm
 }
 
-/**
- * Describes a world: nodes, network, faults, and what is to be seen in it. A scenario and a seed are a run.
- *
- * With parameters, and the world as a function of them, it can be varied: `scenario({ servers: 4 }, ({ servers }) => ({ … }))`
- * has four servers, and `lightcone sweep` tries others.
- * @throws UsageError for an unknown key, a wrong value, or parts that do not fit together.
- */
-export function scenario<const N extends Nodes>(parts: ScenarioParts<N>): Scenario
-export function scenario<P extends Parameters, const N extends Nodes>(
-  parameters: P,
-  world: (parameters: P) => ScenarioParts<N>,
-): Scenario
-export function scenario<const N extends Nodes>(
-  first: ScenarioParts<N> | Parameters,
-  world?: (parameters: never) => ScenarioParts<N>,
-): Scenario {
-  if (world === undefined) return worldOf(first as ScenarioParts<N>, null)
-  const parameters = first as Parameters
-  validateParameters(parameters, world)
-  const build = (values: Parameters): Scenario => {
-    const built: Scenario = worldOf((world as (parameters: Parameters) => ScenarioParts<N>)(values), {
-      parameters: values,
-      build,
-      get original() {
-        return built
-      },
-    })
-    return built
-  }
-  return build(parameters)
+/** The parameters of a scenario, each with its value. */
+export type Parameters = Readonly<Record<string, number | string | boolean>>
+
+/** A scenario's parameters, and the function that builds it for other values. */
+export interface Variable {
+  readonly parameters: Parameters
+  readonly build: (parameters: Parameters) => Scenario
+  /** What `build` returned for `parameters`, before any caller replaced a part of it. */
+  readonly original: Scenario
 }
 
-/** Lets a scenario be spread into another. A `Scenario` has `variable`, and `null` for unset parts. */
-function omitUnset<Parts extends object>(given: Parts): Parts {
-  if (!is.isObject(given)) return given
-  const entries = Object.entries(given).filter(([key, value]) => value !== null && key !== 'variable')
-  return Object.fromEntries(entries) as Parts
-}
-
-function worldOf<const N extends Nodes>(given: ScenarioParts<N>, variable: Variable | null): Scenario {
-  const parts = omitUnset(given)
-  validateParts(parts)
-  const { healAt, swarm } = parts
-  if (swarm !== undefined) checkSwarm(swarm, parts.title, variable)
-  const faults = (parts.faults ?? []) as readonly FaultSource[]
-  const verify = (parts.verify ?? null) as VerifyBounds | null
-  return Object.freeze({
-    title: parts.title,
-    nodes: parts.nodes,
-    machines: parts.machines ?? {},
-    hardware: parts.hardware ?? {},
-    network: parts.network ?? {},
-    storage: { persist: 0, read: 0, write: 0, fsync: 0, ...withoutUndefined(parts.storage) },
-    clocks: (parts.clocks ?? {}) as Readonly<Record<string, ClockOptions>>,
-    handling: parts.handling ?? 0,
-    measures: parts.measures ?? {},
-    faults,
-    versions: parts.versions ?? {},
-    healAt: healAt ?? null,
-    until: parts.until,
-    events: parts.events ?? Number.POSITIVE_INFINITY,
-    abstract: (parts.abstract as ((states: States) => string) | undefined) ?? null,
-    holds: (parts.holds ?? []).map((property) => ofParts(property, parts.nodes)),
-    violates: (parts.violates ?? []).map((property) => ofParts(property, parts.nodes)),
-    reaches: (parts.reaches ?? []).map((property) => ofParts(property, parts.nodes)),
-    verify,
-    variable,
-    ...(swarm && { swarm }),
-  })
-}
+/** For some of a scenario's parameters, the values that a seed picks from, with equal probability. */
+export type Swarm = Readonly<Record<string, readonly Parameters[string][]>>
 
 /** Whether a value is a scenario: what a scenario file must export by default. */
 export function isScenario(value: unknown): value is Scenario {

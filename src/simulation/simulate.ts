@@ -1,10 +1,8 @@
 import type { Micros } from '../kernel/time.ts'
 import { withoutAmbient } from './ambient-guard.ts'
 import { RepeatedTrace } from './repeated-trace.ts'
-import type { Run, Trace } from './run.ts'
 import type { Scenario } from './scenario.ts'
-import { rememberScenario } from './scenario-of.ts'
-import { Simulation, type SimulationOptions } from './simulation.ts'
+import { type Run, rememberScenario, Simulation, type SimulationOptions, type Trace } from './simulation.ts'
 import { selectVariant } from './swarm.ts'
 
 /**

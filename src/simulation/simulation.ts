@@ -1,9 +1,11 @@
+import type { History } from '../checkers/history.ts'
 import { cloneGraph, type GraphCopy } from '../data/clone.ts'
 import type { Fault, States } from '../faults/fault.ts'
 import { validateFault } from '../faults/validate.ts'
 import { activities, during } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
+import type { Measures } from '../measures/series.ts'
 import type { NodeId } from '../node/context.ts'
 import type { Host } from '../node/host.ts'
 import type { Journal } from '../trace/journal.ts'
@@ -13,21 +15,74 @@ import { type Repeat, withChanges } from './changed-messages.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { entryKinds } from './event-list.ts'
 import { advance } from './event-loop.ts'
-import { Judge, noCrash } from './judge.ts'
+import { Judge, noCrash, type PropertyReport } from './judge.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './message-storm.ts'
-import type { SentOnce } from './pinned-network.ts'
+import type { Peril } from './perils.ts'
+import type { SentMessage, SentOnce } from './pinned-network.ts'
 import { type Plan, planOf, validatePlan } from './plan.ts'
-import type { Injected, Run } from './run.ts'
 import { isScenario, type Scenario } from './scenario.ts'
-import { rememberScenario } from './scenario-of.ts'
 import { shownValue } from './shown-value.ts'
 import type { SimulationOptions } from './simulation-options.ts'
 import { checkSimulationOptions } from './simulation-options.ts'
 import { viewOfSnapshots, viewOfStates } from './states-view.ts'
+import type { Statistics } from './statistics.ts'
 import { selectVariant } from './swarm.ts'
+import type { Violation } from './violation.ts'
 import { whereabouts } from './whereabouts.ts'
 
 export type { SimulationOptions }
+
+/** What came of a run. */
+export interface Run {
+  /**
+   * `violated` when any property was, `undecided` when the run ended before its time (at the scenario's limit of
+   * events, or where it was told to) or a property needed more than its budget, and else `passed`.
+   */
+  readonly verdict: 'passed' | 'violated' | 'undecided'
+  /** Each violated property once, in the order in which they were violated. */
+  readonly violations: readonly Violation[]
+  readonly properties: readonly PropertyReport[]
+  /** How many events were handled. */
+  readonly events: number
+  /** Virtual time of the end, µs. */
+  readonly endedAt: Micros
+  /** Sixteen hexadecimal digits over all events: equal hashes, equal runs. */
+  readonly hash: string
+  readonly stats: Statistics
+  /** What nodes measured (`ctx.measure`) and, if the scenario asks for it, the engine: by name, in the order of time. */
+  readonly measures: Measures
+  /** What the clients invoked and got back. */
+  readonly history: History
+  /** What was run: with the scenario, all it takes to run it again. */
+  readonly plan: Plan
+  /** Every message in the order of sending, if asked for: their fates pinned make the same run without chance. */
+  readonly sent?: readonly SentMessage[]
+  /** What faults met with, if asked for. */
+  readonly perils?: readonly Peril[]
+  /** What happened, if the run was recorded. */
+  readonly trace?: Trace
+}
+
+/** A fault that somebody let strike while the run was under way. */
+export interface Injected {
+  /** How many events had been handled. */
+  readonly afterEvents: number
+  readonly at: Micros
+  readonly fault: Fault
+}
+
+/** A recorded run. */
+export interface Trace {
+  readonly scenario: Scenario
+  readonly plan: Plan
+  readonly events: Journal
+  /** How many events were handled; the journal has more entries. */
+  readonly handled: number
+  /** Where the run can be gone on with from. */
+  readonly checkpoints: Checkpoints<Simulation>
+  /** What was injected besides the plan, in order; absent when nothing was. */
+  readonly injected?: readonly Injected[]
+}
 
 /**
  * A run under way: `step` handles one event, `run` all of them, in the order of (time, sequence in which they were
@@ -39,7 +94,7 @@ export class Simulation {
   readonly nodes: readonly NodeId[]
   readonly hosts: readonly Host[]
   /** Where the run can be gone on with from, if it is recorded. */
-  readonly checkpoints: Checkpoints | null
+  readonly checkpoints: Checkpoints<Simulation> | null
   private readonly parts: RunParts
   private readonly until: Micros
   /** How to run the same again, if nodes share their messages in it; else `null`. */
@@ -313,4 +368,17 @@ const unjudged: Pick<Scenario, 'holds' | 'violates' | 'reaches'> = {
   holds: [],
   violates: [noCrash],
   reaches: [],
+}
+
+const scenarios = new WeakMap<Run, Scenario>()
+
+/** Keeps in mind of what a run came: a run itself is data, and a scenario is code. */
+export function rememberScenario(run: Run, scenario: Scenario): Run {
+  scenarios.set(run, scenario)
+  return run
+}
+
+/** The scenario that a run was of; undefined for a copy of a run, such as one from another thread. */
+export function scenarioOf(run: Run): Scenario | undefined {
+  return scenarios.get(run)
 }

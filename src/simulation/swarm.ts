@@ -6,11 +6,8 @@
 import type { Property } from '../checkers/property.ts'
 import { Random } from '../kernel/random.ts'
 import * as is from '../options/checks.ts'
-import { checkParameters, type Parameters, type Variable } from './parameters.ts'
-import type { Scenario } from './scenario.ts'
-
-/** For some of a scenario's parameters, the values that a seed picks from, with equal probability. */
-export type Swarm = Readonly<Record<string, readonly Parameters[string][]>>
+import { checkParameters } from './parameters.ts'
+import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
 
 /** How many variants of one scenario are cached. */
 const cacheSize = 512

@@ -6,12 +6,16 @@ import type { ConnectionEnd } from './connection-end.ts'
 import type { Connections } from './connections.ts'
 import { corruptedCopy } from './corruption.ts'
 import { type EventList, entryKinds } from './event-list.ts'
-import type { Intruder } from './intruder.ts'
 import type { MessageDelays } from './message-delays.ts'
 import type { MessageType } from './message-types.ts'
 import type { Fate, Fates, SentOnce } from './pinned-network.ts'
 import type { RunRecord } from './run-record.ts'
 import type { Traffic } from './traffic.ts'
+
+/** Sees each message as it is sent, and returns the message to transmit in its place. */
+interface Wiretap {
+  hear(from: number, to: number, message: AnyMessage, call: number, isStreamed: boolean): AnyMessage
+}
 
 /** Decides what becomes of each message that leaves its sender, and schedules its arrivals. */
 export class Transmission {
@@ -28,7 +32,7 @@ export class Transmission {
   /** What messages go through before they leave; `null` when nothing holds them up. */
   private traffic: Traffic | null = null
   /** Who hears messages, and may change them. */
-  private intruder: Intruder | null = null
+  private intruder: Wiretap | null = null
   /** `null` until the first `delay` fault. */
   private delays: MessageDelays | null = null
 
@@ -61,7 +65,7 @@ export class Transmission {
   }
 
   /** From now on somebody in the network hears every message. */
-  letHear(intruder: Intruder): void {
+  letHear(intruder: Wiretap): void {
     this.intruder = intruder
     this.isSpecial = true
   }

@@ -2,8 +2,8 @@ import type { Property } from '../checkers/property.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
 import { noCrash } from '../simulation/judge.ts'
-import type { Run } from '../simulation/run.ts'
 import type { Scenario } from '../simulation/scenario.ts'
+import type { Run } from '../simulation/simulation.ts'
 
 /** The property itself, or the one of that name that the scenario declares. @throws UsageError when it is none. */
 export function propertyOf({ title, holds, violates }: Scenario, wanted: Property | string): Property {

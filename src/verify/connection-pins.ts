@@ -1,6 +1,6 @@
 import type { Micros } from '../kernel/time.ts'
-import { type Connection, type Disconnected, peerOf } from '../node/connection.ts'
-import type { NodeId } from '../node/context.ts'
+import { type Disconnected, peerOf } from '../node/connection.ts'
+import type { Connection, NodeId } from '../node/context.ts'
 import type { Pin } from '../simulation/pinned-network.ts'
 import type { Step } from './step.ts'
 

@@ -8,7 +8,7 @@ import type { Fingerprint } from './order/fingerprints.ts'
 import { type Path, pathTo } from './path.ts'
 import { planOfPath, replayOf } from './plan-of-path.ts'
 import { deadlock, type JudgedSystem } from './states/judged-system.ts'
-import type { Breach } from './states/local-states.ts'
+import type { Breach } from './states/local-state.ts'
 import type { Step } from './step.ts'
 
 /**

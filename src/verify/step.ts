@@ -1,5 +1,4 @@
-import type { Connection } from '../node/connection.ts'
-import type { AnyMessage, NodeId } from '../node/context.ts'
+import type { AnyMessage, Connection, NodeId } from '../node/context.ts'
 import { fsyncTimer } from '../simulation/timer-pins.ts'
 import { type Action, actions, isOfMessage } from './states/action.ts'
 import type { LocalStates } from './states/local-states.ts'

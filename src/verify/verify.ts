@@ -1,7 +1,6 @@
 import { UsageError } from '../kernel/errors.ts'
-import { planOf, type Seed } from '../simulation/plan.ts'
+import { planOf } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
-import type { VerifyBounds } from '../simulation/verify-bounds.ts'
 import { Audit, type Unsound } from './audit/audit.ts'
 import { assumptions, type Gap } from './audit/gaps.ts'
 import { counterexample, isConfirmed } from './counterexample.ts'
@@ -13,33 +12,11 @@ import { requireBounds, requireSearchable } from './requirements.ts'
 import { Search } from './search.ts'
 import { Levels } from './shards/levels.ts'
 import { Shard } from './shards/shard.ts'
-import type { Reductions, SearchReductions, TransitionSystem } from './states/transition-system.ts'
+import type { SearchReductions, TransitionSystem } from './states/transition-system.ts'
 import { type Verification, verificationOf } from './verification.ts'
-import { checkVerifyOptions } from './verify-options.ts'
-import { type VisitedState, visitedState } from './visited-state.ts'
+import { checkVerifyOptions, type VerifyOptions } from './verify-options.ts'
+import { visitedState } from './visited-state.ts'
 import { witnessOf } from './witness.ts'
-
-/** How to search; none of it changes what is verified, unless it is stopped. */
-export interface VerifyOptions {
-  /** What clients do is drawn from it; 1 unless told. */
-  readonly seed?: Seed
-  /** Other bounds than the scenario's, one by one. */
-  readonly bounds?: VerifyBounds
-  /** In which order; `breadth` unless told. */
-  readonly order?: OrderName
-  /** How many random walks to take; 1,000 unless told. Each takes as many steps as the bound `depth` says, or 1,000. */
-  readonly walks?: number
-  /** Which reductions to do without. */
-  readonly reductions?: Reductions
-  /** Asked now and then; what it names, unless `null`, ends the search with what is known. */
-  readonly stop?: () => 'time' | 'stopped' | null
-  /** Told now and then. */
-  readonly progress?: (progress: VerifyProgress) => void
-  /** Where another thread can see that the search goes on: `[how much was done, -1]`. */
-  readonly vitals?: Int32Array
-  /** Told of every state that is visited, by the names of the nodes; slow. */
-  readonly visit?: (state: VisitedState) => void
-}
 
 interface SearchOptions extends VerifyOptions {
   readonly reductions?: SearchReductions

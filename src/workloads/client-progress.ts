@@ -1,8 +1,7 @@
 import { eventually } from '../checkers/eventually.ts'
 import type { Property } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { NodeId } from '../node/context.ts'
-import type { NodeKind } from '../node/definition.ts'
+import type { NodeId, NodeKind } from '../node/context.ts'
 
 /** How far a client is with what it is to do. */
 export interface ClientProgress {

@@ -1,7 +1,7 @@
 import type { RegisterInput } from '../checkers/models/register.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Context, NodeId } from '../node/context.ts'
-import type { NodeParts } from '../node/definition.ts'
+import type { NodeParts } from '../node/definition-fields.ts'
 import * as is from '../options/checks.ts'
 import type { ClientProgress } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'

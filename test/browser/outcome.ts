@@ -1,6 +1,6 @@
-import type { Run } from '../../src/simulation/run.ts'
 import type { Scenario } from '../../src/simulation/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
+import type { Run } from '../../src/simulation/simulation.ts'
 
 /** What must be the same wherever a scenario is run: plain data, the trace hash foremost. */
 export type Outcome = Pick<Run, 'hash' | 'verdict' | 'events' | 'endedAt' | 'stats'> & { violated: string[] }

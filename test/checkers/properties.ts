@@ -1,5 +1,5 @@
 import type { NodeView } from '../../src/checkers/property.ts'
-import type { NodeKind } from '../../src/node/definition.ts'
+import type { NodeKind } from '../../src/node/context.ts'
 
 export interface Counter {
   count: number

@@ -5,9 +5,10 @@ import { failingRun } from '../../src/course/failing-run.ts'
 import { at, crash } from '../../src/faults/fault.ts'
 import { ms } from '../../src/kernel/time.ts'
 import { constant } from '../../src/network/latency.ts'
-import { defineNode, defineProgram } from '../../src/node/definition.ts'
+import { defineNode, defineProgram } from '../../src/node/define-node.ts'
+import { scenario } from '../../src/simulation/define-scenario.ts'
 import { planOf } from '../../src/simulation/plan.ts'
-import { type Scenario, scenario } from '../../src/simulation/scenario.ts'
+import type { Scenario } from '../../src/simulation/scenario.ts'
 
 type Message = { type: 'knock' } | { type: 'come in' }
 

@@ -3,9 +3,10 @@ import { batchOf, merged, verdictOf } from '../../src/explore/batch.ts'
 import { crashes } from '../../src/faults/generators/crashes.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { constant } from '../../src/network/latency.ts'
-import { cluster, defineNode, defineProgram } from '../../src/node/definition.ts'
+import { cluster, defineNode, defineProgram } from '../../src/node/define-node.ts'
 import { part } from '../../src/node/parts/part.ts'
-import { type Scenario, scenario } from '../../src/simulation/scenario.ts'
+import { scenario } from '../../src/simulation/define-scenario.ts'
+import type { Scenario } from '../../src/simulation/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 
 interface Voter {

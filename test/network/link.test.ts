@@ -4,8 +4,8 @@ import { UsageError } from '../../src/kernel/errors.ts'
 import { percent } from '../../src/kernel/probability.ts'
 import { ms } from '../../src/kernel/time.ts'
 import { constant, uniform } from '../../src/network/latency.ts'
-import { checkLink, defaultLink, Link, type LinkOptions, sizeInJson } from '../../src/network/link.ts'
-import { LinkBehaviour } from '../../src/network/link-behaviour.ts'
+import { checkLink, defaultLink, Link, sizeInJson } from '../../src/network/link.ts'
+import { LinkBehaviour, type LinkOptions } from '../../src/network/link-behaviour.ts'
 import { LinkDraws } from '../../src/network/link-draws.ts'
 
 interface Fate {

@@ -2,8 +2,9 @@ import { describe, expect, expectTypeOf, it } from 'vitest'
 import { always } from '../../src/checkers/always.ts'
 import { at, crash } from '../../src/faults/fault.ts'
 import { seconds } from '../../src/kernel/time.ts'
-import { cluster, defineNode, type NodeSpec } from '../../src/node/definition.ts'
-import { scenario } from '../../src/simulation/scenario.ts'
+import { cluster, defineNode } from '../../src/node/define-node.ts'
+import type { NodeSpec } from '../../src/node/definition.ts'
+import { scenario } from '../../src/simulation/define-scenario.ts'
 
 type Message = { type: 'vote'; yes: boolean } | { type: 'ask' }
 const initial = () => ({ votes: 0 })

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import type { NodeId } from '../../src/node/context.ts'
-import { defineNode } from '../../src/node/definition.ts'
+import { defineNode } from '../../src/node/define-node.ts'
 import { places } from '../../src/node/place.ts'
-import { scenario } from '../../src/simulation/scenario.ts'
+import { scenario } from '../../src/simulation/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 

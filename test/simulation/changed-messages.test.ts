@@ -5,8 +5,9 @@ import { explain } from '../../src/explore/explain/explain.ts'
 import { at, crash, type TimedFault } from '../../src/faults/fault.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { constant } from '../../src/network/latency.ts'
-import { defineNode, type NodeSpec } from '../../src/node/definition.ts'
-import { scenario } from '../../src/simulation/scenario.ts'
+import { defineNode } from '../../src/node/define-node.ts'
+import type { NodeSpec } from '../../src/node/definition.ts'
+import { scenario } from '../../src/simulation/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 
 type Offer = { type: 'offer'; list: number[] }

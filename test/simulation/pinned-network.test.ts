@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../src/kernel/errors.ts'
 import { ms, seconds, us } from '../../src/kernel/time.ts'
-import { cluster, defineNode } from '../../src/node/definition.ts'
+import { cluster, defineNode } from '../../src/node/define-node.ts'
+import { scenario } from '../../src/simulation/define-scenario.ts'
 import { type Pin, pinOf } from '../../src/simulation/pinned-network.ts'
 import { planOf } from '../../src/simulation/plan.ts'
-import { scenario } from '../../src/simulation/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { rumourWorld } from '../browser/rumour-world.ts'
 

@@ -1,4 +1,4 @@
-import { defineNode } from '../../src/node/definition.ts'
+import { defineNode } from '../../src/node/define-node.ts'
 
 /** What the recorder below understands. */
 export type Message =

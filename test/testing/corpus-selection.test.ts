@@ -125,8 +125,8 @@ it('the failures of other scenarios, and unrelated files, are left out', async (
 it('a saved failure of a swarm is replayed only for parameters that can draw it', async () => {
   const root = createProject({
     'swarm.ts': `import { always } from ${JSON.stringify(resolve('src/checkers/always.ts'))}
-      import { defineNode } from ${JSON.stringify(resolve('src/node/definition.ts'))}
-      import { scenario } from ${JSON.stringify(resolve('src/simulation/scenario.ts'))}
+      import { defineNode } from ${JSON.stringify(resolve('src/node/define-node.ts'))}
+      import { scenario } from ${JSON.stringify(resolve('src/simulation/define-scenario.ts'))}
       const node = defineNode('node', { initial: () => ({}), on: {} })
       export default scenario({ limit: 9 }, ({ limit }) => ({
         title: 'Swarm',

@@ -1,6 +1,16 @@
 import type { History, Operation } from '../history.ts'
 import { badLine, quoted } from './form.ts'
-import type { ReadOperation } from './operation-pairing.ts'
+
+/** The input of an operation that was read: the function, the key if there are several, and the argument. */
+export interface ReadOperation {
+  readonly f: string
+  readonly key?: string | number
+  readonly value: unknown
+  /** Of a lock operation: who acquires or releases the lock. */
+  readonly owner?: string
+  /** Of a dequeue that is part of a drain: which drain, and its place in it, from 0. */
+  readonly drain?: readonly [drain: string, place: number]
+}
 
 /** An operation's function, and the lines of its invocation and its completion. */
 interface Recorded {

@@ -1,11 +1,12 @@
 import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
+import type { ReadOperation } from './drains.ts'
 import { EdnReader } from './edn.ts'
 import { badLine, type FormReader } from './form.ts'
 import { JepsenLogReader } from './jepsen-log.ts'
 import { JsonReader } from './json.ts'
-import { OperationPairing, type ReadOperation } from './operation-pairing.ts'
+import { OperationPairing } from './operation-pairing.ts'
 
 /** `json` is an array of operations as well as one per line (NDJSON); `log` is Jepsen's, a line per operation. */
 export type HistoryFormat = 'edn' | 'json' | 'log'

@@ -9,7 +9,7 @@ import {
   outputField,
   standardFields,
 } from './conventions.ts'
-import { expandDrains } from './drains.ts'
+import { expandDrains, type ReadOperation } from './drains.ts'
 import {
   areOrdersCompatible,
   findTimeReversal,
@@ -19,17 +19,6 @@ import {
   type TimedEvent,
 } from './event-times.ts'
 import { badLine, quoted } from './form.ts'
-
-/** The input of an operation that was read: the function, the key if there are several, and the argument. */
-export interface ReadOperation {
-  readonly f: string
-  readonly key?: string | number
-  readonly value: unknown
-  /** Of a lock operation: who acquires or releases the lock. */
-  readonly owner?: string
-  /** Of a dequeue that is part of a drain: which drain, and its place in it, from 0. */
-  readonly drain?: readonly [drain: string, place: number]
-}
 
 type Returned = 'ok' | 'fail' | 'info'
 

@@ -1,6 +1,6 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
-import type { ReadOperation } from '../formats/operation-pairing.ts'
+import type { ReadOperation } from '../formats/drains.ts'
 import type { History } from '../history.ts'
 import type { Judgement } from '../judgement.ts'
 

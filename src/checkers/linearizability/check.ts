@@ -2,10 +2,11 @@ import { reportProgress } from '../../kernel/activity.ts'
 import * as is from '../../options/checks.ts'
 import type { History, Operation } from '../history.ts'
 import { type Decision, decide } from './decide.ts'
+import type { Violation } from './describe.ts'
 import type { Key, Model } from './model.ts'
 import type { Limits } from './search.ts'
 import { type Timeline, timelinesOf } from './timeline.ts'
-import { explainViolation, type Violation } from './violation.ts'
+import { explainViolation } from './violation.ts'
 
 /** How far to look for a linearization. */
 export interface LinearizabilityOptions {

@@ -1,42 +1,10 @@
-import type { History, Operation } from '../history.ts'
+import type { Operation } from '../history.ts'
 import { decide, type NotLinearizable } from './decide.ts'
-import { describeViolation } from './describe.ts'
+import { describeViolation, type Violation } from './describe.ts'
 import { forget, minimize } from './minimal.ts'
-import type { Key, Model } from './model.ts'
+import type { Model } from './model.ts'
 import { type Limits, type PartialLinearization, Search } from './search.ts'
 import { type Timeline, timelinesOf } from './timeline.ts'
-
-/** Why a history is not linearizable. */
-export interface Violation<State, Input, Output> {
-  /** The key of the object; undefined if the model has none, null if several objects are tied together. */
-  readonly key: Key | null | undefined
-  /**
-   * The operation whose return made the history fail: what was observed until then can be linearized without that
-   * return, and not with it, whatever came afterwards.
-   */
-  readonly stuck: Operation<Input, Output>
-  /** The state to which the first of `partials` leads: the last one in which all was well. */
-  readonly lastState: State
-  /**
-   * The longest partial linearizations: each explains all returns before that of `stuck`, and leads to another
-   * state, none of which allows `stuck`. At most eight. Where the earlier returns can only be explained by an effect
-   * of `stuck` that its output then contradicts, there is one, with `stuck` in it as an indeterminate operation.
-   */
-  readonly partials: readonly {
-    readonly operations: readonly Operation<Input, Output>[]
-    readonly state: State
-  }[]
-  /**
-   * The smallest part of the history that fails by itself: it is linearizable as soon as any one of its operations
-   * that returned is forgotten (a read left out, an update indeterminate: see `forget`). Indeterminate ones are the
-   * operations that such a linearization makes use of.
-   */
-  readonly minimal: History<Input, Output>
-  /** False if the budget ended before `minimal` was known to be the smallest; it fails all the same. */
-  readonly isMinimal: boolean
-  /** All this in words, over several lines. */
-  readonly explanation: string
-}
 
 const MOST_PARTIALS = 8
 const STEPS_FOR_PARTIALS = 500_000

@@ -1,6 +1,6 @@
 import type { Operation } from '../history.ts'
 import { impossible, type Model } from '../linearizability/model.ts'
-import type { QueueInput, QueueOutput } from './queue.ts'
+import type { QueueInput, QueueOutput } from './queue-operations.ts'
 
 /** The queue, and how many dequeues of each drain have happened or were passed over. */
 type Drained = readonly [queued: unknown, ...taken: readonly number[]]

@@ -2,7 +2,7 @@ import type { Operation } from '../history.ts'
 import { Identities } from '../linearizability/identities.ts'
 import type { Settled } from '../linearizability/model.ts'
 import { PriorityQueue } from '../priority-queue.ts'
-import type { QueueInput, QueueOutput } from './queue.ts'
+import type { QueueInput, QueueOutput } from './queue-operations.ts'
 
 type QueueOperation = Operation<QueueInput, QueueOutput>
 

@@ -3,24 +3,10 @@ import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import type { Operation } from '../history.ts'
 import { Identities } from '../linearizability/identities.ts'
-import { impossible, type Key, type Model } from '../linearizability/model.ts'
+import { impossible, type Model } from '../linearizability/model.ts'
 import { inOrderOfDrains } from './drain-order.ts'
+import type { QueueInput, QueueOutput } from './queue-operations.ts'
 import { settleByOrder } from './queue-order.ts'
-
-/**
- * Adds `value` at the end of the queue `key`, or takes what is first in it. The dequeues of one `drain` happen in the order
- * of their places, whatever else happens between them.
- */
-export type QueueInput =
-  | { readonly f: 'enqueue'; readonly key?: Key; readonly value: unknown }
-  | {
-      readonly f: 'dequeue'
-      readonly key?: Key
-      readonly drain?: readonly [drain: string, place: number]
-    }
-
-/** A `dequeue` returns the value, or `null` if the queue was empty. */
-export type QueueOutput = unknown
 
 export interface QueueOptions {
   /**

@@ -1,5 +1,4 @@
-import type { NodeSpec } from '../../node/definition.ts'
-import type { PartKind } from '../../node/parts/part-kind.ts'
+import type { NodeSpec, PartDescriptor } from '../../node/definition.ts'
 import type { NodeView, WatchedNodes } from '../property.ts'
 
 /** One part of a node, which a property sees as it would a node of its own. */
@@ -22,7 +21,10 @@ export class Groups {
   private readonly nodes: WatchedNodes
   private readonly met = new Map<string, Group>()
   /** By the node's index, its kinds of parts, with those that it has had by their names: they are asked for at every event. */
-  private readonly kindsOfNodes: { readonly part: PartKind; readonly known: Map<string, PartOfNode> }[][] = []
+  private readonly kindsOfNodes: {
+    readonly part: PartDescriptor
+    readonly known: Map<string, PartOfNode>
+  }[][] = []
 
   constructor(kinds: readonly string[], specs: Readonly<Record<string, NodeSpec>>, nodes: WatchedNodes) {
     this.kinds = kinds
@@ -64,12 +66,12 @@ export class Groups {
   }
 
   /** Where a property reads several kinds, parts of one name belong together whatever their kinds are called. */
-  private nameOf({ name }: PartKind, id: string): string {
+  private nameOf({ name }: PartDescriptor, id: string): string {
     if (this.kinds.length > 1) return id === '' ? 'parts' : id
     return id === '' ? name : `${name} ${id}`
   }
 
-  private group(name: string, { name: part }: PartKind, id: string, from: NodeView): Group {
+  private group(name: string, { name: part }: PartDescriptor, id: string, from: NodeView): Group {
     let group = this.met.get(name)
     if (group === undefined) {
       const views = this.nodes.map((node) => {
@@ -90,7 +92,7 @@ export class Groups {
 }
 
 /** The parts of some kinds that nodes of a definition hold. */
-export function partsOf({ definition }: NodeSpec, kinds: readonly string[]): PartKind[] {
+export function partsOf({ definition }: NodeSpec, kinds: readonly string[]): PartDescriptor[] {
   return definition.holding?.kinds.filter(({ definition: { kind } }) => kinds.includes(kind)) ?? []
 }
 
@@ -100,13 +102,13 @@ class PartView implements NodeView {
   readonly kind: string
   readonly name: string
   private readonly node: NodeView
-  private readonly part: PartKind
+  private readonly part: PartDescriptor
   private readonly partId: string
   /** As a node that has never had one would begin with it. */
   private readonly unborn: unknown
 
   /** @param from a node that holds one of the group */
-  constructor(node: NodeView, part: PartKind, { options }: NodeSpec, partId: string, from: NodeView) {
+  constructor(node: NodeView, part: PartDescriptor, { options }: NodeSpec, partId: string, from: NodeView) {
     this.id = node.id
     this.index = node.index
     this.kind = part.definition.kind

@@ -1,4 +1,4 @@
-import type { NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { validateProperty } from '../arguments.ts'
 import { type Property, remembering } from '../property.ts'

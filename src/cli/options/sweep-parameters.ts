@@ -1,5 +1,5 @@
 import { UsageError } from '../../kernel/errors.ts'
-import type { Parameters } from '../../simulation/parameters.ts'
+import type { Parameters } from '../../simulation/scenario.ts'
 
 /** A parameter, and the values that it is to take in turn. */
 export interface Varied {

@@ -1,5 +1,5 @@
 import { formatTime } from '../../kernel/time.ts'
-import type { Run } from '../../simulation/run.ts'
+import type { Run } from '../../simulation/simulation.ts'
 import { paint } from './colors.ts'
 
 /** A violation in lines: which, where, when, and how. */

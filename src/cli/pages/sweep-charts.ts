@@ -1,6 +1,6 @@
 import type { Overview } from '../../explore/measured.ts'
 import type { Chart, Curve } from '../../measures/chart.ts'
-import type { Parameters } from '../../simulation/parameters.ts'
+import type { Parameters } from '../../simulation/scenario.ts'
 import { combinations, type Varied } from '../options/sweep-parameters.ts'
 
 /** What was measured with some values of the parameters. */

@@ -1,5 +1,5 @@
-import type { Run } from '../../simulation/run.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
+import type { Run } from '../../simulation/simulation.ts'
 import type { Batch } from '../batch.ts'
 import { Adversary } from './adversary.ts'
 import { isPlayable } from './repertoire.ts'

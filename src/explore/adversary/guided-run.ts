@@ -1,5 +1,5 @@
 import type { Plan } from '../../simulation/plan.ts'
-import type { Run } from '../../simulation/run.ts'
+import type { Run } from '../../simulation/simulation.ts'
 import type { SimulationOptions } from '../../simulation/simulation-options.ts'
 
 export type GuidedRunOptions = Pick<SimulationOptions, 'until' | 'vitals' | 'perils'>

@@ -31,7 +31,7 @@ export class Rewinder {
   private readonly scenario: Scenario
   private readonly plan: Plan
   private readonly moments = new Map<number, readonly NodeMoment[]>()
-  private readonly checkpoints = new Checkpoints(share)
+  private readonly checkpoints = new Checkpoints<Simulation>(share)
   /** The run as far as it was looked at, which takes the checkpoints. */
   private readonly front: Moving
   /** Where the reader is. */

@@ -1,7 +1,5 @@
-import { formatTime } from '../../kernel/time.ts'
-import type { Journal, TraceEvent } from '../../trace/journal.ts'
-import { describeEvent } from '../../trace/transcript.ts'
-import type { FailureRecord } from './failure-record.ts'
+import type { Journal } from '../../trace/journal.ts'
+import { eventInShort, type FailureRecord } from './failure-record.ts'
 import { partingFrom } from './trail.ts'
 
 /** Where the run of a saved failure goes another way than it did when it was saved. */
@@ -15,14 +13,6 @@ export interface Drift {
   readonly now: readonly string[]
   readonly sentence: string
 }
-
-/** An event on one line: `12.925 ms server ← c1 acquire`. */
-export function eventInShort(event: TraceEvent): string {
-  const text = `${formatTime(event.at)} ${describeEvent(event)}`.replace(/\s+/g, ' ')
-  return text.length > longest ? `${text.slice(0, longest - 1)}…` : text
-}
-
-const longest = 160
 
 /**
  * The first decision in which a recorded run of a saved failure is not the run that was saved; `null` when the record

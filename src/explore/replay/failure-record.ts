@@ -1,8 +1,9 @@
 import { deserialize } from '../../data/serialize.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import { formatTime } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/plan.ts'
-import type { Journal } from '../../trace/journal.ts'
-import { eventInShort } from './drift.ts'
+import type { Journal, TraceEvent } from '../../trace/journal.ts'
+import { describeEvent } from '../../trace/transcript.ts'
 import { isTrail, type Trail, trailOf } from './trail.ts'
 
 /** What it takes to see a failure again, as plain JSON: what tokens carry and corpus files hold. */
@@ -100,3 +101,11 @@ function validatePlan(plan: unknown, where: string): void {
   if (chances !== undefined && !Array.isArray(chances)) complain('chances', 'a list of { at, seed }', chances)
   if (pins !== undefined && !Array.isArray(pins)) complain('pins', 'a list of pinned messages', pins)
 }
+
+/** An event on one line: `12.925 ms server ← c1 acquire`. */
+export function eventInShort(event: TraceEvent): string {
+  const text = `${formatTime(event.at)} ${describeEvent(event)}`.replace(/\s+/g, ' ')
+  return text.length > longest ? `${text.slice(0, longest - 1)}…` : text
+}
+
+const longest = 160

@@ -1,6 +1,6 @@
 import type { NodeView } from '../../checkers/property.ts'
 import { hashText } from '../../kernel/text-hash.ts'
-import type { NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
 
 /** Numbers from here on are times or sizes, whose order among nodes says little. */
 const countersBelow = 10_000

@@ -1,6 +1,6 @@
 import { hashText } from '../../kernel/text-hash.ts'
-import type { Run } from '../../simulation/run.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
+import type { Run } from '../../simulation/simulation.ts'
 import type { NodeWatcher } from '../../simulation/simulation-options.ts'
 import type { Discovery } from './discovery.ts'
 import { kindsUnderTest, Lookout } from './lookout.ts'

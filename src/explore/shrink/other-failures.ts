@@ -2,7 +2,7 @@ import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import { Adversary } from '../adversary/adversary.ts'
-import type { ShrinkOptions } from './shrink.ts'
+import type { ShrinkOptions } from './shrinking.ts'
 import { judgedByOne } from './trials.ts'
 
 /** So many are looked for, */

@@ -1,40 +1,7 @@
 import * as is from '../../options/checks.ts'
 import type { Plan } from '../../simulation/plan.ts'
-import type { Run } from '../../simulation/run.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import type { PlanSize } from './plan-size.ts'
-import { Shrinking } from './shrinking.ts'
-
-/** A failing plan with all taken away that the failure does not need. */
-export interface Shrunk {
-  readonly property: string
-  /** What it was shrunk from: the plan that was given, or another of which less is left. */
-  readonly from: Plan
-  readonly plan: Plan
-  /** The run of the plan, recorded. */
-  readonly run: Run
-  readonly before: PlanSize
-  readonly after: PlanSize
-  /** How many plans were tried. */
-  readonly trials: number
-  /** Whether every fault, operation, node and pin that is left was found to be necessary; false when stopped before. */
-  readonly minimal: boolean
-}
-
-/** When to stop shrinking, whom to tell how far it is, and what else to begin with. */
-export interface ShrinkOptions {
-  /** Asked before each trial; true ends the shrinking with the best so far. */
-  readonly stop?: () => boolean
-  /** Where another thread can see that the runs go on (see `SimulationOptions`). */
-  readonly vitals?: Int32Array
-  /** Told after each success. */
-  readonly progress?: (size: PlanSize, trials: number) => void
-  /**
-   * Further plans that violate the property, such as those of other seeds. They are asked for when much is left of the
-   * first, and of all, the one that shrinks best is taken. It is told who says when to stop.
-   */
-  readonly others?: (stop: () => boolean) => readonly Plan[]
-}
+import { Shrinking, type ShrinkOptions, type Shrunk } from './shrinking.ts'
 
 export const shrinkShape: is.Shape<ShrinkOptions> = {
   stop: is.callback(),

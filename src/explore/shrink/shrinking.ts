@@ -2,13 +2,44 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
+import type { Run } from '../../simulation/simulation.ts'
 import { selectVariant } from '../../simulation/swarm.ts'
 import { Answers } from './answers.ts'
 import { Control } from './control.ts'
 import { type PlanSize, sizeOf } from './plan-size.ts'
-import type { ShrinkOptions, Shrunk } from './shrink.ts'
 import { calmLatencies, Shrinker } from './shrinker.ts'
 import { Trials } from './trials.ts'
+
+/** A failing plan with all taken away that the failure does not need. */
+export interface Shrunk {
+  readonly property: string
+  /** What it was shrunk from: the plan that was given, or another of which less is left. */
+  readonly from: Plan
+  readonly plan: Plan
+  /** The run of the plan, recorded. */
+  readonly run: Run
+  readonly before: PlanSize
+  readonly after: PlanSize
+  /** How many plans were tried. */
+  readonly trials: number
+  /** Whether every fault, operation, node and pin that is left was found to be necessary; false when stopped before. */
+  readonly minimal: boolean
+}
+
+/** When to stop shrinking, whom to tell how far it is, and what else to begin with. */
+export interface ShrinkOptions {
+  /** Asked before each trial; true ends the shrinking with the best so far. */
+  readonly stop?: () => boolean
+  /** Where another thread can see that the runs go on (see `SimulationOptions`). */
+  readonly vitals?: Int32Array
+  /** Told after each success. */
+  readonly progress?: (size: PlanSize, trials: number) => void
+  /**
+   * Further plans that violate the property, such as those of other seeds. They are asked for when much is left of the
+   * first, and of all, the one that shrinks best is taken. It is told who says when to stop.
+   */
+  readonly others?: (stop: () => boolean) => readonly Plan[]
+}
 
 /** The shrinking of one plan. It can be interrupted, and comes to the same as in one go. */
 export class Shrinking {

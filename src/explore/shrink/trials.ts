@@ -2,12 +2,11 @@ import { serialize } from '../../data/serialize.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { TraceHash } from '../../kernel/trace-hash.ts'
-import type { Violation } from '../../simulation/judge.ts'
 import type { Plan } from '../../simulation/plan.ts'
-import type { Run } from '../../simulation/run.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
-import type { SimulationOptions } from '../../simulation/simulation.ts'
+import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
+import type { Violation } from '../../simulation/violation.ts'
 
 /** In events. */
 const costOfRun = 1_000

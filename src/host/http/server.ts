@@ -1,9 +1,15 @@
+import { STATUS_CODES } from 'node:http'
 import type { Micros } from '../../kernel/time.ts'
 import { guest } from '../guest.ts'
+import type { Task } from '../loop/agenda.ts'
+import { jobs } from '../loop/jobs.ts'
 import { Server } from '../sockets/server.ts'
-import type { IncomingMessage } from './incoming-message.ts'
-import { Served } from './served.ts'
-import type { ServerResponse } from './server-response.ts'
+import type { Socket } from '../sockets/socket.ts'
+import { stackless } from '../system-error.ts'
+import { completeMessage, IncomingMessage, withHead } from './incoming-message.ts'
+import { closeMessage } from './outgoing-message.ts'
+import { type Head, keepsAlive, Parser } from './parser.ts'
+import { ServerResponse } from './server-response.ts'
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void
 
@@ -63,5 +69,180 @@ export class HttpServer extends Server {
   _checkAfter(time: Micros): Micros {
     const interval = (this._options.connectionsCheckingInterval || 30_000) * 1_000
     return time + interval - ((time - this.#madeAt) % interval)
+  }
+}
+
+const statuses: Record<string, number> = { HPE_HEADER_OVERFLOW: 431, ERR_HTTP_REQUEST_TIMEOUT: 408 }
+
+/** A connection over which requests come. */
+export class Served {
+  readonly socket: Socket
+  /** Those that are not finished, in order; the first has the socket. */
+  private readonly responses: ServerResponse[] = []
+  private readonly owner = guest()
+  private readonly server: HttpServer
+  private readonly all: Set<Served>
+  private readonly parser: Parser
+  private request: IncomingMessage | null = null
+  private requests = 0
+  /** The latest error, which the socket may be destroyed by, and so tell again. */
+  private told: Error | null = null
+  private isKeptAlive = false
+  /** When the request began that has not come whole. */
+  private begunAt: Micros | null = null
+  private deadline: Task | null = null
+  private readonly listeners = Object.entries({
+    data: (bytes: Buffer) => this.read(bytes.toString('latin1')),
+    drain: () => this.responses[0]?._drained(),
+    end: () => this.end(),
+    error: (error: Error) => this.fail(error),
+    close: () => this.abort(),
+    timeout: () => {
+      const told = [this.request?.complete === false ? this.request : null, this.responses[0], this.server]
+      if (!told.map((each) => each?.emit('timeout', this.socket)).includes(true)) this.socket.destroy()
+    },
+  })
+
+  constructor(server: HttpServer, socket: Socket, all: Set<Served>) {
+    this.server = server
+    this.socket = socket
+    this.all = all
+    this.parser = new Parser(null, server._options.maxHeaderSize)
+    for (const [name, listener] of this.listeners) socket.on(name, listener)
+    socket._parse = (bytes) => this.read(bytes)
+    if (server.timeout) socket.setTimeout?.(server.timeout)
+    this.awaitRest()
+  }
+
+  get isIdle(): boolean {
+    return this.begunAt === null && this.responses.every(({ finished }) => finished)
+  }
+
+  private read(bytes: string): void {
+    const { parser, socket } = this
+    parser.feed(bytes)
+    for (let piece = parser.next(); piece !== null; piece = parser.next())
+      if (piece.is === 'head') this.begin(piece)
+      else if (piece.is === 'error')
+        this.fail(Object.assign(piece.error, { rawPacket: Buffer.from(bytes, 'latin1') }))
+      else if (piece.is === 'end') {
+        this.awaitNothing()
+        completeMessage(this.request!, piece.rawTrailers)
+      } else if (!this.request!.push(piece.bytes)) socket.pause()
+    if (parser.isWithinMessage) this.awaitRest()
+  }
+
+  private awaitRest(): void {
+    const { owner, server } = this
+    const limit = (this.request?.complete !== false && server.headersTimeout) || server.requestTimeout
+    this.begunAt ??= owner.steadyNow
+    owner.agenda.cancel(this.deadline)
+    if (limit > 0)
+      this.deadline = owner.schedule(
+        'timer',
+        server._checkAfter(this.begunAt + limit * 1_000) - owner.steadyNow,
+        () => {
+          if (server.listening) this.fail(stackless('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'))
+        },
+      )
+  }
+
+  private awaitNothing(): void {
+    this.begunAt = null
+    this.owner.agenda.cancel(this.deadline)
+  }
+
+  private begin(head: Head): void {
+    const { server, socket } = this
+    if (this.isKeptAlive) socket.setTimeout?.(server.timeout)
+    this.isKeptAlive = false
+    const request = withHead(new (server._options.IncomingMessage ?? IncomingMessage)(socket), head)
+    this.request = request
+    if (head.method === 'CONNECT') this.handOver('connect', request)
+    else if (head.fields.upgrades && server.listenerCount('upgrade') > 0) this.handOver('upgrade', request)
+    else {
+      const response = new (server._options.ServerResponse ?? ServerResponse)(request)
+      response.shouldKeepAlive = keepsAlive(head)
+      response._keepAliveTimeout = server.keepAliveTimeout
+      response._maxRequestsPerSocket = server.maxRequestsPerSocket
+      response.maxRequestsOnConnectionReached =
+        ++this.requests >= (server.maxRequestsPerSocket || Number.POSITIVE_INFINITY)
+      response._finished = this.finish
+      if (this.responses.push(response) === 1) response.assignSocket(socket)
+      if (head.version !== '1.1' || this.admits(request, response)) server.emit('request', request, response)
+    }
+  }
+
+  /** Answers what is not for the listeners of `request`. */
+  private admits(request: IncomingMessage, response: ServerResponse): boolean {
+    const { server } = this
+    const { host, expect } = request.headers
+    if (host === undefined && server._options.requireHostHeader !== false)
+      response.writeHead(400, { Connection: 'close' }).end()
+    else if (response.maxRequestsOnConnectionReached && this.requests > server.maxRequestsPerSocket) {
+      server.emit('dropRequest', request, this.socket)
+      response.writeHead(503).end()
+    } else if (expect === undefined) return true
+    else if (!/\b100-continue\b/i.test(`${expect}`)) {
+      if (!server.emit('checkExpectation', request, response)) response.writeHead(417).end()
+    } else if (!server.emit('checkContinue', request, response)) {
+      response.writeContinue()
+      return true
+    }
+    return false
+  }
+
+  private handOver(event: string, request: IncomingMessage): void {
+    const { socket } = this
+    this.all.delete(this)
+    this.awaitNothing()
+    for (const [name, listener] of this.listeners) socket.off(name, listener)
+    Object.assign(socket, { _parse: null, readableFlowing: null })
+    Object.assign(request, { upgrade: true, complete: true }).push(null)
+    if (!this.server.emit(event, request, socket, this.parser.rest())) socket.destroy()
+  }
+
+  private readonly finish = (): void => {
+    const { socket, responses, server } = this
+    const response = responses.shift()
+    if (response === undefined) return
+    response.detachSocket(socket)
+    jobs.ticks.push(closeMessage, response)
+    response.req._dump()
+    if (!response.shouldKeepAlive) socket.end(() => socket.destroy())
+    else if (responses.length > 0) responses[0]!.assignSocket(socket)
+    else if (server.keepAliveTimeout > 0) {
+      // Node waits a second longer than it says.
+      socket.setTimeout?.(server.keepAliveTimeout + 1_000)
+      this.isKeptAlive = true
+    }
+  }
+
+  private end(): void {
+    const last = this.responses.at(-1)
+    if (this.parser.isWithinMessage) this.fail(stackless('HPE_INVALID_EOF_STATE', 'Parse Error'))
+    else if (last && this.server.httpAllowHalfOpen) last.shouldKeepAlive = false
+    else this.socket.end()
+  }
+
+  private fail(error: NodeJS.ErrnoException): void {
+    const { socket } = this
+    this.awaitNothing()
+    if (error === this.told) return
+    this.told = error
+    if (this.server.emit('clientError', error, socket)) return
+    const status = statuses[`${error.code}`] ?? 400
+    if (socket.writable && !this.responses[0]?.headersSent)
+      socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`)
+    socket.destroy(error)
+  }
+
+  private abort(): void {
+    this.all.delete(this)
+    this.awaitNothing()
+    for (const response of this.responses.splice(0)) {
+      response.req.destroy(stackless('ECONNRESET', 'aborted'))
+      closeMessage(response)
+    }
   }
 }

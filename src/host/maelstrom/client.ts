@@ -1,7 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { ProgramContext, Wait } from '../../node/context.ts'
-import { defineProgram } from '../../node/definition.ts'
+import { defineProgram } from '../../node/define-node.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import type { Input } from './properties.ts'
 import { type Body, isDefinite } from './protocol.ts'

@@ -1,6 +1,7 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import type { Context } from '../../node/context.ts'
-import { defineNode, type NodeSpec } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeSpec } from '../../node/definition.ts'
 import { type Body, codes } from './protocol.ts'
 
 /** A value as JSON, and the how many-th change of the store it was. */

@@ -1,5 +1,4 @@
-import type { Connection } from '../../node/connection.ts'
-import type { NodeId } from '../../node/context.ts'
+import type { Connection, NodeId } from '../../node/context.ts'
 import { type Guest, guest, perProcess } from '../guest.ts'
 import { socketError } from '../system-error.ts'
 import { addressOf, isLoopback, lookUp, loopback, nodeAt } from './addresses.ts'

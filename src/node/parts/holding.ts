@@ -1,21 +1,10 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
-import type { NodeDefinition } from '../definition.ts'
+import type { HeldPart, NodeDefinition } from '../definition.ts'
 import { ignore } from '../ignore.ts'
 import { during } from './agenda.ts'
 import type { PartMessage } from './part-context.ts'
-import type { HeldPart, Holding, PartKind } from './part-kind.ts'
-
-/** What becomes of the parts that a node holds when it crashes. */
-export interface PartsHeld {
-  readonly kinds: readonly PartKind[]
-  /** A state as it is when all that parts lose in a crash is gone. */
-  shed(state: Readonly<Record<string, unknown>>, options: unknown): Record<string, unknown>
-  /** Gives parts of which only that was left the rest of their states. */
-  revive(state: Record<string, unknown>, options: unknown, self: string): void
-  /** The persistent fields of parts that hold something which one that has never run has not, behind the names of their kinds. */
-  inUse(state: Readonly<Record<string, unknown>>, options: unknown, self: string): string[]
-}
+import type { Holding, PartKind } from './part-kind.ts'
 
 type SizeOf = NodeDefinition['sizes'] extends ReadonlyMap<string, infer Size> ? Size : never
 type Handler = (state: unknown, ...rest: never[]) => unknown

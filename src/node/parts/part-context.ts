@@ -2,9 +2,18 @@ import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Location } from '../../network/topology.ts'
 import type { Arrivals } from '../arrivals.ts'
-import { type Connecting, type Connection, disconnected, isConnection, peerOf } from '../connection.ts'
-import type { AnyMessage, Caller, Context, Delay, Disk, NodeId, Removal } from '../context.ts'
-import type { NodeKind } from '../definition.ts'
+import { type Connecting, disconnected, isConnection, peerOf } from '../connection.ts'
+import type {
+  AnyMessage,
+  Caller,
+  Connection,
+  Context,
+  Delay,
+  Disk,
+  NodeId,
+  NodeKind,
+  Removal,
+} from '../context.ts'
 import type { Cost, Load } from '../work.ts'
 
 /** A message from a part to the same part of another node. */

@@ -2,21 +2,11 @@ import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { fieldsOf } from '../../storage/snapshot.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
-import type { NodeDefinition, NodeSpec } from '../definition.ts'
+import type { HeldPart, NodeDefinition, NodeSpec, PartDescriptor } from '../definition.ts'
 import { type NodeInput, step } from '../step.ts'
 import { fieldsInUse } from '../survivors.ts'
 import { agendaOf } from './agenda.ts'
 import { ofKey, PartContext, type PartHolder, type PartMessage } from './part-context.ts'
-
-/** What a node keeps of each part that it holds; a part of its state. */
-export interface HeldPart {
-  /** The part's own state. */
-  readonly state: Record<string, unknown>
-  /** What it was made with, if anything: plain data, which survives a crash. */
-  readonly given?: unknown
-  /** The timers with keys that it has set, lest they outlive it. */
-  readonly keyed?: (readonly [timeout: string, key: string])[]
-}
 
 /** The parts of a node's state: by what their kind is called there, and by their own names. */
 export interface Holding {
@@ -34,7 +24,7 @@ export interface PartHandlers {
 }
 
 /** The parts of one kind that nodes hold: how they live in them. */
-export class PartKind {
+export class PartKind implements PartDescriptor {
   /** What they are called in the node. */
   readonly name: string
   readonly definition: NodeDefinition

@@ -1,4 +1,4 @@
-import type { QueueInput } from '../../checkers/models/queue.ts'
+import type { QueueInput } from '../../checkers/models/queue-operations.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 

@@ -1,6 +1,6 @@
 import { steadyOrigin } from '../../node/clock.ts'
 import { configured } from '../../node/configured.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'

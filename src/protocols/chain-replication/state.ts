@@ -1,6 +1,5 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import type { Connection } from '../../node/connection.ts'
-import type { Context, NodeId } from '../../node/context.ts'
+import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { Applied, LoggedCommand, Replica } from '../../problems/sessions.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 import type { ChainReplicationBug } from './bugs.ts'

@@ -1,12 +1,11 @@
 import { type Micros, ms } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
 import type { BaseContext, NodeId } from '../../node/context.ts'
-import { defineProgram } from '../../node/definition.ts'
+import { defineProgram } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import type { MembershipChange } from './membership-service.ts'
 import { checkMember } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'
-import type { StoreMessage } from './store-messages.ts'
+import type { MembershipChange, StoreMessage } from './store-messages.ts'
 
 /** A change of membership, and how long after the one before it is asked for, µs. */
 export type TimedMembershipChange = MembershipChange & { readonly after: Micros }

@@ -1,11 +1,11 @@
 import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { checkBug, selectRules } from './bugs.ts'
 import { checkMember, membershipOf } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'
-import type { StoreMessage } from './store-messages.ts'
+import type { MembershipChange, StoreMessage } from './store-messages.ts'
 import { concernedBy, isMember, isNewer, type View } from './view.ts'
 
 /** Who the members of the store are, and how keys are placed on them. */
@@ -17,9 +17,6 @@ export interface MembershipOptions {
   /** A planted bug, by its name in `consistentHashingBugs`. */
   readonly bug?: string
 }
-
-/** What an administrator asks for. */
-export type MembershipChange = { readonly join: Member } | { readonly leave: NodeId }
 
 /** A view to come in which a new incarnation is admitted and receives all its keys. */
 interface Rebuild {

@@ -1,6 +1,10 @@
+import type { NodeId } from '../../node/context.ts'
 import type { Cell, KeyValueRequest, KeyValueResponse, Version } from '../../problems/key-value.ts'
-import type { MembershipChange } from './membership-service.ts'
+import type { Member } from './placement/placement.ts'
 import type { View } from './view.ts'
+
+/** What an administrator asks for. */
+export type MembershipChange = { readonly join: Member } | { readonly leave: NodeId }
 
 /** What replicas, coordinators and the membership service tell each other; `view` is the number of a view. */
 export type StoreMessage =

@@ -1,6 +1,6 @@
 import { ms } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import { compareWithAnother, repair, repairDifferences } from './anti-entropy.ts'
 import { begin, queried, retry, stored } from './coordinator.ts'
 import { countEmptySource, handOver, install, pull, takeOver } from './handoff.ts'

@@ -1,6 +1,6 @@
 import { configured } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import { confirm, doubt, hear, hold, newsFor, welcome } from './dissemination.ts'
 import { type Standing, unheardOf } from './news.ts'
 import { resolveSwimOptions, type SwimSettings } from './options.ts'

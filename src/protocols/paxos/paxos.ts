@@ -1,4 +1,4 @@
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import { type Acceptor, acceptorHandlers, newAcceptor } from './acceptor.ts'
 import { selectRules } from './bugs.ts'
 import { inquire, type Learner, learnerHandlers, newLearner } from './learner.ts'

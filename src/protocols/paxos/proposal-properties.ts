@@ -1,7 +1,7 @@
 import { alwaysStep } from '../../checkers/always-step.ts'
 import { type NodeView, type Property, remembering } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
-import type { NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import { ballotText, compareBallots } from './ballot.ts'
 import { areEnough, areEnoughAt, checkDeciders, type Deciders } from './deciders.ts'

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import { ignore } from '../../node/ignore.ts'
 import { type Ballot, compareBallots } from './ballot.ts'
 import { selectRules } from './bugs.ts'

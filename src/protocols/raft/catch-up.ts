@@ -8,9 +8,9 @@
  * an election timeout loses this protection, so a dead one cannot make the log grow.
  */
 import type { NodeId } from '../../node/context.ts'
+import type { Ctx } from './context.ts'
 import { lastIndex } from './log.ts'
-import { progressOf } from './progress.ts'
-import type { Ctx, Progress, Server } from './state.ts'
+import { type Progress, progressOf, type Server } from './state.ts'
 
 /** Whether the server is a leader that has to keep its log and snapshot for a follower. */
 export function isCompactionPaused({ role }: Server): boolean {

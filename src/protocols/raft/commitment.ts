@@ -1,11 +1,12 @@
 import type { Applied } from '../../problems/sessions.ts'
 import { isCompactionPaused } from './catch-up.ts'
 import { couldBeMajority } from './configuration.ts'
+import type { Ctx } from './context.ts'
 import { currentConfiguration, entryAt, lastIndex } from './log.ts'
 import { leadershipMayMove, membershipMoves } from './membership.ts'
 import { serveReads } from './reads.ts'
 import { takeSnapshot } from './snapshots.ts'
-import type { Ctx, Leader, Server } from './state.ts'
+import type { Leader, Server } from './state.ts'
 
 /** Leaders (Figure 2): commit what a majority has. Then all that waits for it may go on. */
 export function advanceCommitIndex(server: Server, leader: Leader, ctx: Ctx): void {

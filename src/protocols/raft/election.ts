@@ -2,6 +2,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import { holdsOfMajority, isVoter, serversOf } from './configuration.ts'
+import type { Ctx } from './context.ts'
 import {
   append,
   configurationAt,
@@ -11,7 +12,7 @@ import {
   logEnd,
 } from './log.ts'
 import type { Messages } from './messages.ts'
-import { newProgress, progressOf } from './progress.ts'
+import { newProgress } from './progress.ts'
 import {
   becomeFollower,
   enterTerm,
@@ -21,7 +22,7 @@ import {
   resetElectionTimer,
 } from './roles.ts'
 import { broadcast } from './sending.ts'
-import type { Ctx, Progress, Server } from './state.ts'
+import { type Progress, progressOf, type Server } from './state.ts'
 
 /** The election timeout elapsed without a word from a leader (§5.2). */
 export function electionTimeout(server: Server, ctx: Ctx): void {

@@ -1,12 +1,13 @@
 import { trackSnapshotTransfer } from './catch-up.ts'
 import { advanceCommitIndex } from './commitment.ts'
+import type { Ctx } from './context.ts'
 import { compact, lastIndex, latestConfigurationIndex, termAt } from './log.ts'
 import type { Messages } from './messages.ts'
 import { answered } from './progress.ts'
 import { heardFromLeader } from './roles.ts'
 import { sendEntries } from './sending.ts'
 import { restored } from './snapshots.ts'
-import type { Ctx, Leader, Server, Snapshot } from './state.ts'
+import type { Leader, Server, Snapshot } from './state.ts'
 
 /** InstallSnapshot RPC, receiver implementation (Figure 13). */
 export function installSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {

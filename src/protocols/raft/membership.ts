@@ -6,11 +6,11 @@ import {
   markCompleted,
   nextConfiguration,
 } from './configuration.ts'
+import type { Ctx } from './context.ts'
 import { currentConfiguration, lastIndex } from './log.ts'
-import { progressOf } from './progress.ts'
 import { becomeFollower } from './roles.ts'
 import { appendAndSend } from './sending.ts'
-import type { Ctx, Leader, PendingChange, Server } from './state.ts'
+import { type Leader, type PendingChange, progressOf, type Server } from './state.ts'
 
 /**
  * Takes the next step of a membership change once the last one is committed, and says whether it appended an entry.

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../node/context.ts'
+import type { Ctx } from './context.ts'
 import type { Round } from './messages.ts'
-import type { Ctx, Leader, Progress } from './state.ts'
+import { type Leader, type Progress, progressOf } from './state.ts'
 
 /** Of a server that was sent nothing yet, and is taken for active. */
 export function newProgress(server: NodeId, nextIndex: number): Progress {
@@ -14,13 +15,6 @@ export function newProgress(server: NodeId, nextIndex: number): Progress {
     snapshotIndex: 0,
     snapshotOffset: 0,
   }
-}
-
-/** What is known of a server; `undefined` as long as it has been sent nothing. */
-export function progressOf({ progress }: Leader, server: NodeId): Progress | undefined {
-  // Few as they are, they are found sooner one by one than by name.
-  for (let at = 0; at < progress.length; at++) if (progress[at]!.server === server) return progress[at]
-  return undefined
 }
 
 /** What every response to the leader tells: that it is still recognised. `null` from who is sent nothing. */

@@ -1,7 +1,10 @@
 import { configured } from '../../node/configured.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
+import { newReplica } from '../../problems/sessions.ts'
 import { catchUpTimeout } from './catch-up.ts'
-import { configurationOf } from './configuration.ts'
+import { configurationOf, configurationOfQuorums } from './configuration.ts'
+import type { Ctx, TimeoutName } from './context.ts'
 import { checkQuorumTimeout, electionTimeout } from './election.ts'
 import { lastIndex, latestConfigurationIndex } from './log.ts'
 import { transferTimeout } from './membership.ts'
@@ -11,7 +14,7 @@ import { changeMembership, command, query, transferLeadership } from './requests
 import { resetElectionTimer } from './roles.ts'
 import { heartbeat } from './sending.ts'
 import { restored } from './snapshots.ts'
-import { type Ctx, emptySnapshot, newServer, type Server, type TimeoutName } from './state.ts'
+import { emptySnapshot, type Server } from './state.ts'
 import { serverMessageHandlers } from './terms.ts'
 
 const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
@@ -61,4 +64,21 @@ function boot(server: Server, ctx: Ctx): void {
 
 function serversOfKind({ nodes, peers, self }: Ctx): string[] {
   return nodes.filter((node) => node === self || peers.includes(node))
+}
+
+export function newServer({ members, quorums, machine }: Settings): Server {
+  const configuration = quorums ? configurationOfQuorums(quorums) : configurationOf(members ?? [])
+  return {
+    currentTerm: 0,
+    votedFor: null,
+    log: [],
+    snapshot: emptySnapshot(configuration),
+    commitIndex: 0,
+    lastApplied: 0,
+    replica: newReplica(machine),
+    role: { type: 'follower', leader: null },
+    configurationIndex: 0,
+    heardFromLeaderAt: null,
+    incoming: null,
+  }
 }

@@ -1,7 +1,7 @@
 import { holdsOfMajority } from './configuration.ts'
+import type { Ctx } from './context.ts'
 import { currentConfiguration } from './log.ts'
-import { progressOf } from './progress.ts'
-import type { Ctx, Leader, Server } from './state.ts'
+import { type Leader, progressOf, type Server } from './state.ts'
 
 /** Answers the reads that may be: the leader was one when they came, and has applied what was committed then. */
 export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {

@@ -1,12 +1,13 @@
 import { trackCatchUp } from './catch-up.ts'
 import { advanceCommitIndex, applyCommitted } from './commitment.ts'
+import type { Ctx } from './context.ts'
 import { append, deleteFrom, entryAt, firstIndexOfTerm, lastIndex, lastIndexOfTerm, termAt } from './log.ts'
 import type { Entry, Messages, Refused } from './messages.ts'
 import { answered } from './progress.ts'
 import { serveReads } from './reads.ts'
 import { heardFromLeader } from './roles.ts'
 import { sendEntries } from './sending.ts'
-import type { Ctx, Leader, Server } from './state.ts'
+import type { Leader, Server } from './state.ts'
 
 /** AppendEntries RPC, receiver implementation (Figure 2). */
 export function appendEntries(server: Server, message: Messages['appendEntries'], ctx: Ctx): void {

@@ -3,11 +3,12 @@ import type { Caller, NodeId } from '../../node/context.ts'
 import type { LogRequest } from '../../problems/replicated-log.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import { isCompleted, isVoter } from './configuration.ts'
+import type { Ctx } from './context.ts'
 import { currentConfiguration, lastIndex } from './log.ts'
 import type { Entry, Messages } from './messages.ts'
 import { hasLease } from './reads.ts'
 import { appendAndSend, broadcast } from './sending.ts'
-import type { Ctx, Leader, Server } from './state.ts'
+import type { Leader, Server } from './state.ts'
 
 /** A client's command, or its wish for a session: the leader appends it and answers when it is applied (§5.3). */
 export function command(

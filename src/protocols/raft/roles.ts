@@ -1,5 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Ctx, Leader, Server } from './state.ts'
+import type { Ctx } from './context.ts'
+import type { Leader, Server } from './state.ts'
 
 /** Waits for a leader, a randomized time lest votes be split (§5.2). */
 export function resetElectionTimer(ctx: Ctx): void {

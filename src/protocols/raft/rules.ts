@@ -11,8 +11,7 @@ import {
 } from './configuration.ts'
 import { currentConfiguration, lastIndex, termAt } from './log.ts'
 import { type Accepted, type LogEnd, noRound } from './messages.ts'
-import { progressOf } from './progress.ts'
-import type { Leader, PendingRead, Progress, Server } from './state.ts'
+import { type Leader, type PendingRead, type Progress, progressOf, type Server } from './state.ts'
 
 /** What Raft's safety hangs on, each rule by itself, so that it can be seen what happens without it. */
 export const rules = {

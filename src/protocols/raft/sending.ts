@@ -1,10 +1,11 @@
 import type { NodeId } from '../../node/context.ts'
 import { serversOf } from './configuration.ts'
+import type { Ctx } from './context.ts'
 import { append, currentConfiguration, entriesFrom, lastIndex, termAt } from './log.ts'
 import type { AppendEntries, Entry } from './messages.ts'
-import { newProgress, progressOf } from './progress.ts'
+import { newProgress } from './progress.ts'
 import { timeOf } from './roles.ts'
-import type { Ctx, Leader, Progress, Server } from './state.ts'
+import { type Leader, type Progress, progressOf, type Server } from './state.ts'
 
 /** A leader's own entry goes to all servers at once. */
 export function appendAndSend(server: Server, leader: Leader, entry: Entry, ctx: Ctx): void {

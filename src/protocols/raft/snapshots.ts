@@ -2,8 +2,9 @@ import { deserialize, serialize } from '../../data/serialize.ts'
 import type { NodeId } from '../../node/context.ts'
 import { newReplica, type Replica } from '../../problems/sessions.ts'
 import { configurationOf } from './configuration.ts'
+import type { Ctx } from './context.ts'
 import { compact, configurationAt, latestConfigurationIndex, termAt } from './log.ts'
-import type { Ctx, Server, Snapshot } from './state.ts'
+import type { Server, Snapshot } from './state.ts'
 
 /** Replaces the applied entries by what they have made of the state machine (§7). */
 export function takeSnapshot(server: Server, ctx: Ctx): void {

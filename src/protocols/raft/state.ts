@@ -1,14 +1,8 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
-import { newReplica, type Replica } from '../../problems/sessions.ts'
-import {
-  type ChangeId,
-  type Configuration,
-  configurationOf,
-  configurationOfQuorums,
-} from './configuration.ts'
-import type { Entry, Message } from './messages.ts'
-import type { Settings } from './options.ts'
+import type { Caller, NodeId } from '../../node/context.ts'
+import type { Replica } from '../../problems/sessions.ts'
+import type { ChangeId, Configuration } from './configuration.ts'
+import type { Entry } from './messages.ts'
 
 /** The state of a server (Figure 2). */
 export interface Server {
@@ -109,27 +103,14 @@ export interface PendingRead {
   readonly round: number
 }
 
-export type TimeoutName = 'election' | 'heartbeat' | 'checkQuorum' | 'transfer' | 'catchUp'
-export type Ctx = Context<Message, Settings, TimeoutName>
-
-export function newServer({ members, quorums, machine }: Settings): Server {
-  const configuration = quorums ? configurationOfQuorums(quorums) : configurationOf(members ?? [])
-  return {
-    currentTerm: 0,
-    votedFor: null,
-    log: [],
-    snapshot: emptySnapshot(configuration),
-    commitIndex: 0,
-    lastApplied: 0,
-    replica: newReplica(machine),
-    role: { type: 'follower', leader: null },
-    configurationIndex: 0,
-    heardFromLeaderAt: null,
-    incoming: null,
-  }
-}
-
 /** Of a log that nothing has been applied from. */
 export function emptySnapshot(configuration: Configuration): Snapshot {
   return { lastIndex: 0, lastTerm: 0, configuration, data: '' }
+}
+
+/** What is known of a server; `undefined` as long as it has been sent nothing. */
+export function progressOf({ progress }: Leader, server: NodeId): Progress | undefined {
+  // Few as they are, they are found sooner one by one than by name.
+  for (let at = 0; at < progress.length; at++) if (progress[at]!.server === server) return progress[at]
+  return undefined
 }

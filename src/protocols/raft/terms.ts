@@ -8,12 +8,14 @@
  * A refusal of a stale request carries the current term, and its receiver may lead that term by
  * now. It must not pass for an answer to one of that leader's heartbeats, so it carries no round.
  */
+
+import type { Ctx } from './context.ts'
 import { preVote, preVoteResponse, requestVote, requestVoteResponse, timeoutNow } from './election.ts'
 import { installSnapshot, installSnapshotResponse } from './install-snapshot.ts'
 import { type Messages, noRound, type Round } from './messages.ts'
 import { appendEntries, appendEntriesResponse } from './replication.ts'
 import { observeTerm } from './roles.ts'
-import type { Ctx, Leader, Server } from './state.ts'
+import type { Leader, Server } from './state.ts'
 
 export const serverMessageHandlers = {
   /** The term of a pre-vote is the one that its sender would start. */

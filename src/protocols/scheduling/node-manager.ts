@@ -1,6 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import { checkName } from './options.ts'

@@ -1,6 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Context, Delay, NodeId } from '../../node/context.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { withBug } from '../../problems/planted-bug.ts'
 import { type SchedulingBug, schedulingBugs } from './bugs.ts'

@@ -1,6 +1,5 @@
 import { seconds } from '../../kernel/time.ts'
-import type { Connection } from '../../node/connection.ts'
-import type { Context, NodeId } from '../../node/context.ts'
+import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import type { Resources } from './resources.ts'
 

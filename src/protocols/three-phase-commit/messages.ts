@@ -1,6 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
 import type { CommitRequest, CommitResponse, TransactionId } from '../../problems/atomic-commit.ts'
-import type { Undecided } from './site.ts'
 
 /** The messages of three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5). */
 export type ThreePhaseCommitMessage =
@@ -35,3 +34,12 @@ export type ThreePhaseCommitMessage =
       readonly status: Undecided
       readonly up: readonly NodeId[]
     }
+
+/** Voted yes; `committable` if it also knows that all others did (a pre-commit was received). */
+export type Undecided = 'uncertain' | 'committable'
+
+/** What a site says of an undecided transaction. */
+export interface Report {
+  status: Undecided
+  up: readonly NodeId[]
+}

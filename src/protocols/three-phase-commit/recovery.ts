@@ -1,7 +1,8 @@
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { selectRules } from './bugs.ts'
 import { decide, prepare, settle } from './decision.ts'
-import { type Ctx, isOpen, type Open, processesOf, type Report, type Site } from './site.ts'
+import type { Report } from './messages.ts'
+import { type Ctx, isOpen, type Open, processesOf, type Site } from './site.ts'
 import { coordinatorTimeout } from './termination.ts'
 
 /**

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Decision } from '../../problems/atomic-commit.ts'
-import type { Report, Undecided } from './site.ts'
+import type { Report, Undecided } from './messages.ts'
 
 /** The rules of three-phase commit that can be broken. */
 export interface ThreePhaseCommitRules {

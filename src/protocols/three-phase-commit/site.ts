@@ -3,7 +3,7 @@ import type { Caller, Context, NodeId } from '../../node/context.ts'
 import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
 import type { TransactionalResource } from '../../problems/transactional-resource.ts'
 import type { ThreePhaseCommitBug } from './bugs.ts'
-import type { ThreePhaseCommitMessage } from './messages.ts'
+import type { Report, ThreePhaseCommitMessage, Undecided } from './messages.ts'
 
 /** What a site begins, guards and waits for. */
 export interface ThreePhaseCommitOptions {
@@ -23,21 +23,12 @@ export interface ThreePhaseCommitOptions {
   readonly bug?: ThreePhaseCommitBug
 }
 
-/** Voted yes; `committable` if it also knows that all others did (a pre-commit was received). */
-export type Undecided = 'uncertain' | 'committable'
-
 /** What survives a crash, in the order of writing; on stable storage before anything is sent. */
 export type SiteRecord =
   | CommitStep
   | { type: 'committable'; transaction: TransactionId }
   /** Who else has not failed, as far as the site knows (UP). */
   | { type: 'up'; transaction: TransactionId; up: readonly NodeId[] }
-
-/** What a site says of an undecided transaction. */
-export interface Report {
-  status: Undecided
-  up: readonly NodeId[]
-}
 
 /** What a coordinator is waiting for. */
 export type Round =

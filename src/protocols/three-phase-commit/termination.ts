@@ -4,14 +4,8 @@ import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { selectRules } from './bugs.ts'
 import { answersTimeout, preCommit } from './coordination.ts'
 import { decide, spread } from './decision.ts'
-import {
-  type Ctx,
-  type Open,
-  operational,
-  type Site,
-  type ThreePhaseCommitOptions,
-  type Undecided,
-} from './site.ts'
+import type { Undecided } from './messages.ts'
+import { type Ctx, type Open, operational, type Site, type ThreePhaseCommitOptions } from './site.ts'
 
 /**
  * How long a participant waits for its coordinator, µs. The longest silence is that of an elected coordinator for one

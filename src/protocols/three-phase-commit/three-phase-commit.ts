@@ -1,6 +1,6 @@
 import { configured } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { checkResource } from '../../problems/transactional-resource.ts'

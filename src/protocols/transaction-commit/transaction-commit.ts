@@ -2,7 +2,7 @@ import { always } from '../../checkers/always.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 
 /** The messages of two-phase commit as Gray & Lamport specify it ("Consensus on Transaction Commit", 2006, §3). */

@@ -1,12 +1,13 @@
 import { type Micros, ms } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { checkBug, selectRules, type TwoPhaseCommitBug } from './bugs.ts'
 import { type DtLog, write } from './log.ts'
 import type { TwoPhaseCommitMessage } from './messages.ts'
+import type { CoordinatorRecord } from './rules.ts'
 
 /** What a coordinator begins, and how long it waits. */
 export interface CoordinatorOptions {
@@ -19,13 +20,6 @@ export interface CoordinatorOptions {
   readonly timeout?: Micros
   readonly bug?: TwoPhaseCommitBug
 }
-
-/** Presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1): without a commit record, a transaction has aborted. */
-export type CoordinatorRecord =
-  | { type: 'commit'; transaction: TransactionId; participants: readonly NodeId[] }
-  | { type: 'abort'; transaction: TransactionId }
-  /** All participants have acknowledged the commit: nobody will ask any more. */
-  | { type: 'end'; transaction: TransactionId }
 
 interface Voting {
   participants: readonly NodeId[]

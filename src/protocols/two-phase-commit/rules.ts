@@ -1,6 +1,13 @@
-import type { CommitStep } from '../../problems/atomic-commit.ts'
-import type { CoordinatorRecord } from './coordinator.ts'
+import type { NodeId } from '../../node/context.ts'
+import type { CommitStep, TransactionId } from '../../problems/atomic-commit.ts'
 import { type DtLog, force } from './log.ts'
+
+/** Presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1): without a commit record, a transaction has aborted. */
+export type CoordinatorRecord =
+  | { type: 'commit'; transaction: TransactionId; participants: readonly NodeId[] }
+  | { type: 'abort'; transaction: TransactionId }
+  /** All participants have acknowledged the commit: nobody will ask any more. */
+  | { type: 'end'; transaction: TransactionId }
 
 /** The rules of two-phase commit that can be broken. */
 export interface TwoPhaseCommitRules {

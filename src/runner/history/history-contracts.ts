@@ -1,4 +1,4 @@
-import type { ReadOperation } from '../../checkers/formats/operation-pairing.ts'
+import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
 import type { Judgement } from '../../checkers/judgement.ts'
 import { LOG_ANOMALIES, type LogAnomalyName } from '../../checkers/logs/anomalies.ts'

@@ -1,4 +1,4 @@
-import type { ReadOperation } from '../../checkers/formats/operation-pairing.ts'
+import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
 import { type ConsistencyModel, consistencyModel } from '../../checkers/isolation/consistency-model.ts'
 import type { IsolationResult } from '../../checkers/isolation/findings.ts'

@@ -1,5 +1,5 @@
+import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import { quoted } from '../../checkers/formats/form.ts'
-import type { ReadOperation } from '../../checkers/formats/operation-pairing.ts'
 import type { History } from '../../checkers/history.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'

@@ -11,7 +11,7 @@ import {
 } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
-import type { Parameters } from '../../simulation/parameters.ts'
+import type { Parameters } from '../../simulation/scenario.ts'
 import { resolvePackagePath } from '../package-paths.ts'
 
 /** A file that has a scenario, and the name by which reports call it. */

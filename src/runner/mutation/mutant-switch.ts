@@ -1,6 +1,5 @@
 import type { NodeDefinition, NodeSpec } from '../../node/definition.ts'
-import type { Variable } from '../../simulation/parameters.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Scenario, Variable } from '../../simulation/scenario.ts'
 import { switchName } from './instrumentation.ts'
 
 type Work = (...given: never[]) => unknown

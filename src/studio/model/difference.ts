@@ -1,5 +1,5 @@
 import { formatTime, type Micros } from '../../kernel/time.ts'
-import type { Violation } from '../../simulation/judge.ts'
+import type { Violation } from '../../simulation/violation.ts'
 import type { Mark } from './marks.ts'
 import type { ShownRun } from './shown-run.ts'
 

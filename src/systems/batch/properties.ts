@@ -1,7 +1,7 @@
 import { each } from '../../checkers/each.ts'
 import { eventually } from '../../checkers/eventually.ts'
 import type { Property, WatchedNodes } from '../../checkers/property.ts'
-import type { NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
 import { contentsOf, filesAt } from '../hdfs/contents.ts'
 import { dataNode } from '../hdfs/data-node/data-node.ts'
 import type { DataNode } from '../hdfs/data-node/state.ts'

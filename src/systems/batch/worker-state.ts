@@ -1,6 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Connection } from '../../node/connection.ts'
-import type { Context, NodeId } from '../../node/context.ts'
+import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import type { Resources } from '../../protocols/scheduling/resources.ts'
 import type { TaskRunner } from '../../protocols/scheduling/worker.ts'

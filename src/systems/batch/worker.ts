@@ -1,5 +1,6 @@
 import { seconds } from '../../kernel/time.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import { type Part, part } from '../../node/parts/part.ts'
 import type { Sizes } from '../../node/sizes.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'

@@ -1,5 +1,5 @@
+import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
-import { defineNode } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
 import {
   answerAck,

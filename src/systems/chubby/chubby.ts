@@ -1,6 +1,6 @@
 import { ms, seconds } from '../../kernel/time.ts'
+import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
-import { defineNode } from '../../node/definition.ts'
 import { part } from '../../node/parts/part.ts'
 import type { LogResponse } from '../../problems/replicated-log.ts'
 import { masterUntil } from '../../protocols/paxos/multi/master-lease.ts'

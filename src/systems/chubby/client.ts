@@ -1,7 +1,8 @@
 import type { Micros } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import type {
   ChubbyMessage,
   FileRequest,

@@ -1,7 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
-import { mayDo } from './access.ts'
 import type {
   AclNames,
   FileRequest,
@@ -15,6 +14,9 @@ import type {
 
 /** The directory that every cell has. */
 export const root = '/ls/local'
+
+/** Where the lists are that say who may do what. */
+export const aclDirectory = '/ls/local/acl'
 
 /** A file or directory, which is a reader–writer lock as well (§2.3–2.4). */
 export interface FileNode {
@@ -263,4 +265,11 @@ export function refusalBy(database: Database, sequencer: Sequencer | undefined):
 /** The names of what is in a directory. */
 export function childrenOf({ files }: Database, path: Path): string[] {
   return Object.keys(files[path]?.children ?? {}).map((child) => child.slice(path.length + 1))
+}
+
+/** Whether a session's client is on a list; where none is named, everybody is (§2.3). */
+export function mayDo(database: Database, session: SessionId, list: string | undefined): boolean {
+  if (list === undefined) return true
+  const names = database.files[`${aclDirectory}/${list}`]?.contents.split('\n') ?? []
+  return names.includes(database.sessions[session]!.client)
 }

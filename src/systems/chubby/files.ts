@@ -1,6 +1,5 @@
-import { mayDo } from './access.ts'
 import { changeAlone, mayCache, usageOf } from './caches.ts'
-import { childrenOf, isValid, locked, refusalBy } from './database.ts'
+import { childrenOf, isValid, locked, mayDo, refusalBy } from './database.ts'
 import type { Messages, Outcome, Path, RequestOf, SessionId, Stat } from './messages.ts'
 import { isOfLock } from './requests.ts'
 import { keepSession, tell } from './sessions.ts'

@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
 import type { Caller, Context } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'

@@ -1,5 +1,4 @@
 import type { NodeId } from '../../node/context.ts'
-import type { Rules } from './rules.ts'
 
 /** Names one update of one replica: `n1#3`. */
 export type Dot = string
@@ -23,8 +22,22 @@ export function nextDot({ upTo, beyond }: Dotted, replica: NodeId): Dot {
   return `${replica}#${Math.max(upTo[replica] ?? 0, ...far.map(([, number]) => number)) + 1}`
 }
 
+/** What is in one state, and the state that this is merged with. */
+export interface Entry {
+  readonly dot: string
+  readonly value: string
+  readonly own: Dotted
+  readonly other: Dotted
+  /** The other state knows of it, whether or not it still has it. */
+  readonly isKnown: boolean
+}
+
 /** An entry stays that both have, or that the other has never known. */
-export function mergeDotted(own: Dotted, other: Dotted, rules: Rules): Dotted {
+export function mergeDotted(
+  own: Dotted,
+  other: Dotted,
+  rules: { staysInMerge(entry: Entry): boolean },
+): Dotted {
   const dots: Record<Dot, string> = {}
   for (const [one, another] of [
     [own, other],

@@ -1,15 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
-import type { Dotted } from './dots.ts'
-
-/** What is in one state, and the state that this is merged with. */
-export interface Entry {
-  readonly dot: string
-  readonly value: string
-  readonly own: Dotted
-  readonly other: Dotted
-  /** The other state knows of it, whether or not it still has it. */
-  readonly isKnown: boolean
-}
+import type { Entry } from './dots.ts'
 
 /** The rules of replicated data that planted bugs break. */
 export const rules = {

@@ -1,6 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { configured } from '../../node/configured.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { enqueue } from './blocks.ts'
 import { callNameNode, resume, retry, settled } from './client/calls.ts'

@@ -1,10 +1,10 @@
-import type { Bytes } from '../../kernel/bytes.ts'
 import type { Disconnected } from '../../node/connection.ts'
 import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { Sizes } from '../../node/sizes.ts'
 import { type Block, type BlockId, bytesOf, type Packet } from './blocks.ts'
-import type { Edit, FileId, Namespace } from './name-node/namespace.ts'
-import type { HdfsAnswer, LocatedBlock, NamespaceRequest, NewFile } from './requests.ts'
+import type { FileId } from './name-node/directories.ts'
+import type { CallResult, Edit, Namespace } from './name-node/namespace.ts'
+import type { NamespaceRequest, NewFile } from './requests.ts'
 
 /** What only the holder of a file's lease may ask. */
 export type WriterCall = { readonly file: FileId } & (
@@ -28,20 +28,6 @@ export type Call =
   | ({ readonly type: 'create' } & NewFile)
   | { readonly type: 'append'; readonly path: string }
   | { readonly type: 'renewLease' }
-
-/** What the NameNode answers; after `notYet` the client asks again. */
-export type CallResult =
-  | HdfsAnswer
-  | { readonly type: 'notYet' }
-  | {
-      readonly type: 'opened'
-      readonly file: FileId
-      readonly replication: number
-      readonly blockSize: Bytes
-      readonly last: LocatedBlock | null
-    }
-  | { readonly type: 'allocated'; readonly block: Block; readonly pipeline: readonly NodeId[] }
-  | { readonly type: 'stamped'; readonly generationStamp: number; readonly added: readonly NodeId[] }
 
 /** Whole; being written; or waiting to be recovered, as its DataNode has restarted. */
 export type ReplicaState = 'FINALIZED' | 'RBW' | 'RWR'

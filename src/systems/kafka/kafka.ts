@@ -1,4 +1,5 @@
-import { cluster, type NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
+import { cluster } from '../../node/define-node.ts'
 import { broker } from './broker/broker.ts'
 import type { KafkaBroker } from './broker/state.ts'
 import { controller } from './controller/controller.ts'

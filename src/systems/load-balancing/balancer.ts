@@ -1,5 +1,6 @@
 import { configured } from '../../node/configured.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import { beginLife } from '../../problems/request-ids.ts'
 import { checkHealth, endEjection, passCheck, sweep, watchForOutlier } from './health.ts'
 import type { Messages, Refusal, ServingMessage } from './messages.ts'

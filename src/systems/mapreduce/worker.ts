@@ -1,4 +1,4 @@
-import type { NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
 import { complaintOf, type Records, recordsOf } from '../batch/records.ts'
 import { batchWorker } from '../batch/worker.ts'
 import { type BatchWorker, type Computation, newBatchWorker } from '../batch/worker-state.ts'

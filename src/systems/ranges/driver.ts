@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
-import { defineNode } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { selectRules } from './bugs.ts'
 import type { Order, RangeReport, RangesMessage, RouteRequest } from './messages.ts'

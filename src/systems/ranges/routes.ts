@@ -1,5 +1,4 @@
 import type { NodeId } from '../../node/context.ts'
-import type { Rules } from './rules.ts'
 
 /** How far a range has come: splits and merges raise its version, changes of its members the other number. */
 export interface Epoch {
@@ -33,7 +32,11 @@ export function routeOf(routes: readonly Route[], key: string): Route | undefine
 }
 
 /** Takes in what was heard of a range, in place of what was known of it and of all that overlaps it; nothing changes if some of that is newer. */
-export function learnRoute(routes: Route[], heard: Route, rules: Rules): boolean {
+export function learnRoute(
+  routes: Route[],
+  heard: Route,
+  rules: { isNewer(one: Epoch, other: Epoch): boolean },
+): boolean {
   const replaced = routes.filter((route) => route.id === heard.id || overlap(route, heard))
   if (replaced.some((route) => rules.isNewer(route, heard))) return false
   const others = routes.filter((route) => !replaced.includes(route))

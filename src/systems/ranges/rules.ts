@@ -1,5 +1,11 @@
-import type { Range } from './range.ts'
-import { contains, type Epoch } from './routes.ts'
+import { contains, type Epoch, type KeySpan } from './routes.ts'
+
+/** The fields of a range that decide whether it serves a key. */
+interface ServingRange extends KeySpan {
+  readonly version: number
+  readonly merging: object | null
+  readonly isOver: boolean
+}
 
 /** What the safety and the progress of ranges hang on, each rule by itself, so that it can be seen what happens without it. */
 export const rules = {
@@ -14,7 +20,7 @@ export const rules = {
    * Whether a range answers a read, asked as the read is answered and not as it comes: the client knows the range as it is now, and
    * nobody is about to take it over.
    */
-  mayRead(range: Range, key: string, version: number): boolean {
+  mayRead(range: ServingRange, key: string, version: number): boolean {
     return mayServe(range, key, version)
   },
 }
@@ -23,6 +29,6 @@ export const rules = {
 export type Rules = typeof rules
 
 /** Whether a range serves a client that knows it by a version. */
-export function mayServe(range: Range, key: string, version: number): boolean {
+export function mayServe(range: ServingRange, key: string, version: number): boolean {
   return range.version === version && range.merging === null && !range.isOver && contains(range, key)
 }

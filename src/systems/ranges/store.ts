@@ -1,6 +1,7 @@
 import { clone } from '../../data/clone.ts'
 import type { Caller, Context, MessagesByType, NodeId } from '../../node/context.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
 import { parts } from '../../node/parts/part.ts'
 import type { LogResponse } from '../../problems/replicated-log.ts'

@@ -1,5 +1,5 @@
-import type { Context } from '../../node/context.ts'
-import { defineNode, type NodeKind } from '../../node/definition.ts'
+import type { Context, NodeKind } from '../../node/context.ts'
+import { defineNode } from '../../node/define-node.ts'
 import type { Duration } from '../../node/duration.ts'
 import { countsOf, type InvertedIndex, matches } from './inverted-index.ts'
 import type { Query, SearchMessage } from './messages.ts'

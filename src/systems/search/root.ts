@@ -1,4 +1,5 @@
-import { defineNode, type NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
+import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { mergedCounts, ranked } from './inverted-index.ts'
 import { chooseLeaf, judgeLeaf, probe, recordLatency, takeProbe } from './latencies.ts'

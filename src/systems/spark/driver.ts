@@ -1,5 +1,6 @@
 import { kilobytes } from '../../kernel/bytes.ts'
-import { defineNode, type NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
+import { defineNode } from '../../node/define-node.ts'
 import { masterOf } from '../../protocols/scheduling/master.ts'
 import { type Attempt, schedulerTimeouts } from '../../protocols/scheduling/state.ts'
 import { closeSet, complete, shun } from '../../protocols/scheduling/task-sets.ts'

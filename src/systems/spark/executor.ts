@@ -1,4 +1,4 @@
-import type { NodeKind } from '../../node/definition.ts'
+import type { NodeKind } from '../../node/context.ts'
 import { keep } from '../batch/cache.ts'
 import { type Chunk, chunkOf, complaintOf, type Records, recordsOf } from '../batch/records.ts'
 import { batchWorker } from '../batch/worker.ts'

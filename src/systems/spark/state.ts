@@ -1,7 +1,6 @@
 import type { Bytes } from '../../kernel/bytes.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { Connection } from '../../node/connection.ts'
-import type { Context, NodeId } from '../../node/context.ts'
+import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
 import type { BatchSettings } from '../batch/cluster.ts'
 import type { BatchMaster, MasterTimeout } from '../batch/master-state.ts'

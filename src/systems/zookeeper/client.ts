@@ -1,20 +1,21 @@
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import { configured } from '../../node/configured.ts'
-import type { Connection } from '../../node/connection.ts'
-import type { Caller, Context, NodeId } from '../../node/context.ts'
-import { defineNode, type NodeFactory } from '../../node/definition.ts'
+import type { Caller, Connection, Context, NodeId } from '../../node/context.ts'
+import { defineNode } from '../../node/define-node.ts'
+import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import {
+  type Change,
   isWrite,
   type Messages,
   type Path,
+  type Refusal,
   type SessionId,
   type WatchKind,
   watchKindOf,
   type ZookeeperMessage,
   type ZookeeperRequest,
 } from './messages.ts'
-import type { Change, Refusal } from './tree.ts'
 import { heardBy } from './watches.ts'
 import { isAfter, noZxid, type Zxid } from './zab/history.ts'
 

@@ -1,7 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Connection, Disconnected } from '../../node/connection.ts'
-import type { MessagesByType } from '../../node/context.ts'
-import type { Change, Outcome } from './tree.ts'
+import type { Disconnected } from '../../node/connection.ts'
+import type { Connection, MessagesByType } from '../../node/context.ts'
 import type { Zxid } from './zab/history.ts'
 
 /** `/` and names between more of them: `/locks/store`. */
@@ -114,3 +113,20 @@ export type Messages = MessagesByType<ZookeeperMessage>
 export function isWrite(request: ZookeeperRequest): request is WriteRequest {
   return request.type !== 'getData' && request.type !== 'exists' && request.type !== 'getChildren'
 }
+
+/** What has become of a znode, as watches tell it. */
+export interface Change {
+  readonly type: 'created' | 'deleted' | 'dataChanged' | 'childrenChanged'
+  readonly path: Path
+}
+
+export type Outcome = { readonly value: unknown } | { readonly refused: Refusal }
+
+export type Refusal =
+  | 'badArguments'
+  | 'noNode'
+  | 'nodeExists'
+  | 'badVersion'
+  | 'notEmpty'
+  | 'noChildrenForEphemerals'
+  | 'sessionExpired'

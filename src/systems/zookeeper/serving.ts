@@ -1,14 +1,15 @@
-import type { Connection } from '../../node/connection.ts'
+import type { Connection } from '../../node/context.ts'
 import {
   isWrite,
   type Messages,
+  type Outcome,
   type ReadRequest,
   type SessionId,
   type Submission,
   watchKindOf,
 } from './messages.ts'
 import type { Client, Ctx, ZookeeperServer } from './state.ts'
-import { childrenOf, type Outcome } from './tree.ts'
+import { childrenOf } from './tree.ts'
 import { listWatcher, missedChanges, tell } from './watches.ts'
 
 /** Has the leader broadcast something. */

@@ -1,9 +1,8 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Connection } from '../../node/connection.ts'
-import type { Context, NodeId } from '../../node/context.ts'
-import type { Path, SessionId, WatchKind, ZookeeperMessage, ZookeeperRequest } from './messages.ts'
+import type { Connection, Context, NodeId } from '../../node/context.ts'
+import type { Change, Path, SessionId, WatchKind, ZookeeperMessage, ZookeeperRequest } from './messages.ts'
 import type { ZookeeperSettings } from './options.ts'
-import type { Change, Tree } from './tree.ts'
+import type { Tree } from './tree.ts'
 import type { Zxid } from './zab/history.ts'
 
 /** A server of an ensemble. */

@@ -1,5 +1,14 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Operation, Path, SessionId, Stat, Submission, WriteRequest } from './messages.ts'
+import type {
+  Change,
+  Operation,
+  Outcome,
+  Path,
+  SessionId,
+  Stat,
+  Submission,
+  WriteRequest,
+} from './messages.ts'
 import { noZxid, type Zxid } from './zab/history.ts'
 
 /** A node of the tree; one that has changed is another. */
@@ -23,23 +32,6 @@ export interface Tree {
   /** The znodes that go with each session that has had any. */
   ephemerals: Record<SessionId, Record<Path, true>>
 }
-
-/** What has become of a znode, as watches tell it. */
-export interface Change {
-  readonly type: 'created' | 'deleted' | 'dataChanged' | 'childrenChanged'
-  readonly path: Path
-}
-
-export type Outcome = { readonly value: unknown } | { readonly refused: Refusal }
-
-export type Refusal =
-  | 'badArguments'
-  | 'noNode'
-  | 'nodeExists'
-  | 'badVersion'
-  | 'notEmpty'
-  | 'noChildrenForEphemerals'
-  | 'sessionExpired'
 
 const newStat: Stat = { czxid: noZxid, mzxid: noZxid, pzxid: noZxid, version: 0 }
 

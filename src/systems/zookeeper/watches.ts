@@ -1,7 +1,7 @@
-import type { Connection } from '../../node/connection.ts'
-import type { Path, WatchKind } from './messages.ts'
+import type { Connection } from '../../node/context.ts'
+import type { Change, Path, WatchKind } from './messages.ts'
 import type { Client, Ctx, ZookeeperServer } from './state.ts'
-import type { Change, Tree } from './tree.ts'
+import type { Tree } from './tree.ts'
 import { isAfter } from './zab/history.ts'
 
 /** Which watches a change sets off. */

@@ -1,7 +1,7 @@
 import { clone } from '../../data/clone.ts'
 import type { NodeId } from '../../node/context.ts'
+import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
-import { defineNode } from '../../node/definition.ts'
 import { part } from '../../node/parts/part.ts'
 import type { Messages, Submission, ZookeeperMessage } from './messages.ts'
 import { type ZookeeperOptions, type ZookeeperSettings, zookeeperSettings } from './options.ts'

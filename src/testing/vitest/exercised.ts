@@ -4,10 +4,9 @@ import { allowedFaults, type Batch, batchOf, emptyBatch, merged } from '../../ex
 import { UsageError } from '../../kernel/errors.ts'
 import { editDistance } from '../../kernel/nearest.ts'
 import * as is from '../../options/checks.ts'
-import type { Run } from '../../simulation/run.ts'
 import { isScenario } from '../../simulation/scenario.ts'
-import { scenarioOf } from '../../simulation/scenario-of.ts'
 import { simulate } from '../../simulation/simulate.ts'
+import { type Run, scenarioOf } from '../../simulation/simulation.ts'
 import { answer, type MatcherAnswer } from './expectation.ts'
 import { isRun } from './received.ts'
 

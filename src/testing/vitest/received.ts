@@ -1,8 +1,6 @@
 import { UsageError } from '../../kernel/errors.ts'
-import type { Run } from '../../simulation/run.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import { scenarioOf } from '../../simulation/scenario-of.ts'
-import type { SimulationOptions } from '../../simulation/simulation.ts'
+import { type Run, type SimulationOptions, scenarioOf } from '../../simulation/simulation.ts'
 
 /** Whether a value is what `simulate` returns. */
 export function isRun(value: unknown): value is Run {

@@ -1,4 +1,4 @@
-import type { LocalState } from '../states/local-states.ts'
+import type { LocalState } from '../states/local-state.ts'
 
 /** Exchanges the names of nodes in a value. */
 export type Rename = <Value>(value: Value) => Value

@@ -1,5 +1,4 @@
-import type { Successors } from '../states/action.ts'
-import type { NextState } from '../states/next-state.ts'
+import type { NextState, Successors } from '../states/next-state.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 import { Bits } from './bits.ts'
 import type { Order } from './order.ts'

@@ -6,13 +6,8 @@ import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
 import type { Call } from '../audit/calls.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions } from '../states/action.ts'
-import {
-  deliverInput,
-  type Envelope,
-  type LocalState,
-  type LocalStates,
-  timeoutInput,
-} from '../states/local-states.ts'
+import { deliverInput, type Envelope, type LocalState, timeoutInput } from '../states/local-state.ts'
+import type { LocalStates } from '../states/local-states.ts'
 import { counterHigh, type Hashes, lowerHalf } from '../states/state-hash.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 import { type Lanes, lanesOf } from './canonical.ts'

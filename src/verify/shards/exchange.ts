@@ -2,6 +2,7 @@ import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import type { Gift } from './gifts.ts'
 import type { Table } from './table.ts'
+import { isLess } from './visited.ts'
 import type { Waiting } from './waiting.ts'
 
 /**
@@ -86,9 +87,4 @@ export function isBefore(a: Candidate, b: Candidate): boolean {
   // Words come last: under symmetry, the names in them depend on who came first.
   if (a.parent === b.parent) return a.message < b.message
   return isLess(a.parentHigh, a.parentLow, b.parentHigh, b.parentLow)
-}
-
-/** Whether a fingerprint is less than another. */
-export function isLess(high: number, low: number, otherHigh: number, otherLow: number): boolean {
-  return high < otherHigh || (high === otherHigh && low < otherLow)
 }

@@ -9,7 +9,6 @@ import {
   prospectPlaceAt,
   prospectStepAt,
 } from '../states/prospects.ts'
-import { isLess } from './exchange.ts'
 import {
   capacityOf,
   highAt,
@@ -216,4 +215,9 @@ export class Visited {
     this.blockEnd = this.next + length
     this.allowance -= length
   }
+}
+
+/** Whether a fingerprint is less than another. */
+export function isLess(high: number, low: number, otherHigh: number, otherLow: number): boolean {
+  return high < otherHigh || (high === otherHigh && low < otherLow)
 }

@@ -1,5 +1,3 @@
-import type { NextState } from './next-state.ts'
-
 /** What one step does. */
 export const actions = {
   deliver: 0,
@@ -28,13 +26,6 @@ export interface Action {
   type: number
   node: number
   detail: number
-}
-
-/** Who is told of each next state, which is only lent. */
-export interface Successors {
-  found(next: NextState): void
-  /** Told of steps that lead back to the same state. */
-  stayed(steps: number): void
 }
 
 /** Who knows of steps that need not be taken from the state being expanded. */

@@ -1,7 +1,7 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { VerifyClock } from '../../simulation/verify-bounds.ts'
-import type { LocalState } from './local-states.ts'
+import type { LocalState } from './local-state.ts'
 import { readTimer, setTimer, type Wait } from './set-timer.ts'
 
 /**

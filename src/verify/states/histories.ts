@@ -3,7 +3,8 @@ import { type Property, undecided } from '../../checkers/property.ts'
 import { stateFingerprint } from '../../data/fingerprint.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { Interned } from './interned.ts'
-import type { Breach, LocalStates } from './local-states.ts'
+import type { Breach } from './local-state.ts'
+import type { LocalStates } from './local-states.ts'
 import { PairTable } from './pair-table.ts'
 
 /** An operation, and what had returned when it was invoked: that is all of its time. */

@@ -3,67 +3,34 @@ import { stateFingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import { mapped } from '../../kernel/mapped.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { Location } from '../../network/topology.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
-import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
 import { describeLayout, Layouts } from '../audit/layouts.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { actions } from './action.ts'
 import { mayPass } from './clock.ts'
-import { type Files, isOfDisk } from './files.ts'
+import { isOfDisk } from './files.ts'
 import { Interned } from './interned.ts'
+import {
+  type Breach,
+  bootInput,
+  crashInput,
+  type Envelope,
+  type Fields,
+  isDelivery,
+  type LocalRules,
+  type LocalState,
+  tickInput,
+} from './local-state.ts'
 import { NodeRunner, type Stimulus } from './node-runner.ts'
 import { PairTable } from './pair-table.ts'
 import { ReceiveGuards } from './receive-guards.ts'
 import type { HistoryStep } from './recording-context.ts'
 import { breakTimer } from './searched-connections.ts'
-import { type Carried, type Ends, isFailure, isLost, queueOf } from './segments.ts'
+import { isFailure, isLost, queueOf } from './segments.ts'
 import { readTimer } from './set-timer.ts'
-import type { Sharing } from './sharing.ts'
 import { Transitions } from './transitions.ts'
-
-/** One node at one moment. */
-export interface LocalState extends Sharing {
-  readonly node: number
-  readonly up: boolean
-  readonly state: object
-  /** The timers that are set, in the order of their names (see `setTimer`). */
-  readonly timers: readonly string[]
-  /** How many operations it has invoked. */
-  readonly invoked: number
-  /** What its clock shows, µs; left out where no time passes. */
-  readonly now?: Micros
-  /** Its files; left out where it has none. */
-  readonly files?: Files
-  /** Its connections; left out where none are searched. */
-  readonly ends?: Ends
-}
-
-/** Some fields of a node's state. */
-export type Fields = Readonly<Record<string, unknown>>
-
-/** A message on its way. */
-export interface Envelope extends Carried, Sharing {
-  readonly from: number
-  readonly to: number
-}
-
-/** What happens to a node, besides deliveries and timeouts. */
-export const crashInput = -1
-export const bootInput = -2
-export const tickInput = -3
-export const deliverInput = (envelope: number) => 2 * envelope
-const isDelivery = (input: number) => input >= 0 && input % 2 === 0
-export const timeoutInput = (timer: number) => 2 * timer + 1
-
-/** A property that a step violated, and how. */
-export interface Breach {
-  readonly property: string
-  readonly message: string
-  readonly stack?: string
-}
 
 /** What a node makes of an input, with everything but its next state told apart. */
 interface Consequences {
@@ -73,32 +40,6 @@ interface Consequences {
   readonly settings: readonly string[]
   readonly breaches: readonly Breach[]
   readonly isUnobserved: boolean
-}
-
-/** What of nodes and messages makes a difference. */
-export interface LocalRules {
-  /** Messages that their receivers have no handler for are left out. */
-  readonly leavesOutUnheard: boolean
-  /** For how long timers are set. */
-  readonly keepsWaits?: boolean
-  /** Messages are a set: one that is sent twice is sent once. */
-  readonly isSet?: boolean
-  /** The messages of each link arrive in the order in which they were sent. */
-  readonly isOrdered?: boolean
-  /** A message may be delivered more than once. */
-  readonly mayDuplicate?: boolean
-  /** States and messages that differ only in their layout are kept apart (see `layouts.ts`). */
-  readonly keepsLayouts?: boolean
-  /** By the names of nodes, what they are ready to receive. */
-  readonly receives?: VerifyBounds['receives']
-  /** How time passes. */
-  readonly clock?: VerifyBounds['clock']
-  /** Nodes may use their disks. */
-  readonly hasDisks?: boolean
-  /** Nodes may connect. */
-  readonly hasConnections?: boolean
-  /** Where the nodes stand. */
-  readonly locations?: readonly Location[]
 }
 
 /** A record and its lists, most of which are short or shared. */

@@ -8,10 +8,12 @@ import { Fingerprints } from '../order/fingerprints.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from './configurations.ts'
 import { Interned } from './interned.ts'
-import type { LocalState, LocalStates } from './local-states.ts'
+import type { LocalState } from './local-state.ts'
+import type { LocalStates } from './local-states.ts'
 import { PairTable } from './pair-table.ts'
 import type { Sharing } from './sharing.ts'
-import { asked, StateViews } from './state-views.ts'
+import { StateViews } from './state-views.ts'
+import { asked } from './user-callback.ts'
 
 /** Stands for what a property says only after a look at other nodes. */
 const dependsOnOthers = -2

@@ -111,3 +111,10 @@ export class NextState {
     this.isUncounted = false
   }
 }
+
+/** Who is told of each next state, which is only lent. */
+export interface Successors {
+  found(next: NextState): void
+  /** Told of steps that lead back to the same state. */
+  stayed(steps: number): void
+}

@@ -23,7 +23,7 @@ import {
   writeBack,
   writtenBack,
 } from './files.ts'
-import type { Breach, Envelope, Fields, LocalRules, LocalState } from './local-states.ts'
+import type { Breach, Envelope, Fields, LocalRules, LocalState } from './local-state.ts'
 import { type Effects, noEffects, RecordingContext } from './recording-context.ts'
 import { breakTimer, type Outgoing, SearchedConnections } from './searched-connections.ts'
 import { readTimer, setTimer, type Wait } from './set-timer.ts'

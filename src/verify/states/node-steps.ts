@@ -2,7 +2,8 @@ import { GrowingInts } from '../order/growing-ints.ts'
 import { actions, isOfMessage } from './action.ts'
 import type { Budgets } from './budgets.ts'
 import { type Configurations, none } from './configurations.ts'
-import { bootInput, crashInput, deliverInput, type LocalStates, timeoutInput } from './local-states.ts'
+import { bootInput, crashInput, deliverInput, timeoutInput } from './local-state.ts'
+import type { LocalStates } from './local-states.ts'
 
 /**
  * How many integers a step takes in `rows` and as many in `details`. In `rows` stands what a search looks at all the

@@ -1,17 +1,29 @@
 import type { AnyMessage } from '../../node/context.ts'
 import type { Call, CallLog } from '../audit/calls.ts'
-import type { LocalState, LocalStates } from './local-states.ts'
+import type { Layouts } from '../audit/layouts.ts'
+import type { Interned } from './interned.ts'
+import type { Envelope, LocalRules, LocalState } from './local-state.ts'
 import { PairTable } from './pair-table.ts'
-import { asked } from './state-views.ts'
+import { asked } from './user-callback.ts'
+
+/** The tables of `LocalStates` that guards read. */
+interface GuardInputs {
+  readonly ids: readonly string[]
+  readonly rules: LocalRules
+  readonly locals: Interned<LocalState>
+  readonly envelopes: Interned<Envelope>
+  readonly localLayouts: Layouts<LocalState>
+  readonly envelopeLayouts: Layouts<Envelope>
+}
 
 /** The guards of `verify.receives`, each evaluated once for a local state and a message. */
 export class ReceiveGuards implements CallLog {
   readonly name = 'receives'
-  private readonly local: LocalStates
+  private readonly local: GuardInputs
   private readonly known = new PairTable()
   private readonly log: (readonly [local: number, envelope: number])[] = []
 
-  constructor(local: LocalStates) {
+  constructor(local: GuardInputs) {
     this.local = local
   }
 

@@ -12,8 +12,8 @@ import {
   failUnknownNode,
 } from '../../node/argument-checks.ts'
 import type { Arrivals } from '../../node/arrivals.ts'
-import { type Connection, disconnected, isConnection } from '../../node/connection.ts'
-import type { AnyMessage, Caller, Context, Delay, Disk, NodeId } from '../../node/context.ts'
+import { disconnected, isConnection } from '../../node/connection.ts'
+import type { AnyMessage, Caller, Connection, Context, Delay, Disk, NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import type { Kindred } from '../../node/parts/part-context.ts'
 import type { Load } from '../../node/work.ts'

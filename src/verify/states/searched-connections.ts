@@ -1,13 +1,12 @@
 import { clone } from '../../data/clone.ts'
 import {
-  type Connection,
   connectionName,
   type Disconnected,
   endedBy,
   partsOfConnection,
   peerOf,
 } from '../../node/connection.ts'
-import type { AnyMessage, NodeId } from '../../node/context.ts'
+import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
 import type { Brings, Carried, Ends } from './segments.ts'
 
 /** Under which timer's name, with the connection as its key, a search has it that an end gives up. */

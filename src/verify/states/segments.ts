@@ -1,5 +1,5 @@
-import { type Connection, type Disconnected, partsOfConnection } from '../../node/connection.ts'
-import type { AnyMessage, NodeId } from '../../node/context.ts'
+import { type Disconnected, partsOfConnection } from '../../node/connection.ts'
+import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
 
 /**
  * What one end of a connection brings to the other. The first three arrive in their order. That its node has crashed may be

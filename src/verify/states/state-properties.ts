@@ -4,7 +4,8 @@ import { Fingerprints } from '../order/fingerprints.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from './configurations.ts'
 import { type Prospects, prospectLength, prospectNodeAt, prospectPlaceAt } from './prospects.ts'
-import { asked, StateViews } from './state-views.ts'
+import { StateViews } from './state-views.ts'
+import { asked } from './user-callback.ts'
 
 /** A predicate over the states of some nodes, asked once for each combination of them. */
 export class StateProperty implements CallLog {

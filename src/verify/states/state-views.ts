@@ -1,7 +1,6 @@
 import type { WatchedNodes } from '../../checkers/property.ts'
-import { UsageError } from '../../kernel/errors.ts'
 import type { Configurations } from './configurations.ts'
-import type { LocalState } from './local-states.ts'
+import type { LocalState } from './local-state.ts'
 
 /** The nodes of one state after another, as properties see them. */
 export class StateViews {
@@ -72,18 +71,5 @@ class View {
   become(up: boolean, state: unknown): void {
     this.isUp = up
     this.now = state
-  }
-}
-
-/** What a property or a condition says. @throws UsageError, naming it, when it throws instead. */
-export function asked<Said>(name: string, ask: () => Said): Said {
-  try {
-    return ask()
-  } catch (error) {
-    if (error instanceof UsageError) throw error
-    throw new UsageError(
-      `Expected '${name}' to answer for every state, but it threw ${String(error)}; states can be anything a handler leaves, and nodes that are down count with what a restart would begin with.`,
-      { cause: error },
-    )
   }
 }

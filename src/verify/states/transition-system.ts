@@ -3,14 +3,15 @@ import { locationsOf } from '../../node/machine.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
-import { type Action, type Asleep, actions, type Successors } from './action.ts'
+import { type Action, type Asleep, actions } from './action.ts'
 import { Budgets } from './budgets.ts'
 import { Configurations, none } from './configurations.ts'
 import { Histories } from './histories.ts'
 import type { Interned } from './interned.ts'
-import { type Breach, bootInput, type Fields, LocalStates, tickInput } from './local-states.ts'
+import { type Breach, bootInput, type Fields, tickInput } from './local-state.ts'
+import { LocalStates } from './local-states.ts'
 import { Memories } from './memories.ts'
-import { NextState } from './next-state.ts'
+import { NextState, type Successors } from './next-state.ts'
 import {
   beginAt,
   effects,

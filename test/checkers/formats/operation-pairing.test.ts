@@ -3,7 +3,8 @@ import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
 import { OperationPairing } from '../../../src/checkers/formats/operation-pairing.ts'
 import type { History } from '../../../src/checkers/history.ts'
 import { checkLinearizability } from '../../../src/checkers/linearizability/check.ts'
-import { type QueueInput, queue } from '../../../src/checkers/models/queue.ts'
+import { queue } from '../../../src/checkers/models/queue.ts'
+import type { QueueInput } from '../../../src/checkers/models/queue-operations.ts'
 
 type Event = Readonly<Record<string, unknown>>
 

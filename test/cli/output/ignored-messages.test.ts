@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { ignoredInWords } from '../../../src/cli/output/ignored-messages.ts'
 import { batchOf, merged } from '../../../src/explore/batch.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { defineNode, defineProgram } from '../../../src/node/definition.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
+import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 type Message = { type: 'ping' } | { type: 'rumour' } | { type: 'news' }

@@ -4,9 +4,9 @@ import { explain } from '../../../src/explore/explain/explain.ts'
 import { explanationText } from '../../../src/explore/explain/explanation-text.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { uniform } from '../../../src/network/latency.ts'
-import { cluster, defineNode } from '../../../src/node/definition.ts'
+import { cluster, defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
 
 type Message = { type: 'rumour'; known: string[] }
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { handlerOf } from '../../../src/explore/explain/handler-of.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
-import { defineNode, defineProgram } from '../../../src/node/definition.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
+import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 
 type Message = { type: 'ask' } | { type: 'unheard' }

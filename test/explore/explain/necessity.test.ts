@@ -4,9 +4,9 @@ import { necessaryParts } from '../../../src/explore/explain/necessity.ts'
 import { Trials } from '../../../src/explore/shrink/trials.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster, defineNode } from '../../../src/node/definition.ts'
+import { cluster, defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 interface Worker {

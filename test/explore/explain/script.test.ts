@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { describePin, scriptOf } from '../../../src/explore/explain/script.ts'
 import { crash, isolate } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster, defineNode } from '../../../src/node/definition.ts'
+import { cluster, defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
 
 const node = defineNode<{ ready: boolean }, { type: 'x' }>('node', { initial: () => ({ ready: false }) })
 const world = scenario({

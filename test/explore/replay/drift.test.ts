@@ -7,9 +7,10 @@ import { judgedByOne } from '../../../src/explore/shrink/trials.ts'
 import { crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
-import { cluster, defineNode } from '../../../src/node/definition.ts'
+import { cluster, defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { type Scenario, scenario } from '../../../src/simulation/scenario.ts'
+import type { Scenario } from '../../../src/simulation/scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 type Message = { type: 'ping'; count: number } | { type: 'pong' }

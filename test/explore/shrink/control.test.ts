@@ -5,9 +5,10 @@ import { explain } from '../../../src/explore/explain/explain.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
 import { at, crash, restart } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster, defineNode, defineProgram } from '../../../src/node/definition.ts'
+import { cluster, defineNode, defineProgram } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { type FaultSource, scenario } from '../../../src/simulation/scenario.ts'
+import type { FaultSource } from '../../../src/simulation/scenario.ts'
 import { check } from '../../../src/testing/fast-check.ts'
 
 type Message = { type: 'ping' } | { type: 'pong' }

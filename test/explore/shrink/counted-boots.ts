@@ -1,9 +1,9 @@
 import { always } from '../../../src/checkers/always.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms } from '../../../src/kernel/time.ts'
-import { defineNode } from '../../../src/node/definition.ts'
+import { defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { type Plan, planOf } from '../../../src/simulation/plan.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
 
 const counter = defineNode<{ boots: number; most: number }, { type: 'none' }>('counter', {
   initial: () => ({ boots: 0, most: 1 }),

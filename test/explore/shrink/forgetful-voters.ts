@@ -4,8 +4,8 @@ import { partitions } from '../../../src/faults/generators/partitions.ts'
 import { percent } from '../../../src/kernel/probability.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { uniform } from '../../../src/network/latency.ts'
-import { cluster, defineNode } from '../../../src/node/definition.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
+import { cluster, defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 
 type Message = { type: 'ask'; term: number } | { type: 'grant'; term: number } | { type: 'ping' }
 

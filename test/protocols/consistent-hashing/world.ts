@@ -18,7 +18,7 @@ import {
   type TimedMembershipChange,
   type View,
 } from '../../../src/lightcone.ts'
-import { defineProgram } from '../../../src/node/definition.ts'
+import { defineProgram } from '../../../src/node/define-node.ts'
 import type { Cell } from '../../../src/problems/key-value.ts'
 import type { MembershipService } from '../../../src/protocols/consistent-hashing/membership-service.ts'
 import type { StoreMessage } from '../../../src/protocols/consistent-hashing/store-messages.ts'

@@ -15,7 +15,8 @@ import {
 } from '../../../src/lightcone.ts'
 import type { Entry } from '../../../src/protocols/raft/messages.ts'
 import { resolveRaftOptions } from '../../../src/protocols/raft/options.ts'
-import { newServer, type Role } from '../../../src/protocols/raft/state.ts'
+import { newServer } from '../../../src/protocols/raft/raft.ts'
+import type { Role } from '../../../src/protocols/raft/state.ts'
 
 const noOps = (...terms: number[]): Entry[] => terms.map((term) => ({ term, type: 'noOp' }))
 const leads: Role = {

@@ -4,10 +4,10 @@ import leaderCrashes from '../../../scenarios/raft/leader-crashes.ts'
 import { linearizable } from '../../../src/checkers/linearizable.ts'
 import { keyValue } from '../../../src/checkers/models/key-value.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { cluster } from '../../../src/node/definition.ts'
+import { cluster } from '../../../src/node/define-node.ts'
 import { raft } from '../../../src/protocols/raft/raft.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { scenario } from '../../../src/simulation/scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import {
   drawnOperations,

@@ -1,7 +1,7 @@
 import type { Scenario } from 'lightcone'
 import { requireBounds } from '../../../src/verify/requirements.ts'
-import { actions, type Successors } from '../../../src/verify/states/action.ts'
-import type { NextState } from '../../../src/verify/states/next-state.ts'
+import { actions } from '../../../src/verify/states/action.ts'
+import type { NextState, Successors } from '../../../src/verify/states/next-state.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
 import { type NodeStates, nodeStates } from '../../../src/verify/visited-state.ts'
 

@@ -2,9 +2,8 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { sharedMemory } from '../../../src/runner/verify/shared-memory.ts'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
-import { isLess } from '../../../src/verify/shards/exchange.ts'
 import { moveShare, tableFor, takenAt, unused } from '../../../src/verify/shards/table.ts'
-import { Visited } from '../../../src/verify/shards/visited.ts'
+import { isLess, Visited } from '../../../src/verify/shards/visited.ts'
 import {
   Prospects,
   prospectHighAt,

@@ -1,9 +1,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
-import type { Successors } from '../../../src/verify/states/action.ts'
 import { Lookahead } from '../../../src/verify/states/lookahead.ts'
-import type { NextState } from '../../../src/verify/states/next-state.ts'
+import type { NextState, Successors } from '../../../src/verify/states/next-state.ts'
 import {
   prospectHighAt,
   prospectLength,

@@ -1,7 +1,7 @@
 import type { Micros } from '../../../kernel/time.ts'
 import { configured } from '../../../node/configured.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
-import { defineNode } from '../../../node/definition.ts'
+import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
 import { type Determinants, together } from './determinants.ts'
 import type { Line, Messages, RecoveryMessage } from './messages.ts'

@@ -1,6 +1,6 @@
 import { ms } from '../../../kernel/time.ts'
 import { configured } from '../../../node/configured.ts'
-import { defineNode } from '../../../node/definition.ts'
+import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
 import { checkInterval, checkProcess } from '../options.ts'
 import { recoveryBugs, selectRules } from './bugs.ts'

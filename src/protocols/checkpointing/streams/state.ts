@@ -1,6 +1,6 @@
 import type { Micros } from '../../../kernel/time.ts'
-import type { Connection, Disconnected } from '../../../node/connection.ts'
-import type { Context, MessagesByType, NodeId } from '../../../node/context.ts'
+import type { Disconnected } from '../../../node/connection.ts'
+import type { Connection, Context, MessagesByType, NodeId } from '../../../node/context.ts'
 import type { StreamBug } from './bugs.ts'
 
 /** How a task of a stream is set up. One without inputs is a source, one without outputs a sink. */

@@ -1,7 +1,7 @@
 import { clone } from '../../../data/clone.ts'
 import { ms } from '../../../kernel/time.ts'
 import { configured } from '../../../node/configured.ts'
-import { defineNode } from '../../../node/definition.ts'
+import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
 import { align, overtake, passOn, recordWaiting, save } from './barriers.ts'
 import { selectRules, streamBugs } from './bugs.ts'

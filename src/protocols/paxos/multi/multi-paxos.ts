@@ -1,6 +1,7 @@
 import { clone } from '../../../data/clone.ts'
 import { configured } from '../../../node/configured.ts'
-import { defineNode, type NodeFactory } from '../../../node/definition.ts'
+import { defineNode } from '../../../node/define-node.ts'
+import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { validateDriftBound } from '../../../problems/leases.ts'
 import type { Quorums } from '../../../problems/quorums/quorums.ts'

@@ -1,10 +1,9 @@
 import type { Bytes } from '../../../kernel/bytes.ts'
 import type { Micros } from '../../../kernel/time.ts'
-import type { Connection } from '../../../node/connection.ts'
-import type { Caller, Context, NodeId } from '../../../node/context.ts'
+import type { Caller, Connection, Context, NodeId } from '../../../node/context.ts'
 import type { Backlog, Block, Packet } from '../blocks.ts'
 import type { Call, HdfsMessage } from '../messages.ts'
-import type { FileId } from '../name-node/namespace.ts'
+import type { FileId } from '../name-node/directories.ts'
 import type { HdfsAnswer, HdfsClientOptions, HdfsRequest, LocatedBlock } from '../requests.ts'
 
 /** The block that a client is writing, and the DataNodes that it goes through. */

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../node/context.ts'
 import { type Block, cutPacket, emptyBacklog, versionOf, withPacket } from '../blocks.ts'
-import type { Call, CallResult, Messages } from '../messages.ts'
+import type { Call, Messages } from '../messages.ts'
+import type { CallResult } from '../name-node/namespace.ts'
 import { done, type HdfsRefusal, refused } from '../requests.ts'
 import { callNameNode } from './calls.ts'
 import { type Ctx, type HdfsClient, keepWatch, type OutputStream, type Pipeline } from './state.ts'

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../node/context.ts'
-import { defineNode, type NodeKind } from '../../../node/definition.ts'
+import type { NodeId, NodeKind } from '../../../node/context.ts'
+import { defineNode } from '../../../node/define-node.ts'
 import { type Block, bytesOf, upTo } from '../blocks.ts'
 import { type DataNodeCommand, type HdfsMessage, type Messages, sizes } from '../messages.ts'
 import {

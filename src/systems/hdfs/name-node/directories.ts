@@ -1,5 +1,5 @@
-import type { FileId } from './namespace.ts'
-
+/** The name of a file that stays when it is renamed, such as `inode_3`. */
+export type FileId = string
 /** Files and directories by their names, each with its slash: so none is taken for a number or a property of objects. */
 export interface Directory {
   [name: string]: Directory | FileId

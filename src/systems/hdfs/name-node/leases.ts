@@ -1,9 +1,10 @@
 import type { Micros } from '../../../kernel/time.ts'
 import { type Block, versionOf } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
+import type { FileId } from './directories.ts'
 import { logEdit, sync } from './edit-log.ts'
 import { goodHolders, isHeard, located } from './locations.ts'
-import { type BlockInfo, type FileId, incompleteBlocksOf, lastBlockOf } from './namespace.ts'
+import { type BlockInfo, incompleteBlocksOf, lastBlockOf } from './namespace.ts'
 import { discard, examine } from './redundancy.ts'
 import { type Ctx, isInCharge, type NameNode } from './state.ts'
 

@@ -1,4 +1,5 @@
-import { defineNode, type NodeKind } from '../../../node/definition.ts'
+import type { NodeKind } from '../../../node/context.ts'
+import { defineNode } from '../../../node/define-node.ts'
 import type { HdfsMessage } from '../messages.ts'
 import { nameNodeCall } from './calls.ts'
 import { checkpoint, sendCall, sync } from './edit-log.ts'

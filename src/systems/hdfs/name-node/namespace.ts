@@ -1,11 +1,8 @@
 import type { Bytes } from '../../../kernel/bytes.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { Block, BlockId } from '../blocks.ts'
-import type { CallResult } from '../messages.ts'
-import { type Directory, filesBelow, link, unlink } from './directories.ts'
-
-/** The name of a file that stays when it is renamed, such as `inode_3`. */
-export type FileId = string
+import type { HdfsAnswer, LocatedBlock } from '../requests.ts'
+import { type Directory, type FileId, filesBelow, link, unlink } from './directories.ts'
 
 /** A file. */
 export interface Inode {
@@ -25,6 +22,20 @@ export interface BlockInfo extends Block {
   readonly file: FileId
   readonly state: BlockState
 }
+
+/** What the NameNode answers; after `notYet` the client asks again. */
+export type CallResult =
+  | HdfsAnswer
+  | { readonly type: 'notYet' }
+  | {
+      readonly type: 'opened'
+      readonly file: FileId
+      readonly replication: number
+      readonly blockSize: Bytes
+      readonly last: LocatedBlock | null
+    }
+  | { readonly type: 'allocated'; readonly block: Block; readonly pipeline: readonly NodeId[] }
+  | { readonly type: 'stamped'; readonly generationStamp: number; readonly added: readonly NodeId[] }
 
 /** What an image and the edits after it say. */
 export interface Namespace {

@@ -1,5 +1,4 @@
-import type { Connection } from '../../../node/connection.ts'
-import type { NodeId } from '../../../node/context.ts'
+import type { Connection, NodeId } from '../../../node/context.ts'
 import type { BlockId } from '../blocks.ts'
 import type { Messages, ReplicaReport } from '../messages.ts'
 import { deadAfter } from '../options.ts'

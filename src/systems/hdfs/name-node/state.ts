@@ -1,6 +1,5 @@
 import type { Micros } from '../../../kernel/time.ts'
-import type { Connection } from '../../../node/connection.ts'
-import type { Caller, Context, NodeId } from '../../../node/context.ts'
+import type { Caller, Connection, Context, NodeId } from '../../../node/context.ts'
 import type { Block, BlockId } from '../blocks.ts'
 import type {
   DataNodeCommand,
@@ -12,7 +11,8 @@ import type {
 } from '../messages.ts'
 import type { Settings } from '../options.ts'
 import type { LocatedBlock } from '../requests.ts'
-import { type Edit, emptyNamespace, type FileId, type Namespace } from './namespace.ts'
+import type { FileId } from './directories.ts'
+import { type Edit, emptyNamespace, type Namespace } from './namespace.ts'
 
 /** A DataNode that a NameNode takes for alive. */
 export interface DataNodeDescriptor {

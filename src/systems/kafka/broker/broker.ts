@@ -1,4 +1,4 @@
-import { defineNode } from '../../../node/definition.ts'
+import { defineNode } from '../../../node/define-node.ts'
 import { ignore } from '../../../node/ignore.ts'
 import { endInitialDelay, groupHeartbeat, joinGroup, syncGroup } from '../coordinators/classic-groups.ts'
 import { consumerGroupHeartbeat } from '../coordinators/consumer-groups.ts'

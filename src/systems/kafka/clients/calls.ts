@@ -1,7 +1,6 @@
 import { UsageError } from '../../../kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../../kernel/time.ts'
-import type { Connection } from '../../../node/connection.ts'
-import type { Context, NodeId } from '../../../node/context.ts'
+import type { Connection, Context, NodeId } from '../../../node/context.ts'
 import type { Message, Messages } from '../messages.ts'
 import type { PartitionState } from '../metadata.ts'
 import type { KafkaError, Request, Response } from '../requests.ts'

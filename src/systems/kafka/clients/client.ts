@@ -1,4 +1,6 @@
-import { defineNode, type NodeFactory, type NodeParts } from '../../../node/definition.ts'
+import { defineNode } from '../../../node/define-node.ts'
+import type { NodeFactory } from '../../../node/definition.ts'
+import type { NodeParts } from '../../../node/definition-fields.ts'
 import * as is from '../../../options/checks.ts'
 import { invalid } from '../../../options/messages.ts'
 import type { Message } from '../messages.ts'

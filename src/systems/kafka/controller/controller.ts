@@ -1,4 +1,4 @@
-import { defineNode } from '../../../node/definition.ts'
+import { defineNode } from '../../../node/define-node.ts'
 import { emptyLog } from '../log/log.ts'
 import type { Message } from '../messages.ts'
 import type { Settings } from '../options.ts'

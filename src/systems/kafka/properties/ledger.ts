@@ -7,7 +7,7 @@ import {
   type WatchedNodes,
 } from '../../../checkers/property.ts'
 import { formatValue } from '../../../data/format.ts'
-import type { NodeKind } from '../../../node/definition.ts'
+import type { NodeKind } from '../../../node/context.ts'
 import type { KafkaBroker } from '../broker/state.ts'
 import type { KafkaController } from '../controller/state.ts'
 import type { GroupRecord } from '../coordinators/state.ts'

@@ -1,7 +1,8 @@
 import { type Applied, applyOnce } from '../../../problems/sessions.ts'
+import type { Ctx } from './context.ts'
 import { isAfter, lengthOf, type Transaction, transactionAt, type Zxid } from './history.ts'
 import { isSnapshotDue } from './snapshots.ts'
-import type { Ctx, ZabServer } from './state.ts'
+import type { ZabServer } from './state.ts'
 
 /** Delivers what is in the history up to a zxid; a leader answers who asked for it. */
 export function deliver(server: ZabServer, upTo: Zxid, ctx: Ctx): void {

@@ -1,8 +1,9 @@
+import { type Ctx, isQuorum } from './context.ts'
 import { follow } from './following.ts'
 import { lead } from './leading.ts'
 import { count, notificationOf, ownVote, tellAll, votesFor } from './looking.ts'
 import type { Messages, Notification, Vote } from './messages.ts'
-import { type Ctx, isQuorum, type Looking, type ZabServer } from './state.ts'
+import type { Looking, ZabServer } from './state.ts'
 
 export function notification(server: ZabServer, message: Messages['notification'], ctx: Ctx): void {
   const { role } = server

@@ -1,11 +1,12 @@
 import { ms } from '../../../kernel/time.ts'
-import type { Connection } from '../../../node/connection.ts'
+import type { Connection } from '../../../node/context.ts'
+import type { Ctx } from './context.ts'
 import { deliver } from './delivery.ts'
 import { lengthOf, lengthUpTo, type Transaction } from './history.ts'
 import { look } from './looking.ts'
 import type { Messages, Vote } from './messages.ts'
 import { installSnapshot } from './snapshots.ts'
-import type { Ctx, Following, ZabServer } from './state.ts'
+import type { Following, ZabServer } from './state.ts'
 
 /** Follows a leader, which has to bring it up to date in time. */
 export function follow(server: ZabServer, vote: Vote, ctx: Ctx): void {

@@ -1,9 +1,10 @@
 import type { LogRequest } from '../../../problems/replicated-log.ts'
+import { type Ctx, isQuorum } from './context.ts'
 import { deliver } from './delivery.ts'
 import { isAfter, isSameZxid, lastZxidOf, lengthOf, lengthUpTo, type Transaction, zxidAt } from './history.ts'
 import { look } from './looking.ts'
 import type { Messages, Vote } from './messages.ts'
-import { type Ctx, type Hello, isQuorum, type Leading, type Learner, type ZabServer } from './state.ts'
+import type { Hello, Leading, Learner, ZabServer } from './state.ts'
 
 /** Leads, should a majority follow in time. */
 export function lead(server: ZabServer, vote: Vote, early: readonly Hello[], ctx: Ctx): void {

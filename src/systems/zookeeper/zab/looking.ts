@@ -1,7 +1,8 @@
 import { ms } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
+import { type Ctx, isQuorum } from './context.ts'
 import type { Notification, Vote } from './messages.ts'
-import { type Ctx, isQuorum, type Looking, type ZabServer } from './state.ts'
+import type { Looking, ZabServer } from './state.ts'
 
 const patienceMin = ms(200)
 const patienceMax = ms(1_600)

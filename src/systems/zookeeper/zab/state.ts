@@ -1,9 +1,7 @@
-import type { Connection } from '../../../node/connection.ts'
-import type { Caller, Context, NodeId } from '../../../node/context.ts'
+import type { Caller, Connection, NodeId } from '../../../node/context.ts'
 import type { Replica } from '../../../problems/sessions.ts'
 import type { Prefix, Snapshot, Transaction } from './history.ts'
-import type { Vote, ZabMessage } from './messages.ts'
-import type { ZabSettings } from './options.ts'
+import type { Vote } from './messages.ts'
 
 /** A server of Zab. */
 export interface ZabServer {
@@ -84,13 +82,4 @@ export interface Learner extends Hello {
   sent: number | null
   /** How much of the leader's history it has acknowledged; `null` until it has acknowledged NEWLEADER. */
   acknowledged: number | null
-}
-
-export type Timeout = 'tellAgain' | 'decide' | 'limit' | 'ping' | 'write' | 'snapshot'
-
-export type Ctx = Context<ZabMessage, ZabSettings, Timeout>
-
-/** Whether so many servers are a majority of the ensemble. */
-export function isQuorum(count: number, { peers }: Ctx): boolean {
-  return 2 * count > peers.length + 1
 }

@@ -1,6 +1,7 @@
+import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
-import { defineNode } from '../../../node/definition.ts'
 import { newReplica } from '../../../problems/sessions.ts'
+import type { Ctx, Timeout } from './context.ts'
 import { decide, notification } from './election.ts'
 import {
   asFollower,
@@ -22,7 +23,7 @@ import { look, tellAgain } from './looking.ts'
 import type { Messages, ZabMessage } from './messages.ts'
 import { type ZabOptions, type ZabSettings, zabSettings } from './options.ts'
 import { loadSnapshot, takeSnapshot } from './snapshots.ts'
-import type { Ctx, Timeout, ZabServer } from './state.ts'
+import type { ZabServer } from './state.ts'
 
 const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
   initial: ({ machine }, self) => ({

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Violation } from '../../src/simulation/judge.ts'
-import { withMessageLater } from '../../src/simulation/later-message.ts'
+import { type Violation, withMessageLater } from '../../src/simulation/violation.ts'
 
 it('a violation finds out what it says when that is read, and once', () => {
   let times = 0

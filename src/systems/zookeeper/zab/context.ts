@@ -1,0 +1,12 @@
+import type { Context } from '../../../node/context.ts'
+import type { ZabMessage } from './messages.ts'
+import type { ZabSettings } from './options.ts'
+
+export type Timeout = 'tellAgain' | 'decide' | 'limit' | 'ping' | 'write' | 'snapshot'
+
+export type Ctx = Context<ZabMessage, ZabSettings, Timeout>
+
+/** Whether so many servers are a majority of the ensemble. */
+export function isQuorum(count: number, { peers }: Ctx): boolean {
+  return 2 * count > peers.length + 1
+}
