@@ -1,7 +1,7 @@
 import { contains, type Epoch, type KeySpan } from './routes.ts'
 
 /** The fields of a range that decide whether it serves a key. */
-interface ServingRange extends KeySpan {
+export interface ServingRange extends KeySpan {
   readonly version: number
   readonly merging: object | null
   readonly isOver: boolean
