@@ -6,7 +6,7 @@ import { useStudio } from './studio-context.ts'
 export function Help() {
   const studio = useStudio()
   const dialog = useRef<HTMLDialogElement>(null)
-  const isOpen = studio.helpIsOpen.value
+  const isOpen = studio.display.helpIsOpen.value
   useEffect(() => {
     if (isOpen) dialog.current?.showModal()
     else dialog.current?.close()
@@ -16,7 +16,7 @@ export function Help() {
       ref={dialog}
       aria-label="Keys"
       onClose={() => {
-        studio.helpIsOpen.value = false
+        studio.display.helpIsOpen.value = false
       }}
     >
       <h2>Keys</h2>

@@ -1,7 +1,8 @@
 import { effect } from '@preact/signals'
 import { equal } from '../data/equal.ts'
 import { addressOf, isSamePlace, parseAddress } from './address.ts'
-import { type Panel, panels, type Studio } from './studio.ts'
+import { type Panel, panels } from './display-options.ts'
+import type { Studio } from './studio.ts'
 
 /** How long the page must rest before its address follows, ms of real time. */
 const rest = 150
@@ -10,19 +11,19 @@ const looked = 1_000
 
 /** The address of what one sees. */
 export function addressNow(studio: Studio): string {
-  const { from, to } = studio.view.value
+  const { from, to } = studio.viewport.view.value
   return addressOf({
     event: studio.cursor.value,
-    panel: studio.panel.value,
-    axis: studio.axisKind.value,
+    panel: studio.display.panel.value,
+    axis: studio.viewport.axisKind.value,
     view: [from, to],
-    cone: studio.showsCone.value,
+    cone: studio.display.showsCone.value,
     find: studio.query.value,
-    lanes: studio.arrangement.value.first,
-    hidden: [...studio.arrangement.value.hidden],
-    isLarge: studio.isLarge.value,
-    changes: studio.changes.value,
-    run: studio.looksAtBranch.value ? 'branch' : 'original',
+    lanes: studio.display.arrangement.value.first,
+    hidden: [...studio.display.arrangement.value.hidden],
+    isLarge: studio.display.isLarge.value,
+    changes: studio.runs.changes.value,
+    run: studio.runs.looksAtBranch.value ? 'branch' : 'original',
   })
 }
 
@@ -66,16 +67,17 @@ export function keepAddress(studio: Studio): () => void {
     if (hash === '') return
     const address = parseAddress(hash)
     const { event, panel, axis = 'time', view, cone = false, changes = [], run, find = '' } = address
-    const isSame = equal(changes, studio.changes.value)
-    if (!isSame || (run === 'branch') !== studio.looksAtBranch.value) studio.become(changes, run === 'branch')
-    if (studio.axisKind.value !== axis) studio.switchAxis()
-    if (view) studio.setView(...view)
+    const isSame = equal(changes, studio.runs.changes.value)
+    if (!isSame || (run === 'branch') !== studio.runs.looksAtBranch.value)
+      studio.become(changes, run === 'branch')
+    if (studio.viewport.axisKind.value !== axis) studio.viewport.switchAxis()
+    if (view) studio.viewport.setView(...view)
     if (event !== undefined) studio.go(event)
-    studio.panel.value = isPanel(panel) ? panel : 'cluster'
-    studio.showsCone.value = cone
+    studio.display.panel.value = isPanel(panel) ? panel : 'cluster'
+    studio.display.showsCone.value = cone
     studio.query.value = find
-    studio.arrangement.value = { first: address.lanes ?? [], hidden: new Set(address.hidden) }
-    studio.isLarge.value = address.isLarge ?? false
+    studio.display.arrangement.value = { first: address.lanes ?? [], hidden: new Set(address.hidden) }
+    studio.display.isLarge.value = address.isLarge ?? false
   }
 }
 

@@ -1,8 +1,9 @@
 import { copyAddress } from './copying.ts'
 import { hideLane, moveLane, shiftLane, showAllLanes } from './diagram/arranging.ts'
+import { panels, panelTitles } from './display-options.ts'
 import { nextStop, type Stop } from './navigation.ts'
 import { pointAtCursor } from './panels/offer-menu.tsx'
-import { panels, panelTitles, type Studio } from './studio.ts'
+import type { Studio } from './studio.ts'
 
 /** A key, and what it does. */
 export interface KeyBinding {
@@ -17,13 +18,15 @@ export interface KeyBinding {
 const go =
   (stop: Stop, direction: 1 | -1) =>
   (studio: Studio): void =>
-    studio.go(nextStop(studio.run.value.timeline, studio.cursor.value, stop, direction, studio.folded.value))
+    studio.go(
+      nextStop(studio.run.value.timeline, studio.cursor.value, stop, direction, studio.display.folded.value),
+    )
 
 const change =
   (direction: 1 | -1) =>
   (studio: Studio): void => {
     const cursor = studio.cursor.value
-    const entries = studio.changesOfField.value.map(({ entry }) => entry)
+    const entries = studio.colours.changesOfField.value.map(({ entry }) => entry)
     const next =
       direction > 0 ? entries.find((entry) => entry > cursor) : entries.findLast((entry) => entry < cursor)
     if (next !== undefined) studio.go(next)
@@ -39,8 +42,8 @@ const step =
 const pan =
   (share: number) =>
   (studio: Studio): void => {
-    const { from, to } = studio.view.value
-    studio.setView(from + share * (to - from), to + share * (to - from))
+    const { from, to } = studio.viewport.view.value
+    studio.viewport.setView(from + share * (to - from), to + share * (to - from))
   }
 
 /** Does something to the lane of the node at which one looks. */
@@ -100,7 +103,7 @@ export const keyBindings: readonly KeyBinding[] = [
     shown: 'L',
     does: 'light cones of the chosen event on and off',
     run: (studio) => {
-      studio.showsCone.value = !studio.showsCone.value
+      studio.display.showsCone.value = !studio.display.showsCone.value
     },
   },
   {
@@ -108,8 +111,8 @@ export const keyBindings: readonly KeyBinding[] = [
     shown: 'H',
     does: 'hide and show what is outside the light cones',
     run: (studio) => {
-      studio.hidesOutside.value = !studio.hidesOutside.value
-      if (studio.hidesOutside.value) studio.showsCone.value = true
+      studio.display.hidesOutside.value = !studio.display.hidesOutside.value
+      if (studio.display.hidesOutside.value) studio.display.showsCone.value = true
     },
   },
   {
@@ -118,12 +121,12 @@ export const keyBindings: readonly KeyBinding[] = [
     does: 'compare states with this moment, and stop comparing',
     run: (studio) => {
       studio.comparedTo.value = studio.comparedTo.value === null ? studio.cursor.value : null
-      studio.panel.value = 'state'
+      studio.display.panel.value = 'state'
     },
   },
-  { keys: ['+', '='], shown: '+', does: 'zoom in', run: (studio) => studio.zoomBy(2) },
-  { keys: ['-'], shown: '−', does: 'zoom out', run: (studio) => studio.zoomBy(0.5) },
-  { keys: ['0'], shown: '0', does: 'show the whole run', run: (studio) => studio.fit() },
+  { keys: ['+', '='], shown: '+', does: 'zoom in', run: (studio) => studio.viewport.zoomBy(2) },
+  { keys: ['-'], shown: '−', does: 'zoom out', run: (studio) => studio.viewport.zoomBy(0.5) },
+  { keys: ['0'], shown: '0', does: 'show the whole run', run: (studio) => studio.viewport.fit() },
   { keys: ['['], shown: '[', does: 'move the view to the left', run: pan(-0.4) },
   { keys: [']'], shown: ']', does: 'move the view to the right', run: pan(0.4) },
   {
@@ -141,7 +144,7 @@ export const keyBindings: readonly KeyBinding[] = [
     shown: 'B',
     does: 'big letters, for a projector',
     run: (studio) => {
-      studio.isLarge.value = !studio.isLarge.value
+      studio.display.isLarge.value = !studio.display.isLarge.value
     },
   },
   {
@@ -149,16 +152,21 @@ export const keyBindings: readonly KeyBinding[] = [
     shown: 'K',
     does: 'the legend: all that is drawn',
     run: (studio) => {
-      studio.showsLegend.value = !studio.showsLegend.value
+      studio.display.showsLegend.value = !studio.display.showsLegend.value
     },
   },
-  { keys: ['o'], shown: 'O', does: 'time to scale, or event by event', run: (studio) => studio.switchAxis() },
+  {
+    keys: ['o'],
+    shown: 'O',
+    does: 'time to scale, or event by event',
+    run: (studio) => studio.viewport.switchAxis(),
+  },
   ...panels.map((panel, index) => ({
     keys: [String(index + 1)],
     shown: String(index + 1),
     does: `the panel “${panelTitles[panel]}”`,
     run: (studio: Studio) => {
-      studio.panel.value = panel
+      studio.display.panel.value = panel
     },
   })),
   {
@@ -172,7 +180,7 @@ export const keyBindings: readonly KeyBinding[] = [
     shown: '/',
     does: 'search the events; Enter or ↓ leads to the next, Shift+Enter or ↑ to the one before',
     run: (studio) => {
-      studio.panel.value = 'events'
+      studio.display.panel.value = 'events'
       studio.isSearching.value = true
     },
   },
@@ -191,7 +199,7 @@ export const keyBindings: readonly KeyBinding[] = [
     shown: '?',
     does: 'this list',
     run: (studio) => {
-      studio.helpIsOpen.value = !studio.helpIsOpen.value
+      studio.display.helpIsOpen.value = !studio.display.helpIsOpen.value
     },
   },
 ]
@@ -200,7 +208,7 @@ export const keyBindings: readonly KeyBinding[] = [
 export function listenToKeys(studio: Studio): () => void {
   const onKey = (event: KeyboardEvent) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return
-    if (studio.helpIsOpen.value && event.key !== '?') return
+    if (studio.display.helpIsOpen.value && event.key !== '?') return
     if (needsKey(event.target, event.key)) return
     const binding = keyBindings.find(({ keys }) => keys.includes(event.key))
     if (!binding) return

@@ -7,17 +7,17 @@ import { useStudio } from './studio-context.ts'
 /** What was changed, in what the run came out otherwise for it, and which of the two one looks at. */
 export function OtherFuture() {
   const studio = useStudio()
-  const branch = studio.branch.value
+  const branch = studio.runs.branch.value
   if (branch === null) return null
-  const changes = studio.changes.value
+  const changes = studio.runs.changes.value
   const own = changes.filter(({ type }) => type !== 'shrunk')
-  const basis = studio.basis.value.recording
+  const basis = studio.runs.basis.value.recording
   return (
     <section class="other-future" aria-label="The other future">
       <RunSwitch />
       {own.length > 0 && (
         <p role="status">
-          What if {own.map((change) => describeChange(change, studio.begunPlan, basis)).join('; ')}?{' '}
+          What if {own.map((change) => describeChange(change, studio.runs.begunPlan, basis)).join('; ')}?{' '}
           {'problem' in branch ? (
             <b class="violated">{branch.problem}</b>
           ) : (
@@ -38,12 +38,12 @@ export function OtherFuture() {
 
 function Difference({ branch }: { branch: ShownRun }) {
   const studio = useStudio()
-  const parting = studio.parting.value
+  const parting = studio.runs.parting.value
   if (parting === null) return <b>It is the same run, to the last event.</b>
-  const marked = (run: ShownRun) => ({ run, marks: studio.marks.value.get(run) ?? null })
+  const marked = (run: ShownRun) => ({ run, marks: studio.colours.marks.value.get(run) ?? null })
   const { times } = branch.timeline
   const at = times[Math.min(parting, times.length - 1)]!
-  const [first, ...more] = differenceInWords(marked(branch), marked(studio.basis.value), at)
+  const [first, ...more] = differenceInWords(marked(branch), marked(studio.runs.basis.value), at)
   return (
     <>
       <b class={branch.recording.verdict}>{first}</b> {more.join(' ')}

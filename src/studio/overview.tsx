@@ -72,8 +72,8 @@ export function Overview() {
   })
   const { end } = studio.run.value.timeline
   const share = (position: number) =>
-    `${Math.max(0, Math.min(1, studio.axis.value.timeAt(position) / end)) * 100}%`
-  const { from, to } = studio.view.value
+    `${Math.max(0, Math.min(1, studio.viewport.axis.value.timeAt(position) / end)) * 100}%`
+  const { from, to } = studio.viewport.view.value
   const left = share(from)
   const goTo = (event: PointerEvent) => {
     const box = canvas.current!.getBoundingClientRect()

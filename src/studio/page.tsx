@@ -23,7 +23,7 @@ export function Page({ studio }: { studio: Studio }) {
     }
   }, [studio])
   useSignalEffect(() => {
-    document.documentElement.dataset.size = studio.isLarge.value ? 'large' : 'usual'
+    document.documentElement.dataset.size = studio.display.isLarge.value ? 'large' : 'usual'
   })
   return (
     <StudioContext.Provider value={studio}>

@@ -17,7 +17,7 @@ export function playAlong(studio: Studio): () => void {
     if (!studio.isPlaying.value) return
     const { timeline } = studio.run.peek()
     if (studio.cursor.peek() >= timeline.length - 1) studio.cursor.value = 0
-    let next = nextMoment(timeline, studio.cursor.peek(), studio.folded.peek())
+    let next = nextMoment(timeline, studio.cursor.peek(), studio.display.folded.peek())
     let begun = performance.now()
     const tick = (now: number) => {
       const spent = (now - begun) * studio.speed.peek()
@@ -31,7 +31,7 @@ export function playAlong(studio: Studio): () => void {
         follow(studio)
         if (spent < beat) return
         begun = now
-        next = nextMoment(timeline, next, studio.folded.peek())
+        next = nextMoment(timeline, next, studio.display.folded.peek())
         if (next === studio.cursor.peek()) studio.isPlaying.value = false
       })
       if (studio.isPlaying.peek()) frame = requestAnimationFrame(tick)
@@ -46,9 +46,9 @@ export function playAlong(studio: Studio): () => void {
 
 /** Keeps the playhead in view, with more room before it than behind. */
 function follow(studio: Studio): void {
-  const { from, to } = studio.view.peek()
+  const { from, to } = studio.viewport.view.peek()
   const width = to - from
-  const position = studio.axis.peek().ofTime(studio.playhead.peek())
+  const position = studio.viewport.axis.peek().ofTime(studio.playhead.peek())
   if (position > to - width / 6 || position < from)
-    studio.setView(position - (width * 5) / 6, position + width / 6)
+    studio.viewport.setView(position - (width * 5) / 6, position + width / 6)
 }

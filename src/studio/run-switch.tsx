@@ -4,11 +4,11 @@ import { useStudio } from './studio-context.ts'
 /** Chooses between the original run and the branch. */
 export function RunSwitch() {
   const studio = useStudio()
-  const branch = studio.branch.value
+  const branch = studio.runs.branch.value
   if (branch === null) return null
   return (
     <div class="run-switch" role="radiogroup" aria-label="Which run">
-      <Choice run={studio.basis.value} isBranch={false} />
+      <Choice run={studio.runs.basis.value} isBranch={false} />
       {'run' in branch && <Choice run={branch.run} isBranch />}
     </div>
   )

@@ -4,7 +4,7 @@ import { useStudio } from './studio-context.ts'
 /** What went wrong in one sentence, and the steps that led there, to be walked through. */
 export function Tale() {
   const studio = useStudio()
-  const [violation] = studio.original.recording.violations
+  const [violation] = studio.runs.original.recording.violations
   if (violation === undefined) return null
   const { steps } = studio
   const at = studio.stepOfTale.value

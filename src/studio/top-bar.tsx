@@ -44,9 +44,9 @@ export function TopBar() {
           type="button"
           title="Big letters, for a projector (B)"
           aria-label="Big letters"
-          aria-pressed={studio.isLarge.value}
+          aria-pressed={studio.display.isLarge.value}
           onClick={() => {
-            studio.isLarge.value = !studio.isLarge.value
+            studio.display.isLarge.value = !studio.display.isLarge.value
           }}
         >
           A
@@ -55,7 +55,7 @@ export function TopBar() {
           type="button"
           title="Keys (?)"
           onClick={() => {
-            studio.helpIsOpen.value = true
+            studio.display.helpIsOpen.value = true
           }}
         >
           ?
@@ -71,7 +71,7 @@ function Reproduced() {
   const studio = useStudio()
   const own = studio.ownHash.value
   if (own === null) return null
-  if (own === studio.original.recording.hash)
+  if (own === studio.runs.original.recording.hash)
     return (
       <span class="reproduced" title="This browser has run it again and come to the same hash">
         ✓ run again here

@@ -14,7 +14,7 @@ export function Transport() {
   const cursor = studio.cursor.value
   const event = timeline.event(cursor)
   const to = (stop: Stop, direction: 1 | -1) => () =>
-    studio.go(nextStop(timeline, cursor, stop, direction, studio.folded.value))
+    studio.go(nextStop(timeline, cursor, stop, direction, studio.display.folded.value))
   const isPlaying = studio.isPlaying.value
   return (
     <section class="transport" aria-label="Time">
@@ -88,22 +88,32 @@ export function Transport() {
           </small>
         </output>
         <span class="zooms">
-          <button type="button" title="Zoom out (−)" aria-label="Zoom out" onClick={() => studio.zoomBy(0.5)}>
+          <button
+            type="button"
+            title="Zoom out (−)"
+            aria-label="Zoom out"
+            onClick={() => studio.viewport.zoomBy(0.5)}
+          >
             −
           </button>
-          <button type="button" title="Zoom in (+)" aria-label="Zoom in" onClick={() => studio.zoomBy(2)}>
+          <button
+            type="button"
+            title="Zoom in (+)"
+            aria-label="Zoom in"
+            onClick={() => studio.viewport.zoomBy(2)}
+          >
             +
           </button>
-          <button type="button" title="Show the whole run (0)" onClick={() => studio.fit()}>
+          <button type="button" title="Show the whole run (0)" onClick={() => studio.viewport.fit()}>
             All
           </button>
           <button
             type="button"
             title="Draw time to scale, or give every event the same room (O)"
-            aria-pressed={studio.axisKind.value === 'order'}
-            onClick={() => studio.switchAxis()}
+            aria-pressed={studio.viewport.axisKind.value === 'order'}
+            onClick={() => studio.viewport.switchAxis()}
           >
-            {studio.axisKind.value === 'time' ? 'to scale' : 'event by event'}
+            {studio.viewport.axisKind.value === 'time' ? 'to scale' : 'event by event'}
           </button>
         </span>
       </div>

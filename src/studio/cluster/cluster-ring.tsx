@@ -15,13 +15,15 @@ export function ClusterRing() {
   const { nodes } = recording
   const now = studio.playhead.value
   const moment = studio.moment.value
-  const marks = studio.marks.value.get(studio.run.value)
+  const marks = studio.colours.marks.value.get(studio.run.value)
   const places = placesOf(nodes, width, height)
-  const colourOf = (flight: Flight) => `var(--hue-${studio.hues.value.ofFlight(flight)})`
+  const colourOf = (flight: Flight) => `var(--hue-${studio.colours.hues.value.ofFlight(flight)})`
   const current = bands.filter(({ from, to }) => from <= now && to > now)
   const cut = current.filter(({ kind }) => kind === 'cut').map(minorityOf)
   const here = timeline.nodeOf[studio.cursor.value]
-  const airborne = flightIndex.at(now).filter(({ message }) => !studio.hiddenTypes.value.has(message.type))
+  const airborne = flightIndex
+    .at(now)
+    .filter(({ message }) => !studio.display.hiddenTypes.value.has(message.type))
   const drawn = onTheirWay(airborne, places, now)
   return (
     <figure class="cluster-ring">

@@ -18,7 +18,7 @@ export function Diagram() {
     const dark = matchMedia('(prefers-color-scheme: dark)')
     dark.addEventListener('change', read)
     // Where there is little room, the picture comes first.
-    studio.showsLegend.value = matchMedia('(min-width: 700px) and (min-height: 800px)').matches
+    studio.display.showsLegend.value = matchMedia('(min-width: 700px) and (min-height: 800px)').matches
     const themes = new MutationObserver(read)
     themes.observe(document.documentElement, {
       attributes: true,
@@ -30,13 +30,13 @@ export function Diagram() {
     }
   }, [])
   useSignalEffect(() => {
-    if (studio.isLarge.value) studio.showsLegend.value = false
+    if (studio.display.isLarge.value) studio.display.showsLegend.value = false
   })
-  const branch = studio.branch.value
+  const branch = studio.runs.branch.value
   const branched = branch !== null && 'run' in branch ? branch.run : null
   return (
     <section ref={section} class="diagram" aria-label="Space–time diagram">
-      <Track key="original" run={studio.basis.value} colours={colours} />
+      <Track key="original" run={studio.runs.basis.value} colours={colours} />
       {branched && <Track key="branch" run={branched} colours={colours} />}
       <Legend colours={colours} />
     </section>

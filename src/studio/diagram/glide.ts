@@ -9,10 +9,10 @@ let frame = 0
 export function glideTo(studio: Studio, from: number, to: number): void {
   cancelAnimationFrame(frame)
   if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
-    studio.setView(from, to)
+    studio.viewport.setView(from, to)
     return
   }
-  const start = studio.view.peek()
+  const start = studio.viewport.view.peek()
   const begun = performance.now()
   const step = (now: number) => {
     const share = Math.min(1, Math.max(0, (now - begun) / takes))
@@ -22,7 +22,7 @@ export function glideTo(studio: Studio, from: number, to: number): void {
     const width = before * (after / before) ** eased
     const moved = before === after ? eased : (before - width) / (before - after)
     const centre = (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * moved
-    studio.setView(centre - width / 2, centre + width / 2)
+    studio.viewport.setView(centre - width / 2, centre + width / 2)
     if (share < 1) frame = requestAnimationFrame(step)
   }
   frame = requestAnimationFrame(step)

@@ -20,7 +20,7 @@ export function LaneNames({
   const list = useRef<HTMLUListElement>(null)
   const dragged = useRef<{ id: string; from: number; moves: boolean } | null>(null)
   const { nodes } = run.recording
-  const marks = studio.marksFor(run)
+  const marks = studio.colours.marksFor(run)
   const { y, height, order, pitch, headroom } = lanes.value
   const hidden = nodes.length - order.length
   const drag = (event: PointerEvent) => {

@@ -10,16 +10,17 @@ const mostEpochs = 12
 export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> }) {
   const studio = useStudio()
   if (colours.value === null) return null
-  const hues = studio.hues.value
+  const hues = studio.colours.hues.value
   const run = studio.run.value
-  const leads = studio.marks.value.get(run)?.some((marks) => marks.some(({ strong }) => strong)) ?? false
+  const leads =
+    studio.colours.marks.value.get(run)?.some((marks) => marks.some(({ strong }) => strong)) ?? false
   const epochs = hues.by === 'epoch' ? [...hues.of] : []
   return (
     <details
       class="legend"
-      open={studio.showsLegend.value}
+      open={studio.display.showsLegend.value}
       onToggle={(event) => {
-        studio.showsLegend.value = event.currentTarget.open
+        studio.display.showsLegend.value = event.currentTarget.open
       }}
     >
       <summary title="What is drawn, and hide and show messages (K)">Legend</summary>
@@ -64,16 +65,16 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
 /** Each can be hidden. */
 function Types() {
   const studio = useStudio()
-  const { by, of } = studio.hues.value
-  const hidden = studio.hiddenTypes.value
+  const { by, of } = studio.colours.hues.value
+  const hidden = studio.display.hiddenTypes.value
   const toggle = (type: string) => {
     const next = new Set(hidden)
     if (!next.delete(type)) next.add(type)
-    studio.hiddenTypes.value = next
+    studio.display.hiddenTypes.value = next
   }
   return (
     <fieldset class="types" aria-label="Types of message">
-      {studio.types.value.map((type) => (
+      {studio.colours.types.value.map((type) => (
         <button
           key={type}
           type="button"

@@ -34,9 +34,9 @@ export function Overlay({
   const isBetween = studio.isPlaying.value || !isHere
   const x = isBetween ? xOfTime(scene, studio.playhead.value) : xOfEntry(scene, cursor)
   const node = isBetween ? -1 : run.timeline.nodeOf[cursor]!
-  const chosen = isHere ? studio.flightEndingAt(cursor) : null
-  const sent = isHere ? studio.flightsFrom(cursor) : []
-  const parting = studio.parting.value
+  const chosen = isHere ? studio.runs.flightEndingAt(cursor) : null
+  const sent = isHere ? studio.runs.flightsFrom(cursor) : []
+  const parting = studio.runs.parting.value
   const found = hovered.value
   return (
     <>

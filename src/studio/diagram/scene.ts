@@ -3,7 +3,7 @@ import type { Folding } from '../model/folds.ts'
 import type { Mark } from '../model/marks.ts'
 import type { Flight } from '../model/messages.ts'
 import type { ShownRun } from '../model/shown-run.ts'
-import type { View } from '../studio.ts'
+import type { View } from '../viewport.ts'
 import type { Colours } from './colours.ts'
 import type { Lanes } from './lanes.ts'
 

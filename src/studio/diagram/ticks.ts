@@ -1,6 +1,6 @@
 import { formatTime } from '../../kernel/time.ts'
 import type { Axis } from '../model/axis.ts'
-import type { View } from '../studio.ts'
+import type { View } from '../viewport.ts'
 
 export interface Tick {
   readonly at: number

@@ -26,13 +26,15 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
   const hovered = useSignal<Found | null>(null)
   const isMain = useComputed(() => studio.run.value === shown.value)
   const axis = useComputed(() =>
-    isMain.value ? studio.axis.value : new Axis(shown.value.timeline, studio.axisKind.value),
+    isMain.value
+      ? studio.viewport.axis.value
+      : new Axis(shown.value.timeline, studio.viewport.axisKind.value),
   )
   /** What is in view, in units of this run's own axis. */
   const view = useComputed(() => {
-    const { from, to } = studio.view.value
-    if (isMain.value || studio.axisKind.value === 'time') return { from, to }
-    const ofTime = (position: number) => axis.value.ofTime(studio.axis.value.timeAt(position))
+    const { from, to } = studio.viewport.view.value
+    if (isMain.value || studio.viewport.axisKind.value === 'time') return { from, to }
+    const ofTime = (position: number) => axis.value.ofTime(studio.viewport.axis.value.timeAt(position))
     return { from: ofTime(from), to: Math.max(ofTime(to), ofTime(from) + 1) }
   })
   const zoom = useComputed(() => colours.value?.zoom ?? 1)
@@ -41,7 +43,7 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
     lanesOf(
       shown.value.recording.nodes,
       size.value.height / zoom.value,
-      studio.arrangement.value,
+      studio.display.arrangement.value,
       shown.value.bands,
     ),
   )
@@ -54,7 +56,9 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
     const { timeline, flights } = shown.value
     const drawn = flights.filter(
       ({ message, from, to }) =>
-        !studio.hiddenTypes.value.has(message.type) && lanes.value.isShown(from) && lanes.value.isShown(to),
+        !studio.display.hiddenTypes.value.has(message.type) &&
+        lanes.value.isShown(from) &&
+        lanes.value.isShown(to),
     )
     return foldFlights(timeline, axis.value, drawn, scale.value)
   })
@@ -69,11 +73,11 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
       width: width.value,
       colours: colours.value,
       cone: isMain.value ? studio.cone.value : null,
-      hidesOutside: studio.hidesOutside.value,
-      hiddenTypes: studio.hiddenTypes.value,
-      colourOf: (flight) => hues[studio.hues.value.ofFlight(flight)]!,
+      hidesOutside: studio.display.hidesOutside.value,
+      hiddenTypes: studio.display.hiddenTypes.value,
+      colourOf: (flight) => hues[studio.colours.hues.value.ofFlight(flight)]!,
       folding: folding.value,
-      marks: studio.marksFor(shown.value),
+      marks: studio.colours.marksFor(shown.value),
     }
   })
 
@@ -103,7 +107,7 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
   })
 
   useSignalEffect(() => {
-    if (isMain.value) studio.folded.value = folding.value.entries
+    if (isMain.value) studio.display.folded.value = folding.value.entries
   })
 
   useSignalEffect(() => {
@@ -130,7 +134,7 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
   const choose = (event: MouseEvent) => {
     const found = foundBy(event)
     hovered.value = null
-    if (!isMain.value) studio.lookAt(shown.value !== studio.basis.value)
+    if (!isMain.value) studio.lookAt(shown.value !== studio.runs.basis.value)
     const { left, top } = canvas.current!.getBoundingClientRect()
     const [x, y] = [event.clientX - left, event.clientY - top]
     if (found?.type === 'fold') return open(found.fold, x)
@@ -170,7 +174,7 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
           <Overlay scene={scene} hovered={hovered} isMain={isMain} />
         </div>
       </div>
-      {studio.branch.value !== null && <span class="track-name">{run.name}</span>}
+      {studio.runs.branch.value !== null && <span class="track-name">{run.name}</span>}
     </div>
   )
 }

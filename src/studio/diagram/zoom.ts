@@ -25,17 +25,17 @@ export function useZoom(
       )
       .on('zoom', ({ transform }: D3ZoomEvent<HTMLElement, unknown>) => {
         if (isOurs) return
-        const { end } = studio.axis.value
+        const { end } = studio.viewport.axis.value
         const [width, whole] = [size.value.width, end * (1 + 2 * margin)]
         const from = (-transform.x / transform.k / width) * whole - end * margin
-        studio.setView(from, from + whole / transform.k)
+        studio.viewport.setView(from, from + whole / transform.k)
       })
     selection.call(behaviour).on('dblclick.zoom', null)
-    const stop = studio.view.subscribe(follow)
+    const stop = studio.viewport.view.subscribe(follow)
     const stopSize = size.subscribe(follow)
     function follow(): void {
-      const { from, to } = studio.view.peek()
-      const { end, kind } = studio.axis.peek()
+      const { from, to } = studio.viewport.view.peek()
+      const { end, kind } = studio.viewport.axis.peek()
       const width = size.peek().width
       if (width === 0) return
       const whole = end * (1 + 2 * margin)

@@ -8,20 +8,20 @@ import { useStudio } from '../studio-context.ts'
 /** What was changed, what came of it, and where the two runs part. */
 export function BranchSummary() {
   const studio = useStudio()
-  const changes = studio.changes.value
-  const branch = studio.branch.value
+  const changes = studio.runs.changes.value
+  const branch = studio.runs.branch.value
   if (changes.length === 0) return null
   return (
     <section class="branch-summary" aria-label="The branch">
       <ol>
         {changes.map((change, index) => (
           <li key={serialize(change)}>
-            <span>{describeChange(change, studio.begunPlan, studio.basis.value.recording)}</span>
+            <span>{describeChange(change, studio.runs.begunPlan, studio.runs.basis.value.recording)}</span>
             <button
               type="button"
               aria-label="Take this change back"
               title="Take this change back"
-              onClick={() => studio.become(changes.toSpliced(index, 1), studio.looksAtBranch.value)}
+              onClick={() => studio.become(changes.toSpliced(index, 1), studio.runs.looksAtBranch.value)}
             >
               ✕
             </button>
@@ -40,10 +40,10 @@ export function BranchSummary() {
 
 function Outcome() {
   const studio = useStudio()
-  const branch = studio.branch.value
+  const branch = studio.runs.branch.value
   if (branch === null || !('run' in branch)) return null
   const { recording, timeline } = branch.run
-  const parting = studio.parting.value
+  const parting = studio.runs.parting.value
   const copyPlan = () => copy(studio, serialize(recording.plan), 'The plan is copied, as JSON.')
   return (
     <>

@@ -17,7 +17,7 @@ export function EventTable() {
   const scrolled = useSignal({ top: 0, height: 600 })
   const rows = useComputed(() => {
     const { timeline } = studio.run.value
-    const cone = studio.hidesOutside.value ? studio.cone.value : null
+    const cone = studio.display.hidesOutside.value ? studio.cone.value : null
     const found = studio.found.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
     return cone === null ? found : found.filter((entry) => cone[entry] !== 0)
   })

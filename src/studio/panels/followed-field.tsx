@@ -9,10 +9,10 @@ const around = 4
 /** The field that one follows: what it was, is and will be. */
 export function FollowedField() {
   const studio = useStudio()
-  const followed = studio.followed.value
+  const followed = studio.colours.followed.value
   if (followed === null) return null
   const { recording, timeline } = studio.run.value
-  const changes = studio.changesOfField.value
+  const changes = studio.colours.changesOfField.value
   const cursor = studio.cursor.value
   const now = changes.findLastIndex(({ entry }) => entry <= cursor)
   const first = Math.max(0, now - around)
@@ -26,7 +26,7 @@ export function FollowedField() {
         <button
           type="button"
           onClick={() => {
-            studio.followed.value = null
+            studio.colours.followed.value = null
           }}
         >
           Stop following

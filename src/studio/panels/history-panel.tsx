@@ -8,7 +8,7 @@ export function HistoryPanel() {
   const studio = useStudio()
   const { recording, operations } = studio.run.value
   const { pictures } = recording
-  const { property, part } = studio.picture.value
+  const { property, part } = studio.display.picture.value
   const shown = pictures[property]?.picture
   const counts = { ok: 0, failed: 0, indeterminate: 0 }
   for (const { outcome } of recording.history) counts[outcome]++
@@ -27,7 +27,7 @@ export function HistoryPanel() {
               type="button"
               aria-pressed={index === property}
               onClick={() => {
-                studio.picture.value = { property: index, part: 0 }
+                studio.display.picture.value = { property: index, part: 0 }
               }}
             >
               {name}
@@ -56,7 +56,7 @@ export function HistoryPanel() {
 /** Chooses an object, or a cycle, if there are several. */
 function PartChoice({ picture }: { picture: HistoryPicture }) {
   const studio = useStudio()
-  const { property, part } = studio.picture.value
+  const { property, part } = studio.display.picture.value
   const names = [
     ...picture.linearizations.map(({ object }) => object || 'the object'),
     ...picture.cycles.map(({ name }, index) => `${name} (${index + 1})`),
@@ -70,7 +70,7 @@ function PartChoice({ picture }: { picture: HistoryPicture }) {
           type="button"
           aria-pressed={index === part}
           onClick={() => {
-            studio.picture.value = { property, part: index }
+            studio.display.picture.value = { property, part: index }
           }}
         >
           {name}

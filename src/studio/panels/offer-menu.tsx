@@ -36,7 +36,7 @@ export function OfferMenu() {
   const run = studio.run.value
   const at = timeOf(run, what)
   const isLive = studio.carried.live !== null
-  const offers = isLive ? offersAt(run, what, studio.begunPlan) : []
+  const offers = isLive ? offersAt(run, what, studio.runs.begunPlan) : []
   const close = () => {
     studio.pointed.value = null
   }
@@ -85,7 +85,7 @@ export function OfferMenu() {
         <button
           type="button"
           onClick={() => {
-            studio.showsCone.value = true
+            studio.display.showsCone.value = true
             close()
           }}
         >
@@ -94,7 +94,7 @@ export function OfferMenu() {
         <button
           type="button"
           onClick={() => {
-            studio.panel.value = 'state'
+            studio.display.panel.value = 'state'
             close()
           }}
         >

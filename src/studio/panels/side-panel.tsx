@@ -1,6 +1,6 @@
 import type { ComponentType } from 'preact'
 import { ClusterPanel } from '../cluster/cluster-panel.tsx'
-import { type Panel, panels, panelTitles } from '../studio.ts'
+import { type Panel, panels, panelTitles } from '../display-options.ts'
 import { useStudio } from '../studio-context.ts'
 import { EventTable } from './event-table.tsx'
 import { HistoryPanel } from './history-panel.tsx'
@@ -20,7 +20,7 @@ const contents: Readonly<Record<Panel, ComponentType>> = {
 /** What stands beside the diagram: one panel of several. */
 export function SidePanel() {
   const studio = useStudio()
-  const shown = studio.panel.value
+  const shown = studio.display.panel.value
   const Content = contents[shown]
   return (
     <aside class="side" aria-label="Details">
@@ -34,7 +34,7 @@ export function SidePanel() {
             aria-selected={panel === shown}
             aria-controls="panel"
             onClick={() => {
-              studio.panel.value = panel
+              studio.display.panel.value = panel
             }}
           >
             {panelTitles[panel]}

@@ -70,7 +70,7 @@ export function StatePanel() {
                 value={node.state}
                 before={before ? before.state : node.state}
                 follow={(path) => {
-                  studio.followed.value = { node: index, path }
+                  studio.colours.followed.value = { node: index, path }
                 }}
               />
             </details>

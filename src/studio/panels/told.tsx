@@ -33,7 +33,7 @@ export function Told({ told: { plan, script, minimal, necessary, story } }: { to
             onClick={() => {
               studio.showTold()
               studio.go(story.at(-1)?.entry ?? 0)
-              studio.fit()
+              studio.viewport.fit()
             }}
           >
             Look at it

@@ -32,7 +32,7 @@ export function WhatIf() {
     )
   const inject = (fault: Fault) => studio.change({ type: 'inject', timed: { at: now + 1, fault } })
   const lasts = span.value === null ? {} : { lasts: span.value }
-  const changed = new Set(studio.changes.value.flatMap((c) => (c.type === 'without' ? [c.fault] : [])))
+  const changed = new Set(studio.runs.changes.value.flatMap((c) => (c.type === 'without' ? [c.fault] : [])))
   return (
     <div class="what-if">
       <BranchSummary />
@@ -105,7 +105,7 @@ export function WhatIf() {
         <legend>a message on its way</legend>
         <MessageChanges />
       </fieldset>
-      {recording.plan.faults.length > 0 && studio.run.value === studio.original && (
+      {recording.plan.faults.length > 0 && studio.run.value === studio.runs.original && (
         <fieldset>
           <legend>a fault never struck</legend>
           <ul class="plain">

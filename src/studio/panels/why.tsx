@@ -23,9 +23,9 @@ export function Why() {
           <label>
             <input
               type="checkbox"
-              checked={studio.showsCone.value}
+              checked={studio.display.showsCone.value}
               onChange={(event) => {
-                studio.showsCone.value = event.currentTarget.checked
+                studio.display.showsCone.value = event.currentTarget.checked
               }}
             />{' '}
             Light cones of the chosen event
@@ -33,10 +33,10 @@ export function Why() {
           <label>
             <input
               type="checkbox"
-              checked={studio.hidesOutside.value}
+              checked={studio.display.hidesOutside.value}
               onChange={(event) => {
-                studio.hidesOutside.value = event.currentTarget.checked
-                if (event.currentTarget.checked) studio.showsCone.value = true
+                studio.display.hidesOutside.value = event.currentTarget.checked
+                if (event.currentTarget.checked) studio.display.showsCone.value = true
               }}
             />{' '}
             Hide what is outside
