@@ -149,7 +149,7 @@ class PathFinder implements Successors {
   private rankOf({ type, node, detail }: Action): string {
     const { local } = this.system
     const text = isOfMessage(type)
-      ? local.envelopeText(local.envelopes.values[detail]!)
+      ? local.envelopes.toText(local.envelopes.values[detail]!)
       : isOfTimer(type)
         ? local.timers.values[detail]!
         : ''
@@ -183,9 +183,9 @@ class PathFinder implements Successors {
     const isArrival = happening.type === 'deliver' || happening.type === 'accept'
     this.steps.push({
       ...happening,
-      ...(isArrival && !local.viewOf(before).up && { isLost: true as const }),
-      before: local.viewOf(before).state,
-      after: local.viewOf(after).state,
+      ...(isArrival && !local.locals.viewOf(before).up && { isLost: true as const }),
+      before: local.locals.viewOf(before).state,
+      after: local.locals.viewOf(after).state,
       sent: sent
         .map((id) => local.envelopes.values[id]!)
         .filter((envelope) => !isFailure(envelope))

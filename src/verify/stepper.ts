@@ -81,7 +81,7 @@ export class Stepper implements Successors {
     const { system } = this
     const { local, configurations, action, transition, breaches } = system
     const { node } = action
-    const view = (of: Int32Array) => local.viewOf(configurations.localOf(of[node]!))
+    const view = (of: Int32Array) => local.locals.viewOf(configurations.localOf(of[node]!))
     const before = node < 0 || transition < 0 ? null : view(this.current.vector)
     const after = before === null ? null : view(vector)
     const told: Breach[] = [...breaches]

@@ -24,7 +24,7 @@ export function visitedState(system: TransitionSystem, vector: Int32Array): Visi
 export function nodeStates({ local, configurations }: TransitionSystem, vector: Int32Array): NodeStates {
   return Object.fromEntries(
     local.ids.map((id, node) => {
-      const { up, state } = local.viewOf(configurations.localOf(vector[node]!))
+      const { up, state } = local.locals.viewOf(configurations.localOf(vector[node]!))
       return [id, { up, state }]
     }),
   )

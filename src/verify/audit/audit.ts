@@ -105,7 +105,8 @@ export class Audit {
   /** What the search, or `run`, has left out. */
   get gaps(): Gap[] {
     const { configurations, memories } = this.judged.system
-    const { localLayouts, envelopeLayouts } = this.local
+    const envelopeLayouts = this.local.envelopes.layouts
+    const localLayouts = this.local.locals.layouts
     const isPartial =
       [localLayouts, envelopeLayouts].some(({ skipped }) => skipped[this.variants]) ||
       memories.some(({ layouts }) => layouts.skipped.layouts)
@@ -117,8 +118,8 @@ export class Audit {
   /** The layouts that have been met since the last call, for other threads or a checkpoint. */
   exportLayouts(): LayoutBatch {
     const { exported, local } = this
-    const locals = local.localLayouts.all.slice(exported.locals)
-    const envelopes = local.envelopeLayouts.all.slice(exported.envelopes)
+    const locals = local.locals.layouts.all.slice(exported.locals)
+    const envelopes = local.envelopes.layouts.all.slice(exported.envelopes)
     exported.locals += locals.length
     exported.envelopes += envelopes.length
     const needsOrders = this.variants === 'layouts' && !exported.needsOrders
@@ -134,8 +135,8 @@ export class Audit {
   importLayouts({ locals, envelopes, memories = [], needsOrders }: LayoutBatch): void {
     for (const [index, memory] of memories) this.judged.system.memories[index]!.id(memory)
     if (needsOrders) this.includeOrders()
-    for (const state of locals) this.local.localId(state)
-    for (const envelope of envelopes) this.local.envelopeId(envelope)
+    for (const state of locals) this.local.locals.intern(state)
+    for (const envelope of envelopes) this.local.envelopes.intern(envelope)
   }
 
   private includeOrders(): void {
@@ -178,7 +179,7 @@ export class Audit {
   /** The first handler whose result depends on a layout. */
   private findHandler(): string | null {
     const { local } = this
-    const count = () => local.localLayouts.all.length + local.envelopeLayouts.all.length
+    const count = () => local.locals.layouts.all.length + local.envelopes.layouts.all.length
     for (let known = -1; known < count(); ) {
       known = count()
       for (let transition = 0; transition < local.transitions.size; transition++) {
@@ -206,7 +207,8 @@ export class Audit {
   ): boolean {
     const { local, variants } = this
     const source = local.sources.items[transition]!
-    const states = variants === 'shapes' ? local.localLayouts.shapesOf(source) : local.localLayouts.of(source)
+    const states =
+      variants === 'shapes' ? local.locals.layouts.shapesOf(source) : local.locals.layouts.of(source)
     const stimuli = local.stimuliOf(local.inputs.items[transition]!, variants)
     const [rowsCovered, columnsCovered] = coverage[transition] ?? [0, 0]
     // A check may add to `states`.
@@ -220,7 +222,8 @@ export class Audit {
 
   /** False if no value has two orders of keys, or if no code could tell them apart. */
   private mayReadOrder(): boolean {
-    const { localLayouts, envelopeLayouts } = this.local
+    const envelopeLayouts = this.local.envelopes.layouts
+    const localLayouts = this.local.locals.layouts
     if (!localLayouts.hasSeveralOrders() && !envelopeLayouts.hasSeveralOrders()) return false
     // The probe does not watch the message that a guard gets.
     if (this.local.rules.receives !== undefined) return true
@@ -243,7 +246,8 @@ export class Audit {
   }
 
   private propertiesListKeys(): boolean {
-    const { locals, localLayouts } = this.local
+    const { locals } = this.local
+    const localLayouts = this.local.locals.layouts
     const probe = new OrderProbe()
     const isOrdered = locals.values.map((_, id) =>
       localLayouts.shapesOf(id).some(({ state }) => hasKeyOrder(state)),
@@ -272,18 +276,19 @@ export class Audit {
     const { local } = this
     const expected = local.consequences[transition]!
     const names = (all: Outcome['breaches']) => all.map(({ property }) => property)
-    const envelopes = sent.map((envelope) => local.envelopeId(envelope))
+    const envelopes = sent.map((envelope) => local.envelopes.intern(envelope))
     return (
-      local.localId(next) === local.transitions.next(transition) &&
+      local.locals.intern(next) === local.transitions.next(transition) &&
       local.historyId(next.node, effects.history) === local.transitions.history(transition) &&
-      equal(local.inDeliveryOrder(envelopes), local.inDeliveryOrder(expected.sent)) &&
+      equal(local.envelopes.inDeliveryOrder(envelopes), local.envelopes.inDeliveryOrder(expected.sent)) &&
       equal(names(breaches), names(expected.breaches))
     )
   }
 
   /** The first property or condition whose result depends on a layout. */
   private findProperty(): string | null {
-    const { localLayouts, locals } = this.local
+    const { locals } = this.local
+    const localLayouts = this.local.locals.layouts
     const varies = locals.values.map((_, id) => localLayouts.structuresOf(id).length > 1)
     if (!varies.includes(true)) return null
     const hasShapes = (id: number) => localLayouts.shapesOf(id).length > 1

@@ -27,7 +27,7 @@ export function checkIdentity(
   { system: { local }, callLogs }: JudgedSystem,
   isSame: (transition: number, outcome: Outcome) => boolean,
 ): void {
-  if (![...local.localLayouts.all, ...local.envelopeLayouts.all].some(({ shared }) => shared)) return
+  if (![...local.locals.layouts.all, ...local.envelopes.layouts.all].some(({ shared }) => shared)) return
   const external = [...local.runner.sharing.external]
   const subject =
     findHandler(local, external, isSame) ??
@@ -45,7 +45,7 @@ function findHandler(
 ): string | undefined {
   const counts = new Map<string, number>()
   for (let transition = 0; transition < local.transitions.size; transition++) {
-    const before = findMostShared(local.localLayouts.of(local.sources.items[transition]!), listShared)
+    const before = findMostShared(local.locals.layouts.of(local.sources.items[transition]!), listShared)
     const input = local.inputs.items[transition]!
     const stimulus = findMostShared(local.stimuliOf(input, 'layouts'), listReceived)
     const [held, received] = [listShared(before), listReceived(stimulus)]
@@ -69,7 +69,7 @@ function isIndifferent(log: CallLog, local: LocalStates, external: readonly obje
   let count = 0
   for (const { locals, repeat } of log.calls()) {
     if (count++ === callsMax) break
-    const states = locals.map((id) => findMostShared(local.localLayouts.of(id), listShared))
+    const states = locals.map((id) => findMostShared(local.locals.layouts.of(id), listShared))
     const matches = match(states.flatMap(listShared), external)
     if (matches.length === 0) continue
     const merged = cloneGraph(states, new Map(matches)).copy

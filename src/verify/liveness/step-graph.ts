@@ -75,10 +75,10 @@ export class StepGraph {
     const { local, configurations, budgets } = this.system
     for (let node = 0; node < this.nodes; node++) {
       const id = configurations.localOf(vector[start + node]!)
-      if (local.isUp.items[id] !== 1) continue
+      if (local.locals.isUp.items[id] !== 1) continue
       const isAllowed = budgets.allow(actions.timeout, node, vector, start)
-      const isTimeout = (timer: number) => local.typesOfTimers[timer] === actions.timeout
-      for (const timer of local.timersOf[id]!.filter(isTimeout))
+      const isTimeout = (timer: number) => local.timers.types[timer] === actions.timeout
+      for (const timer of local.locals.timersOf[id]!.filter(isTimeout))
         if (!isAllowed || !budgets.mayFire(timer)) this.put(hinderedBy.timeouts, actions.timeout, node, timer)
         else if (this.isSynchronous && !this.hasTimeout(this.begins.items[state]!, node, timer))
           this.put(hinderedBy.synchronous, actions.timeout, node, timer)

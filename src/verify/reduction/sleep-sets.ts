@@ -252,7 +252,7 @@ export class SleepSets implements Asleep {
     const kind = Math.trunc(code / nodes)
     action.node = code % nodes
     action.detail = kind < 2 ? -1 : by === null ? kind - 2 : by.timer(kind - 2)
-    action.type = kind < 2 ? actions.crash + kind : this.system.local.typesOfTimers[action.detail]!
+    action.type = kind < 2 ? actions.crash + kind : this.system.local.timers.types[action.detail]!
     return action
   }
 

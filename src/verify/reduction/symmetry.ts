@@ -118,8 +118,8 @@ export class Symmetry {
     if (type === actions.crash || type === actions.restart) return { type, node: to, detail }
     const other =
       type === actions.timeout
-        ? local.timerId(by.of(local.timers.values[detail]!))
-        : local.envelopeId(renamedEnvelope(by, local.envelopes.values[detail]!), false)
+        ? local.timers.intern(by.of(local.timers.values[detail]!))
+        : local.envelopes.intern(renamedEnvelope(by, local.envelopes.values[detail]!), false)
     return { type, node: to, detail: other }
   }
 }
@@ -140,10 +140,10 @@ class RenamedHashes {
     this.to = renaming.to
     this.system = system
     const locals = new RenamedColumns((id) =>
-      lanesOf(local.localText(renamedLocal(renaming, local.locals.values[id]!))),
+      lanesOf(local.locals.toText(renamedLocal(renaming, local.locals.values[id]!))),
     )
     const envelopes = new RenamedColumns((id) =>
-      lanesOf(local.envelopeText(renamedEnvelope(renaming, local.envelopes.values[id]!))),
+      lanesOf(local.envelopes.toText(renamedEnvelope(renaming, local.envelopes.values[id]!))),
     )
     this.locals = locals
     this.envelopes = envelopes
@@ -279,18 +279,23 @@ function requireEquivariance(
     input < 0
       ? input
       : input % 2 === 0
-        ? deliverInput(local.envelopeId(renamedEnvelope(renaming, local.envelopes.values[input / 2]!), false))
-        : timeoutInput(local.timerId(renaming.of(local.timers.values[(input - 1) / 2]!)))
+        ? deliverInput(
+            local.envelopes.intern(renamedEnvelope(renaming, local.envelopes.values[input / 2]!), false),
+          )
+        : timeoutInput(local.timers.intern(renaming.of(local.timers.values[(input - 1) / 2]!)))
   const was = local.locals.values[before]!
-  const other = local.transition(local.localId(renamedLocal(renaming, was), false), renamedInput)
-  const next = local.localId(
+  const other = local.transition(local.locals.intern(renamedLocal(renaming, was), false), renamedInput)
+  const next = local.locals.intern(
     renamedLocal(renaming, local.locals.values[local.transitions.next(transition)]!),
     false,
   )
   const sent = (one: number, rename: (envelope: Envelope) => Envelope) =>
     local.consequences[one]!.sent.map((id) => local.envelopes.values[id]!)
       .map(rename)
-      .map((envelope) => ({ link: `${envelope.from}>${envelope.to}`, id: local.envelopeId(envelope, false) }))
+      .map((envelope) => ({
+        link: `${envelope.from}>${envelope.to}`,
+        id: local.envelopes.intern(envelope, false),
+      }))
       // Between two nodes, the order in which messages are sent may matter.
       .sort((a, b) => (a.link < b.link ? -1 : a.link > b.link ? 1 : 0))
       .map(({ id }) => id)

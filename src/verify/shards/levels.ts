@@ -189,7 +189,7 @@ export class Levels {
       level,
       isLevelDone,
       levels,
-      layouts: { locals: [...local.localLayouts.all], envelopes: [...local.envelopeLayouts.all] },
+      layouts: { locals: [...local.locals.layouts.all], envelopes: [...local.envelopes.layouts.all] },
       gaps: [...new Set([...this.gaps, ...this.first.audit.gaps])],
     }
   }

@@ -43,12 +43,12 @@ function kindsOf({ local, configurations, memories, histories }: TransitionSyste
   return [
     interned(
       local.locals.values,
-      (value: LocalState) => local.localId(value),
+      (value: LocalState) => local.locals.intern(value),
       ({ node }) => `the node ${local.ids[node]}`,
     ),
     interned(
       local.envelopes.values,
-      (value: Envelope) => local.envelopeId(value),
+      (value: Envelope) => local.envelopes.intern(value),
       ({ from }) => `a message of ${local.ids[from]}`,
     ),
     {
@@ -77,7 +77,7 @@ function kindsOf({ local, configurations, memories, histories }: TransitionSyste
     ...(histories === null
       ? []
       : [interned(histories.values.values, (value: ClientHistories) => histories.id(value))]),
-    interned(local.timers.values, (value: string) => local.timerId(value)),
+    interned(local.timers.values, (value: string) => local.timers.intern(value)),
   ]
 }
 

@@ -28,7 +28,7 @@ export class Budgets {
     const { mayCrash, mayFire, timeouts } = bounds
     this.mayFire = (timer) =>
       mayFire === undefined ||
-      local.typesOfTimers[timer] !== actions.timeout ||
+      local.timers.types[timer] !== actions.timeout ||
       mayFire.includes(local.timers.values[timer]!.split('\n')[0]!)
     this.crashable = ids.map((id, node) => mayCrash?.includes(id) ?? !local.specOf(node).definition.client)
     let at = ids.length

@@ -144,7 +144,8 @@ export class Configurations {
     start: number,
     sum: { high: number; low: number } | null,
   ): void {
-    const { transitions, receivers } = this.local
+    const { transitions } = this.local
+    const { receivers } = this.local.envelopes
     const end = transitions.sendsEnd(transition)
     for (let at = transitions.sendsFrom(transition); at < end; at++) {
       const envelope = transitions.sends.items[at]!
@@ -161,7 +162,8 @@ export class Configurations {
 
   /** Its node makes a transition, or `none`, and a message, or `none`, waits no more; what it sends itself does. */
   after(configuration: number, removed: number, transition: number): number {
-    const { transitions, receivers, locals } = this.local
+    const { transitions, locals } = this.local
+    const { receivers } = this.local.envelopes
     this.take(configuration, removed)
     if (transition === none) return this.intern(this.localOf(configuration))
     const next = transitions.next(transition)
@@ -185,13 +187,14 @@ export class Configurations {
 
   /** Whether two messages go together: copies of one, or where there is order those of one link. */
   areAlike(envelope: number, other: number): boolean {
-    const { links } = this.local
+    const { links } = this.local.envelopes
     return envelope === other || (this.isQueued(envelope) && links.items[envelope] === links.items[other])
   }
 
   /** What messages are ordered by, as far as one number tells. */
   key(envelope: number): number {
-    const { links, envelopes } = this.local
+    const { envelopes } = this.local
+    const { links } = this.local.envelopes
     return this.isQueued(envelope) ? links.items[envelope]! : envelopes.high.items[envelope]!
   }
 
@@ -211,7 +214,11 @@ export class Configurations {
   }
 
   private isQueued(envelope: number): boolean {
-    return this.waiting.isOrdered || this.local.isStreamed(envelope) || this.local.isLoopback(envelope)
+    return (
+      this.waiting.isOrdered ||
+      this.local.envelopes.isStreamed(envelope) ||
+      this.local.envelopes.isLoopback(envelope)
+    )
   }
 
   /** Begins with what waits in a configuration, but for the first message of a number. */
@@ -233,7 +240,12 @@ export class Configurations {
     const { messages } = this
     let at = this.made
     while (at > 0 && this.compare(messages[at - 1]!, envelope) > 0) at--
-    if (this.waiting.isSet && at > 0 && messages[at - 1] === envelope && !this.local.isLoopback(envelope))
+    if (
+      this.waiting.isSet &&
+      at > 0 &&
+      messages[at - 1] === envelope &&
+      !this.local.envelopes.isLoopback(envelope)
+    )
       return
     messages.copyWithin(at + 1, at, this.made++)
     messages[at] = envelope
@@ -277,7 +289,9 @@ export class Configurations {
       // stored checkpoints hold its plain hash.
       const queued = queuedHigh(ownHigh, place)
       const isQueued =
-        this.waiting.isOrdered || this.local.isStreamed(envelope) || (place > 0 && this.isQueued(envelope))
+        this.waiting.isOrdered ||
+        this.local.envelopes.isStreamed(envelope) ||
+        (place > 0 && this.isQueued(envelope))
       high += isQueued ? queued : ownHigh
       low += isQueued ? lowerHalf(ownLow ^ queued) : ownLow
     }

@@ -170,7 +170,8 @@ export class Lookahead {
 
   private countSending(step: number, node: number, chunk: Int32Array, place: number): void {
     const { steps, configurations } = this.system
-    const { transitions, receivers } = configurations.local
+    const { transitions } = configurations.local
+    const { receivers } = configurations.local.envelopes
     const transition = steps.transitionOf(step)
     const end = transitions.sendsEnd(transition)
     const sends = transitions.sends.items

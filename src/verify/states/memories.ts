@@ -120,7 +120,7 @@ export class Memories implements CallLog {
     const { log, views, local } = this
     const memories = this.layouts.of(log.items[at]!)
     // The memory may take on the layout of the state that it observes.
-    const observed = local.localLayouts.structuresOf(log.items[at + 2]!)
+    const observed = local.locals.layouts.structuresOf(log.items[at + 2]!)
     if (memories.length === 1 && observed.length === 1) return true
     local.beat()
     const others = log.items.subarray(at + 3, at + 2 + log.items[at + 1]!)

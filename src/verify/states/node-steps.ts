@@ -150,7 +150,7 @@ export class NodeSteps {
     const before = configurations.localOf(configuration)
     const transition = transitionOf(local, before, type, detail)
     // A loopback message is always consumed, which makes room for the next one.
-    const isLoopback = isOfMessage(type) && local.isLoopback(detail)
+    const isLoopback = isOfMessage(type) && local.envelopes.isLoopback(detail)
     const isIdle = isOfMessage(type) && !isLoopback && transition !== none && local.isIdle(before, transition)
     if (isIdle && this.rules.skipsIdle) {
       if (type === actions.deliver) this.spans.items[spanLength * configuration + idleAt]!++
@@ -209,20 +209,20 @@ export class NodeSteps {
       const envelope = messages[index]!
       if (index > 0 && configurations.areAlike(messages[index - 1]!, envelope)) continue
       const isReady = local.isReadyFor(before, envelope)
-      const isLoopback = local.isLoopback(envelope)
+      const isLoopback = local.envelopes.isLoopback(envelope)
       if (isReady && (up || isLoopback || (rules.consumes && !rules.leavesOutIdle)))
         this.add(actions.deliver, node, envelope)
-      if (isLoopback || local.isStreamed(envelope)) continue
+      if (isLoopback || local.envelopes.isStreamed(envelope)) continue
       if (isReady && up && budgets.duplicatesAt >= 0) this.add(actions.duplicate, node, envelope)
       if (budgets.dropsAt >= 0) this.add(actions.drop, node, envelope)
     }
     spans.items[at + ownAt] = rows.length
     if (up) {
-      for (const [index, timer] of local.timersOf[before]!.entries())
-        if ((rules.firesEarly || local.waitsOf[before]![index]! === 0) && budgets.mayFire(timer))
-          this.add(local.typesOfTimers[timer]!, node, timer)
+      for (const [index, timer] of local.locals.timersOf[before]!.entries())
+        if ((rules.firesEarly || local.locals.waitsOf[before]![index]! === 0) && budgets.mayFire(timer))
+          this.add(local.timers.types[timer]!, node, timer)
       if (budgets.breaksAt >= 0)
-        for (const timer of local.breaksOf(before)) this.add(actions.break, node, timer)
+        for (const timer of local.locals.breaksOf(before)) this.add(actions.break, node, timer)
       if (budgets.crashesAt >= 0 && budgets.crashable[node]!) this.add(actions.crash, node, none)
     } else this.add(actions.restart, node, none)
     spans.items[at + endAt] = rows.length
@@ -243,7 +243,8 @@ export class NodeSteps {
 
   /** Counts what others are sent as far as that does not depend on them; how they are sent it, as effects. */
   private countSends(step: number, transition: number): number {
-    const { transitions, receivers, envelopes } = this.local
+    const { transitions, envelopes } = this.local
+    const { receivers } = this.local.envelopes
     const { items } = this.rows
     const from = transitions.sendsFrom(transition)
     const end = transitions.sendsEnd(transition)
@@ -282,7 +283,7 @@ export function transitionOf(local: LocalStates, before: number, type: number, d
       return none
     default:
       // What arrives at a node that is down is lost; who connects to it finds out.
-      return local.isUp.items[before] === 1 || local.isStreamed(detail)
+      return local.locals.isUp.items[before] === 1 || local.envelopes.isStreamed(detail)
         ? local.transition(before, deliverInput(detail))
         : none
   }

@@ -284,7 +284,7 @@ export class TransitionSystem {
   private tick(successors: Successors): void {
     const { local, configurations, next, nodes } = this
     for (let node = 0; node < nodes; node++)
-      if (local.mayPass.items[configurations.localOf(next.before(node))] !== 1) return
+      if (local.locals.mayPass.items[configurations.localOf(next.before(node))] !== 1) return
     next.take(none, this.fromHigh, this.fromLow, true)
     if (this.breaches.length > 0) this.breaches.length = 0
     this.isEntangled = false
@@ -359,7 +359,7 @@ export class TransitionSystem {
   }
 
   private waitOf(configuration: number, timer: number): number {
-    return this.local.waitOf(this.configurations.localOf(configuration), timer)
+    return this.local.locals.waitOf(this.configurations.localOf(configuration), timer)
   }
 
   /** From now on, steps are taken from this state. */
@@ -435,7 +435,7 @@ export class TransitionSystem {
     for (let node = 0; node < this.nodes; node++) {
       const configuration = vector[start + node]!
       if (configurations.messageCount(configuration) > 0 && this.steps.hasDelivery(configuration)) return -1
-      for (const wait of local.waitsOf[configurations.localOf(configuration)]!)
+      for (const wait of local.locals.waitsOf[configurations.localOf(configuration)]!)
         if (wait < shortest) shortest = wait
     }
     return shortest

@@ -13,7 +13,7 @@ function setUp(network: 'unordered' | 'ordered' | 'set') {
   const waiting = { isOrdered: network === 'ordered', isSet: network === 'set' }
   const configurations = new Configurations(local, waiting)
   const envelope = ([from, number]: Sent) =>
-    local.envelopeId({ from, to: 0, message: { type: `word${number}` } })
+    local.envelopes.intern({ from, to: 0, message: { type: `word${number}` } })
   const all = (sent: readonly Sent[]) => sent.map(envelope)
   return { local, configurations, envelope, all, empty: configurations.of(local.unborn(0)) }
 }

@@ -1,0 +1,80 @@
+import { stateFingerprint } from '../../data/fingerprint.ts'
+import type { NodeId } from '../../node/context.ts'
+import { describeLayout, Layouts } from '../audit/layouts.ts'
+import { GrowingInts } from '../order/growing-ints.ts'
+import { Interned } from './interned.ts'
+import type { Envelope, LocalRules } from './local-state.ts'
+import { queueOf } from './segments.ts'
+import type { SharingAnalysis } from './sharing.ts'
+
+/** Numbers the distinct messages, and stores the routing of each in columns indexed by that number. */
+export class EnvelopeTable extends Interned<Envelope> {
+  /** By message, who receives it, and the number of the link that it goes over. */
+  readonly receivers = new GrowingInts()
+  readonly links = new GrowingInts()
+  private readonly loopbacks = new GrowingInts()
+  readonly layouts = new Layouts<Envelope>(({ message }) => message)
+  /** A broadcast needs the text of its message once for each recipient. */
+  private lastMessage: { readonly message: object; readonly text: string } | null = null
+  private readonly nodeIds: readonly NodeId[]
+  private readonly rules: LocalRules
+  private readonly sharing: SharingAnalysis
+
+  constructor(nodeIds: readonly NodeId[], rules: LocalRules, sharing: SharingAnalysis) {
+    super()
+    this.nodeIds = nodeIds
+    this.rules = rules
+    this.sharing = sharing
+  }
+
+  /** The number of a message. @param isReal See `LocalStateTable.intern`. */
+  intern(envelope: Envelope, isReal = true): number {
+    const id = this.id(this.toText(envelope), () => envelope)
+    if ((isReal || id === this.receivers.length) && this.layouts.add(id, envelope))
+      this.sharing.addResult(envelope.message)
+    if (id === this.receivers.length) {
+      this.receivers.push(envelope.to)
+      this.loopbacks.push(envelope.from === envelope.to ? 1 : 0)
+      const { length } = this.nodeIds
+      this.links.push(
+        (queueOf(envelope, this.nodeIds[envelope.from]!) * length + envelope.from) * length + envelope.to,
+      )
+    }
+    return id
+  }
+
+  /** The text by which messages are told apart. */
+  toText(envelope: Envelope): string {
+    const { from, to, message, over, brings } = envelope
+    if (message !== this.lastMessage?.message) {
+      const where = () => `the message '${message.type}' of ${this.nodeIds[from]}`
+      this.lastMessage = { message, text: stateFingerprint(message, where) }
+    }
+    const { text } = this.lastMessage
+    const layout = this.rules.keepsLayouts ? describeLayout(message, envelope) : ''
+    return `${from}>${to} ${text}${over === undefined ? '' : ` ${brings} ${over}`}${layout}`
+  }
+
+  /** Whether a message goes over a connection. */
+  isStreamed(envelope: number): boolean {
+    return this.links.items[envelope]! >= this.nodeIds.length * this.nodeIds.length
+  }
+
+  /** Whether a node sent a message to itself. Those arrive once and in order, in any network. */
+  isLoopback(envelope: number): boolean {
+    return this.loopbacks.items[envelope] === 1
+  }
+
+  /** The messages of one step, sorted as far as the order of sending has no effect on delivery. */
+  inDeliveryOrder(sent: readonly number[]): number[] {
+    const links = this.links.items
+    const isQueued = (envelope: number) =>
+      this.rules.isOrdered || this.isStreamed(envelope) || this.isLoopback(envelope)
+    return [...sent].sort((a, b) => links[a]! - links[b]! || (isQueued(a) ? 0 : a - b))
+  }
+
+  /** Drops the cached text of the last message, which is stale if the message has been mutated. */
+  clearTextCache(): void {
+    this.lastMessage = null
+  }
+}
