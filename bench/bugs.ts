@@ -1,7 +1,8 @@
 /**
- * `npm run bench:bugs [words of the rows] [--repeats 3] [--seeds 10000] [--strategies random,swarm] [--shrink 30s]
- * [--json file] [--markdown file]`: how soon each strategy finds each planted bug, in the scenario made for it and under
- * chaos, and how small the failing plan gets. Ctrl-C ends it with what is known.
+ * `npm run bench:bugs [filter words] [--repeats 3] [--seeds 10000] [--strategies random,swarm]
+ * [--shrink 30s] [--json file] [--markdown file]`: measures how soon each strategy finds each
+ * planted bug, in its own scenario and under chaos, and how far the failing plan shrinks. Ctrl-C
+ * stops early and prints the results so far.
  */
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -10,8 +11,8 @@ import { ProgressLine } from '../src/cli/output/progress-line.ts'
 import { parseStrategy, strategyNames } from '../src/explore/search/strategy-names.ts'
 import { parseTime } from '../src/kernel/time.ts'
 import type { Row, ShrunkPlan } from './bugs/row.ts'
-import { markdownOf, rowLine, shrunkLine, summaryOf } from './bugs/scoreboard.ts'
-import type { News, Work } from './bugs/scoring.ts'
+import { formatMarkdown, formatRow, formatShrunkPlan, formatSummary } from './bugs/scoreboard.ts'
+import type { Work, WorkerMessage } from './bugs/scoring.ts'
 
 const { values, positionals } = parseArgs({
   options: {
@@ -38,27 +39,27 @@ const shrunk: ShrunkPlan[] = []
 const line = new ProgressLine(process.stderr)
 process.once('SIGINT', () => Atomics.store(new Int32Array(stop), 0, 1))
 const worker = new Worker(new URL('./bugs/scoring.ts', import.meta.url), { workerData: work })
-worker.on('message', (news: News) => {
-  if ('doing' in news) {
-    line.show(() => news.doing)
+worker.on('message', (message: WorkerMessage) => {
+  if ('doing' in message) {
+    line.show(() => message.doing)
     return
   }
   line.clear()
-  if ('row' in news) {
-    rows.push(news.row)
-    console.log(rowLine(news.row))
+  if ('row' in message) {
+    rows.push(message.row)
+    console.log(formatRow(message.row))
   } else {
-    shrunk.push(news.shrunk)
-    console.log(shrunkLine(news.shrunk))
+    shrunk.push(message.shrunk)
+    console.log(formatShrunkPlan(message.shrunk))
   }
 })
 worker.on('exit', () => {
   line.clear()
-  console.log(['', ...summaryOf(rows, shrunk, work.seeds)].join('\n'))
+  console.log(['', ...formatSummary(rows, shrunk, work.seeds)].join('\n'))
   if (values.json)
     writeFileSync(
       values.json,
       `${JSON.stringify({ repeats: work.repeats, seeds: work.seeds, rows, shrunk }, null, 2)}\n`,
     )
-  if (values.markdown) writeFileSync(values.markdown, markdownOf(rows, shrunk, work))
+  if (values.markdown) writeFileSync(values.markdown, formatMarkdown(rows, shrunk, work))
 })

@@ -1,14 +1,14 @@
 import { batchChaos } from './cases/batch.ts'
 import { cassandraChaos } from './cases/cassandra.ts'
-import { deliver, deliverKept, deliverUnhashed, pingPong } from './cases/deliveries.ts'
-import { untilVerdict } from './cases/first-second.ts'
+import { deliver, deliverUnhashed, deliverWithJournal, pingPong } from './cases/deliveries.ts'
+import { measureTimeToVerdict } from './cases/first-second.ts'
 import { fleetCampaign } from './cases/fleet.ts'
 import { gossipAmong } from './cases/growth.ts'
 import { checkHistories } from './cases/histories.ts'
 import { kafkaChaos, kafkaEvent } from './cases/kafka.ts'
-import { eventInRunOf } from './cases/lengths.ts'
-import { ofQueuedEvent, ofRecordedEvent, peak } from './cases/memory.ts'
-import { campaign, pingPongInSimPy, sharedSearch } from './cases/programs.ts'
+import { measureEventCost } from './cases/lengths.ts'
+import { bytesPerQueuedEvent, bytesPerRecordedEvent, peakMemory } from './cases/memory.ts'
+import { campaign, parallelSearch, pingPongInSimPy } from './cases/programs.ts'
 import { protocolEvent } from './cases/protocols.ts'
 import { hold } from './cases/queues.ts'
 import { raftChaos, raftLog, seek } from './cases/raft.ts'
@@ -18,13 +18,13 @@ import { servingChaos } from './cases/serving.ts'
 import { pingPongInSimjs } from './cases/simjs.ts'
 import { searchInSpin } from './cases/spin.ts'
 
-/** Everything that is measured, by name. */
-export const cases: Readonly<Record<string, (...given: string[]) => number | Promise<number>>> = {
+/** All benchmark cases, by name. */
+export const cases: Readonly<Record<string, (...args: string[]) => number | Promise<number>>> = {
   hold: (queue, size) => hold(queue!, Number(size)),
   deliver: (inFlight, events) => deliver(Number(inFlight), {}, Number(events ?? 200_000)),
   'deliver-unhashed': (inFlight) => deliverUnhashed(Number(inFlight)),
   'deliver-recorded': (inFlight) => deliver(Number(inFlight), { record: true }),
-  'deliver-kept': (inFlight) => deliverKept(Number(inFlight)),
+  'deliver-kept': (inFlight) => deliverWithJournal(Number(inFlight)),
   'deliver-deep-hash': (inFlight) => deliver(Number(inFlight), { deepHash: true }),
   'deliver-immutable': (inFlight) => deliver(Number(inFlight), { states: 'immutable' }),
   'ping-pong': pingPong,
@@ -38,19 +38,19 @@ export const cases: Readonly<Record<string, (...given: string[]) => number | Pro
   'raft-log': (entries) => raftLog(Number(entries)),
   batch: (system) => batchChaos(system!),
   seek,
-  length: (system, length) => eventInRunOf(system!, Number(length)),
+  length: (system, length) => measureEventCost(system!, Number(length)),
   service: (name, operations, clients) => serviceEvent(name!, Number(operations), Number(clients)),
   serving: (system) => servingChaos(system!),
   protocol: (name, size) => protocolEvent(name!, Number(size ?? 5)),
-  gossip: (nodes, how) => gossipAmong(Number(nodes), how === 'judged'),
-  'queued-bytes': ofQueuedEvent,
-  'recorded-bytes': ofRecordedEvent,
-  'peak-bytes': (events) => peak(Number(events)),
+  gossip: (nodes, mode) => gossipAmong(Number(nodes), mode === 'judged'),
+  'queued-bytes': bytesPerQueuedEvent,
+  'recorded-bytes': bytesPerRecordedEvent,
+  'peak-bytes': (events) => peakMemory(Number(events)),
   campaign: (seeds, jobs) => campaign(seeds!, jobs!),
-  verdict: (way) => untilVerdict(way!),
-  fleet: (how, seeds, by) => fleetCampaign(how === 'queue', seeds!, by === 'clock'),
+  verdict: (mode) => measureTimeToVerdict(mode!),
+  fleet: (mode, seeds, by) => fleetCampaign(mode === 'queue', seeds!, by === 'clock'),
   histories: (words) => checkHistories(words!),
   verify: (model) => search(model as SearchName),
-  'verify-threads': (name, jobs) => sharedSearch(name!, jobs!),
+  'verify-threads': (name, jobs) => parallelSearch(name!, jobs!),
   'verify-spin': (model) => searchInSpin(model as SearchName),
 }

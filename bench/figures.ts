@@ -1,4 +1,4 @@
-/** The ratio of the medians, and between which the ratios of single repeats lie. */
+/** The ratio of the medians, and the range of the per-repeat ratios. */
 export function ratioOfMedians(
   measured: readonly number[],
   base: readonly number[],
@@ -7,7 +7,7 @@ export function ratioOfMedians(
   return { ratio: median(measured) / median(base), low: Math.min(...ratios), high: Math.max(...ratios) }
 }
 
-export function short(value: number): string {
+export function formatNumber(value: number): string {
   return value >= 1_000 ? value.toFixed(0) : String(Number(value.toPrecision(3)))
 }
 
@@ -16,6 +16,6 @@ export function median(values: readonly number[]): number {
   return sorted[sorted.length >> 1]!
 }
 
-export function progress(text: string): void {
+export function showProgress(text: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[2K${text}`)
 }

@@ -1,11 +1,14 @@
-/** `npm run bench:locks [seeds]`: which lock service keeps what under which fault, as a table; over 30 seeds unless told. */
+/**
+ * `npm run bench:locks [seeds]`: prints which guarantee each lock service keeps under each fault,
+ * over 30 seeds by default.
+ */
 import { loadScenarios } from '../src/cli/options/scenario-arguments.ts'
-import { promisesTable } from './locks/promises.ts'
+import { formatGuaranteeTable } from './locks/promises.ts'
 
-const worlds = await loadScenarios(['scenarios/locks'])
+const scenarios = await loadScenarios(['scenarios/locks'])
 console.log(
-  promisesTable(
-    worlds.map(({ scenario }) => scenario),
+  formatGuaranteeTable(
+    scenarios.map(({ scenario }) => scenario),
     Number(process.argv[2] ?? 30),
   ),
 )

@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- [words of the rows to run] [--repeats 5] [--json file]`: what the engine costs, as ratios of figures
- * taken in one run, and a few figures that stand for themselves. Each is the median over interleaved repeats, each in a process of its own.
+ * `npm run bench -- [filter words] [--repeats 5] [--json file]`: measures lightcone's performance,
+ * mostly as ratios of two figures from the same invocation. Each figure is the median of
+ * interleaved repeats, each in a fresh process.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -8,7 +9,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { rolldown } from 'rolldown'
-import { median, progress, ratioOfMedians, short } from './figures.ts'
+import { formatNumber, median, ratioOfMedians, showProgress } from './figures.ts'
 import { type Row, rows } from './rows.ts'
 
 const { values, positionals } = parseArgs({
@@ -33,7 +34,7 @@ try {
   await build.close()
   for (let repeat = 0; repeat < repeats; repeat++)
     for (const [index, figure] of measured.entries()) {
-      progress(`${repeat * measured.length + index + 1}/${repeats * measured.length} ${figure}`)
+      showProgress(`${repeat * measured.length + index + 1}/${repeats * measured.length} ${figure}`)
       const printed = execFileSync(process.execPath, ['--expose-gc', program, ...figure.split(' ')], {
         encoding: 'utf8',
       })
@@ -41,33 +42,34 @@ try {
       else samples.get(figure)!.push(Number(printed))
     }
 } finally {
-  progress('')
+  showProgress('')
   rmSync(folder, { recursive: true })
 }
 
-const reasonOf = ({ figure, against }: Row) => unavailable.get(figure) ?? unavailable.get(String(against))
+const unavailableReason = ({ figure, against }: Row) =>
+  unavailable.get(figure) ?? unavailable.get(String(against))
 const results = chosen
-  .filter((row) => reasonOf(row) === undefined)
+  .filter((row) => unavailableReason(row) === undefined)
   .map((row) => {
-    const measure = { ...row, ...ratioOf(row) }
+    const measure = { ...row, ...computeRatio(row) }
     return { ...measure, isMet: measure.ratio <= row.atMost }
   })
 const width = Math.max(...chosen.map(({ title }) => title.length))
 console.log(`${'what'.padEnd(width)}  ${'measured'.padStart(8)}  spread         target     figures`)
 for (const { title, ratio, low, high, atMost, isMet, figure, against } of results) {
-  const spread = `${short(low)}–${short(high)}`
-  const shown = [figure, String(against)].flatMap(shownMedian)
+  const spread = `${formatNumber(low)}–${formatNumber(high)}`
+  const medians = [figure, String(against)].flatMap(formatMedian)
   console.log(
-    `${title.padEnd(width)}  ${short(ratio).padStart(8)}  ${spread.padEnd(13)}  ≤ ${short(atMost).padEnd(6)} ${isMet ? ' ' : '✗'} ${shown.join(' / ')}`,
+    `${title.padEnd(width)}  ${formatNumber(ratio).padStart(8)}  ${spread.padEnd(13)}  ≤ ${formatNumber(atMost).padEnd(6)} ${isMet ? ' ' : '✗'} ${medians.join(' / ')}`,
   )
 }
 for (const row of chosen) {
-  const reason = reasonOf(row)
+  const reason = unavailableReason(row)
   if (reason !== undefined) console.log(`${row.title.padEnd(width)}  NOT MEASURED, ${reason}`)
 }
 if (values.json) writeFileSync(values.json, `${JSON.stringify({ repeats, results }, null, 2)}\n`)
 
-function ratioOf({ figure, against }: Row) {
+function computeRatio({ figure, against }: Row) {
   const measured = samples.get(figure)!
   return ratioOfMedians(
     measured,
@@ -75,7 +77,7 @@ function ratioOf({ figure, against }: Row) {
   )
 }
 
-function shownMedian(name: string): string[] {
+function formatMedian(name: string): string[] {
   const measured = samples.get(name)
-  return measured === undefined ? [] : [short(median(measured))]
+  return measured === undefined ? [] : [formatNumber(median(measured))]
 }

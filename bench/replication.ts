@@ -1,5 +1,5 @@
-/** `npm run bench:replication`: what each protocol that keeps one copy on five servers costs, as a table. */
-import { costsOf } from './replication/costs.ts'
+/** `npm run bench:replication`: prints the costs of each replication protocol on five servers. */
+import { measureCosts } from './replication/costs.ts'
 
 const names = {
   raft: 'Raft',
@@ -10,7 +10,7 @@ const names = {
   'primary-backup': 'primary–backup',
 }
 const lines = Object.entries(names).map(([protocol, name]) => {
-  const { write, read, writeOutage, readOutage } = costsOf(protocol)
+  const { write, read, writeOutage, readOutage } = measureCosts(protocol)
   return `| ${[name, ...write, ...read, writeOutage, readOutage].join(' | ')} |`
 })
 console.log(

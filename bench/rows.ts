@@ -1,11 +1,11 @@
-/** A ratio of two figures, or a figure for itself; smaller is better. */
+/** A benchmark target: a ratio of two figures, or an absolute figure. Smaller is better. */
 export interface Row {
   readonly title: string
   /** A case of `cases.ts` with its arguments. */
   readonly figure: string
-  /** Another case; or in what unit the figure stands for itself, in nanoseconds or bytes. */
+  /** The baseline case, or for an absolute figure its unit in nanoseconds or bytes. */
   readonly against: string | number
-  /** Where it has to arrive. */
+  /** The target that the result must not exceed. */
   readonly atMost: number
 }
 
@@ -111,8 +111,8 @@ export const rows: readonly Row[] = [
     ['50,000 records / 1,000', '50000 3 3'],
     ['300 partitions / 3', '1000 300 3'],
     ['100 members / 3', '1000 3 100'],
-  ].map(([what, sizes]) => ({
-    title: `Kafka event, ${what}`,
+  ].map(([description, sizes]) => ({
+    title: `Kafka event, ${description}`,
     figure: `kafka-event ${sizes}`,
     against: 'kafka-event 1000 3 3',
     atMost: 2,
@@ -140,7 +140,7 @@ export const rows: readonly Row[] = [
     atMost: 1.35,
   },
   {
-    title: 'Raft seed, made again by the first look at its trace / unrecorded',
+    title: 'Raft seed, re-run on first access to its trace / unrecorded',
     figure: 'raft kept seed',
     against: 'raft plain seed',
     atMost: 1.35,
@@ -152,7 +152,7 @@ export const rows: readonly Row[] = [
     atMost: 1.35,
   },
   {
-    title: 'no-op deliveries, made again by the first look / unrecorded',
+    title: 'no-op deliveries, re-run on first access to the trace / unrecorded',
     figure: 'deliver-kept 100',
     against: 'deliver 100',
     atMost: 1.35,
@@ -175,13 +175,13 @@ export const rows: readonly Row[] = [
     learn: 'learn, from a save',
     vitest: 'vitest, from a save',
     warm: 'vitest with warm threads, from a save',
-  }).map(([way, what]) => ({
-    title: `ms to the verdict of ${what}`,
-    figure: `verdict ${way}`,
+  }).map(([mode, description]) => ({
+    title: `ms to the verdict of ${description}`,
+    figure: `verdict ${mode}`,
     against: millisecond,
     atMost: 300,
   })),
-  // Each thread compiles the protocol for itself, which takes as long as some thousand seeds.
+  // Each thread JIT-compiles the protocol separately, which takes as long as a few thousand seeds.
   {
     title: 'campaign of 10,000 seeds on two threads / on one',
     figure: 'campaign 10000 2',
@@ -200,7 +200,7 @@ export const rows: readonly Row[] = [
     against: `fleet jobs 100000 ${by}`,
     atMost: 1.05,
   })),
-  // Short runs bear the making of their world, and long ones nothing that grows: neither may cost more than the usual.
+  // Short runs show the setup cost, and long runs show any cost that grows with the run.
   {
     title: 'runs of 10³ events / of 10⁵',
     figure: 'deliver 100 1000',
@@ -281,7 +281,8 @@ export const rows: readonly Row[] = [
     title: 'event of SWIM among 1,000 members / among 30',
     figure: 'protocol swim 1000',
     against: 'protocol swim 30',
-    // Most of them meet for the first time, and each pair has a link of its own.
+    // Most messages are the first between their pair of nodes, and each pair needs its own link
+    // state.
     atMost: 4,
   },
   {

@@ -1,8 +1,7 @@
 /**
- * Nanoseconds for one unit of work: `work` does some and returns how many; it is warmed up, for 0.3 s unless told,
- * then run for as long and 0.2 s more.
- * The processor's time is taken, all threads of the process included, and not the clock's, which on a shared machine
- * tells of the others.
+ * Measures nanoseconds per unit of work. `work` returns the number of units it did. It is warmed up
+ * for `warmUp` ms and then timed for 200 ms longer than that. Uses the CPU time of all the
+ * process's threads, because wall-clock time on a shared machine reflects other load.
  */
 export function nanosecondsPer(work: () => number, warmUp = 300): number {
   const run = (milliseconds: number) => {

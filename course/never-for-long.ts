@@ -1,17 +1,17 @@
 import { formatTime, type Micros, type NodeKind, type NodeView, type Property } from 'lightcone'
 
-/** Nodes of a run by their names, as properties see them. */
+/** A run's nodes by id, as properties see them. */
 type Nodes = Readonly<Record<string, NodeView>>
 
 /**
- * What may be wrong for a while, but for no longer than `within` (0: never at all), such as that nobody has noticed who is down.
- * `what` looks at the nodes as they are, and says what is wrong with them, or `null`.
+ * A property that tolerates a problem, such as an undetected crash, for at most `within` µs (0: not
+ * at all). `findProblem` returns a description of the problem, or `null`.
  */
 export function neverForLong(
   name: string,
   kinds: readonly NodeKind<unknown>[],
   within: Micros,
-  what: (nodes: Nodes) => string | null,
+  findProblem: (nodes: Nodes) => string | null,
 ): Property {
   const names = kinds.map(({ kind }) => kind)
   return {
@@ -20,22 +20,22 @@ export function neverForLong(
     kinds: names,
     monitor(watched) {
       const nodes = Object.fromEntries(watched.map((node) => [node.id, node]))
-      let wrong: { readonly since: Micros; readonly what: string } | null = null
+      let problem: { readonly since: Micros; readonly message: string } | null = null
       let exercised = 0
-      const lasted = (now: Micros) =>
-        wrong !== null && now - wrong.since > within
-          ? `${wrong.what}, for more than ${formatTime(within)}`
+      const checkDuration = (now: Micros) =>
+        problem !== null && now - problem.since > within
+          ? `${problem.message}, for more than ${formatTime(within)}`
           : null
       return {
         changed(_node, now) {
-          const violation = lasted(now)
+          const violation = checkDuration(now)
           if (violation !== null) return violation
-          const found = what(nodes)
+          const found = findProblem(nodes)
           exercised++
-          wrong = found === null ? null : { since: wrong?.since ?? now, what: found }
+          problem = found === null ? null : { since: problem?.since ?? now, message: found }
           return within === 0 ? found : null
         },
-        ended: ({ at }) => lasted(at),
+        ended: ({ at }) => checkDuration(at),
         exercised: () => exercised,
       }
     },

@@ -1,4 +1,4 @@
-/** `lightcone/course`: what exercises are made of. */
+/** `lightcone/course`: building blocks for exercises. */
 export { breakIt } from './course/break-it.ts'
 export type { Answer, Exercise, Grading, ShownRun, Verdict } from './course/exercise.ts'
 export { findTheBug } from './course/find-the-bug.ts'

@@ -1,4 +1,5 @@
-// The engine's table of contents: exports only, in the order of the layers. Each protocol and system has one of its own in entries/.
+// The engine's public exports, in layer order. Each protocol and system has its own entry point in
+// entries/.
 
 // Properties
 export { always } from './checkers/always.ts'
@@ -9,7 +10,7 @@ export { each } from './checkers/each.ts'
 export { eventually } from './checkers/eventually.ts'
 export { eventuallyAlways } from './checkers/eventually-always.ts'
 export { ednLinesOf } from './checkers/formats/edn-lines.ts'
-// Histories, and what judges them
+// Histories and their checkers
 export {
   formatOf,
   type HistoryFormat,
@@ -78,7 +79,7 @@ export { convergent, type Replicated } from './checkers/replicas/convergent.ts'
 export { serializable } from './checkers/serializable.ts'
 export { sometimes } from './checkers/sometimes.ts'
 export { type Sums, summed } from './checkers/summed.ts'
-// Failures
+// Debugging failures: diff, explain, shrink
 export {
   type Difference,
   differenceOf,
@@ -147,13 +148,13 @@ export { type SlowdownOptions, slowdowns } from './faults/generators/slowdowns.t
 export { together } from './faults/generators/together.ts'
 export { type UpgradeOptions, upgrades } from './faults/generators/upgrades.ts'
 export { parseFault, parseTimedFault } from './faults/parse.ts'
-// Time, sizes and chance
+// Time, sizes and randomness
 export { type Bytes, gigabits, kilobytes, megabits, megabytes } from './kernel/bytes.ts'
 export { UsageError, type UsageErrorCode } from './kernel/errors.ts'
 export { oneIn, type PerMillion, percent } from './kernel/probability.ts'
 export { Random } from './kernel/random.ts'
 export { formatTime, type Micros, minutes, ms, parseTime, seconds, us } from './kernel/time.ts'
-// What is measured
+// Metrics
 export type { Estimate } from './measures/estimate.ts'
 export { type Measures, Series, type Summary } from './measures/series.ts'
 // Networks and disks
@@ -285,7 +286,7 @@ export { traceJsonLines } from './trace/exporters/json-lines.ts'
 export { mermaidDiagram } from './trace/exporters/mermaid.ts'
 export { shivizLog, shivizParser } from './trace/exporters/shiviz.ts'
 export { type EventKind, Journal, type TraceEvent } from './trace/journal.ts'
-// Exhaustive search
+// Model checking
 export type { Counterexample } from './verify/counterexample.ts'
 export { type OrderName, orderNames } from './verify/order/order-names.ts'
 export type { VerifyProgress } from './verify/progress.ts'

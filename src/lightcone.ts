@@ -1,4 +1,4 @@
-/** `lightcone`: the engine, and the protocols that it came with. */
+/** `lightcone`: the engine, plus Raft, Paxos, the commit protocols and consistent hashing. */
 export * from './entries/consistent-hashing.ts'
 export * from './entries/paxos.ts'
 export * from './entries/raft.ts'

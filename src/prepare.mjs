@@ -1,5 +1,5 @@
-// Builds the package where npm has fetched its sources, from git or from a folder, to install them elsewhere. npm runs
-// this after an install in a checkout as well, and there whoever wants a build asks for it.
+// Builds the package when npm installs it from git or from a folder. npm also runs this script
+// after `npm install` in a checkout, where no build is wanted.
 import { execSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 

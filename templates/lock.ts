@@ -14,7 +14,7 @@ type Message = { type: 'acquire' } | { type: 'granted' } | { type: 'release' }
 
 const server = defineNode<{ holder: string | null }, Message>('server', {
   initial: () => ({ holder: null }),
-  // The mistake: a crash forgets who holds the lock. To mend it, let the server keep that on its disk:
+  // The bug: a crash loses the lock's holder. To fix it, persist that field:
   // persistent: ['holder'],
   on: {
     acquire(state, _message, ctx) {

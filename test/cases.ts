@@ -1,8 +1,9 @@
 /**
- * How many of so many random cases are tried: a sixth, and all by `npm run test:exhaustive`.
+ * Returns the number of random cases to try: `all` under `npm run test:exhaustive`, and otherwise
+ * `reduced`.
  *
- * @param some how many instead of a sixth, where these show too little
+ * @param reduced Defaults to a sixth of `all`.
  */
-export function cases(all: number, some = Math.ceil(all / 6)): number {
-  return process.env.MODE === 'exhaustive' ? all : some
+export function cases(all: number, reduced = Math.ceil(all / 6)): number {
+  return process.env.MODE === 'exhaustive' ? all : reduced
 }

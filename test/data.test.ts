@@ -13,7 +13,7 @@ import { cases } from './cases.ts'
 import { data, graph, reachable, reverse } from './data/values.ts'
 
 const where = () => 'a test'
-const many = { numRuns: cases(1_500) }
+const manyRuns = { numRuns: cases(1_500) }
 const anyValue = fc.oneof(data, graph)
 
 /** An independent description of a value: contents, order and cycles. */
@@ -26,7 +26,7 @@ describe('equal', () => {
   it('ignores the order of keys, entries and members', () => {
     fc.assert(
       fc.property(data, (value) => equal(value, reverse(value))),
-      many,
+      manyRuns,
     )
   })
 
@@ -37,7 +37,7 @@ describe('equal', () => {
         expect(fingerprint(a) === fingerprint(b)).toBe(equal(a, b))
         expect(fingerprint(reverse(a))).toBe(fingerprint(a))
       }),
-      many,
+      manyRuns,
     )
   })
 
@@ -49,7 +49,7 @@ describe('equal', () => {
         if (identical(a, b)) expect([isSameState, describeFully(a)]).toEqual([true, describeFully(b)])
         if (isSameState) expect(equal(a, b)).toBe(true)
       }),
-      many,
+      manyRuns,
     )
   })
 })
@@ -67,7 +67,7 @@ describe('a clone', () => {
         expect(copies.filter((object) => originals.has(object) || Object.isFrozen(object))).toEqual([])
         expect(copies.length).toBe(originals.size)
       }),
-      many,
+      manyRuns,
     )
   })
 
@@ -79,24 +79,24 @@ describe('a clone', () => {
         expect(describeFully(after)).toBe(describeFully({ common, value: second }))
         expect(describeFully(before)).toBe(describeFully({ common, value: first }))
       }),
-      many,
+      manyRuns,
     )
   })
 })
 
 describe('serialized text', () => {
-  it('gives back an equal value with everything in the same order', () => {
+  it('round-trips to an equal value with the same order', () => {
     fc.assert(
       fc.property(anyValue, (value) => {
         const back = deserialize(serialize(value))
         expect(equal(back, value)).toBe(true)
         expect(formatValue(back)).toBe(formatValue(value))
       }),
-      many,
+      manyRuns,
     )
   })
 
-  it('and formatted text of a JSON value are its JSON', () => {
+  it('equals JSON.stringify for a JSON value, as does formatValue', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect([serialize(value), formatValue(value)]).toEqual([JSON.stringify(value), JSON.stringify(value)])
@@ -126,19 +126,19 @@ describe('a snapshot', () => {
         expect([...reachable(after)].filter((object) => originals.has(object))).toEqual([])
         expect([...originals].filter(Object.isFrozen)).toEqual([])
       }),
-      many,
+      manyRuns,
     )
   })
 })
 
 describe('validate', () => {
-  it('accepts all data, and data survives the way to another thread', () => {
+  it('accepts all data, which survives structuredClone', () => {
     fc.assert(
       fc.property(anyValue, (value) => {
         validate(value, where)
         expect(stateFingerprint(structuredClone(value), where)).toBe(stateFingerprint(value, where))
       }),
-      many,
+      manyRuns,
     )
   })
 

@@ -21,8 +21,8 @@ const exported = modules
       all.findIndex((other) => other[0] === name && other[1] === value) === index,
   )
 
-const world = scenario({ title: 'Raft', nodes: cluster(3, raft()), until: seconds(1), verify: {} })
-const plan = planOf(world, 1)
+const raftScenario = scenario({ title: 'Raft', nodes: cluster(3, raft()), until: seconds(1), verify: {} })
+const plan = planOf(raftScenario, 1)
 const members = [{ id: 'a' }, { id: 'b' }]
 const holds = () => true
 
@@ -62,8 +62,8 @@ const leadingArguments = new Map([
   ...withArguments('part parts convergent', 'log', raft),
   ...withArguments('mean', 'fast', 'latency'),
   ...withArguments('percentile', 'fast', 'latency', 99),
-  ...withArguments('simulate Simulation verify plans check', world),
-  ...withArguments('shrink explain', world, plan, 'safety'),
+  ...withArguments('simulate Simulation verify plans check', raftScenario),
+  ...withArguments('shrink explain', raftScenario, plan, 'safety'),
   ...withArguments('program maelstrom', './server.ts'),
   ...withArguments('hashRing maglevPlacement', members),
   ...withArguments('boundedLoadsPlacement', members, []),
@@ -89,7 +89,7 @@ const requiredOptions = {
 /** Functions whose parameter has optional keys, but is a state or a job that was validated before. */
 const withoutOptions = ['UsageError', 'masterUntil', 'runSequentially']
 
-/** These are typed as kinds of node, for properties. Only their cluster's function calls them. */
+/** These are node kinds for properties to refer to. Only their cluster's factory calls them. */
 const kinds =
   /^(dataNode|journalNode|nameNode|mapReduce(Master|Worker)|search(Leaf|Root)|spark(Driver|Executor))$/
 

@@ -15,7 +15,7 @@ import { checkSearches } from './modes/searches.ts'
 
 const numRuns = Number(process.env.LIGHTCONE_PROTOCOLS ?? cases(1_500, 100))
 
-it('a random protocol means the same in every kind of run and search', { timeout: 0 }, () => {
+it('a random protocol behaves the same in every simulation and model-checking mode', { timeout: 0 }, () => {
   const outcomes: Record<string, number> = {}
   fc.assert(
     fc.property(protocols(), (protocol) => {

@@ -20,73 +20,73 @@ import type { Server as RaftServer } from '../src/protocols/raft/state.ts'
 import type { Scenario } from '../src/simulation/scenario.ts'
 import { simulate } from '../src/simulation/simulate.ts'
 
-type Mistake = (spec: NodeSpec) => NodeSpec
+type Mutation = (spec: NodeSpec) => NodeSpec
 
-function defined(changes: (definition: NodeDefinition) => Partial<NodeDefinition>): Mistake {
+function mutateDefinition(changes: (definition: NodeDefinition) => Partial<NodeDefinition>): Mutation {
   return (spec) => ({ ...spec, definition: { ...spec.definition, ...changes(spec.definition) } })
 }
 
-/** A bug that comes with the protocol. */
-function planted(bug: string): Mistake {
+/** Enables one of the protocol's planted bugs. */
+function plantBug(bug: string): Mutation {
   return (spec) =>
     spec.definition.client ? spec : { ...spec, options: { ...(spec.options as object), bug } }
 }
 
-/** A field is not persistent. */
-function forgetting(field: string): Mistake {
-  return defined(({ persistent }) => ({
+/** Removes a field from the persistent state. */
+function makeVolatile(field: string): Mutation {
+  return mutateDefinition(({ persistent }) => ({
     persistent: (options) => persistent(options).filter((name) => name !== field),
   }))
 }
 
-/** The handler of a message leaves a field as it was. */
-function leaving(field: string, message: string): Mistake {
-  return defined(({ on }) => {
+/** Makes a message handler leave a field unchanged. */
+function skipFieldUpdate(field: string, message: string): Mutation {
+  return mutateDefinition(({ on }) => {
     const usual = on.get(message)
     if (usual === undefined) return {}
-    const mistaken: typeof usual = (state, given, ctx) => {
+    const applyMutation: typeof usual = (state, given, ctx) => {
       const fields = state as Record<string, unknown>
       const before = structuredClone(fields[field])
       usual(state, given, ctx)
       fields[field] = before
     }
-    return { on: new Map(on).set(message, mistaken) }
+    return { on: new Map(on).set(message, applyMutation) }
   })
 }
 
-/** The handler takes a message for another one. */
-function taking<State>(message: string, as: (state: State) => object): Mistake {
-  return defined(({ on }) => {
+/** Overrides fields of a message before its handler sees it. */
+function rewriteMessage<State>(message: string, as: (state: State) => object): Mutation {
+  return mutateDefinition(({ on }) => {
     const usual = on.get(message)
     if (usual === undefined) return {}
-    const mistaken: typeof usual = (state, given, ctx) => {
+    const applyMutation: typeof usual = (state, given, ctx) => {
       usual(state, { ...(given as object), ...as(state as State) }, ctx)
     }
-    return { on: new Map(on).set(message, mistaken) }
+    return { on: new Map(on).set(message, applyMutation) }
   })
 }
 
-/** As if it belonged to the ballot that the receiver is in. */
-const ofThisBallot = ({ promised }: MultiPaxosNode) => ({ ballot: promised })
+/** Makes a message appear to belong to the receiver's current ballot. */
+const withReceiverBallot = ({ promised }: MultiPaxosNode) => ({ ballot: promised })
 
-/** The same of a term. */
-const ofThisTerm = ({ currentTerm }: RaftServer) => ({ term: currentTerm })
+/** Makes a message appear to belong to the receiver's current term. */
+const withReceiverTerm = ({ currentTerm }: RaftServer) => ({ term: currentTerm })
 
-/** A leader that commits a configuration without itself goes on. */
-const stayingLeader = defined(({ on }) => {
+/** A leader that commits a configuration without itself does not step down. */
+const removedLeaderStays = mutateDefinition(({ on }) => {
   const usual = on.get('appendEntriesResponse')!
-  const mistaken: typeof usual = (state, message, ctx) => {
+  const applyMutation: typeof usual = (state, message, ctx) => {
     const server = state as RaftServer
     const { role, currentTerm } = server
     usual(state, message, ctx)
     if (role.type === 'leader' && server.currentTerm === currentTerm) server.role = role
   }
-  return { on: new Map(on).set('appendEntriesResponse', mistaken) }
+  return { on: new Map(on).set('appendEntriesResponse', applyMutation) }
 })
 
-/** The scenario with the mistake in all its nodes. */
-function mistaken(scenario: Scenario, mistake: Mistake): Scenario {
-  const nodes = Object.entries(scenario.nodes).map(([id, spec]) => [id, mistake(spec)])
+/** Returns the scenario with the mutation applied to all its nodes. */
+function applyMutation(scenario: Scenario, mutation: Mutation): Scenario {
+  const nodes = Object.entries(scenario.nodes).map(([id, spec]) => [id, mutation(spec)])
   return { ...scenario, nodes: Object.fromEntries(nodes) }
 }
 
@@ -95,97 +95,147 @@ function isViolated(scenario: Scenario): boolean {
   return seeds.some((seed) => simulate(scenario, { seed }).violations.length > 0)
 }
 
-describe('a property notices the mistake that it is there for', () => {
-  it.each<[string, string, Scenario, Mistake]>([
-    ['votes are kept', 'a term that a crash takes back', raft, forgetting('currentTerm')],
-    ['votes are kept', 'a vote that a crash takes back', raft, forgetting('votedFor')],
+describe('each property detects the bug that it targets', () => {
+  it.each<[string, string, Scenario, Mutation]>([
+    ['votes are kept', 'a term lost in a crash', raft, makeVolatile('currentTerm')],
+    ['votes are kept', 'a vote lost in a crash', raft, makeVolatile('votedFor')],
     [
       'the commit index grows',
-      'a log that is committed anew',
+      'a log that is committed again',
       raft,
-      leaving('commitIndex', 'installSnapshot'),
+      skipFieldUpdate('commitIndex', 'installSnapshot'),
     ],
-    ['majorities commit', 'entries that only the leader has', raft, leaving('log', 'appendEntries')],
+    ['majorities commit', 'entries that only the leader has', raft, skipFieldUpdate('log', 'appendEntries')],
     [
       'majorities commit',
       'entries that a leader may not have committed',
       raft,
-      taking('appendEntries', () => ({ leaderCommit: 1e9 })),
+      rewriteMessage('appendEntries', () => ({ leaderCommit: 1e9 })),
     ],
     [
       'votes are for current logs',
       'all logs count as current',
       raft,
-      taking('requestVote', () => ({ lastLogTerm: 1e9 })),
+      rewriteMessage('requestVote', () => ({ lastLogTerm: 1e9 })),
     ],
-    ['votes are for current logs', 'so do votes in terms gone by', raft, taking('requestVote', ofThisTerm)],
+    [
+      'votes are for current logs',
+      'vote requests of old terms count as current',
+      raft,
+      rewriteMessage('requestVote', withReceiverTerm),
+    ],
     [
       'the latest configuration is used',
-      'the one before is',
+      'the previous configuration is used',
       raft,
-      leaving('configurationIndex', 'appendEntries'),
+      skipFieldUpdate('configurationIndex', 'appendEntries'),
     ],
-    ['leaders are members', 'a leader stays that was removed', membership, stayingLeader],
+    ['leaders are members', 'a removed leader does not step down', membership, removedLeaderStays],
     [
       'nobody is deposed',
-      'who hears the leader votes for others',
+      'a server that hears the leader votes for others',
       removed,
-      leaving('heardFromLeaderAt', 'appendEntries'),
+      skipFieldUpdate('heardFromLeaderAt', 'appendEntries'),
     ],
     [
       'every server catches up',
       'followers learn of no commit',
       raft,
-      taking('appendEntries', () => ({ leaderCommit: 0 })),
+      rewriteMessage('appendEntries', () => ({ leaderCommit: 0 })),
     ],
     [
       'every operation returns',
-      'who commands gets a session',
+      'a command is answered with a new session',
       raft,
-      taking('command', () => ({ type: 'register' })),
+      rewriteMessage('command', () => ({ type: 'register' })),
     ],
-    ['promises are kept', 'a promise that a crash takes back', acceptors, forgetting('promised')],
-    ['promises are kept', 'a proposal accepted without a promise', acceptors, leaving('promised', 'accept')],
-    ['promises are kept', 'the same of a replica', paxosLog, forgetting('promised')],
-    ['promises are kept', 'what it accepted and a crash takes back', paxosLog, forgetting('accepted')],
+    ['promises are kept', 'a promise lost in a crash', acceptors, makeVolatile('promised')],
+    [
+      'promises are kept',
+      'a proposal accepted without a promise',
+      acceptors,
+      skipFieldUpdate('promised', 'accept'),
+    ],
+    ['promises are kept', 'a Multi-Paxos promise lost in a crash', paxosLog, makeVolatile('promised')],
+    ['promises are kept', 'an accepted proposal lost in a crash', paxosLog, makeVolatile('accepted')],
     [
       'only undecided transactions hold locks',
       'locks kept after a commit',
       banks,
-      leaving('locks', 'commit'),
+      skipFieldUpdate('locks', 'commit'),
     ],
-    ['only undecided transactions hold locks', 'the same of a site', sites, leaving('locks', 'commit')],
-    ['commits are forgotten', 'acknowledgements not counted', banks, leaving('committed', 'ack')],
-    ['a request begins one transaction', 'requests not counted', banks, leaving('requests', 'begin')],
-    ['a request begins one transaction', 'a count that a crash takes back', sites, forgetting('requests')],
-    ['ballots increase', 'a round that a crash takes back', acceptors, forgetting('round')],
-    ['a majority promises first', 'half of them is enough', acceptors, planted('majority-off-by-one')],
-    ['accepted values are kept', 'they are ignored', acceptors, planted('ignores-accepted-values')],
-    ['accepted values are kept', 'the first one is', values, planted('takes-the-first-accepted-value')],
-    ['only what is chosen is learned', 'half of them is enough', acceptors, planted('majority-off-by-one')],
-    ['a majority promises first', 'late promises count', lateAnswers, taking('promiseAll', ofThisBallot)],
-    ['accepted values are kept', 'of promises', gaps, taking('promiseAll', () => ({ accepted: [] }))],
-    ['only what is chosen is applied', 'accepted is not kept', paxosLog, leaving('accepted', 'acceptSlot')],
-    ['same log, same state', 'a snapshot that is not taken over', paxosLog, leaving('replica', 'known')],
-    ['same log, same state', 'the same of Raft', raft, leaving('replica', 'installSnapshot')],
-    ['votes bind', 'votes that a crash takes back', banks, forgetting('log')],
-    ['votes bind', 'the same of a site', sites, forgetting('log')],
-    ['commits are remembered', 'commits that a crash takes back', banks, forgetting('log')],
+    [
+      'only undecided transactions hold locks',
+      'locks kept after a three-phase commit',
+      sites,
+      skipFieldUpdate('locks', 'commit'),
+    ],
+    ['commits are forgotten', 'acknowledgements not counted', banks, skipFieldUpdate('committed', 'ack')],
+    ['a request begins one transaction', 'requests not counted', banks, skipFieldUpdate('requests', 'begin')],
+    ['a request begins one transaction', 'a count lost in a crash', sites, makeVolatile('requests')],
+    ['ballots increase', 'a round lost in a crash', acceptors, makeVolatile('round')],
+    ['a majority promises first', 'half of them is enough', acceptors, plantBug('majority-off-by-one')],
+    ['accepted values are kept', 'they are ignored', acceptors, plantBug('ignores-accepted-values')],
+    [
+      'accepted values are kept',
+      'the first accepted value is used',
+      values,
+      plantBug('takes-the-first-accepted-value'),
+    ],
+    ['only what is chosen is learned', 'half of them is enough', acceptors, plantBug('majority-off-by-one')],
+    [
+      'a majority promises first',
+      'late promises count',
+      lateAnswers,
+      rewriteMessage('promiseAll', withReceiverBallot),
+    ],
+    [
+      'accepted values are kept',
+      'promises omit them',
+      gaps,
+      rewriteMessage('promiseAll', () => ({ accepted: [] })),
+    ],
+    [
+      'only what is chosen is applied',
+      'accepted is not kept',
+      paxosLog,
+      skipFieldUpdate('accepted', 'acceptSlot'),
+    ],
+    [
+      'same log, same state',
+      'a Multi-Paxos snapshot that is not restored',
+      paxosLog,
+      skipFieldUpdate('replica', 'known'),
+    ],
+    [
+      'same log, same state',
+      'a Raft snapshot that is not restored',
+      raft,
+      skipFieldUpdate('replica', 'installSnapshot'),
+    ],
+    ['votes bind', 'votes lost in a crash', banks, makeVolatile('log')],
+    ['votes bind', 'three-phase commit votes lost in a crash', sites, makeVolatile('log')],
+    ['commits are remembered', 'commits lost in a crash', banks, makeVolatile('log')],
     [
       'nobody commits before others can',
-      'who has not acknowledged is not waited for',
+      'the coordinator does not wait for acknowledgements',
       sites,
-      planted('commits-before-acknowledgements'),
+      plantBug('commits-before-acknowledgements'),
     ],
-    ['sites go forwards', 'a pre-commit that a crash takes back', sites, leaving('log', 'preCommit')],
-    ['stores go forwards', 'a view that a crash takes back', store, forgetting('view')],
-    ['stores go forwards', 'data that a crash takes back', store, forgetting('cells')],
-    ['no read quorum is stale', 'one replica is enough', store, planted('quorums-do-not-overlap')],
-    ['no read quorum is stale', 'keys that are not taken over', disks, leaving('cells', 'handedOver')],
-    ['the members are as asked', 'a queue that a crash takes back', disks, forgetting('queue')],
-  ])('%s: %s', (name, _, scenario, mistake) => {
+    ['sites go forwards', 'a pre-commit lost in a crash', sites, skipFieldUpdate('log', 'preCommit')],
+    ['stores go forwards', 'a view lost in a crash', store, makeVolatile('view')],
+    ['stores go forwards', 'data lost in a crash', store, makeVolatile('cells')],
+    ['no read quorum is stale', 'one replica is enough', store, plantBug('quorums-do-not-overlap')],
+    [
+      'no read quorum is stale',
+      'keys that are not taken over',
+      disks,
+      skipFieldUpdate('cells', 'handedOver'),
+    ],
+    ['the members are as asked', 'a queue lost in a crash', disks, makeVolatile('queue')],
+  ])('%s: %s', (name, _, scenario, mutation) => {
     const holds = scenario.holds.filter((property) => property.name === name)
-    expect(isViolated(mistaken({ ...scenario, holds }, mistake))).toBe(true)
+    expect(isViolated(applyMutation({ ...scenario, holds }, mutation))).toBe(true)
   })
 
   it.each([

@@ -1,8 +1,8 @@
 import { cpSync, readFileSync } from 'node:fs'
 import { planOf } from 'lightcone'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { recordingOf } from '../src/explore/recording/recording.ts'
-import { readParts } from '../src/runner/distributed/shard-file.ts'
+import { recordRun } from '../src/explore/recording/recording.ts'
+import { readShardResults } from '../src/runner/distributed/shard-file.ts'
 import { BuiltCommand } from './cli/built-command.ts'
 import { builtPackage } from './cli/built-package.ts'
 import type { ApiReport } from './released/api-report.ts'
@@ -65,7 +65,7 @@ describe('the command line of 5c2a81a', () => {
     expect((await command.run(['replay', read('token.txt').trim()])).code).toBe(1)
   })
 
-  test('reads its ledger', async () => {
+  test('reads its campaign log', async () => {
     const { out } = await command.run(['ledger', '--json', '--since', '876000h'])
     expect(parseLines(out)).toMatchObject(parseLines(read('ledger-report.jsonl')))
   })
@@ -79,10 +79,10 @@ describe('the command line of 5c2a81a', () => {
 
 describe('other files of 5c2a81a', () => {
   // `merge` itself accepts only the parts of its own build, since it runs scenarios again.
-  test('the part files of a sharded run open whole', async () => {
-    const { run, harvests } = await readParts([`${folder}/part-1.jsonl`, `${folder}/part-2.jsonl`])
+  test('the result files of a sharded run can be read', async () => {
+    const { run, results } = await readShardResults([`${folder}/part-1.jsonl`, `${folder}/part-2.jsonl`])
     expect(run).toMatchObject({ shards: 2, seeds: { first: 1, last: 20 }, strategy: 'adversary' })
-    expect([...harvests.values()].map(({ seeds }) => seeds?.batch)).toMatchObject([
+    expect([...results.values()].map(({ seeds }) => seeds?.batch)).toMatchObject([
       { seeds: 20, failed: 20, hash: '5605e6beb0621641' },
       { seeds: 20, failed: 0 },
     ])
@@ -90,6 +90,6 @@ describe('other files of 5c2a81a', () => {
 
   test('a recording keeps its format', () => {
     const { violations: _prose, ...released } = JSON.parse(read('recording.json'))
-    expect(JSON.parse(JSON.stringify(recordingOf(lock, planOf(lock, 1))))).toMatchObject(released)
+    expect(JSON.parse(JSON.stringify(recordRun(lock, planOf(lock, 1))))).toMatchObject(released)
   })
 })

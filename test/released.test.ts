@@ -10,10 +10,10 @@ import register from './released/register.ts'
 import tokens from './released/tokens.json' with { type: 'json' }
 import { worlds } from './released/worlds.ts'
 
-// What stands in `released/` was written for commit 3be4b30, or by it, and is never changed: users have such programs,
-// saved failures, tokens and checkpoints. Whoever finds a test red here breaks theirs.
+// The files in `released/` were written for or by commit 3be4b30. Never change them: a failure here
+// means that users' programs, saved failures, tokens or checkpoints have stopped working.
 
-describe('a program written for what was released', () => {
+describe('a program written for release 3be4b30', () => {
   it('finds every name that was exported', () => {
     const values = Object.entries(names)
     expect(values.length).toBeGreaterThan(200)
@@ -23,12 +23,12 @@ describe('a program written for what was released', () => {
   const hashes: Record<string, string[]> = JSON.parse(readFileSync('test/released/hashes.json', 'utf8'))
   const all: Record<string, Scenario> = { lock, election, register, ...worlds }
 
-  it.each(Object.keys(hashes))('has the runs that it had: %s', (name) => {
+  it.each(Object.keys(hashes))('produces the same trace hashes: %s', (name) => {
     const runs = hashes[name]!.map((_, index) => simulate(all[name]!, { seed: index + 1, deepHash: true }))
     expect(runs.map(({ hash }) => hash)).toEqual(corrected[name]?.hashes ?? hashes[name])
   })
 
-  it('simulates, looks back, shrinks, explains and verifies', () => {
+  it('simulates, rewinds, shrinks, explains and verifies', () => {
     const plan = planOf(lock, 1)
     const run = simulate(lock, { plan, record: true })
     expect(run).toMatchObject({
@@ -64,15 +64,16 @@ describe('the command line', () => {
   })
 
   it.each(Object.entries(tokens))('replays the token of a failure of %s', async (_name, token) => {
-    // It is 3 where the run is another one.
+    // A replay that diverges exits with 3.
     expect((await command.run(['replay', token])).code).toBe(1)
   })
 
-  // For the second, the release was made to share a search below its 100,000 states, so that the file is small.
+  // For the second file, the release's 100,000-state threshold for parallel search was lowered to
+  // keep it small.
   it.each([
     ['election.checkpoint', '1'],
     ['election-of-three-threads.checkpoint', '2'],
-  ])('goes on with the search in %s', async (file, jobs) => {
+  ])('resumes the search in %s', async (file, jobs) => {
     const { code, out } = await command.run([
       'verify',
       '--resume',
@@ -88,7 +89,7 @@ describe('the command line', () => {
     expect(code).toBe(1)
   })
 
-  it('prints for machines what it printed', async () => {
+  it('prints the same JSON output', async () => {
     const args = ['run', 'lock.ts', 'register.ts', '--seeds', '2..4', '--jobs', '1', '--json', '--no-corpus']
     const { out } = await command.run(args)
     const printed = readFileSync('test/released/run.jsonl', 'utf8')

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { dataComplaints } from './tidy/data-rules.ts'
-import { ambientGuard, engineComplaints } from './tidy/engine-rules.ts'
-import { houseComplaints, pathComplaints } from './tidy/house-rules.ts'
-import { findImportCycles, findTerminalAccess, isEngine, layerComplaints } from './tidy/layers.ts'
-import { type Complaint, parseSource, type Source } from './tidy/syntax.ts'
+import { findDataViolations } from './tidy/data-rules.ts'
+import { ambientGuard, findEngineViolations } from './tidy/engine-rules.ts'
+import { findHouseViolations, findPathViolations } from './tidy/house-rules.ts'
+import { findImportCycles, findLayerViolations, findTerminalAccess, isEngine } from './tidy/layers.ts'
+import { parseSource, type RuleViolation, type Source } from './tidy/syntax.ts'
 
 const folders = ['src', 'course', 'scenarios', 'test', 'bench'].filter((folder) => existsSync(folder))
 const paths = folders.flatMap((folder) =>
@@ -20,9 +20,9 @@ describe('this project', () => {
     sources = typeScript.map((path) => parseSource(path, readFileSync(path, 'utf8')))
   })
 
-  it('imports downwards only', () => {
-    const complaints = sources.filter(({ path }) => path.startsWith('src/')).flatMap(layerComplaints)
-    expect(complaints).toEqual([])
+  it('imports only from lower layers', () => {
+    const violations = sources.filter(({ path }) => path.startsWith('src/')).flatMap(findLayerViolations)
+    expect(violations).toEqual([])
   })
 
   it('has no import cycles, type-only imports included', () => {
@@ -33,25 +33,25 @@ describe('this project', () => {
     expect(sources.filter(({ path }) => path.startsWith('src/')).flatMap(findTerminalAccess)).toEqual([])
   })
 
-  it('has an engine that takes nothing from the clock, chance, the host or the locale', () => {
-    const complaints = sources.filter(({ path }) => isEngine(path)).flatMap(engineComplaints)
-    expect(complaints).toEqual([])
+  it('has an engine that uses no wall clock, randomness, host API or locale', () => {
+    const violations = sources.filter(({ path }) => isEngine(path)).flatMap(findEngineViolations)
+    expect(violations).toEqual([])
   })
 
   it('neither compares nor copies values through JSON', () => {
-    expect(sources.filter(({ path }) => path.startsWith('src/')).flatMap(dataComplaints)).toEqual([])
+    expect(sources.filter(({ path }) => path.startsWith('src/')).flatMap(findDataViolations)).toEqual([])
   })
 
-  it('names its files for what is in them, and its tests for what they test', () => {
-    expect(paths.flatMap((path) => pathComplaints(path, existsSync))).toEqual([])
+  it('names files after their contents, and tests after the code they test', () => {
+    expect(paths.flatMap((path) => findPathViolations(path, existsSync))).toEqual([])
   })
 
-  it('runs every test, leaves no work undone and silences no compiler', () => {
-    expect(sources.flatMap(houseComplaints)).toEqual([])
+  it('has no skipped tests, to-do comments or compiler suppressions', () => {
+    expect(sources.flatMap(findHouseViolations)).toEqual([])
   })
 
   it.each(['src/kernel', 'scenarios/raft', 'test/kernel', 'bench', '.'])(
-    'formats what is in %s',
+    'formats the files in %s',
     (folder) => {
       const formatted = execFileSync(
         process.execPath,
@@ -63,8 +63,10 @@ describe('this project', () => {
   )
 })
 
-function layers(path: string, ...imports: string[]): Complaint[] {
-  return layerComplaints(parseSource(path, imports.map((specifier) => `import '${specifier}'`).join('\n')))
+function layers(path: string, ...imports: string[]): RuleViolation[] {
+  return findLayerViolations(
+    parseSource(path, imports.map((specifier) => `import '${specifier}'`).join('\n')),
+  )
 }
 
 describe('the layer rule', () => {
@@ -76,7 +78,7 @@ describe('the layer rule', () => {
     ['src/index.ts', './cli/main.ts'],
     ['src/runner/package-paths.ts', '../learn/grading/workspace.ts'],
     ['src/learn/grading/workspace.ts', '../../cli/main.ts'],
-  ])('finds %s importing the upper %s', (path, specifier) => {
+  ])('rejects %s importing %s from a higher layer', (path, specifier) => {
     expect(layers(path, specifier)).toEqual([expect.stringMatching(/:1 imports src\/.* never imports rank/)])
   })
 
@@ -84,18 +86,18 @@ describe('the layer rule', () => {
     ['src/network/link.ts', '../storage/disk.ts'],
     ['src/workloads/bank.ts', '../protocols/raft.ts'],
     ['src/cli/main.ts', '../testing/vitest.ts'],
-  ])('finds %s importing its neighbour %s', (path, specifier) => {
+  ])('rejects %s importing %s from the same layer', (path, specifier) => {
     expect(layers(path, specifier)).toEqual([expect.stringContaining('folders of one rank')])
   })
 
-  it('finds a protocol that imports another', () => {
+  it('rejects a protocol that imports another', () => {
     const found = [expect.stringContaining('protocols never import each other')]
     expect(layers('src/protocols/raft/server.ts', '../paxos/acceptor.ts')).toEqual(found)
     expect(layers('src/protocols/raft.ts', './paxos.ts')).toEqual(found)
     expect(layers('src/protocols/raft/server.ts', './log.ts', '../raft.ts')).toEqual([])
   })
 
-  it('finds a protocol that looks beneath the node', () => {
+  it('rejects a protocol that imports simulator internals', () => {
     const beneath = ['../../network/link.ts', '../../faults/fault.ts', '../../trace/journal.ts']
     expect(layers('src/protocols/raft/server.ts', ...beneath, '../../kernel/event-queue.ts')).toEqual(
       Array.from({ length: 4 }, () => expect.stringContaining('protocols see only')),
@@ -109,13 +111,13 @@ describe('the layer rule', () => {
     expect(layers('src/protocols/raft/raft.ts', '../../systems/kafka/broker.ts')).toHaveLength(1)
   })
 
-  it('lets a protocol see the node, the checkers, its problem, times, errors and logarithms', () => {
+  it('lets a protocol import the node API, checkers, its problem, time, errors and logarithms', () => {
     const seen = ['kernel/errors.ts', 'kernel/time.ts', 'kernel/logarithm.ts', 'node/context.ts']
     const imports = [...seen, 'checkers/property.ts', 'problems/consensus.ts'].map((path) => `../${path}`)
     expect(layers('src/protocols/raft.ts', ...imports, 'immer', '@noble/hashes/legacy.js')).toEqual([])
   })
 
-  it('finds a Node module, an outer package and a way out of src/', () => {
+  it('rejects Node.js modules, unlisted packages and imports from outside src/', () => {
     expect(
       layers('src/kernel/random.ts', 'node:crypto', 'commander', 'immerse', '../../test/a.ts'),
     ).toHaveLength(4)
@@ -143,7 +145,7 @@ describe('the layer rule', () => {
     expect(findImportCycles([a, b])).toEqual(['src/cli/a.ts -> src/cli/b.ts -> src/cli/a.ts'])
   })
 
-  it('finds a folder without a rank', () => {
+  it('rejects a folder without a rank', () => {
     expect(layers('src/drawer/thing.ts')).toEqual([expect.stringContaining('has no rank')])
     expect(layers('src/cli/main.ts', '../drawer/thing.ts')).toEqual([expect.stringContaining('has no rank')])
   })
@@ -155,7 +157,7 @@ describe('the layer rule', () => {
     `type Main = import('../cli/main.ts').Main`,
     `const main = () => import('../cli/main.ts')`,
   ])('reads %s as an import', (code) => {
-    expect(layerComplaints(parseSource('src/kernel/planted.ts', code))).toHaveLength(1)
+    expect(findLayerViolations(parseSource('src/kernel/planted.ts', code))).toHaveLength(1)
   })
 
   it('does not take a comment, a string, a template or a regular expression for an import', () => {
@@ -165,12 +167,12 @@ describe('the layer rule', () => {
       `const text = "import '../cli/main.ts'" + \`import '../cli/main.ts'\``,
       `const pattern = /import '..\\/cli\\/main.ts'/`,
     ].join('\n')
-    expect(layerComplaints(parseSource('src/kernel/planted.ts', code))).toEqual([])
+    expect(findLayerViolations(parseSource('src/kernel/planted.ts', code))).toEqual([])
   })
 })
 
-function engine(code: string, path = 'src/kernel/planted.ts'): Complaint[] {
-  return engineComplaints(parseSource(path, code))
+function engine(code: string, path = 'src/kernel/planted.ts'): RuleViolation[] {
+  return findEngineViolations(parseSource(path, code))
 }
 
 describe('the engine rule', () => {
@@ -221,7 +223,7 @@ describe('the engine rule', () => {
     `window.alert(1)`,
     `document.title = ''`,
     `const here = import.meta.url`,
-  ])('finds %s', (code) => {
+  ])('rejects %s', (code) => {
     expect(engine(code)).not.toEqual([])
   })
 
@@ -238,22 +240,22 @@ describe('the engine rule', () => {
     `const pattern = /Date\\.now\\(\\) await/.source.length / 2`,
     `for (const [key, value] of new Map()) use(key, value)`,
     `function* program() { yield* sleep(1) }`,
-  ])('lets %s be', (code) => {
+  ])('allows %s', (code) => {
     expect(engine(code)).toEqual([])
   })
 
-  it('says where, and what to use instead', () => {
+  it('reports the location and the alternative', () => {
     expect(engine('\nconst now = Date.now()')).toEqual([
       'src/kernel/planted.ts:2 names `Date`; use virtual time (`ctx.now`, `ctx.after`)',
     ])
   })
 
-  it('lets the ambient guard name what it traps, but not be asynchronous', () => {
+  it('lets the ambient guard name the globals that it traps, but not be asynchronous', () => {
     expect(engine('trap(globalThis, Date, Math, setTimeout)', ambientGuard)).toEqual([])
     expect(engine('await trap(Date)', ambientGuard)).toHaveLength(1)
   })
 
-  it('holds for all of src but the command line, the test runners and the studio', () => {
+  it('applies to all of src except the CLI, the test-runner adapters and the viewer', () => {
     const unbound = [
       'src/cli/main.ts',
       'src/testing/vitest.ts',
@@ -268,7 +270,7 @@ describe('the engine rule', () => {
 const nothing = (): boolean => false
 const everything = (): boolean => true
 
-describe('the rule of names', () => {
+describe('the file naming rule', () => {
   it.each([
     'src/utils/clock.ts',
     'src/kernel/helpers.ts',
@@ -279,27 +281,27 @@ describe('the rule of names', () => {
     'scenarios/leader-crashes.ts',
     'scenarios/raft/crash.ts',
     'scenarios/raft/LeaderCrashes.ts',
-  ])('finds %s', (path) => {
-    expect(pathComplaints(path, everything)).toHaveLength(1)
+  ])('rejects %s', (path) => {
+    expect(findPathViolations(path, everything)).toHaveLength(1)
   })
 
-  it('lets names from the literature be', () => {
+  it('allows names from the literature', () => {
     const paths = [
       'src/index.ts',
       'src/protocols/common-coin.ts',
       'scenarios/two-phase-commit/coordinator-dies.ts',
     ]
-    expect(paths.flatMap((path) => pathComplaints(path, everything))).toEqual([])
+    expect(paths.flatMap((path) => findPathViolations(path, everything))).toEqual([])
   })
 
-  it('finds a test that mirrors nothing', () => {
+  it('rejects a test that mirrors no source file', () => {
     const tests = [
       'test/kernel/gone.test.ts',
       'test/kernel/golden/trace.txt',
       'test/scenarios/raft/gone.test.ts',
     ]
-    expect(tests.flatMap((path) => pathComplaints(path, nothing))).toHaveLength(tests.length)
-    expect(pathComplaints('test/tidy.test.ts', nothing)).toEqual([])
+    expect(tests.flatMap((path) => findPathViolations(path, nothing))).toHaveLength(tests.length)
+    expect(findPathViolations('test/tidy.test.ts', nothing)).toEqual([])
   })
 
   it('lets a test mirror a file, a folder or a scenario', () => {
@@ -307,12 +309,12 @@ describe('the rule of names', () => {
       ['src/kernel/random.ts', 'src/protocols/raft', 'scenarios/raft/leader-crashes.ts'].includes(path)
     const tests = ['kernel/random.test.ts', 'protocols/raft.test.ts', 'scenarios/raft/leader-crashes.test.ts']
     tests.push('protocols/raft/elections.txt')
-    expect(tests.flatMap((path) => pathComplaints(`test/${path}`, exists))).toEqual([])
+    expect(tests.flatMap((path) => findPathViolations(`test/${path}`, exists))).toEqual([])
   })
 })
 
-function house(code: string, path = 'test/kernel/planted.test.ts'): Complaint[] {
-  return houseComplaints(parseSource(path, code))
+function house(code: string, path = 'test/kernel/planted.test.ts'): RuleViolation[] {
+  return findHouseViolations(parseSource(path, code))
 }
 
 describe('the house rule', () => {
@@ -338,7 +340,7 @@ describe('the house rule', () => {
     `delete process.env['NO_COLOR']`,
     `globalThis.count ??= 0`,
     `vi.useFakeTimers()`,
-  ])('finds %s', (code) => {
+  ])('rejects %s', (code) => {
     expect(house(code)).toHaveLength(1)
   })
 
@@ -349,17 +351,17 @@ describe('the house rule', () => {
     `it('elects', { timeout: 1 }, () => {})`,
     `it('says what to do with a shoulder', () => {})`,
     `// @ts-expect-error: a wrong node name is a compile error`,
-  ])('lets %s be', (code) => {
+  ])('allows %s', (code) => {
     expect(house(code)).toEqual([])
   })
 
-  it('lets nothing but a test file try fewer cases', () => {
+  it('allows only test files to import the case-count helper', () => {
     const code = `import { cases } from '../cases.ts'`
     expect(house(code, 'test/kernel/clocks.ts')).toHaveLength(1)
     expect(house(code)).toEqual([])
   })
 
-  it('lets no file of src expect a type error', () => {
+  it('rejects an expected type error in src', () => {
     expect(house('// @ts-expect-error: it is wrong', 'src/kernel/planted.ts')).toHaveLength(1)
   })
 })
@@ -369,7 +371,7 @@ describe('the rule against JSON', () => {
     ['src/studio/a.ts', 'JSON.stringify(a) === text', 'use `equal`'],
     ['src/explore/a.ts', 'JSON.parse(JSON.stringify(a))', 'use `clone`'],
     ['src/protocols/raft/a.ts', 'seen.add(JSON.stringify(a))', '`fingerprint`'],
-  ])('finds in %s: %s', (path, code, advice) => {
-    expect(dataComplaints(parseSource(path, code))).toEqual([expect.stringContaining(advice)])
+  ])('rejects in %s: %s', (path, code, advice) => {
+    expect(findDataViolations(parseSource(path, code))).toEqual([expect.stringContaining(advice)])
   })
 })

@@ -1,45 +1,46 @@
 import { seconds } from 'lightcone'
-import { type ObservedRun, observedRun } from './observed-run.ts'
+import { type ObservedRun, runAndSample } from './observed-run.ts'
 
 export interface Setting {
   readonly seed: number
   readonly iterations: number
-  /** After how many seconds a machine dies. */
+  /** When a machine fails, in seconds. */
   readonly lossAt: number
 }
 
-export const usualSetting: Setting = { seed: 1, iterations: 5, lossAt: 90 }
+export const defaultSetting: Setting = { seed: 1, iterations: 5, lossAt: 90 }
 
-/** An engine without the loss, and with it. */
-export interface Contender {
+/** One engine's runs without and with the machine failure. */
+export interface EngineResult {
   readonly name: string
-  readonly calm: ObservedRun
-  readonly struck: ObservedRun
+  readonly withoutLoss: ObservedRun
+  readonly withLoss: ObservedRun
 }
 
-export function contenders({ seed, iterations, lossAt }: Setting): Contender[] {
+export function runEngines({ seed, iterations, lossAt }: Setting): EngineResult[] {
   return ['MapReduce', 'Spark'].map((name) => {
-    const run = (lossAt: number) => observedRun({ engine: name.toLowerCase(), iterations, lossAt }, seed)
-    return { name, calm: run(0), struck: run(lossAt) }
+    const run = (lossAt: number) => runAndSample({ engine: name.toLowerCase(), iterations, lossAt }, seed)
+    return { name, withoutLoss: run(0), withLoss: run(lossAt) }
   })
 }
 
-export const inSeconds = (time: number): string => `${Math.round(time / seconds(1))} s`
-export const inGigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`
+export const formatSeconds = (time: number): string => `${Math.round(time / seconds(1))} s`
+export const formatGigabytes = (bytes: number): string => `${(bytes / 1e9).toFixed(1)} GB`
 
-export function tableOf(all: readonly Contender[]): string {
-  const rows: Record<string, (contender: Contender) => string | number> = {
+export function formatTable(results: readonly EngineResult[]): string {
+  const rows: Record<string, (result: EngineResult) => string | number> = {
     '': ({ name }) => name,
     '---': () => '---',
-    Time: ({ calm }) => inSeconds(calm.took),
-    'Bytes over the uplinks': ({ calm }) => inGigabytes(calm.uplinkBytes),
-    'Task attempts': ({ calm }) => calm.attempts,
-    'Time with the loss': ({ calm, struck }) =>
-      `${inSeconds(struck.took)} (× ${(struck.took / calm.took).toFixed(2)})`,
-    'Bytes over the uplinks with the loss': ({ struck }) => inGigabytes(struck.uplinkBytes),
-    'Further attempts that the loss takes': ({ calm, struck }) => struck.attempts - calm.attempts,
+    Time: ({ withoutLoss }) => formatSeconds(withoutLoss.took),
+    'Bytes over the uplinks': ({ withoutLoss }) => formatGigabytes(withoutLoss.uplinkBytes),
+    'Task attempts': ({ withoutLoss }) => withoutLoss.attempts,
+    'Time with the loss': ({ withoutLoss, withLoss }) =>
+      `${formatSeconds(withLoss.took)} (× ${(withLoss.took / withoutLoss.took).toFixed(2)})`,
+    'Bytes over the uplinks with the loss': ({ withLoss }) => formatGigabytes(withLoss.uplinkBytes),
+    'Further attempts that the loss takes': ({ withoutLoss, withLoss }) =>
+      withLoss.attempts - withoutLoss.attempts,
   }
   return Object.entries(rows)
-    .map(([title, cell]) => `| ${[title, ...all.map(cell)].join(' | ')} |`)
+    .map(([title, cell]) => `| ${[title, ...results.map(cell)].join(' | ')} |`)
     .join('\n')
 }

@@ -3,13 +3,13 @@ import type { BatchWorker, MapReduceMaster } from 'lightcone/mapreduce'
 import type { SparkDriver } from 'lightcone/spark'
 import world from '../../scenarios/big-data/page-rank-on-both.ts'
 
-/** How often a run is looked at. */
+/** The sampling interval. */
 export const interval = ms(250)
 
 export type Activity = 'reading' | 'computing' | 'writing'
 
-export interface Moment {
-  /** What the tasks of each worker do. */
+export interface Sample {
+  /** The activity of each task, by worker. */
   readonly workers: readonly (readonly Activity[])[]
   readonly uplinkBytes: number
 }
@@ -19,11 +19,14 @@ export interface ObservedRun {
   readonly attempts: number
   readonly uplinkBytes: number
   /** One for each interval, until the ranks are committed. */
-  readonly moments: readonly Moment[]
+  readonly samples: readonly Sample[]
 }
 
-/** Runs PageRank on one engine. @throws Error unless all properties hold, as the time of a wrong answer is worth nothing. */
-export function observedRun(
+/**
+ * Runs PageRank on one engine.
+ * @throws Error unless all properties hold, because the timing of a wrong result is meaningless.
+ */
+export function runAndSample(
   parameters: { engine: string; iterations: number; lossAt: number },
   seed: number,
 ): ObservedRun {
@@ -31,7 +34,7 @@ export function observedRun(
   const simulation = new Simulation(scenario, { seed })
   const workers = Object.keys(scenario.nodes).filter((id) => id.startsWith('w'))
   const master = () => (simulation.states.master ?? simulation.states.driver) as MapReduceMaster | SparkDriver
-  const moments: Moment[] = []
+  const samples: Sample[] = []
   for (
     let time = interval;
     time <= scenario.until && master().outcomes.length < master().jobCount;
@@ -39,7 +42,7 @@ export function observedRun(
   ) {
     simulation.runUntil(time)
     const { states, uplinkBytes } = simulation
-    moments.push({ workers: workers.map((id) => activitiesOf(states[id] as BatchWorker)), uplinkBytes })
+    samples.push({ workers: workers.map((id) => listActivities(states[id] as BatchWorker)), uplinkBytes })
   }
   const { verdict, violations } = simulation.run()
   if (verdict !== 'passed')
@@ -48,12 +51,12 @@ export function observedRun(
   return {
     took: outcomes.at(-1)!.took,
     attempts: scheduler.launched,
-    uplinkBytes: moments.at(-1)!.uplinkBytes,
-    moments,
+    uplinkBytes: samples.at(-1)!.uplinkBytes,
+    samples,
   }
 }
 
-function activitiesOf({ attempts }: BatchWorker): Activity[] {
+function listActivities({ attempts }: BatchWorker): Activity[] {
   return Object.values(attempts).map(({ phase }) =>
     phase === 'reading' || phase === 'computing' ? phase : 'writing',
   )

@@ -49,19 +49,20 @@ import {
 } from '../../src/lightcone.ts'
 
 /**
- * A world of the protocol in which anything may go wrong that it must live with, and nothing is aimed at a bug. Options
- * are chosen for the bug of that name only as far as its code would else never run; with `correct` it is not switched on.
+ * A generic chaos scenario with all the faults that the protocol must tolerate, none aimed at the
+ * bug. Options depend on `bug` only where its code would otherwise never run. With `correct`, the
+ * bug is not planted.
  */
-export function chaosOf(protocol: string, bug: string, correct = false): Scenario {
-  const world = worlds[protocol]
-  if (world === undefined)
+export function createChaosScenario(protocol: string, bug: string, correct = false): Scenario {
+  const build = scenarioBuilders[protocol]
+  if (build === undefined)
     throw new Error(`There is no chaos for ${protocol} yet; give it one in bench/bugs/chaos.ts.`)
-  return world(bug, correct ? {} : { bug })
+  return build(bug, correct ? {} : { bug })
 }
 
-type Switch = { readonly bug?: string }
+type BugOption = { readonly bug?: string }
 
-const worlds: Readonly<Record<string, (bug: string, planted: Switch) => Scenario>> = {
+const scenarioBuilders: Readonly<Record<string, (bug: string, planted: BugOption) => Scenario>> = {
   'consistent-hashing': storeChaos,
   paxos: paxosChaos,
   raft: raftChaos,
@@ -69,18 +70,19 @@ const worlds: Readonly<Record<string, (bug: string, planted: Switch) => Scenario
   'two-phase-commit': commitChaos,
 }
 
-function raftChaos(bug: string, planted: Switch): Scenario {
-  const grows = bug === 'changes-membership-before-own-commit'
-  const lease = bug === 'lease-ignores-drift'
-  // Of three, two votes are a majority: one's own and one that counts twice are no more than that.
-  const needsFive = grows || bug === 'counts-votes-as-a-list'
+function raftChaos(bug: string, planted: BugOption): Scenario {
+  const changesMembership = bug === 'changes-membership-before-own-commit'
+  const usesLease = bug === 'lease-ignores-drift'
+  // With three servers, a candidate's own vote and one other already form a majority, so a double
+  // count changes nothing.
+  const needsFive = changesMembership || bug === 'counts-votes-as-a-list'
   const servers = needsFive ? ['n1', 'n2', 'n3', 'n4', 'n5'] : ['n1', 'n2', 'n3']
   const server = raft({
     ...planted,
-    ...(lease && { reads: 'lease', driftBound: percent(30) }),
-    ...(grows && { members: ['n1', 'n2', 'n3', 'n4'], membershipChange: 'single-server' }),
+    ...(usesLease && { reads: 'lease', driftBound: percent(30) }),
+    ...(changesMembership && { members: ['n1', 'n2', 'n3', 'n4'], membershipChange: 'single-server' }),
     preVote: false,
-    checkQuorum: lease,
+    checkQuorum: usesLease,
     electionTimeout: [ms(100), ms(200)],
     batch: 1,
   })
@@ -96,12 +98,12 @@ function raftChaos(bug: string, planted: Switch): Scenario {
     nodes: {
       ...cluster(servers.length, server),
       ...cluster(2, client, 'c'),
-      ...(grows && { administrator: raftAdministrator({ servers, draws: 8 }) }),
+      ...(changesMembership && { administrator: raftAdministrator({ servers, draws: 8 }) }),
     },
     network: { latency: uniform(ms(1), ms(10)), loss: percent(1), duplication: percent(1) },
     faults: [
       chaos({ every: ms(150), lastFor: [ms(1), ms(800)] }),
-      ...(lease
+      ...(usesLease
         ? [
             clockSkews({
               every: ms(200),
@@ -117,13 +119,13 @@ function raftChaos(bug: string, planted: Switch): Scenario {
     holds: [
       ...raftSafety,
       linearizable(keyValueModel()),
-      // While members come and go, clients may ask in vain for long.
-      ...(grows ? [] : [leaderIsElected({ within: seconds(2) }), everyOperationReturns()]),
+      // During membership changes, clients may get no response for a long time.
+      ...(changesMembership ? [] : [leaderIsElected({ within: seconds(2) }), everyOperationReturns()]),
     ],
   })
 }
 
-function paxosChaos(_bug: string, planted: Switch): Scenario {
+function paxosChaos(_bug: string, planted: BugOption): Scenario {
   const proposers = ['p1', 'p2']
   const acceptors = ['a1', 'a2', 'a3']
   const learners = ['l1', 'l2']
@@ -149,7 +151,7 @@ function paxosChaos(_bug: string, planted: Switch): Scenario {
   })
 }
 
-function commitChaos(_bug: string, planted: Switch): Scenario {
+function commitChaos(_bug: string, planted: BugOption): Scenario {
   const { agreement, noReversal, commitOnlyIfAllVotedYes, moneyConserved, allDecideAfterRepair } =
     twoPhaseCommitProperties
   const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
@@ -171,8 +173,8 @@ function commitChaos(_bug: string, planted: Switch): Scenario {
   })
 }
 
-/** Crashes alone, and messages within the bound: the protocol need not live with more. */
-function threePhaseCommitChaos(_bug: string, planted: Switch): Scenario {
+/** Only crashes, with message delays within the bound: the protocol tolerates nothing more. */
+function threePhaseCommitChaos(_bug: string, planted: BugOption): Scenario {
   const { agreement, noReversal, commitOnlyIfAllVotedYes, moneyConserved, allDecideAfterRepair } =
     threePhaseCommitProperties
   const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
@@ -198,7 +200,7 @@ function threePhaseCommitChaos(_bug: string, planted: Switch): Scenario {
   })
 }
 
-function storeChaos(bug: string, planted: Switch): Scenario {
+function storeChaos(bug: string, planted: BugOption): Scenario {
   const needsWipes = bug === 'trusts-a-late-hello'
   const wipes = crashes({
     nodes: ['n2'],

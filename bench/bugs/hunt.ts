@@ -1,42 +1,46 @@
-import { Games } from '../../src/explore/adversary/games-to-play.ts'
+import { GuidedRunScheduler } from '../../src/explore/adversary/games-to-play.ts'
 import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
 import type { Plan } from '../../src/simulation/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import type { Violation } from '../../src/simulation/violation.ts'
 
-/** What came of a hunt. */
-export interface Hunt {
-  /** How many seeds were run, those of the find included. */
+/** The result of a search for a violation. */
+export interface SearchResult {
+  /** Number of seeds run, including the failing one. */
   readonly seeds: number
-  /** In all runs, games included. */
+  /** Number of events in all runs, including guided runs. */
   readonly events: number
-  /** What was violated first, and by which plan; `null` when nothing was. */
+  /** The first violation and its plan, or `null` if there was none. */
   readonly found: { readonly plan: Plan; readonly violation: Violation } | null
 }
 
-/** Runs seeds from `first` on, and the games that they earn, until something is violated: at most `seeds` of them. */
-export function hunt(
+/**
+ * Runs up to `seeds` seeds from `first`, interleaved with guided runs, until a property is
+ * violated.
+ */
+export function searchForViolation(
   scenario: Scenario,
   strategy: StrategyName,
   options: { readonly first: number; readonly seeds: number; readonly stop: () => boolean },
-): Hunt {
+): SearchResult {
   const { first, seeds, stop } = options
-  const games = new Games(scenario)
+  const guidedRuns = new GuidedRunScheduler(scenario)
   let events = 0
   let count = 0
   while (count < seeds && !stop()) {
     const run = simulate(scenario, { seed: first + count })
     events += run.events
     count++
-    games.count(run)
-    const failing = run.violations.length > 0 ? run : strategy === 'adversary' ? games.play(first) : null
+    guidedRuns.recordRun(run)
+    const failing =
+      run.violations.length > 0 ? run : strategy === 'adversary' ? guidedRuns.runWithinBudget(first) : null
     if (failing !== null)
       return {
         seeds: count,
-        events: events + games.events,
+        events: events + guidedRuns.events,
         found: { plan: failing.plan, violation: failing.violations[0]! },
       }
   }
-  return { seeds: count, events: events + games.events, found: null }
+  return { seeds: count, events: events + guidedRuns.events, found: null }
 }

@@ -19,8 +19,11 @@ import {
   uniform,
 } from '../../src/lightcone.ts'
 
-/** Bugs that need what this world lacks: leases, membership changes, very late messages or Multi-Paxos. */
-const needsMore = new Set([
+/**
+ * Bugs that need something this scenario lacks: leases, membership changes, very late messages or
+ * Multi-Paxos.
+ */
+const unsupportedBugs = new Set([
   'lease-ignores-drift',
   'changes-membership-before-own-commit',
   'echoes-rounds-of-older-terms',
@@ -29,13 +32,13 @@ const needsMore = new Set([
 ])
 
 /**
- * The world that people write first, with nothing in it that is made for a bug: some servers, `chaos()`, and the
- * protocol's properties.
+ * The scenario that a user would write first, with nothing aimed at a bug: some servers, `chaos()`
+ * and the protocol's properties.
  */
-export function plainWorldOf({ protocol, name: bug }: ZooEntry, servers: number): Scenario | null {
-  if (needsMore.has(bug)) return null
+export function createPlainScenario({ protocol, name: bug }: ZooEntry, servers: number): Scenario | null {
+  if (unsupportedBugs.has(bug)) return null
   const names = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, servers)
-  const usual = {
+  const common = {
     network: { latency: uniform(ms(1), ms(10)) },
     faults: [chaos()],
     healAt: seconds(5),
@@ -48,14 +51,14 @@ export function plainWorldOf({ protocol, name: bug }: ZooEntry, servers: number)
         ...cluster(servers, raft({ bug })),
         ...cluster(2, logClient({ servers: names, operations: 10 }), 'c'),
       },
-      ...usual,
+      ...common,
       holds: [...raftSafety, linearizable(keyValueModel()), everyOperationReturns()],
     })
   if (protocol === 'paxos')
     return scenario({
       title: 'Paxos under chaos',
       nodes: cluster(servers, paxos({ bug })),
-      ...usual,
+      ...common,
       holds: [oneValueChosenByPaxos(servers), paxosAgreement, paxosValidity(names)],
     })
   return null

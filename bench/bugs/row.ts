@@ -1,7 +1,7 @@
 import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
 import type { Target } from './targets.ts'
 
-/** How a strategy fared with a bug: medians over the repeats. */
+/** The results of one strategy on one bug, as medians over the repeats. */
 export interface Row {
   readonly protocol: string
   readonly id: string
@@ -9,18 +9,18 @@ export interface Row {
   readonly world: Target['world']
   readonly strategy: StrategyName
   readonly repeats: number
-  /** In how many repeats something was violated. */
+  /** Number of repeats that found a violation. */
   readonly found: number
-  /** Plans and events to the first find; `null` when most repeats found nothing. */
+  /** Seeds and events until the first violation; `null` if most repeats found none. */
   readonly seeds: number | null
   readonly events: number | null
-  /** Processor time of a repeat, whether it found something or not, ms. */
+  /** CPU time per repeat in ms, whether or not it found a violation. */
   readonly time: number
-  /** What was violated first, in the first repeat that found something. */
+  /** The violated property in the first repeat that found one. */
   readonly property: string | null
 }
 
-/** What is left of a failing plan of a bug. */
+/** The size of a bug's failing plan after shrinking. */
 export interface ShrunkPlan {
   readonly protocol: string
   readonly id: string
@@ -30,17 +30,20 @@ export interface ShrunkPlan {
   readonly property: string
   /** Faults, armed conditions and pinned messages. */
   readonly anomalies: number
-  /** How many are left of it where no other failure is looked at. */
+  /** The same count when shrinking does not consider other failures. */
   readonly anomaliesAlone: number
   readonly operations: number
   readonly nodes: number
   readonly minimal: boolean
-  /** Processor time, ms. */
+  /** CPU time in ms. */
   readonly time: number
   readonly script: readonly string[]
 }
 
-/** The middle one (of two the lower), where a repeat without a find counts as infinity; then `null`. */
+/**
+ * The lower median. A repeat that found nothing counts as infinity, and an infinite median is
+ * `null`.
+ */
 export function median(values: readonly number[]): number | null {
   const middle = [...values].sort((a, b) => a - b)[(values.length - 1) >> 1]
   return middle === undefined || middle === Number.POSITIVE_INFINITY ? null : middle

@@ -1,9 +1,9 @@
 import type { Row, ShrunkPlan } from './row.ts'
 import type { Work } from './scoring.ts'
-import { publishedDepth, worlds } from './targets.ts'
+import { publishedDepth, scenarioKinds } from './targets.ts'
 
-/** A line for a terminal. */
-export function rowLine({ protocol, id, bug, world, strategy, repeats, found, ...row }: Row): string {
+/** Formats a result as one terminal line. */
+export function formatRow({ protocol, id, bug, world, strategy, repeats, found, ...row }: Row): string {
   const name = `${protocol} ${id} ${bug}, ${world}`
   const finds =
     row.seeds === null
@@ -12,29 +12,29 @@ export function rowLine({ protocol, id, bug, world, strategy, repeats, found, ..
   return `${name.padEnd(58)} ${strategy.padEnd(10)} ${finds.padEnd(34)} ${(row.time / 1000).toFixed(1)} s  ${row.property ?? ''}`
 }
 
-/** The same of a shrunk plan. */
-export function shrunkLine({ protocol, id, bug, world, ...plan }: ShrunkPlan): string {
+/** Formats a shrunk plan as one terminal line. */
+export function formatShrunkPlan({ protocol, id, bug, world, ...plan }: ShrunkPlan): string {
   const name = `${protocol} ${id} ${bug}, ${world}`
   const depth = publishedDepth[id]
   return `${name.padEnd(58)} shrunk to ${plan.anomalies} faults and anomalies (alone ${plan.anomaliesAlone}), ${plan.operations} operations, ${plan.nodes} nodes${depth === undefined ? '' : ` (published depth ${depth})`}${plan.minimal ? '' : ', out of time'}, ${(plan.time / 1000).toFixed(1)} s`
 }
 
-/** How well the zoo is found, and how small its failures get. */
-export function summaryOf(rows: readonly Row[], shrunk: readonly ShrunkPlan[], seeds: number): string[] {
+/** Summarizes how many planted bugs were found and how far their failures shrank. */
+export function formatSummary(rows: readonly Row[], shrunk: readonly ShrunkPlan[], seeds: number): string[] {
   const lines: string[] = []
-  for (const world of worlds) {
-    const best = bestOf(rows.filter((row) => row.world === world))
+  for (const world of scenarioKinds) {
+    const best = fewestSeedsByBug(rows.filter((row) => row.world === world))
     if (best.size === 0) continue
     const found = [...best.values()].filter((plans) => plans !== null)
-    const soon = found.filter((plans) => plans <= 500)
+    const foundEarly = found.filter((plans) => plans <= 500)
     lines.push(
-      `${world}: of ${best.size} bugs, some strategy finds ${found.length} within ${seeds} seeds and ${soon.length} within 500 (medians)`,
+      `${world}: of ${best.size} bugs, some strategy finds ${found.length} within ${seeds} seeds and ${foundEarly.length} within 500 (medians)`,
     )
     for (const [bug, plans] of best) if (plans === null) lines.push(`  not found: ${bug}`)
   }
   if (shrunk.length > 0) {
-    const sizes = (of: (plan: ShrunkPlan) => number) => {
-      const sorted = shrunk.map(of).sort((a, b) => a - b)
+    const sizes = (getSize: (plan: ShrunkPlan) => number) => {
+      const sorted = shrunk.map(getSize).sort((a, b) => a - b)
       return `${sorted[sorted.length >> 1]} faults and anomalies in the median, ${sorted.at(-1)} at most`
     }
     const [best, alone] = [sizes((plan) => plan.anomalies), sizes((plan) => plan.anomaliesAlone)]
@@ -43,38 +43,38 @@ export function summaryOf(rows: readonly Row[], shrunk: readonly ShrunkPlan[], s
   return lines
 }
 
-/** By bug, the fewest plans that any strategy takes; `null` when none finds it. */
-function bestOf(rows: readonly Row[]): Map<string, number | null> {
+/** The fewest seeds that any strategy needed for each bug; `null` if none found it. */
+function fewestSeedsByBug(rows: readonly Row[]): Map<string, number | null> {
   const best = new Map<string, number | null>()
   for (const { id, bug, seeds } of rows) {
     const name = `${id} ${bug}`
-    const before = best.get(name) ?? null
-    best.set(name, before === null ? seeds : seeds === null ? before : Math.min(before, seeds))
+    const previous = best.get(name) ?? null
+    best.set(name, previous === null ? seeds : seeds === null ? previous : Math.min(previous, seeds))
   }
   return best
 }
 
-/** The whole scoreboard as a page. */
-export function markdownOf(
+/** Formats the whole scoreboard as Markdown. */
+export function formatMarkdown(
   rows: readonly Row[],
   shrunk: readonly ShrunkPlan[],
   { repeats, seeds, words, shrinkFor }: Pick<Work, 'repeats' | 'seeds' | 'words' | 'shrinkFor'>,
 ): string {
   const strategies = [...new Set(rows.map(({ strategy }) => strategy))]
-  const targets = [...new Set(rows.map(targetOf))]
+  const targets = [...new Set(rows.map(targetKey))]
   const table = targets.map((target) => {
-    const own = rows.filter((row) => targetOf(row) === target)
-    const { id, bug, world } = own[0]!
+    const targetRows = rows.filter((row) => targetKey(row) === target)
+    const { id, bug, world } = targetRows[0]!
     const cells = strategies.map((strategy) => {
-      const row = own.find((one) => one.strategy === strategy)
+      const row = targetRows.find((candidate) => candidate.strategy === strategy)
       if (row === undefined) return ''
       return row.seeds === null ? `– (${row.found}/${row.repeats})` : String(row.seeds)
     })
-    const fewest = own.reduce<Row | null>(
+    const fewest = targetRows.reduce<Row | null>(
       (a, b) => (b.seeds !== null && (a === null || b.seeds < a.seeds!) ? b : a),
       null,
     )
-    const left = shrunk.find((one) => targetOf(one) === target)
+    const shrunkPlan = shrunk.find((candidate) => targetKey(candidate) === target)
     return [
       id,
       bug,
@@ -82,9 +82,9 @@ export function markdownOf(
       ...cells,
       fewest === null ? '' : fewest.events!.toLocaleString('en'),
       fewest === null ? '' : `${(fewest.time / 1000).toFixed(2)} s`,
-      left === undefined
+      shrunkPlan === undefined
         ? ''
-        : `${left.anomalies}, ${left.operations}${left.minimal ? '' : ' (out of time)'}`,
+        : `${shrunkPlan.anomalies}, ${shrunkPlan.operations}${shrunkPlan.minimal ? '' : ' (out of time)'}`,
       publishedDepth[id] ?? '',
     ]
   })
@@ -113,23 +113,23 @@ export function markdownOf(
     tableLine(head.map(() => '---')),
     ...table.map(tableLine),
     '',
-    ...summaryOf(rows, shrunk, seeds).map((line) => `- ${line.trim()}`),
+    ...formatSummary(rows, shrunk, seeds).map((line) => `- ${line.trim()}`),
     '',
     '## What is left of the failures',
     ...shrunk.flatMap(({ id, bug, property, script }) => [
       '',
       `${id} ${bug}, which violates ${property}:`,
       '',
-      ...script.slice(0, mostLines).map((text) => `    ${text}`),
-      ...(script.length > mostLines ? [`    … ${script.length - mostLines} lines more`] : []),
+      ...script.slice(0, scriptLinesMax).map((text) => `    ${text}`),
+      ...(script.length > scriptLinesMax ? [`    … ${script.length - scriptLinesMax} lines more`] : []),
     ]),
     '',
   ].join('\n')
 }
 
-/** So much of a script is shown. */
-const mostLines = 16
+/** Maximum number of script lines shown. */
+const scriptLinesMax = 16
 
-const targetOf = ({ bug, world }: Pick<Row, 'bug' | 'world'>) => `${bug}/${world}`
+const targetKey = ({ bug, world }: Pick<Row, 'bug' | 'world'>) => `${bug}/${world}`
 
 const tableLine = (cells: readonly (string | number)[]) => `| ${cells.join(' | ')} |`

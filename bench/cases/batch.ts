@@ -4,14 +4,16 @@ import spark from '../../scenarios/spark/two-applications-under-chaos.ts'
 import { simulate } from '../../src/index.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 
-const worlds = { scheduling, mapreduce, spark }
+const scenarios = { scheduling, mapreduce, spark }
 
-/** Nanoseconds for a chaos seed of the scheduler, or of an engine with its HDFS, with all properties. */
+/**
+ * Nanoseconds per chaos seed of the scheduler, or of an engine with its HDFS, with all properties.
+ */
 export function batchChaos(system: string): number {
-  const world = worlds[system as keyof typeof worlds]
+  const benchScenario = scenarios[system as keyof typeof scenarios]
   let seed = 0
   return nanosecondsPer(() => {
-    simulate(world, { seed: ++seed })
+    simulate(benchScenario, { seed: ++seed })
     return 1
   }, 5_000)
 }

@@ -13,7 +13,7 @@ import { nanosecondsPer } from '../stopwatch.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-const world = scenario({
+const benchScenario = scenario({
   title: 'Cassandra under chaos',
   nodes: {
     ...cluster(5, cassandra({ timeout: ms(300) })),
@@ -25,11 +25,11 @@ const world = scenario({
   holds: [linearizable(registerModel())],
 })
 
-/** Seeds of five nodes for ten virtual seconds with a hundred statements, one after the other: nanoseconds for each. */
+/** Nanoseconds per seed for five nodes, ten virtual seconds and a hundred statements. */
 export function cassandraChaos(): number {
   let seed = 0
   return nanosecondsPer(() => {
-    simulate(world, { seed: ++seed })
+    simulate(benchScenario, { seed: ++seed })
     return 1
   }, 3_000)
 }

@@ -11,8 +11,8 @@ import { nanosecondsPer } from '../stopwatch.ts'
 
 type Message = { readonly type: 'pass'; readonly number: number }
 
-/** Passes on each message it gets, to a node in turn, with a fresh payload: a handler that does nothing else. */
-const passer = defineNode<{ turn: number }, Message, { messages: number }, 'again'>('passer', {
+/** Forwards each message round-robin with a fresh payload, and does nothing else. */
+const forwarder = defineNode<{ turn: number }, Message, { messages: number }, 'again'>('passer', {
   initial: () => ({ turn: 0 }),
   boot(_state, ctx) {
     for (let number = 0; number < ctx.options.messages; number++) pass(ctx, number)
@@ -26,7 +26,7 @@ const passer = defineNode<{ turn: number }, Message, { messages: number }, 'agai
     },
   },
   timeout: {
-    // What loss took away is put back, so that as many stay in flight.
+    // A periodic timer that only re-arms itself.
     again(_state, ctx) {
       ctx.after(seconds(1), 'again')
     },
@@ -40,38 +40,47 @@ function pass(
   ctx.send(ctx.nodes[number % ctx.nodes.length]!, { type: 'pass', number })
 }
 
-/** Delivering messages to handlers that do nothing, `inFlight` of them on their way among 10 nodes. */
+/**
+ * Nanoseconds per delivery to a trivial handler, with `inFlight` messages in flight among 10 nodes.
+ */
 export function deliver(inFlight: number, options: SimulationOptions = {}, events = 200_000): number {
-  const world = passing(inFlight, events)
+  const benchScenario = createForwardingScenario(inFlight, events)
   let seed = 0
-  return nanosecondsPer(() => simulate(world, { ...options, seed: seed++ }).events)
+  return nanosecondsPer(() => simulate(benchScenario, { ...options, seed: seed++ }).events)
 }
 
-/** The same with a journal and checkpoints kept as it goes, as when somebody looks at a trace for the first time. */
-export function deliverKept(inFlight: number): number {
-  const world = passing(inFlight, 200_000)
+/**
+ * Like `deliver`, but writes the journal and checkpoints during the run, as on the first access to
+ * a trace.
+ */
+export function deliverWithJournal(inFlight: number): number {
+  const benchScenario = createForwardingScenario(inFlight, 200_000)
   let seed = 0
-  return nanosecondsPer(() => new Simulation(world, { record: true, seed: seed++ }).run().events)
+  return nanosecondsPer(() => new Simulation(benchScenario, { record: true, seed: seed++ }).run().events)
 }
 
-function passing(inFlight: number, events: number): Scenario {
+function createForwardingScenario(inFlight: number, events: number): Scenario {
   return scenario({
     title: 'Messages are passed on',
-    nodes: cluster(10, passer({ messages: inFlight / 10 })),
-    // Loss is drawn for every message, and so rare that as many stay in flight.
+    nodes: cluster(10, forwarder({ messages: inFlight / 10 })),
+    // Loss and duplication are drawn for every message, but are so rare that the number in flight
+    // stays constant.
     network: { latency: uniform(ms(1), ms(10)), loss: 1, duplication: 1 },
     until: seconds(1_000_000),
     events,
   })
 }
 
-/** The same without the header hash, which nobody but this process can switch off. */
+/** Like `deliver`, but patches out the header hash, which no option can disable. */
 export function deliverUnhashed(inFlight: number): number {
   TraceHash.prototype.add = () => {}
   return deliver(inFlight)
 }
 
-/** Ping-pong between 50 pairs of nodes over a constant latency, as simpler simulators have it. */
+/**
+ * Ping-pong between 50 pairs of nodes with constant latency, for comparison with simpler
+ * simulators.
+ */
 export function pingPong(): number {
   type Ball = { readonly type: 'ball' }
   const player = defineNode<{ hits: number }, Ball>('player', {
@@ -87,12 +96,12 @@ export function pingPong(): number {
       },
     },
   })
-  const world = scenario({
+  const benchScenario = scenario({
     title: 'Ping-pong',
     nodes: cluster(100, player()),
     network: { latency: constant(ms(1)), loss: percent(0) },
     until: seconds(1_000_000),
     events: 200_000,
   })
-  return nanosecondsPer(() => new Simulation(world, { seed: 1 }).run().events)
+  return nanosecondsPer(() => new Simulation(benchScenario, { seed: 1 }).run().events)
 }

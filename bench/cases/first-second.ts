@@ -20,23 +20,23 @@ const main = 'node_modules/lightcone/dist/cli/main.js'
 const exercise = 'messages/a-lost-message'
 const run = { command: `node ${main} run lock.ts`, verdict: /violated mutual exclusion/ }
 
-interface Way {
+interface Mode {
   readonly command: string
   readonly verdict: RegExp
   /** The file that is saved before each verdict. */
   readonly saved?: string
-  /** Whether the command stays, and answers each save. */
+  /** Whether the command keeps running and reacts to each save. */
   readonly watches?: true
 }
 
-const vitest: Way = {
+const vitest: Mode = {
   command: 'node node_modules/vitest/vitest.mjs --watch',
   verdict: /Tests .*\d failed/,
   saved: 'lock.ts',
   watches: true,
 }
 
-const ways: Readonly<Record<string, Way>> = {
+const modes: Readonly<Record<string, Mode>> = {
   unchanged: run,
   saved: { ...run, saved: 'lock.ts' },
   npx: { ...run, command: 'npx --no lightcone run lock.ts' },
@@ -51,26 +51,30 @@ const ways: Readonly<Record<string, Way>> = {
   warm: { ...vitest, command: `${vitest.command} --config warm.mjs` },
 }
 
-/** From a command or a save to its verdict, in a project with the lock that `new` writes: the median of five by the clock, ns. */
-export async function untilVerdict(name: string): Promise<number> {
+/**
+ * Wall-clock nanoseconds from a command or a save to its verdict, in a project created by
+ * `lightcone new`. The median of five.
+ */
+export async function measureTimeToVerdict(name: string): Promise<number> {
   if (!existsSync('dist/studio')) throw new Unavailable('dist is not built: npm run build')
   if (name === 'learn' && process.platform !== 'linux') throw new Unavailable("it takes Linux's script(1)")
-  const { command, verdict, saved, watches } = ways[name]!
-  const cwd = newProject()
-  // Node 20 reads all these certificates before it runs anything, which can take twice as long as its own start.
+  const { command, verdict, saved, watches } = modes[name]!
+  const cwd = createProject()
+  // Node.js 20 reads these certificates at startup, which can take twice as long as the startup
+  // itself.
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
   const start = () => spawn(`exec ${command}`, { cwd, env, shell: true })
   let child = start()
   try {
-    await printed(child, verdict)
+    await waitForOutput(child, verdict)
     const times = []
     while (times.length < 5) {
       await setTimeout(watches ? 1_500 : 100)
       if (saved !== undefined) appendFileSync(join(cwd, saved), '// saved\n')
-      const begun = performance.now()
+      const startedAt = performance.now()
       if (!watches) child = start()
-      await Promise.all([printed(child, verdict), watches || once(child, 'exit')])
-      times.push((performance.now() - begun) * 1e6)
+      await Promise.all([waitForOutput(child, verdict), watches || once(child, 'exit')])
+      times.push((performance.now() - startedAt) * 1e6)
     }
     return median(times)
   } finally {
@@ -79,7 +83,7 @@ export async function untilVerdict(name: string): Promise<number> {
   }
 }
 
-function newProject(): string {
+function createProject(): string {
   const folder = mkdtempSync(join(tmpdir(), 'lightcone-first-'))
   cpSync('templates', folder, { recursive: true })
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
@@ -89,7 +93,7 @@ function newProject(): string {
   )
   const installed = join(folder, 'node_modules/lightcone')
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true })
-  // A copy: vitest takes a linked package for sources, and transforms it.
+  // Copy the package, because vitest treats a linked package as source and transforms it.
   for (const part of ['package.json', 'dist', 'course'])
     cpSync(part, join(installed, part), { recursive: true })
   symlinkSync(resolve('node_modules'), join(installed, 'node_modules'))
@@ -101,14 +105,17 @@ function newProject(): string {
   return folder
 }
 
-async function printed({ stdout, stderr }: ChildProcessWithoutNullStreams, verdict: RegExp): Promise<void> {
+async function waitForOutput(
+  { stdout, stderr }: ChildProcessWithoutNullStreams,
+  verdict: RegExp,
+): Promise<void> {
   let text = ''
   stderr.resume()
-  for await (const [more] of on(stdout.setEncoding('utf8'), 'data', {
+  for await (const [chunk] of on(stdout.setEncoding('utf8'), 'data', {
     close: ['end'],
     signal: AbortSignal.timeout(60_000),
   })) {
-    text += more
+    text += chunk
     if (verdict.test(text)) return
   }
   throw new Error(`Expected ${verdict}, got: ${text}`)

@@ -8,28 +8,28 @@ const main = 'dist/cli/main.js'
 const threads = ['--jobs', '2']
 
 /**
- * A campaign of Raft on two threads, of the command itself or of a worker that waits at a Redis on loopback, ns: of the
- * command on the clock, or in the processor of all three.
+ * Nanoseconds for a Raft campaign on two threads, run directly or by a worker behind a local Redis
+ * queue. Measures the command's wall-clock time, or the CPU time of all processes.
  */
 export async function fleetCampaign(isQueued: boolean, seeds: string, byClock: boolean): Promise<number> {
   if (!existsSync(main)) throw new Unavailable('dist is not built: npm run build')
   if (spawnSync('redis-server', ['--version']).error)
     throw new Unavailable('no Redis here: apt-get install redis-server')
   if (!(byClock || existsSync('/proc/self/stat')))
-    throw new Unavailable('only Linux tells the time of other processes')
-  const elapsed = await (isQueued ? queued(seeds) : run(seeds, threads))
-  return byClock ? elapsed : timeOfChildren()
+    throw new Unavailable('the CPU time of child processes is available only on Linux')
+  const elapsed = await (isQueued ? runThroughQueue(seeds) : run(seeds, threads))
+  return byClock ? elapsed : childCpuTime()
 }
 
-async function run(seeds: string, where: readonly string[]): Promise<number> {
-  const begun = performance.now()
-  const given = [main, 'run', 'raft/leader-crashes', '--seeds', seeds, '--no-corpus', ...where]
-  const [code] = await once(spawn(process.execPath, given, { stdio: 'ignore' }), 'exit')
+async function run(seeds: string, extraArgs: readonly string[]): Promise<number> {
+  const startedAt = performance.now()
+  const args = [main, 'run', 'raft/leader-crashes', '--seeds', seeds, '--no-corpus', ...extraArgs]
+  const [code] = await once(spawn(process.execPath, args, { stdio: 'ignore' }), 'exit')
   if (code !== 0) throw new Error(`Expected the campaign to exit with 0, got ${code}.`)
-  return (performance.now() - begun) * 1e6
+  return (performance.now() - startedAt) * 1e6
 }
 
-async function queued(seeds: string): Promise<number> {
+async function runThroughQueue(seeds: string): Promise<number> {
   const redis = new RedisServer()
   await redis.start()
   const worker = spawn(process.execPath, [main, 'worker', redis.url, ...threads])
@@ -42,8 +42,11 @@ async function queued(seeds: string): Promise<number> {
   }
 }
 
-/** User and system time of all that have ended: the 16th and 17th field of proc(5), in hundredths of a second. */
-function timeOfChildren(): number {
-  const fromThird = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ')
-  return (Number(fromThird[13]) + Number(fromThird[14])) * 1e7
+/**
+ * User and system time of all exited children: fields 16 and 17 of proc(5), in hundredths of a
+ * second.
+ */
+function childCpuTime(): number {
+  const fieldsFromThird = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ')
+  return (Number(fieldsFromThird[13]) + Number(fieldsFromThird[14])) * 1e7
 }

@@ -11,7 +11,7 @@ import { nanosecondsPer } from '../stopwatch.ts'
 
 type Rumour = { readonly type: 'rumour'; readonly hops: number }
 
-/** Tells a random peer whatever it hears. */
+/** Forwards every rumour to a random peer. */
 const gossip = defineNode<{ heard: number }, Rumour>('gossip', {
   initial: () => ({ heard: 0 }),
   boot(_state, ctx) {
@@ -25,7 +25,7 @@ const gossip = defineNode<{ heard: number }, Rumour>('gossip', {
   },
 })
 
-/** What one node tells by itself, what all add up to, and what they come to. */
+/** One property of each type: per node, summed over all nodes, and liveness. */
 const properties = [
   always(
     'nobody unhears',
@@ -47,15 +47,17 @@ const properties = [
   ),
 ]
 
-/** A rumour a node on its way among so many: nanoseconds an event, the making of the nodes included. */
-export function gossipAmong(nodes: number, judged: boolean): number {
-  const world = scenario({
+/**
+ * Nanoseconds per event with one rumour in flight per node, including the creation of the nodes.
+ */
+export function gossipAmong(nodes: number, withProperties: boolean): number {
+  const benchScenario = scenario({
     title: 'Rumours',
     nodes: cluster(nodes, gossip()),
     network: { latency: uniform(ms(1), ms(10)) },
     until: seconds(1_000_000),
     events: 2_000_000,
-    holds: judged ? properties : [],
+    holds: withProperties ? properties : [],
   })
-  return nanosecondsPer(() => new Simulation(world, { seed: 1 }).run().events)
+  return nanosecondsPer(() => new Simulation(benchScenario, { seed: 1 }).run().events)
 }

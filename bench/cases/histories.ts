@@ -16,9 +16,9 @@ interface Load {
   readonly operations: number
   readonly clients: number
   readonly keys: number
-  /** How many different values are written; undefined: each one once. */
+  /** Number of distinct values written; by default every value is unique. */
   readonly values?: number
-  /** In a hundred operations, how many are indeterminate. */
+  /** Percentage of operations that are indeterminate. */
   readonly indeterminate?: number
   readonly fails?: boolean
 }
@@ -33,9 +33,9 @@ const models: Record<Load['kind'], () => unknown> = {
   mutex: () => mutex(),
 }
 
-type Answer = (input: { f: string; value?: unknown }) => unknown
+type ApplyOperation = (input: { f: string; value?: unknown }) => unknown
 
-const objects: Record<Load['kind'], () => Answer> = {
+const objects: Record<Load['kind'], () => ApplyOperation> = {
   register: registerObject,
   cas: registerObject,
   append() {
@@ -75,7 +75,7 @@ const objects: Record<Load['kind'], () => Answer> = {
   },
 }
 
-function registerObject(): Answer {
+function registerObject(): ApplyOperation {
   let current: unknown = null
   return ({ f, value }) => {
     if (f === 'read') return current
@@ -86,43 +86,48 @@ function registerObject(): Answer {
   }
 }
 
-export function historyOf(load: Load, seed: number): Operation[] {
+export function generateHistory(load: Load, seed: number): Operation[] {
   const random = new Random(`bench/linearizability/${JSON.stringify(load)}/${seed}`)
-  const keyed = new Map<string, { answer: Answer; last: unknown; holder: number }>()
+  const keyed = new Map<string, { apply: ApplyOperation; last: unknown; holder: number }>()
   const history: { -readonly [Name in keyof Operation]: Operation[Name] }[] = []
-  const underWay: ({ operation: (typeof history)[number]; key: string; took: boolean } | undefined)[] = []
+  const inFlight: (
+    | { operation: (typeof history)[number]; key: string; hasTakenEffect: boolean }
+    | undefined
+  )[] = []
   let position = 0
   let written = 0
   const value = () => (load.values === undefined ? ++written : random.int(1, load.values))
-  const inputOf = (client: number, key: string): { f: string; key: string; value?: unknown } => {
-    const share = random.int(0, 99)
+  const randomInput = (client: number, key: string): { f: string; key: string; value?: unknown } => {
+    const percentile = random.int(0, 99)
     const { last, holder } = keyed.get(key)!
     switch (load.kind) {
       case 'register':
-        return share < 50 ? { f: 'read', key } : { f: 'write', key, value: value() }
+        return percentile < 50 ? { f: 'read', key } : { f: 'write', key, value: value() }
       case 'cas':
-        if (share < 50) return { f: 'read', key }
-        return share < 75 ? { f: 'write', key, value: value() } : { f: 'cas', key, value: [last, value()] }
+        if (percentile < 50) return { f: 'read', key }
+        return percentile < 75
+          ? { f: 'write', key, value: value() }
+          : { f: 'cas', key, value: [last, value()] }
       case 'append':
-        return share < 50 ? { f: 'read', key } : { f: 'append', key, value: value() }
+        return percentile < 50 ? { f: 'read', key } : { f: 'append', key, value: value() }
       case 'counter':
-        return share < 50 ? { f: 'read', key } : { f: 'add', key, value: random.int(1, 3) }
+        return percentile < 50 ? { f: 'read', key } : { f: 'add', key, value: random.int(1, 3) }
       case 'queue':
-        return share < 50 ? { f: 'dequeue', key } : { f: 'enqueue', key, value: value() }
+        return percentile < 50 ? { f: 'dequeue', key } : { f: 'enqueue', key, value: value() }
       case 'set':
-        return { f: share < 50 ? 'contains' : share < 75 ? 'add' : 'remove', key, value: value() }
+        return { f: percentile < 50 ? 'contains' : percentile < 75 ? 'add' : 'remove', key, value: value() }
       case 'mutex':
         return { f: holder === client ? 'release' : 'acquire', key }
     }
   }
-  while (history.length < load.operations || underWay.some((busy) => busy !== undefined)) {
+  while (history.length < load.operations || inFlight.some((busy) => busy !== undefined)) {
     const client = random.int(0, load.clients - 1)
-    const busy = underWay[client]
+    const busy = inFlight[client]
     if (busy === undefined) {
       if (history.length >= load.operations) continue
       const key = `k${random.int(0, load.keys - 1)}`
-      if (!keyed.has(key)) keyed.set(key, { answer: objects[load.kind](), last: null, holder: -1 })
-      const input = inputOf(client, key)
+      if (!keyed.has(key)) keyed.set(key, { apply: objects[load.kind](), last: null, holder: -1 })
+      const input = randomInput(client, key)
       const operation = {
         process: `c${client}`,
         input,
@@ -131,35 +136,35 @@ export function historyOf(load: Load, seed: number): Operation[] {
         returned: null,
       }
       history.push(operation)
-      underWay[client] = { operation, key, took: false }
-    } else if (!busy.took) {
+      inFlight[client] = { operation, key, hasTakenEffect: false }
+    } else if (!busy.hasTakenEffect) {
       const object = keyed.get(busy.key)!
       const input = busy.operation.input as { f: string; value?: unknown }
-      const output = object.answer(input)
+      const output = object.apply(input)
       if (input.f === 'read' || input.f === 'dequeue') object.last = output
       if (input.f === 'acquire' && output === true) object.holder = client
       if (input.f === 'release') object.holder = -1
       busy.operation.output = output
-      busy.took = true
+      busy.hasTakenEffect = true
     } else {
       if (random.int(0, 99) < (load.indeterminate ?? 0) && load.kind !== 'mutex') {
         busy.operation.outcome = 'indeterminate'
         delete busy.operation.output
       } else busy.operation.returned = position++
-      underWay[client] = undefined
+      inFlight[client] = undefined
     }
   }
-  return load.fails ? withOldAnswer(history) : history
+  return load.fails ? withStaleOutput(history) : history
 }
 
-/** Exchanges an answer near the end for one that was right some hundred operations before. */
-function withOldAnswer(history: Operation[]): Operation[] {
-  const answers = history.filter(({ input, outcome, output }) => {
+/** Replaces an output near the end with one that was correct about a hundred reads earlier. */
+function withStaleOutput(history: Operation[]): Operation[] {
+  const reads = history.filter(({ input, outcome, output }) => {
     const { f } = input as { f: string }
     return outcome === 'ok' && (f === 'read' || (f === 'dequeue' && output !== null))
   })
-  const late = answers.at(-20)!
-  const early = [...answers]
+  const late = reads.at(-20)!
+  const early = [...reads]
     .reverse()
     .find((old, i) => i > 100 && JSON.stringify(old.output) !== JSON.stringify(late.output))!
   return history.map((operation) => (operation === late ? { ...operation, output: early.output } : operation))
@@ -204,7 +209,7 @@ const failing: Load[] = [
   { kind: 'register', operations: 1_000, clients: 15, keys: 1, values: 50, indeterminate: 1, fails: true },
 ]
 
-function nameOf({ kind, operations, clients, keys, values, indeterminate, fails }: Load): string {
+function describeLoad({ kind, operations, clients, keys, values, indeterminate, fails }: Load): string {
   const parts = [kind, `${operations} operations`, `${clients} clients`, `${keys} keys`]
   if (kind !== 'counter' && kind !== 'mutex')
     parts.push(values === undefined ? 'unique values' : `${values} values`)
@@ -214,17 +219,18 @@ function nameOf({ kind, operations, clients, keys, values, indeterminate, fails 
 }
 
 /**
- * Deciding over histories of a real object, each operation of which takes effect at some moment between its invocation
- * and its return, so that they are linearizable; in a failing one a late answer was exchanged for an older one.
- * @param words of the names of the loads, joined by `+`; nanoseconds an operation, over a history of each of 9 seeds.
+ * Nanoseconds per operation to check histories of a real sequential object, which are linearizable
+ * by construction. In a failing load, one late output is replaced by an older one. Uses 9 seeds per
+ * load.
+ * @param words filter words for the load names, joined by `+`
  */
 export function checkHistories(words: string): number {
   const loads = [...linearizable, ...failing].filter((load) =>
-    words.split('+').every((word) => ` ${nameOf(load)},`.includes(` ${word.replaceAll('_', ' ')}`)),
+    words.split('+').every((word) => ` ${describeLoad(load)},`.includes(` ${word.replaceAll('_', ' ')}`)),
   )
   const work = loads.flatMap((load) => {
     const model = models[load.kind]() as Model<unknown, unknown, unknown>
-    return Array.from({ length: 9 }, (_, seed) => ({ model, history: historyOf(load, seed) }))
+    return Array.from({ length: 9 }, (_, seed) => ({ model, history: generateHistory(load, seed) }))
   })
   return nanosecondsPer(() => {
     let operations = 0

@@ -8,7 +8,7 @@ import {
 import { chaos, cluster, intactLogs, type Scenario, scenario, seconds, simulate } from '../../src/index.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 
-function world(records: number, partitions: number, members: number, rate: number): Scenario {
+function createScenario(records: number, partitions: number, members: number, rate: number): Scenario {
   return scenario({
     title: 'A producer and a group',
     nodes: {
@@ -30,15 +30,18 @@ function world(records: number, partitions: number, members: number, rate: numbe
   })
 }
 
-/** Three controllers, brokers, partitions and members, a hundred records in ten virtual seconds, all judged: nanoseconds a seed. */
+/**
+ * Nanoseconds per seed with all properties: three controllers, brokers, partitions and members, and
+ * a hundred records in ten virtual seconds.
+ */
 export function kafkaChaos(): number {
-  const chaotic = { ...world(100, 3, 3, 10), faults: [chaos()], healAt: seconds(7) }
+  const chaotic = { ...createScenario(100, 3, 3, 10), faults: [chaos()], healAt: seconds(7) }
   let seed = 0
   return nanosecondsPer(() => Math.sign(simulate(chaotic, { seed: ++seed }).events), 5_000)
 }
 
-/** The same without faults, at a hundred records a second: nanoseconds an event. */
+/** Nanoseconds per event without faults, at a hundred records per second. */
 export function kafkaEvent(records: number, partitions: number, members: number): number {
-  const calm = world(records, partitions, members, 100)
-  return nanosecondsPer(() => simulate(calm, { seed: 1 }).events, 3_000)
+  const faultFree = createScenario(records, partitions, members, 100)
+  return nanosecondsPer(() => simulate(faultFree, { seed: 1 }).events, 3_000)
 }

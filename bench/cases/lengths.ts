@@ -31,7 +31,7 @@ import {
 } from '../../src/index.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 
-const worlds: Readonly<Record<string, Scenario>> = {
+const scenarios: Readonly<Record<string, Scenario>> = {
   raft,
   paxos,
   viewstamped,
@@ -55,23 +55,29 @@ const worlds: Readonly<Record<string, Scenario>> = {
   orders,
 }
 
-/** So many that states keep growing; not for viewstamped replication, whose checkpoints copy them. */
+/**
+ * Enough keys that state keeps growing. Not used for viewstamped replication, whose checkpoints
+ * copy the state.
+ */
 const keys = 100_000
 
-/** Properties whose point is to read all of a state after each change. */
-const ofWholeStates = [
+/** Properties that by design read the whole state after each change. */
+const wholeStateProperties = [
   'same log, same state',
   'votes bind',
   'sites go forwards',
   'nobody commits before others can',
 ]
 
-/** A system's chaos scenario with its safety properties, but calm, with disks that take time and clients that go on to the end. */
-export function lengthened(system: string, length: number): Scenario {
-  const world = worlds[system]!
-  const nodes = Object.entries(world.nodes).map(([id, spec]) => {
+/**
+ * A system's chaos scenario with its safety properties, but without faults, with slow disks and
+ * with clients that stay busy to the end.
+ */
+export function lengthenScenario(system: string, length: number): Scenario {
+  const base = scenarios[system]!
+  const nodes = Object.entries(base.nodes).map(([id, spec]) => {
     const options = spec.options as object
-    const more = {
+    const overrides = {
       ...('records' in options
         ? { records: 10 * length }
         : ('operations' in options || 'workload' in options) && { operations: 100 * length }),
@@ -80,28 +86,28 @@ export function lengthened(system: string, length: number): Scenario {
       ...(spec.kind === cassandraClient.kind && { workload: registerWorkload({ keys }) }),
       ...('snapshotThreshold' in options && { snapshotThreshold: 1_000_000 }),
     }
-    return [id, { ...spec, options: { ...options, ...more } }]
+    return [id, { ...spec, options: { ...options, ...overrides } }]
   })
   return {
-    ...world,
+    ...base,
     nodes: Object.fromEntries(nodes),
-    storage: { ...world.storage, persist: us(100) },
+    storage: { ...base.storage, persist: us(100) },
     faults: [],
     until: seconds(length),
-    holds: world.holds.filter(({ type, name }) => type === 'always' && !ofWholeStates.includes(name)),
+    holds: base.holds.filter(({ type, name }) => type === 'always' && !wholeStateProperties.includes(name)),
     violates: [],
     reaches: [],
   }
 }
 
-/** Nanoseconds an event in a run of so many virtual seconds. */
-export function eventInRunOf(system: string, length: number): number {
-  const world = lengthened(system, length)
+/** Nanoseconds per event in a run of `length` virtual seconds. */
+export function measureEventCost(system: string, length: number): number {
+  const base = lengthenScenario(system, length)
   return nanosecondsPer(() => {
     const {
       events,
       violations: [violation],
-    } = simulate(world, { seed: 1 })
+    } = simulate(base, { seed: 1 })
     if (violation) throw new Error(`Expected ${system} to hold, got: ${violation.message}`)
     return events
   }, 1_000)

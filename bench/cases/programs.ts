@@ -1,27 +1,35 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 
-/** Why a figure cannot be had on this machine. */
+/** Thrown when a figure cannot be measured on this machine. */
 export class Unavailable extends Error {}
 
-/** A program's own time on the clock, ns. */
-function elapsed(program: string, given: readonly string[]): number {
+/** A program's wall-clock time in ns. */
+function measureWallTime(program: string, args: readonly string[]): number {
   const begin = process.hrtime.bigint()
-  execFileSync(program, given, { stdio: 'ignore' })
+  execFileSync(program, args, { stdio: 'ignore' })
   return Number(process.hrtime.bigint() - begin)
 }
 
-/** A campaign of Raft with so many seeds on so many threads, by the built command line. */
+/** Times a Raft campaign with the built command line. */
 export function campaign(seeds: string, jobs: string): number {
   if (!existsSync('dist/cli/main.js')) throw new Unavailable('dist is not built: npm run build')
   const scenarios = 'scenarios/raft/leader-crashes.ts'
-  return elapsed(process.execPath, ['dist/cli/main.js', 'run', scenarios, '--seeds', seeds, '--jobs', jobs])
+  return measureWallTime(process.execPath, [
+    'dist/cli/main.js',
+    'run',
+    scenarios,
+    '--seeds',
+    seeds,
+    '--jobs',
+    jobs,
+  ])
 }
 
-/** The search of a scenario in `bench/searches` on so many threads, by the built command line. */
-export function sharedSearch(name: string, jobs: string): number {
+/** Times the model checking of a scenario in `bench/searches` with the built command line. */
+export function parallelSearch(name: string, jobs: string): number {
   if (!existsSync('dist/cli/main.js')) throw new Unavailable('dist is not built: npm run build')
-  return elapsed(process.execPath, [
+  return measureWallTime(process.execPath, [
     'dist/cli/main.js',
     'verify',
     `bench/searches/${name}.ts`,
@@ -31,8 +39,8 @@ export function sharedSearch(name: string, jobs: string): number {
 }
 
 /**
- * The ping-pong of 50 pairs as SimPy's manuals have message passing: a store for each player, and a process for each
- * ball under way. Debian has SimPy 2, others SimPy 3 or 4, whose names differ.
+ * Ping-pong of 50 pairs in the style of SimPy's manuals: a store per player and a process per
+ * message in flight. Supports both SimPy 2 (Debian) and SimPy 3 or 4, whose APIs differ.
  */
 const pingPong = `
 import time
@@ -95,9 +103,9 @@ assert hits > 99000, hits
 print(took * 1e9 / hits)
 `
 
-/** Ping-pong in SimPy, of whichever version there is (Debian's python3-simpy). */
+/** Ping-pong in whichever version of SimPy is installed (python3-simpy on Debian). */
 export function pingPongInSimPy(): number {
-  // Not whichever Python comes first: Debian's is the one that its packages belong to.
+  // Try the system Python first, because Debian's packages are installed for it.
   for (const python of ['/usr/bin/python3', 'python3']) {
     const { status, stdout } = spawnSync(python, ['-c', pingPong], { encoding: 'utf8' })
     if (status === 0) return Number(stdout)

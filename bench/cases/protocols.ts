@@ -28,7 +28,7 @@ const master = 'master'
 const clients = cluster(4, logClient({ servers, operations: 25 }), 'c')
 const process = payments()
 
-const worlds: Readonly<Record<string, (size: number) => Readonly<Record<string, NodeSpec>>>> = {
+const nodeSets: Readonly<Record<string, (size: number) => Readonly<Record<string, NodeSpec>>>> = {
   'viewstamped-replication': () => ({ ...cluster(5, viewstampedReplication()), ...clients }),
   'chain-replication': () => ({
     ...cluster(5, chainServer({ master })),
@@ -55,14 +55,14 @@ const worlds: Readonly<Record<string, (size: number) => Readonly<Record<string, 
   }),
 }
 
-/** Ten virtual seconds in which nothing goes wrong and nothing is judged: nanoseconds an event. */
+/** Nanoseconds per event over ten virtual seconds, without faults or properties. */
 export function protocolEvent(name: string, size: number): number {
-  const world: Scenario = scenario({
+  const benchScenario: Scenario = scenario({
     title: name,
-    nodes: worlds[name]!(size),
+    nodes: nodeSets[name]!(size),
     network: { latency: uniform(ms(1), ms(10)), order: 'fifo' },
     until: seconds(10),
   })
   let seed = 0
-  return nanosecondsPer(() => simulate(world, { seed: ++seed }).events, 1_000)
+  return nanosecondsPer(() => simulate(benchScenario, { seed: ++seed }).events, 1_000)
 }

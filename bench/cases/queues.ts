@@ -1,12 +1,12 @@
 import FlatQueue from 'flatqueue'
 import { Heap } from 'heap-js'
 import TinyQueue from 'tinyqueue'
-import { EventQueue, ownWords } from '../../src/kernel/event-queue.ts'
+import { EventQueue, headerWords } from '../../src/kernel/event-queue.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 
 interface AnyQueue {
   push(time: number, entry: number): void
-  /** Takes the first out and returns its time. */
+  /** Removes the earliest entry and returns its time. */
   pop(): number
 }
 
@@ -16,19 +16,19 @@ interface Entry {
   readonly entry: number
 }
 
-const inOrder = (a: Entry, b: Entry) => a.time - b.time || a.sequence - b.sequence
+const compareEntries = (a: Entry, b: Entry) => a.time - b.time || a.sequence - b.sequence
 
 const queues: Readonly<Record<string, () => AnyQueue>> = {
   lightcone: () => {
     const queue = new EventQueue()
     return {
       push: (time, entry) => {
-        const place = queue.open()
-        queue.words[place + ownWords] = entry
-        queue.push(time, place)
+        const slot = queue.allocate()
+        queue.words[slot + headerWords] = entry
+        queue.push(time, slot)
       },
       pop: () => {
-        queue.close(queue.pop())
+        queue.release(queue.pop())
         return queue.time
       },
     }
@@ -46,7 +46,7 @@ const queues: Readonly<Record<string, () => AnyQueue>> = {
     }
   },
   tinyqueue: () => {
-    const queue = new TinyQueue<Entry>([], inOrder)
+    const queue = new TinyQueue<Entry>([], compareEntries)
     let sequence = 0
     return {
       push: (time, entry) => queue.push({ time, sequence: sequence++, entry }),
@@ -54,7 +54,7 @@ const queues: Readonly<Record<string, () => AnyQueue>> = {
     }
   },
   'heap-js': () => {
-    const queue = new Heap<Entry>(inOrder)
+    const queue = new Heap<Entry>(compareEntries)
     let sequence = 0
     return {
       push: (time, entry) => queue.push({ time, sequence: sequence++, entry }),
@@ -63,10 +63,13 @@ const queues: Readonly<Record<string, () => AnyQueue>> = {
   },
 }
 
-/** The hold model (Vaucher & Duval 1975): with `size` entries pending, the first is taken out and put in again later. */
+/**
+ * The hold model (Vaucher & Duval 1975): with `size` entries pending, repeatedly pops the earliest
+ * and reinserts it later.
+ */
 export function hold(name: string, size: number): number {
   const queue = queues[name]!()
-  // Increments drawn beforehand, so that drawing them costs nothing.
+  // Precompute the increments, so that generating them is not measured.
   const increments = new Int32Array(65_536)
   let bits = 12_345
   for (let i = 0; i < increments.length; i++) {

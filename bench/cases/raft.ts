@@ -21,11 +21,11 @@ import { nanosecondsPer } from '../stopwatch.ts'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
 const length = seconds(10)
-/** A protocol of this size is compiled for seconds, ms. */
+/** Warm-up in ms. V8 needs seconds to optimize a protocol of this size. */
 const warmUp = 3_000
 
 /** Five servers for ten virtual seconds, a hundred commands, 1 % loss, crashes and partitions. */
-function chaos(properties: boolean): Scenario {
+function createChaosScenario(properties: boolean): Scenario {
   return scenario({
     title: 'Raft under crashes and partitions',
     nodes: { ...cluster(5, raft()), ...cluster(4, logClient({ servers, operations: 25 }), 'c') },
@@ -48,15 +48,16 @@ function chaos(properties: boolean): Scenario {
 }
 
 /**
- * Seeds of that, one after the other: nanoseconds for an event, a seed or a virtual second. Only `checked` judges;
- * `recorded` can be looked at afterwards, and `kept` keeps a journal and checkpoints as it goes, as it does when it is.
+ * Nanoseconds per event, seed or virtual second of the chaos scenario. Mode `checked` adds
+ * properties, `recorded` allows inspecting the trace later, and `kept` writes the journal and
+ * checkpoints during the run.
  */
-export function raftChaos(how: string, unit: string): number {
-  const world = chaos(how === 'checked')
+export function raftChaos(mode: string, unit: string): number {
+  const benchScenario = createChaosScenario(mode === 'checked')
   let seed = 0
   const run = () => {
-    const options = { seed: ++seed, record: how === 'recorded' || how === 'kept' }
-    return how === 'kept' ? new Simulation(world, options).run() : simulate(world, options)
+    const options = { seed: ++seed, record: mode === 'recorded' || mode === 'kept' }
+    return mode === 'kept' ? new Simulation(benchScenario, options).run() : simulate(benchScenario, options)
   }
   return nanosecondsPer(() => {
     const { events } = run()
@@ -64,10 +65,13 @@ export function raftChaos(how: string, unit: string): number {
   }, warmUp)
 }
 
-/** Going to the end of a recorded run of that, from where it takes longest. */
+/** Nanoseconds to seek to the end of a recorded run, which is the slowest seek. */
 export function seek(): number {
-  const world = chaos(true)
-  const traces = Array.from({ length: 20 }, (_, seed) => simulate(world, { seed, record: true }).trace!)
+  const benchScenario = createChaosScenario(true)
+  const traces = Array.from(
+    { length: 20 },
+    (_, seed) => simulate(benchScenario, { seed, record: true }).trace!,
+  )
   let next = 0
   return nanosecondsPer(() => {
     rewind(traces[next++ % traces.length]!, length)
@@ -75,9 +79,9 @@ export function seek(): number {
   }, warmUp)
 }
 
-/** Three servers and one client, while their logs grow to so many entries: nanoseconds an event. */
+/** Nanoseconds per event for three servers and one client while the logs grow to `entries`. */
 export function raftLog(entries: number): number {
-  const world = scenario({
+  const benchScenario = scenario({
     title: 'Raft with a long log',
     nodes: {
       ...cluster(3, raft()),
@@ -87,5 +91,5 @@ export function raftLog(entries: number): number {
     until: seconds(10_000_000),
     events: entries * 30,
   })
-  return nanosecondsPer(() => simulate(world, { seed: 1 }).events, warmUp)
+  return nanosecondsPer(() => simulate(benchScenario, { seed: 1 }).events, warmUp)
 }

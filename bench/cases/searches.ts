@@ -20,13 +20,16 @@ const acceptors = ['a1', 'a2', 'a3']
 const chosenStays = always('P2b', acceptor, (states) =>
   states.every(({ accepted: last }, index) => {
     const others = states.flatMap(({ accepted }, other) => (other === index || !accepted ? [] : accepted))
-    const [one, another] = others
-    if (!last || !one || !another || one.ballot.proposer !== another.ballot.proposer) return true
-    return one.value === last.value || one.ballot.proposer > last.ballot.proposer
+    const [first, second] = others
+    if (!last || !first || !second || first.ballot.proposer !== second.ballot.proposer) return true
+    return first.value === last.value || first.ballot.proposer > last.ballot.proposer
   }),
 )
 
-/** What is searched, here and by Spin: the same states and steps, without symmetry. */
+/**
+ * The models that both lightcone and Spin check, with the same states and steps and no symmetry
+ * reduction.
+ */
 export const searches = {
   'two-phase-commit': {
     states: 1_745_408,
@@ -58,13 +61,13 @@ export const searches = {
 
 export type SearchName = keyof typeof searches
 
-/** An exhaustive search, again and again: nanoseconds for a state. */
+/** Nanoseconds per state of an exhaustive search. */
 export function search(name: SearchName): number {
   const { world, states } = searches[name]
   return nanosecondsPer(() => {
-    const found = verify(world)
-    if (found.verdict !== 'verified' || found.states !== states)
-      throw new Error(`Expected ${states} states of ${name}, got ${found.states} (${found.verdict}).`)
+    const result = verify(world)
+    if (result.verdict !== 'verified' || result.states !== states)
+      throw new Error(`Expected ${states} states of ${name}, got ${result.states} (${result.verdict}).`)
     return states
   }, 2_000)
 }

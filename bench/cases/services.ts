@@ -30,7 +30,7 @@ interface Pace {
   readonly thinkTime: typeof thinkTime
 }
 
-const work = ({ operations }: Pace) => ({ store: other, turns: operations, thinkTime })
+const workerOptions = ({ operations }: Pace) => ({ store: other, turns: operations, thinkTime })
 
 const services: Readonly<
   Record<string, (pace: Pace) => [server: NodeSpec, client: NodeSpec, other?: NodeSpec]>
@@ -39,12 +39,12 @@ const services: Readonly<
   ZooKeeper: (pace) => [zookeeper(), zookeeperStoreClient({ ensemble: servers, ...pace })],
   'lease-lock': (pace) => [
     leaseServer({ ttl }),
-    lockWorker(leaseLock)({ service: { servers, ttl }, ...work(pace) }),
+    lockWorker(leaseLock)({ service: { servers, ttl }, ...workerOptions(pace) }),
     guardedStore(),
   ],
   Redlock: (pace) => [
     redlockInstance({ longestTtl: ttl }),
-    lockWorker(redlock)({ service: { instances: servers, ttl }, ...work(pace) }),
+    lockWorker(redlock)({ service: { instances: servers, ttl }, ...workerOptions(pace) }),
     guardedStore(),
   ],
   CRDTs: (pace) => [
@@ -68,14 +68,16 @@ const services: Readonly<
   ],
 }
 
-/** Three servers, and clients that are busy for as long as so many operations of each take: nanoseconds an event. */
+/**
+ * Nanoseconds per event for three servers and clients that each run about `operations` operations.
+ */
 export function serviceEvent(name: string, operations: number, clients: number): number {
   const [server, client, third] = services[name]!({ operations, thinkTime })
-  const world = scenario({
+  const benchScenario = scenario({
     title: name,
     nodes: { ...cluster(3, server), ...cluster(clients, client, 'c'), ...(third && { [other]: third }) },
     until: operations * ms(100),
   })
   let seed = 0
-  return nanosecondsPer(() => simulate(world, { seed: ++seed }).events, 1_000)
+  return nanosecondsPer(() => simulate(benchScenario, { seed: ++seed }).events, 1_000)
 }

@@ -8,7 +8,7 @@ import search from '../../scenarios/search/searches-under-chaos.ts'
 import { type Scenario, simulate } from '../../src/index.ts'
 import { nanosecondsPer } from '../stopwatch.ts'
 
-const worlds: Readonly<Record<string, Scenario>> = {
+const scenarios: Readonly<Record<string, Scenario>> = {
   authentication,
   hdfs,
   lease,
@@ -18,11 +18,11 @@ const worlds: Readonly<Record<string, Scenario>> = {
   capacity,
 }
 
-/** Seeds of a system's chaos scenario with all its properties, one after the other: nanoseconds for each. */
+/** Nanoseconds per seed of a system's chaos scenario with all its properties. */
 export function servingChaos(system: string): number {
   let seed = 0
   return nanosecondsPer(() => {
-    simulate(worlds[system]!, { seed: ++seed })
+    simulate(scenarios[system]!, { seed: ++seed })
     return 1
   }, 3_000)
 }

@@ -7,23 +7,23 @@ interface Entity {
 
 interface Simjs {
   readonly Sim: new () => {
-    addEntity(entity: unknown, name: string, ...given: unknown[]): unknown
+    addEntity(entity: unknown, name: string, ...args: unknown[]): unknown
     simulate(until: number): void
   }
-  readonly Entity: new (...given: unknown[]) => Entity
+  readonly Entity: new (...args: unknown[]) => Entity
 }
 
-/** Its npm package only says what it has to a browser's window. */
-function simjs(): Simjs {
+/** The npm package exports its API only on a browser's `window`. */
+function loadSimjs(): Simjs {
   const browser = globalThis as unknown as { window?: { Sim?: Simjs } }
   browser.window ??= {}
   createRequire(`${process.cwd()}/`)('simjs')
   return browser.window.Sim!
 }
 
-/** The same ping-pong of 50 pairs, written for simjs as its manual has it. */
+/** Ping-pong of 50 pairs, written as in the simjs manual. */
 export function pingPongInSimjs(): number {
-  const { Sim, Entity } = simjs()
+  const { Sim, Entity } = loadSimjs()
   let hits = 0
   class Player extends Entity {
     start(partner?: Player): void {

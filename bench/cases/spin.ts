@@ -7,12 +7,12 @@ import { type SearchName, searches } from './searches.ts'
 
 /** How the models of `bench/spin` are searched. */
 const models: Readonly<Record<SearchName, { readonly spin: readonly string[]; readonly pan: string }>> = {
-  // Tables of 2²¹ and 2¹⁶ places were the fastest that were tried.
+  // Hash tables of 2²¹ and 2¹⁶ slots were the fastest of those tried.
   'two-phase-commit': { spin: ['-DN=8'], pan: './pan -m1000 -w21' },
   paxos: { spin: [], pan: './pan -m1000 -w16' },
 }
 
-/** Spin's depth-first search of the same model, in processes of its own: nanoseconds for a state. */
+/** Nanoseconds per state of Spin's depth-first search of the same model, in child processes. */
 export function searchInSpin(name: SearchName): number {
   const { spin, pan } = models[name]
   const folder = mkdtempSync(join(tmpdir(), 'lightcone-spin-'))
@@ -27,13 +27,13 @@ export function searchInSpin(name: SearchName): number {
     const stored = Number(/(\d+) states, stored/.exec(report)?.[1])
     if (stored !== states || !report.includes('errors: 0'))
       throw new Error(`Expected Spin to store ${states} states of ${name}, got:\n${report}`)
-    return (secondsOf(stdout.trim().split('\n')[1]!) * 1e9) / (repeats * states)
+    return (parseCpuSeconds(stdout.trim().split('\n')[1]!) * 1e9) / (repeats * states)
   } finally {
     rmSync(folder, { recursive: true })
   }
 }
 
-/** Has Spin make the program `pan` in a folder, which searches a model. */
+/** Generates and compiles `pan`, Spin's verifier for a model, in a folder. */
 export function buildPan(name: SearchName, definitions: readonly string[], folder: string): void {
   const inFolder = { cwd: folder }
   try {
@@ -49,8 +49,8 @@ export function buildPan(name: SearchName, definitions: readonly string[], folde
   }
 }
 
-/** User and system time of the processes that bash has run, `0m1.234s 0m0.056s`. */
-export function secondsOf(times: string): number {
+/** Sums the user and system time in a line of bash's `times`, such as `0m1.234s 0m0.056s`. */
+export function parseCpuSeconds(times: string): number {
   let sum = 0
   for (const [, minutes, seconds] of times.matchAll(/(\d+)m([\d.]+)s/g))
     sum += Number(minutes) * 60 + Number(seconds)

@@ -1,6 +1,6 @@
 import { type Scenario, simulate, withParameters } from '../../src/index.ts'
 
-/** The lock services that are compared, by the names that the scenarios of `scenarios/locks` know them by. */
+/** The compared lock services, keyed by their parameter value in `scenarios/locks`. */
 export const lockServices = {
   chubby: 'Chubby',
   zookeeper: "ZooKeeper's recipe",
@@ -8,33 +8,36 @@ export const lockServices = {
   redlock: 'Redlock',
 } as const
 
-/** What was kept of what locks are for, in all runs. */
-export type Promised = 'one at a time' | 'with tokens' | 'not kept' | 'nobody gets it'
+/** The strongest guarantee that held in all runs. */
+export type Guarantee = 'one at a time' | 'with tokens' | 'not kept' | 'nobody gets it'
 
-/** What a service keeps in a world, whether its store looks at tokens or not. */
-export function promised(world: Scenario, service: string, seeds: number): Promised {
-  const violated = (checksTokens: boolean) => {
-    const scenario = withParameters(world, { service, checksTokens })
+/**
+ * Runs a service in a scenario with and without fencing tokens, and returns the guarantee that
+ * held.
+ */
+export function findGuarantee(base: Scenario, service: string, seeds: number): Guarantee {
+  const findViolations = (checksTokens: boolean) => {
+    const scenario = withParameters(base, { service, checksTokens })
     const names = new Set<string>()
     for (let seed = 1; seed <= seeds; seed++)
       for (const { property } of simulate(scenario, { seed }).violations) names.add(property)
     return names
   }
   const exclusion = 'mutual exclusion at the store'
-  const without = violated(false)
-  const withTokens = violated(true)
-  if ([...without, ...withTokens].some((name) => name !== exclusion)) return 'nobody gets it'
-  if (!without.has(exclusion)) return 'one at a time'
+  const withoutTokens = findViolations(false)
+  const withTokens = findViolations(true)
+  if ([...withoutTokens, ...withTokens].some((name) => name !== exclusion)) return 'nobody gets it'
+  if (!withoutTokens.has(exclusion)) return 'one at a time'
   return withTokens.has(exclusion) ? 'not kept' : 'with tokens'
 }
 
-/** A line for each world, a column for each service. */
-export function promisesTable(worlds: readonly Scenario[], seeds: number): string {
+/** One row per scenario and one column per service. */
+export function formatGuaranteeTable(scenarios: readonly Scenario[], seeds: number): string {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`
   const names = Object.keys(lockServices)
   return [
     line(['What happens', ...Object.values(lockServices)]),
     line(['---', ...names.map(() => '---')]),
-    ...worlds.map((world) => line([world.title, ...names.map((name) => promised(world, name, seeds))])),
+    ...scenarios.map((base) => line([base.title, ...names.map((name) => findGuarantee(base, name, seeds))])),
   ].join('\n')
 }

@@ -1,57 +1,57 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { historyOf } from '../cases/histories.ts'
-import { type Build, inLightcone, inPorcupine, inRust, inSpin, inTlc, workshop } from './programs.ts'
+import { generateHistory } from '../cases/histories.ts'
+import { type Build, buildFolder, inLightcone, inPorcupine, inRust, inSpin, inTlc } from './programs.ts'
 
-/** The same work, for lightcone and for its peers. */
-export interface Contest {
+/** One workload, implemented for lightcone and for its peers. */
+export interface Comparison {
   readonly title: string
   /** The arguments of all programs. */
-  readonly given: () => readonly (string | number)[]
-  /** What each of them has to count. */
+  readonly getArgs: () => readonly (string | number)[]
+  /** The amount of work that each program must report. */
   readonly count: number
   readonly ours: Build
   readonly peers: Readonly<Record<string, Build>>
 }
 
-const grouped = (count: number) => count.toLocaleString('en')
+const formatCount = (count: number) => count.toLocaleString('en')
 
-const pingPong: Contest = {
+const pingPong: Comparison = {
   title: 'Ping-pong of 10 nodes, 2,000,000 messages',
-  given: () => [5, 200_000],
+  getArgs: () => [5, 200_000],
   count: 2_000_000,
   ours: inLightcone('ping-pong'),
   peers: { madsim: inRust('madsim-ping-pong'), turmoil: inRust('turmoil-ping-pong') },
 }
 
-function elections(seeds: number): Contest {
+function elections(seeds: number): Comparison {
   return {
-    title: `Elections and heartbeats, ${grouped(seeds)} seeds of 2,000 events`,
-    given: () => [seeds, 2_000],
+    title: `Elections and heartbeats, ${formatCount(seeds)} seeds of 2,000 events`,
+    getArgs: () => [seeds, 2_000],
     count: seeds * 2_000,
     ours: inLightcone('election'),
     peers: { madsim: inRust('madsim-election') },
   }
 }
 
-function commit(managers: number, states: number): Contest {
+function commit(managers: number, states: number): Comparison {
   return {
-    title: `Two-phase commit, ${grouped(states)} states`,
-    given: () => [managers],
+    title: `Two-phase commit, ${formatCount(states)} states`,
+    getArgs: () => [managers],
     count: states,
     ours: inLightcone('commit'),
     peers: { Stateright: inRust('stateright-commit'), Spin: inSpin, TLC: inTlc },
   }
 }
 
-function registers(keys: number): Contest {
+function registers(keys: number): Comparison {
   return {
     title: `Linearizability, 200 times 10,000 operations of 5 clients on ${keys === 1 ? 'one key' : `${keys} keys`}`,
-    given() {
-      const file = join(workshop, 'history.json')
+    getArgs() {
+      const file = join(buildFolder, 'history.json')
       writeFileSync(
         file,
-        JSON.stringify(historyOf({ kind: 'register', operations: 10_000, clients: 5, keys }, 1)),
+        JSON.stringify(generateHistory({ kind: 'register', operations: 10_000, clients: 5, keys }, 1)),
       )
       return [file, 200]
     },
@@ -61,7 +61,7 @@ function registers(keys: number): Contest {
   }
 }
 
-export const contests = [
+export const comparisons = [
   pingPong,
   elections(100),
   elections(3_000),

@@ -1,4 +1,4 @@
-// Asks each other node by HTTP, one request after the other.
+// Sends sequential HTTP requests to each other node.
 import { createServer, get } from 'node:http'
 import { hostname } from 'node:os'
 

@@ -1,4 +1,4 @@
-// Keeps a number going back and forth with each other node, and connects again when it must.
+// Exchanges a counter with each other node over TCP, reconnecting when necessary.
 import { connect, createServer } from 'node:net'
 import { hostname } from 'node:os'
 

@@ -1,6 +1,6 @@
 /**
- * Single-decree Paxos on one page: §2 of Leslie Lamport, "Paxos Made Simple", 2001, in its order, with its sentences. A
- * collection of processes chooses a single one among the values that they propose.
+ * Single-decree Paxos on one page, following the order and wording of §2 of Leslie Lamport, "Paxos
+ * Made Simple", 2001. A collection of processes chooses one of the values that they propose.
  */
 import {
   agreement,
@@ -63,7 +63,7 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
     // Phase 1 (a): A proposer selects a proposal number n and sends a prepare request with number n to the acceptors.
     propose(process, ctx) {
       proposeLater(process, ctx)
-      // Who has learned what is chosen has nothing left to propose.
+      // A process that has learned the chosen value has nothing left to propose.
       if (process.chosen !== null) return
       process.tried = nextNumber(process, ctx)
       process.promises = {}
@@ -89,7 +89,7 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
     // the value of the highest-numbered proposal among the responses, or is any value if the responses reported no
     // proposals.
     promise(process, { n, accepted }, ctx) {
-      // Promises for a proposal that was abandoned come too late, and so do those after a majority.
+      // Ignore promises for an abandoned proposal, and those that arrive after a majority.
       if (n !== process.tried || process.promises === null) return
       process.promises[ctx.from] = accepted
       const responses = Object.values(process.promises)
@@ -112,7 +112,7 @@ export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
     accept(process, { n, value }, ctx) {
       // <accept>
       if (n < process.promised) return
-      // Who accepts n accepts nothing below n later: what it tells a proposer is the highest-numbered it ever accepted.
+      // Accept nothing below n from now on, so that `accepted` stays the highest-numbered.
       process.promised = n
       process.accepted = { n, value }
       ctx.broadcast({ type: 'accepted', n, value }, ctx.nodes)
@@ -145,12 +145,12 @@ function isMajority(acceptors: number, ctx: Ctx): boolean {
   return acceptors * 2 > ctx.nodes.length
 }
 
-/** Two proposers in step could outbid each other for ever (§2.4): chance lets one of them finish. */
+/** Two proposers could outbid each other forever (§2.4); a random delay lets one finish. */
 function proposeLater(_process: Process, ctx: Ctx): void {
   ctx.after([ms(50), ms(250)], 'propose')
 }
 
-// ---- A world to run it in: npx lightcone run paxos.ts
+// ---- A scenario to run it in: npx lightcone run paxos.ts
 
 const chosen = (process: Process) => process.chosen
 

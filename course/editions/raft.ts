@@ -40,9 +40,9 @@ interface Server {
   commitIndex: number
   lastApplied: number
   role: 'follower' | 'candidate' | 'leader'
-  /** Whom to send clients to. */
+  /** The leader to redirect clients to. */
   leaderId: NodeId | null
-  /** A key-value store, with the latest answer to each client (§8). */
+  /** A key-value store, with the latest response to each client (§8). */
   stateMachine: Replica
 
   // Volatile state on candidates: who voted for this one
@@ -126,7 +126,7 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
       const result = { type: 'appendEntriesResult', term: server.currentTerm, matchIndex } as const
       // 1. Reply false if term < currentTerm (§5.1).
       if (term < server.currentTerm) return ctx.reply({ ...result, success: false })
-      // Of this term there is one leader: a candidate has lost, and becomes a follower (§5.2).
+      // A term has one leader, so a candidate has lost and becomes a follower (§5.2).
       server.role = 'follower'
       server.leaderId = leaderId
       resetElectionTimer(ctx)
@@ -169,7 +169,7 @@ export const raft = defineNode<Server, Message, object, Timer>('raft', {
       ctx.reply({ type: 'requestVoteResult', term: server.currentTerm, voteGranted })
     },
 
-    // What candidates and leaders do with the results, by the rules below
+    // How candidates and leaders handle the results, per the rules below
 
     requestVoteResult(server, { term, voteGranted }, ctx) {
       observeTerm(server, term)
@@ -327,7 +327,7 @@ function advanceCommitIndex(server: Server, ctx: Ctx): void {
   // <advance-commit-index>
   for (let N = server.log.length; N > server.commitIndex; N--) {
     // <current-term>
-    // What a majority has of an earlier term may still be overwritten (Figure 8, §5.4.2).
+    // An earlier term's entry on a majority may still be overwritten (Figure 8, §5.4.2).
     if (termAt(server, N) !== server.currentTerm) break
     // </current-term>
     const followers = ctx.peers.filter((peer) => server.matchIndex[peer]! >= N)
@@ -337,7 +337,7 @@ function advanceCommitIndex(server: Server, ctx: Ctx): void {
   applyCommitted(server, ctx)
 }
 
-// ---- A world to run it in: npx lightcone run raft.ts
+// ---- A scenario to run it in: npx lightcone run raft.ts
 
 const servers = ['n1', 'n2', 'n3']
 

@@ -42,7 +42,7 @@ interface Point {
   node: NodeId
 }
 
-/** Each node has several points on the circle ("virtual nodes"), lest one gets far more keys than others (§4.2). */
+/** Each node has several points on the circle ("virtual nodes"), to balance the keys (§4.2). */
 export function ringOf(nodes: readonly NodeId[]): Point[] {
   const points: Point[] = []
   // <points>
@@ -66,7 +66,7 @@ export function preferenceList(ring: readonly Point[], key: string, replicas: nu
   return list
 }
 
-// ---- The nodes that store
+// ---- The storage nodes
 
 type Message =
   | { type: 'read'; key: string }
@@ -132,16 +132,16 @@ function* execute(request: Message, ctx: Ctx): Wait<KeyValueResponse> {
   if (request.type !== 'get' && request.type !== 'version') return { type: 'unavailable' }
   const newest = yield* read(request.key, ctx)
   if (newest === null) return { type: 'unavailable' }
-  // Who writes next asks for the newest version first, to choose a greater one.
+  // A writer first reads the newest version, in order to choose a greater one.
   if (request.type === 'version') return { type: 'versionRead', counter: newest.counter }
   // <write-back>
-  // What one read has returned, every later one must find: so W nodes have to have it (§4.5, at its end).
+  // Read repair: later reads must see this value, so write it to W nodes (end of §4.5).
   if (!(yield* write(request.key, newest, ctx))) return { type: 'unavailable' }
   // </write-back>
   return { type: 'got', value: newest.value }
 }
 
-/** The newest of R answers; null when too few came. */
+/** The newest of R responses; null if too few arrived. */
 function* read(key: string, ctx: Ctx): Wait<Cell | null> {
   const answers = yield* ctx.gather(holders(key, ctx), { type: 'read', key }, R, ms(50))
   let newest = neverWritten
@@ -162,21 +162,21 @@ function holders(key: string, { options }: Ctx): NodeId[] {
   return preferenceList(options.ring, key, N)
 }
 
-// ---- A world to run it in: npx lightcone run ring.ts
+// ---- A scenario to run it in: npx lightcone run ring.ts
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
 const servers = ['c1', 'c2', 'c3']
 const workload = registerWorkload({ keys: 1 })
 const keys = Array.from({ length: 200 }, (_, index) => `key ${index}`)
 
-function placementOf(members: readonly NodeId[]) {
+function createPlacement(members: readonly NodeId[]) {
   const ring = ringOf(members)
   return { nodes: members, place: (key: string, replicas: number) => preferenceList(ring, key, replicas) }
 }
 
 /** "A consistent hash function is one which changes minimally as the range of the function changes" (Karger et al.). */
-const needlesslyMoved = monotonicity(placementOf(nodes.slice(1)), placementOf(nodes), keys, N)
-const onTooFewNodes = replicationFactor(placementOf(nodes), keys, N)
+const needlesslyMoved = monotonicity(createPlacement(nodes.slice(1)), createPlacement(nodes), keys, N)
+const onTooFewNodes = replicationFactor(createPlacement(nodes), keys, N)
 
 export default scenario({
   title: 'A store on a ring: whatever fails, clients see one copy of each key',

@@ -1,7 +1,8 @@
 /**
- * Two-phase commit on one page: §7.4 of Philip Bernstein, Vassos Hadzilacos and Nathan Goodman, "Concurrency Control and
- * Recovery in Database Systems", 1987: the protocol (Figure 7-3) and how it ends after failures (Figure 7-4). The
- * coordinator and the participants of one distributed transaction decide alike whether it commits.
+ * Two-phase commit on one page, following §7.4 of Philip Bernstein, Vassos Hadzilacos and Nathan
+ * Goodman, "Concurrency Control and Recovery in Database Systems", 1987: the protocol (Figure 7-3)
+ * and termination after failures (Figure 7-4). The coordinator and the participants of one
+ * distributed transaction agree on whether it commits.
  */
 import {
   allDecideAfterRepair,
@@ -33,10 +34,13 @@ type Message =
 
 type Ctx = Context<Message, object, 'wait'>
 
-/** A process keeps a distributed transaction log ("DT log") on stable storage, and remembers no more than it says. */
+/**
+ * Each process keeps a distributed transaction log ("DT log") on stable storage; nothing else
+ * survives a crash.
+ */
 interface Coordinator {
   log: ('start' | Decision)[]
-  /** Who has voted yes. */
+  /** The participants that have voted yes. */
   yes: NodeId[]
 }
 
@@ -58,7 +62,7 @@ export const coordinator = defineNode<Coordinator, Message, object, 'wait'>('coo
       ctx.after(ms(50), 'wait')
     }
     // <recover-coordinator>
-    // It has failed before it decided: now it can decide Abort.
+    // It crashed before deciding, so it may decide Abort.
     else if (!hasDecided(coordinator)) decide(coordinator, 'abort', ctx)
     // </recover-coordinator>
   },
@@ -113,8 +117,8 @@ export const participant = defineNode<Participant, Message, object, 'wait'>('par
     commit: (participant) => follow(participant, 'commit'),
     abort: (participant) => follow(participant, 'abort'),
 
-    // The cooperative termination protocol: who has decided tells it. Who has not voted can decide Abort, and tell that.
-    // Who is uncertain as well cannot help.
+    // The cooperative termination protocol: a process that has decided sends its decision. One that
+    // has not voted may decide Abort and send that. One that is also uncertain cannot help.
     decisionReq(participant, message, ctx) {
       // <help-others>
       if (participant.log.length === 0) participant.log.push('abort')
@@ -123,7 +127,8 @@ export const participant = defineNode<Participant, Message, object, 'wait'>('par
     },
   },
 
-  // 4. (continued) Who has voted YES and hears nothing is uncertain: it must not decide alone, but it can ask.
+  // 4. (continued) A participant that voted YES and hears nothing is uncertain: it must not decide
+  //    alone, but it can ask the others.
   timeout: { wait: askForDecision },
 })
 
@@ -150,31 +155,31 @@ function tellDecision({ log }: Coordinator | Participant, _message: Message, ctx
   if (last === 'commit' || last === 'abort') ctx.reply({ type: last })
 }
 
-/** Of the coordinator, these are all participants. */
+/** For the coordinator, these are all the participants. */
 function others({ nodes, self }: Ctx): NodeId[] {
   return nodes.filter((node) => node !== self)
 }
 
-// ---- A world to run it in: npx lightcone run two-phase-commit.ts
+// ---- A scenario to run it in: npx lightcone run two-phase-commit.ts
 
 const participants = ['alice', 'bob', 'carol']
 
-/** What the properties of atomic commitment (AC1 to AC5, §7.3) are to know of a log. */
-function stepsOf({ log }: Coordinator | Participant) {
-  const about = { transaction: 'the transaction', coordinator: 'coordinator', participants, work: null }
+/** Adapts a log for the atomic commitment properties (AC1 to AC5, §7.3). */
+function toCommitSteps({ log }: Coordinator | Participant) {
+  const details = { transaction: 'the transaction', coordinator: 'coordinator', participants, work: null }
   return {
     length: log.length,
     at(index: number): CommitStep | null {
       const type = log[index]!
-      return type === 'start' ? null : { type, ...about }
+      return type === 'start' ? null : { type, ...details }
     },
   }
 }
 
-const processes = [commitProcess(coordinator, stepsOf), commitProcess(participant, stepsOf)]
+const processes = [commitProcess(coordinator, toCommitSteps), commitProcess(participant, toCommitSteps)]
 
 export default scenario({
-  title: 'Two-phase commit: whatever fails, all who decide decide the same',
+  title: 'Two-phase commit: whatever fails, all processes that decide agree',
   nodes: { coordinator: coordinator(), alice: participant(), bob: participant(), carol: participant() },
   network: { latency: uniform(ms(1), ms(10)), loss: percent(3), duplication: percent(10) },
   faults: [chaos({ atMost: 4, every: ms(20), lastFor: [ms(1), ms(200)] })],

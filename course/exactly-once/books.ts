@@ -1,6 +1,6 @@
 import { always, type NodeKind, type Property } from 'lightcone'
 
-/** The books of a shop that pays 10 euros at a time, and of its bank: one payment may be under way between them. */
+/** The shop's and the bank's totals agree, except for one 10-euro payment in flight. */
 export function booksAgree(
   shop: NodeKind<{ paid: number }>,
   bank: NodeKind<{ booked: number }>,

@@ -3,7 +3,7 @@ import type { Message } from './where-was-i/solution.ts'
 
 const orders = 4
 
-/** Has orders for parcels 1 to 4; who asks for a later one gets no answer. */
+/** Holds the orders for parcels 1 to 4. A read beyond them gets no reply. */
 export const log = defineNode<Record<never, never>, Message>('log', {
   initial: () => ({}),
   on: {

@@ -1,8 +1,9 @@
 import { always, cluster, defineNode, defineProgram, ms, percent, scenario, seconds } from 'lightcone'
 
 /**
- * Clients count visitors on a server: they read the counter, and write it with one more. Whoever gets no answer tries
- * again. Two clients write the same number, and a visitor is lost; a retry that was not needed counts one twice.
+ * Clients count visitors on a server by reading the counter and writing it back plus one, retrying
+ * on a timeout. If two clients write the same number, a visitor is lost; an unnecessary retry
+ * counts one twice.
  */
 type Message =
   | { type: 'read' }
@@ -19,7 +20,7 @@ const server = defineNode<{ count: number; counted: string[] }, Message>('server
       ctx.reply({ type: 'done', count })
     },
     // <mended>
-    // The server adds, in one step, and knows a visitor again by an id that retries share.
+    // The server increments atomically, and deduplicates retries by their id.
     count(state, { id }, ctx) {
       if (!state.counted.includes(id)) {
         state.counted.push(id)
@@ -58,14 +59,14 @@ const world = (isMended: boolean) => ({
   until: seconds(2),
 })
 
-const nobodyIsLost = always('every visitor is counted', { server, client }, (all) => {
+const noVisitorLost = always('every visitor is counted', { server, client }, (all) => {
   const visitors = all.client.reduce((sum, one) => sum + one.visitors, 0)
   const { count } = all.server[0]!
   return count >= visitors || `${visitors} visitors came, and ${count} are counted`
 })
 
-const nobodyCountsTwice = always('no visitor is counted twice', { server, client }, (all) => {
-  // Each client may have one under way.
+const noVisitorCountedTwice = always('no visitor is counted twice', { server, client }, (all) => {
+  // Each client may have one request in flight.
   const visitors = all.client.reduce((sum, one) => sum + Math.min(10, one.visitors + 1), 0)
   const { count } = all.server[0]!
   return count <= visitors || `${visitors} visitors came at most, and ${count} are counted`
@@ -74,11 +75,11 @@ const nobodyCountsTwice = always('no visitor is counted twice', { server, client
 export default scenario({
   title: 'A counter that clients read and write back loses visitors',
   ...world(false),
-  violates: [nobodyIsLost],
+  violates: [noVisitorLost],
 })
 
 export const mended = scenario({
-  title: 'A counter that adds by itself, each visitor once, is right however often it is asked',
+  title: 'A counter with atomic, deduplicated increments is correct despite retries',
   ...world(true),
-  holds: [nobodyIsLost, nobodyCountsTwice],
+  holds: [noVisitorLost, noVisitorCountedTwice],
 })

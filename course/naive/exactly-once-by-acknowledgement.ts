@@ -1,19 +1,20 @@
 import { always, crashes, defineNode, defineProgram, ms, percent, scenario, seconds } from 'lightcone'
 
 /**
- * A queue that sends each order until it is acknowledged, "so that it is handled exactly once". The shop ships, and then
- * acknowledges. If the acknowledgement is lost, or the shop crashes before it, the order comes again and is shipped again.
+ * A queue resends each order until it is acknowledged, "so that it is handled exactly once". The
+ * shop ships, then acknowledges. If the acknowledgement is lost, or the shop crashes first, the
+ * order is redelivered and shipped again.
  */
 type Message = { type: 'order'; id: number } | { type: 'acknowledged' }
 
 const shop = defineNode<{ shipped: number[] }, Message, { isMended: boolean }>('shop', {
   initial: () => ({ shipped: [] }),
-  // What has left the house is gone, crash or not.
+  // A shipment cannot be undone by a crash.
   persistent: ['shipped'],
   on: {
     order({ shipped }, { id }, ctx) {
       // <mended>
-      // What is done and that it is done are noted in one step, and looked up before.
+      // Record the shipment atomically with its effect, and check for it first.
       if (ctx.options.isMended && shipped.includes(id)) return ctx.reply({ type: 'acknowledged' })
       // </mended>
       shipped.push(id)
@@ -55,7 +56,7 @@ export default scenario({
 })
 
 export const mended = scenario({
-  title: 'Sent until it is acknowledged, and done only if it is not done yet: exactly once',
+  title: 'Retries plus deduplication give exactly-once processing',
   ...world(true),
   holds: [onceEach],
 })

@@ -1,8 +1,9 @@
 import { always, cluster, defineNode, defineProgram, ms, scenario, seconds, uniform } from 'lightcone'
 
 /**
- * Copies of a value that settle by the clock which write is the last. One client writes 1, 2, 3, …, each when all copies
- * have confirmed the one before. The servers' clocks are 20 ms apart, and the later write can lose.
+ * Replicas that order writes by wall-clock time. One client writes 1, 2, 3, …, each after all
+ * replicas have confirmed the previous one. The servers' clocks are 20 ms apart, so a later write
+ * can lose.
  */
 type Message =
   | { type: 'stamp' }
@@ -56,13 +57,13 @@ const isKept = always('what is confirmed is kept', { server, client }, (all) => 
 })
 
 export default scenario({
-  title: 'The last write wins, but by which clock? One that was confirmed is lost without a word',
+  title: 'Last write wins, but by which clock? A confirmed write is silently lost',
   ...world(false),
   violates: [isKept],
 })
 
 export const mended = scenario({
-  title: 'By a logical clock, the later of two writes is the later one',
+  title: 'With a logical clock, a later write always wins',
   ...world(true),
   holds: [isKept],
 })

@@ -1,8 +1,9 @@
 import { always, cluster, defineNode, defineProgram, ms, pauses, percent, scenario, seconds } from 'lightcone'
 
 /**
- * A lock that frees itself, as tutorials build it from a key that expires. Its holder looks at the clock, is paused (by a
- * garbage collection, say), and then writes into a file that somebody else has been lent meanwhile.
+ * A lock that expires by itself, as tutorials build it from a key with a TTL. Its holder checks the
+ * clock, is paused (by garbage collection, say), and then writes to a file that has since been
+ * leased to another client.
  */
 type Message = { type: 'acquire' } | { type: 'lease'; token: number } | { type: 'write'; token: number }
 
@@ -22,7 +23,7 @@ const file = defineNode<{ writers: number[] }, Message, { isMended: boolean }>('
   on: {
     write({ writers }, { token }, ctx) {
       // <mended>
-      // A fencing token: who has seen a later lease takes nothing more from an earlier one.
+      // A fencing token: after seeing a later lease, reject writes from earlier ones.
       if (ctx.options.isMended && token < (writers.at(-1) ?? 0)) return
       // </mended>
       writers.push(token)
@@ -63,7 +64,7 @@ export default scenario({
 })
 
 export const mended = scenario({
-  title: 'With fencing tokens, a file takes nothing from a holder whose turn is over',
+  title: 'With fencing tokens, a file rejects writes from a holder whose lease has been superseded',
   ...world(true),
   holds: [inTurn],
 })

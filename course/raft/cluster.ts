@@ -17,7 +17,7 @@ import {
 } from 'lightcone'
 import type { raft as edition } from '../editions/raft.ts'
 
-interface World {
+interface ClusterOptions {
   readonly title: string
   readonly servers?: number
   readonly clients?: number
@@ -25,8 +25,8 @@ interface World {
   readonly faults?: readonly (FaultGenerator | TimedFault<never>)[]
 }
 
-/** Servers of Figure 2 and their clients, in a world of a few seconds; in chaos unless told. */
-export function servers(
+/** A short scenario with Figure 2 servers and their clients. The faults default to `chaos()`. */
+export function createRaftScenario(
   { raft }: { readonly raft: typeof edition },
   {
     title,
@@ -34,7 +34,7 @@ export function servers(
     clients = 2,
     network = { latency: uniform(ms(1), ms(10)) },
     faults = [chaos()],
-  }: World,
+  }: ClusterOptions,
 ) {
   const all = cluster(count, raft())
   const client = logClient({

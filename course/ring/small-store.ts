@@ -10,7 +10,7 @@ const client = keyValueClient({
   thinkTime: [0, ms(20)],
 })
 
-/** The world of the edition, with less to do in it. */
+/** The scenario of `editions/ring.ts`, with a smaller workload. */
 export const smallStore = ({ store, coordinator, ringOf }: typeof edition): Scenario => ({
   ...world,
   nodes: {

@@ -1,7 +1,10 @@
 import type { Micros, NodeKind, NodeView, Property } from 'lightcone'
 import { neverForLong } from '../never-for-long.ts'
 
-/** What is asked of a watcher: that it suspects who is dead (it is complete), and nobody else (it is accurate). */
+/**
+ * A failure detector's properties: completeness (a dead node is suspected) and accuracy (a live one
+ * is not).
+ */
 export function suspicions(
   heart: NodeKind<{ beats: number }>,
   watcher: NodeKind<{ suspects: boolean }>,
@@ -9,8 +12,8 @@ export function suspicions(
 ): Property[] {
   const suspects = ({ watcher }: Readonly<Record<string, NodeView>>) =>
     (watcher!.state as { suspects: boolean }).suspects
-  // One that has just started may not have been heard yet.
-  const isHeard = ({ up, state }: NodeView) => up && (state as { beats: number }).beats > 2
+  // A node that has just started may not have been heard from yet.
+  const hasHadTimeToBeHeard = ({ up, state }: NodeView) => up && (state as { beats: number }).beats > 2
   return [
     neverForLong('who is dead is suspected', [heart, watcher], within, (nodes) =>
       nodes.heart?.up === false && nodes.watcher !== undefined && !suspects(nodes)
@@ -18,7 +21,10 @@ export function suspicions(
         : null,
     ),
     neverForLong('who is alive is not suspected', [heart, watcher], 0, (nodes) =>
-      nodes.heart !== undefined && isHeard(nodes.heart) && nodes.watcher !== undefined && suspects(nodes)
+      nodes.heart !== undefined &&
+      hasHadTimeToBeHeard(nodes.heart) &&
+      nodes.watcher !== undefined &&
+      suspects(nodes)
         ? 'the heart beats, and is suspected'
         : null,
     ),

@@ -1,4 +1,4 @@
-// The workloads broadcast and g-set. With --once, what gets lost is not sent again.
+// The broadcast and g-set workloads. With --once, lost messages are not retransmitted.
 import { call, node, serve } from './node.js'
 
 const known = new Set()

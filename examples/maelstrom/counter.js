@@ -1,4 +1,5 @@
-// The workloads g-counter and pn-counter, over seq-kv. With --trusting, a read takes whatever old value that gives.
+// The g-counter and pn-counter workloads, on top of seq-kv. With --trusting, reads may be stale.
+// Only a write is sure to see seq-kv's latest state, so a read also increments the version.
 import { call, serve, update } from './node.js'
 
 // Only what changes the store is certain to see its latest state: so a read counts up the version too.

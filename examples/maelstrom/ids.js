@@ -1,4 +1,4 @@
-// The workloads echo and unique-ids. With --counting, an id is a count, which a crash sets back.
+// The echo and unique-ids workloads. With --counting, IDs come from a counter that a crash resets.
 import { randomUUID } from 'node:crypto'
 import { node, serve } from './node.js'
 

@@ -1,4 +1,4 @@
-// The workload kafka, over lin-kv.
+// The kafka workload, on top of lin-kv.
 import { serve, update } from './node.js'
 
 serve({

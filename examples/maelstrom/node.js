@@ -1,18 +1,18 @@
-// What all nodes here share: Maelstrom's protocol over standard input and output.
+// Maelstrom's protocol over standard input and output, shared by all examples in this folder.
 import { randomInt } from 'node:crypto'
 import { createInterface } from 'node:readline'
 
 export const node = { id: '', peers: [] }
 
 const waiting = new Map()
-// An answer to an earlier life must not be taken for one to this.
+// Start at a random ID, so that responses to an earlier incarnation are not mistaken for ours.
 let sent = randomInt(1e6) * 1e6
 
 export function send(dest, body) {
   console.log(JSON.stringify({ src: node.id, dest, body }))
 }
 
-/** The answer, or an error with the code 0 when none comes in time. */
+/** Sends a request. Resolves to the response, or to an error with code 0 on timeout. */
 export function call(dest, body) {
   const id = ++sent
   send(dest, { ...body, msg_id: id })
@@ -26,7 +26,7 @@ export function call(dest, body) {
   })
 }
 
-/** Answers each request by what the handler of its type returns. */
+/** Responds to each request with the result of its type's handler. */
 export function serve(handlers) {
   createInterface({ input: process.stdin }).on('line', async (line) => {
     const { src, body } = JSON.parse(line)
@@ -38,7 +38,7 @@ export function serve(handlers) {
   })
 }
 
-/** Has a function change the record that a service keeps under a key. With --blind, whatever others did meanwhile. */
+/** Updates a service's record with compare-and-set. With --blind, overwrites concurrent changes. */
 export async function update(service, key, change) {
   const { code, value: from = {} } = await call(service, { type: 'read', key })
   if (code === 0) return { type: 'error', code: 11 }

@@ -1,4 +1,4 @@
-// The workloads txn-list-append, txn-rw-register and lin-kv, over the service that SERVICE names.
+// The txn-list-append, txn-rw-register and lin-kv workloads, on top of the service in SERVICE.
 import { call, serve, update } from './node.js'
 
 const { SERVICE = 'lin-kv' } = process.env

@@ -3,11 +3,11 @@ import { type ProgramOptions, program } from 'lightcone/host'
 
 const state = { role: 'follower', term: 0 }
 
-/** Three nodes of liferaft. */
+/** Three liferaft nodes. */
 export const servers = (options?: ProgramOptions) =>
   cluster(3, program('./programs/raft-node.js', { ...options, state }))
 
-export const oneLeaderATerm = alwaysWithMemory(
+export const oneLeaderPerTerm = alwaysWithMemory(
   'one leader a term',
   servers().n1,
   (): Record<number, string> => ({}),

@@ -1,7 +1,7 @@
 import { always, cluster, eventually, seconds } from 'lightcone'
 import { program } from 'lightcone/host'
 
-/** Three servers of Redis' protocol, and two workers that use redlock over ioredis. */
+/** Three Redis-protocol servers, and two workers that use redlock over ioredis. */
 export const nodes = (env: Record<string, string> = {}) => ({
   ...cluster(3, program('./programs/redis.js'), 'r'),
   ...cluster(

@@ -3,13 +3,13 @@ import { program } from 'lightcone/host'
 
 const state = { role: 'follower', term: 0, committed: {} as Record<number, string> }
 
-/** Three nodes of liferaft with logs, whose leader is given so many commands at a time. */
-export const servers = (atOnce = 1) =>
-  cluster(3, program('./programs/raft-log-node.js', { env: { AT_ONCE: `${atOnce}` }, state }))
+/** Three liferaft nodes with logs. The leader receives `batchSize` commands at a time. */
+export const servers = (batchSize = 1) =>
+  cluster(3, program('./programs/raft-log-node.js', { env: { AT_ONCE: `${batchSize}` }, state }))
 
 const server = servers().n1
 
-export const oneCommandAnIndex = alwaysWithMemory(
+export const oneCommandPerIndex = alwaysWithMemory(
   'one command is committed at an index',
   server,
   (): Record<string, string> => ({}),

@@ -7,12 +7,12 @@ const clientWith = (qos: number) =>
     env: { QOS: `${qos}` },
     fragmentation,
     state: { acknowledged: [] as number[], received: [] as number[] },
-    // When each message is published, ms.
+    // The publication time of each message, in ms.
     operations: (random, { self }) =>
       self === 'publisher' ? Array.from({ length: 20 }, (_, at) => 50 * at + random.int(0, 49)) : [],
   })
 
-/** An aedes broker, and two clients of MQTT.js. */
+/** An aedes broker and two MQTT.js clients. */
 export const nodes = (qos: number) => ({
   broker: program('./programs/broker.js', { fragmentation }),
   publisher: clientWith(qos),

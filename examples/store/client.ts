@@ -1,4 +1,4 @@
-// Reads and writes by fetch, and tells the simulator what came of it.
+// Reads and writes with fetch, and records each operation's outcome in the history.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { invoke, operations } from 'lightcone/probe'
 

@@ -7,7 +7,7 @@ const client = program('./client.ts', {
   client: true,
   env: { STORE: 'http://store:8080' },
   operations: (random, { self }) =>
-    Array.from({ length: 12 }, (_, at) => workload.next(random, self, at + 1)),
+    Array.from({ length: 12 }, (_, index) => workload.next(random, self, index + 1)),
 })
 
 /** Two clients of the node `store`. */

@@ -1,5 +1,5 @@
-// A key-value store over HTTP, in one file that each write replaces. It knows nothing of the simulator.
-// FORGETS=file or FORGETS=directory leaves out one of its two fsyncs.
+// A key-value store over HTTP, kept in one file that each write replaces. It does not use
+// lightcone. FORGETS=file or FORGETS=directory omits one of its two fsyncs.
 import { existsSync, readFileSync } from 'node:fs'
 import { open, rename, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'

@@ -37,7 +37,7 @@ const bank = (kind: string, isNew: (window: ReplayWindow, number: number) => boo
     initial: () => ({ paid: [], window: newWindow() }),
     on: {
       order(state, { order, mac }, ctx) {
-        // Whoever has no key can't change an order, nor send it to another bank, but can send it again.
+        // Without the key, an attacker cannot alter or redirect an order, but can replay it.
         if (order.to !== ctx.self || mac !== hmac(key, order)) return
         if (isNew(state.window, order.number)) state.paid.push(order)
       },
@@ -48,7 +48,7 @@ const careful = bank('careful bank', isFresh)
 const careless = bank('careless bank', () => true)
 
 export default scenario({
-  title: 'A bank pays twice, as it does not look at the numbers of orders that somebody has recorded',
+  title: 'A bank that ignores sequence numbers pays a replayed order twice',
   nodes: { alice: customer(), careful: careful(), careless: careless() },
   faults: [intrusions({ every: ms(20) })],
   until: seconds(1),

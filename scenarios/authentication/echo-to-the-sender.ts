@@ -10,7 +10,7 @@ import {
 const writer = correspondent({ secrets: ['unknown to mallory'], via: 'mallory' })
 
 export default scenario({
-  title: 'A message that is sent back to its sender does not pass for an answer',
+  title: 'A message reflected to its sender is not accepted as a reply',
   nodes: { alice: writer, bob: writer, mallory: meddler({ tricks: ['reflect'] }) },
   until: ms(200),
   holds: [authenticity, noReplay, honestMessagesGetThrough],

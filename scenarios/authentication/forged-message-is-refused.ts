@@ -10,8 +10,7 @@ import {
 const writer = correspondent({ secrets: ['unknown to mallory'], via: 'mallory' })
 
 export default scenario({
-  title:
-    'Other content, another number or a shorter tag: no forgery passes, and none shuts out a real message',
+  title: 'Forgeries with altered content, number or tag are rejected, and do not block authentic messages',
   nodes: { alice: writer, bob: writer, mallory: meddler({ tricks: ['rewrite', 'renumber', 'truncate'] }) },
   until: ms(200),
   holds: [authenticity, noReplay, honestMessagesGetThrough],

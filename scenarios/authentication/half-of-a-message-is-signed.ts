@@ -11,7 +11,7 @@ const customer = defineNode<{ sent: number }, Message, Record<never, never>, 'ne
     next(state, ctx) {
       state.sent++
       const transfer = { to: 'bob', amount: 10 }
-      // The mistake: whom the money is for is not under the MAC, so nobody notices when it changes on the way.
+      // The bug: the MAC does not cover the payee, so a change to it goes undetected.
       ctx.send('bank', { type: 'transfer', ...transfer, mac: hmac(key, transfer.amount) })
       ctx.after(ms(10), 'next')
     },
@@ -29,7 +29,7 @@ const bank = defineNode<{ paid: Record<string, number>; refused: number }, Messa
 })
 
 export default scenario({
-  title: 'A bank pays somebody else, as the MAC of a transfer leaves out whom it is for',
+  title: 'A bank pays the wrong account because the MAC does not cover the payee',
   nodes: { alice: customer(), bank: bank() },
   network: { corruption: percent(5), corruptionIs: 'silent' },
   until: seconds(1),

@@ -5,7 +5,7 @@ const writer = correspondent({ secrets: ['the old one', 'the new one'], changeKe
 
 export default scenario({
   title:
-    'A message that was overtaken is accepted within the window, also across a change of keys, and lost beyond it',
+    'A reordered message is accepted within the replay window, even across a key change, and rejected beyond it',
   nodes: { alice: writer, bob: writer },
   network: { latency: uniform(ms(1), ms(200)) },
   until: ms(500),

@@ -15,7 +15,7 @@ const writer = correspondent({
 })
 
 export default scenario({
-  title: 'Only real letters are accepted, once each, whatever fails and whoever meddles',
+  title: 'Only authentic messages are accepted, once each, despite faults and a man in the middle',
   nodes: { alice: writer, bob: writer, carol: writer, mallory: meddler() },
   faults: [chaos(), intrusions({ every: ms(20) })],
   until: ms(500),

@@ -4,7 +4,7 @@ import { authenticity, correspondent, honestMessagesGetThrough, noReplay } from 
 const writer = correspondent({ secrets: ['unknown to mallory'] })
 
 export default scenario({
-  title: 'A recorded message is refused, though its receiver has restarted since',
+  title: 'A replayed message is rejected even after its receiver restarts',
   nodes: { alice: writer, bob: writer },
   faults: [
     at(ms(100), crash('bob', { lasts: ms(1) })),

@@ -7,11 +7,14 @@ import {
   sparkCluster,
   sparkSafety,
 } from 'lightcone/spark'
-import { commodityHardware, webOf } from './sample-data.ts'
+import { commodityHardware, generateWebGraph } from './sample-data.ts'
 
-const web = webOf(48, 8)
+const web = generateWebGraph(48, 8)
 
-/** Six machines in two racks, and 48 pages that stand for 1 GB. Both engines pay the same for a task and for a byte. */
+/**
+ * Six machines in two racks, and 48 pages scaled to 1 GB. Both engines have the same cost per task
+ * and per byte.
+ */
 const shared = {
   racks: 2,
   machinesPerRack: 3,
@@ -23,7 +26,7 @@ const shared = {
 
 const partitions = 6
 
-function onMapReduce(iterations: number) {
+function buildMapReduce(iterations: number) {
   const hadoop = mapReduceCluster({
     ...shared,
     jobs: pageRankJobs({ input: '/web', output: '/ranks', iterations, reducers: partitions }),
@@ -31,7 +34,7 @@ function onMapReduce(iterations: number) {
   return { ...hadoop, holds: [...mapReduceSafety(hadoop), everyJobSucceeds] }
 }
 
-function onSpark(iterations: number) {
+function buildSpark(iterations: number) {
   const program = (sc: SparkContext) =>
     pageRank(sc.textFile<(typeof web)[0]>('/web'), iterations).save('/ranks')
   const spark = sparkCluster({
@@ -46,7 +49,7 @@ function onSpark(iterations: number) {
 export default scenario({ engine: 'spark', iterations: 2, lossAt: 40 }, ({ engine, iterations, lossAt }) => {
   if (engine !== 'spark' && engine !== 'mapreduce')
     throw new UsageError(`Expected engine to be spark or mapreduce, got '${engine}'.`)
-  const { nodes, machines, holds } = engine === 'spark' ? onSpark(iterations) : onMapReduce(iterations)
+  const { nodes, machines, holds } = engine === 'spark' ? buildSpark(iterations) : buildMapReduce(iterations)
   return {
     title: 'The same PageRank on MapReduce or on Spark: same data, same machines, same loss',
     nodes,

@@ -6,18 +6,18 @@ export const commodityHardware = { disk: megabytes(100), card: gigabits(1), upli
 const words = 'map key sum row job log set top run net'.split(' ')
 
 /** Lines of five words and 20 bytes each. */
-export function linesOfText(count: number): string[] {
+export function generateLines(count: number): string[] {
   const random = new Random('text')
   return Array.from({ length: count }, () =>
     Array.from({ length: 5 }, () => `${random.pick(words)} `).join(''),
   )
 }
 
-export const numbersBelow = (count: number): number[] => Array.from({ length: count }, (_, number) => number)
+export const range = (count: number): number[] => Array.from({ length: count }, (_, number) => number)
 
-/** Pages, each with links to so many others. */
-export function webOf(pages: number, links: number): [number, number[]][] {
+/** Pages with `links` random outgoing links each. */
+export function generateWebGraph(pages: number, links: number): [number, number[]][] {
   const random = new Random('web')
-  const all = numbersBelow(pages)
+  const all = range(pages)
   return all.map((page) => [page, random.sample(all, links)])
 }

@@ -4,7 +4,7 @@ import { database, memcached, webServer } from 'lightcone/caching'
 const reading = { caches: ['cache'], database: 'db', arrivals: poisson(60), keys: 4, writes: 0 }
 
 export default scenario({
-  title: 'A cache server dies, and Gutter keeps its reads from the database',
+  title: 'A cache server dies, and Gutter shields the database from its reads',
   nodes: {
     bare: webServer(reading),
     guarded: webServer({ ...reading, gutter: ['gutter'] }),

@@ -8,7 +8,9 @@ import {
   webServer,
 } from 'lightcone/caching'
 
-/** A cluster that comes late and fills itself from another, which invalidations reach 300 ms after it. */
+/**
+ * A cold cluster starts late and fills itself from a warm one, whose invalidations lag by 300 ms.
+ */
 export const clusters = (cold: MemcachedOptions = {}) => ({
   nodes: {
     old: webServer({ caches: ['warm'], database: 'db', arrivals: poisson(30), keys: 4, writes: 0 }),

@@ -3,7 +3,7 @@ import { database, type MemcachedOptions, memcached, oneFillAtATime, webServer }
 
 const hot = { caches: ['cache'], database: 'db', keys: 1, writes: 0, arrivals: poisson(150) }
 
-/** A hot key that is dear to compute, and deleted now and then. */
+/** A hot key that is expensive to compute and occasionally deleted. */
 export const herd = (cache: MemcachedOptions = {}) => ({
   nodes: {
     patient: webServer(hot),

@@ -8,7 +8,7 @@ import {
   webServer,
 } from 'lightcone/caching'
 
-/** A reader so far from the database that writes overtake what it has read. */
+/** A reader so far from the database that writes overtake its reads. */
 export const race = (cache: MemcachedOptions = {}) => ({
   nodes: {
     reader: webServer({ caches: ['cache'], database: 'db', arrivals: poisson(30), keys: 1, writes: 0 }),
@@ -27,7 +27,7 @@ export const race = (cache: MemcachedOptions = {}) => ({
 })
 
 export default scenario({
-  title: 'A value is overwritten on its way to the cache, whose lease refuses it',
+  title: 'A value is overwritten while in flight to the cache, and the revoked lease rejects it',
   ...race(),
   holds: [noStaleSet, readersSeeTheLastWrite(ms(50))],
   reaches: [sometimes('a set is refused')],

@@ -16,7 +16,7 @@ const [near, far] = [
 ]
 
 export default scenario({
-  title: 'Under chaos no cache of two regions takes a stale set, and afterwards all readers catch up',
+  title: 'Under chaos, no cache in either region accepts a stale set, and all readers catch up afterwards',
   nodes: {
     master: database({ replicas: ['replica'], caches: near }),
     replica: database({ isReplica: true, caches: far }),

@@ -16,25 +16,25 @@ import { backend, balancer, type Policy, traffic } from 'lightcone/load-balancin
 
 const work = ms(50)
 const goal = { percentile: 99, below: ms(280) }
-const usual = {
+const defaults = {
   servers: serversFor({ rate: 200, work, ...goal }),
   rate: 200,
   policy: 'one-queue',
   duration: 15,
 }
 
-export default scenario(usual, ({ servers, rate, policy, duration }) => {
+export default scenario(defaults, ({ servers, rate, policy, duration }) => {
   const queue = mmc({ rate, work, servers })
   const server = { work: exponential({ mean: work }) }
   const backends = cluster(servers, backend(server))
-  // The formula has one queue for all; behind a balancer each server has its own.
+  // The formula assumes one shared queue; behind a balancer, each server has its own.
   const service: Record<string, NodeSpec> =
     policy === 'one-queue'
       ? { service: backend({ ...server, slots: servers }) }
       : { service: balancer({ servers: Object.keys(backends), policy: policy as Policy }), ...backends }
   const warmUp = seconds(duration / 10)
   return {
-    title: 'Work for ten servers takes twelve, if 99 of 100 answers are to come within 280 ms',
+    title: 'A load of ten servers needs twelve for a p99 latency under 280 ms',
     nodes: {
       users: traffic({ to: ['service'], arrivals: poisson(rate), deadline: seconds(duration) }),
       ...service,

@@ -19,7 +19,7 @@ import {
 } from 'lightcone/capacity'
 import { backend, balancer, traffic } from 'lightcone/load-balancing'
 
-/** Two servers and twelve spare ones behind a balancer; each can do five requests a second. */
+/** Two servers and twelve spares behind a balancer; each handles five requests per second. */
 export function fleet(options: Partial<AutoscalerOptions> = {}) {
   const server = backend({ work: ms(200) })
   const servers = ['n1', 'n2']
@@ -44,7 +44,7 @@ export function fleet(options: Partial<AutoscalerOptions> = {}) {
 const day = minutes(2)
 
 export default scenario({ stabilisation: 24, target: 60 }, ({ stabilisation, target }) => ({
-  title: 'An autoscaler follows the load of a day up and down, without swinging',
+  title: 'An autoscaler follows a daily load curve without oscillating',
   nodes: {
     users: traffic({ to: ['lb'], arrivals: daily([2, 8, 16, 22, 12, 3, 1, 1], day) }),
     ...fleet({ stabilisation: seconds(stabilisation), target: percent(target) }),

@@ -2,7 +2,7 @@ import { cluster, ms, type ReadWrite, scenario, seconds, serializable, type Tran
 import { cassandra, cassandraClient } from 'lightcone/cassandra'
 
 const nodes = ['n1', 'n2', 'n3']
-/** Each reads what is there and writes something new, long after the one before has done so. */
+/** Each operation reads the key and overwrites it, well after the previous one has finished. */
 const workload = {
   name: 'read and replace',
   next: (_random: unknown, client: string, number: number): Transaction<ReadWrite> => ({
@@ -14,15 +14,14 @@ const workload = {
   }),
   isRead: () => false,
 }
-const client = (first: number) =>
-  cassandraClient({ nodes, workload, operations: 3, thinkTime: [ms(first), ms(first)] })
+const client = (thinkTimeMs: number) =>
+  cassandraClient({ nodes, workload, operations: 3, thinkTime: [ms(thinkTimeMs), ms(thinkTimeMs)] })
 
 export default scenario({
-  title:
-    'A clock that runs ahead wins every write: others are told that theirs is written, and nobody ever reads it',
+  title: 'A client whose clock runs ahead wins every write: later writes are acknowledged but never read',
   nodes: { ...cluster(3, cassandra()), ahead: client(300), right: client(400) },
   clocks: { ahead: { offset: seconds(60) } },
   until: seconds(2),
-  // No defect: by design the last write wins, and the clocks say which one that is.
+  // Not a bug: by design the last write wins, as ordered by the clients' clocks.
   violates: [serializable('rw-register', { level: 'cursor-stability' })],
 })

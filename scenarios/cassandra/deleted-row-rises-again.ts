@@ -11,10 +11,9 @@ const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 const after = (time: number) => ({ operations: 2, thinkTime: [time, time] }) as const
 
 export default scenario({
-  title:
-    'A deleted row rises again: the tombstone has gone when a node comes back that never got it, and the repair is too late',
+  title: 'A deleted row reappears: its tombstone is purged before a replica that missed it is repaired',
   nodes: {
-    // The grace of ten days lasts for two seconds here.
+    // The default grace period of ten days is shortened to two seconds.
     ...cluster(3, cassandra({ gcGrace: seconds(2), timeout: ms(500) })),
     writer: cassandraClient({ nodes: ['n1'], workload: writing, ...after(ms(400)) }),
     reader: cassandraClient({ nodes: ['n2'], workload: reading, ...after(ms(2_500)) }),

@@ -4,7 +4,7 @@ import { cassandra, cassandraClient } from 'lightcone/cassandra'
 const workload = { ...registerWorkload(), next: () => ({ f: 'write', key: 'k1', value: 'new' }) as const }
 
 export default scenario({
-  title: 'What a node missed while it was away is handed to it when it is back',
+  title: 'A write that a node missed while down is delivered as a hint when it returns',
   nodes: {
     ...cluster(3, cassandra({ gossipEvery: ms(200) })),
     client: cassandraClient({ nodes: ['n1'], workload, operations: 1, thinkTime: [ms(500), ms(500)] }),

@@ -8,7 +8,7 @@ const workload = {
 }
 
 export default scenario({
-  title: 'Merkle trees find the few rows of a hundred that a node has missed, and only these are sent',
+  title: 'Merkle trees find the few rows out of a hundred that a node missed, and only those are sent',
   nodes: {
     ...cluster(3, cassandra({ hintedHandoff: false })),
     client: cassandraClient({ nodes: ['n1'], workload, operations: 100, thinkTime: [0, 0] }),

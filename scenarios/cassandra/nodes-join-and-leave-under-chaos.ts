@@ -17,8 +17,7 @@ const options = { timeout: ms(300), gossipEvery: ms(500) } as const
 const nodes = ['n1', 'n2', 'n3', 'n4']
 
 export default scenario({
-  title:
-    'A node joins and another one leaves while clients write, and whatever crashes every read finds the last write',
+  title: 'Reads stay linearizable under chaos while one node joins and another leaves',
   nodes: {
     ...cluster(4, cassandra(options)),
     joiner: later(cassandra({ ...options, bootstrap: true })),

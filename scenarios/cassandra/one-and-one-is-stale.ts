@@ -5,7 +5,7 @@ const nodes = ['n1', 'n2', 'n3']
 const workload = registerWorkload({ keys: 1 })
 
 export default scenario({
-  title: 'Who reads one replica after writing one may find what was there before, though nothing fails',
+  title: 'With consistency level ONE, a read can be stale even without faults',
   nodes: {
     ...cluster(3, cassandra()),
     ...cluster(

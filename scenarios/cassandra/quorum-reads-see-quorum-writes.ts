@@ -2,7 +2,7 @@ import { chaos, cluster, linearizable, ms, registerModel, scenario, seconds } fr
 import { cassandra, cassandraClient } from 'lightcone/cassandra'
 
 export default scenario({
-  title: 'Whatever crashes, a quorum that reads meets the quorum that wrote',
+  title: 'Quorum reads see quorum writes under chaos',
   nodes: {
     ...cluster(5, cassandra({ timeout: ms(300), gossipEvery: ms(200) })),
     ...cluster(

@@ -10,7 +10,7 @@ import {
 const nodes = ['n1', 'n2', 'n3']
 
 export default scenario({
-  title: 'Writes to one replica, without hints, leave replicas apart: a repair brings them together',
+  title: 'Writes at level ONE without hints make replicas diverge, and a repair makes them converge',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(300), hintedHandoff: false })),
     ...cluster(

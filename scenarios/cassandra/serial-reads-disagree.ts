@@ -6,7 +6,7 @@ const writing = { ...workload, next: write }
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 
 function write(_random: unknown, _client: string, number: number) {
-  // Who does something else has given up what it did before.
+  // Starting another operation shows that the client has abandoned the write.
   return number === 1
     ? ({ f: 'write', key: 'k1', value: 'late' } as const)
     : ({ f: 'read', key: 'k2' } as const)
@@ -30,7 +30,7 @@ export default scenario({
   },
   network: { latency: constant(ms(1)) },
   faults: [
-    // The proposal is accepted by n1 alone, and the first read goes by the others.
+    // Only n1 accepts the proposal, and the first read uses the other two replicas.
     { when: ({ n1 }) => isProposing(n1), fault: partition([['n1'], ['n2', 'n3']], { lasts: ms(600) }) },
     at(ms(900), isolate('n3')),
   ],

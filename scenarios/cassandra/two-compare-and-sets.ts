@@ -16,7 +16,7 @@ const workload = casWorkload({ keys: 1, values: 3 })
 const client = cassandraClient({ nodes, workload, serial: true, operations: 30, timeout: ms(600) })
 
 export default scenario({
-  title: 'Of two compare-and-sets at the same time one finds what the other has set, whatever crashes',
+  title: 'Concurrent compare-and-sets are linearizable under chaos',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(300), gossipEvery: ms(500) })),
     ...cluster(3, client, 'client'),

@@ -18,7 +18,7 @@ const servers = ['n1', 'n2', 'n3', 'n4'] as const
 
 export default scenario({
   title:
-    'Any server of a chain answers reads, and asks the tail where its version is dirty: clients still see one copy',
+    'CRAQ: any server serves reads, asking the tail about dirty versions, and the store stays linearizable',
   nodes: {
     ...cluster(4, chainServer({ master: 'master', reads: 'any' })),
     master: chainMaster({ servers }),

@@ -17,7 +17,7 @@ import { chainInvariants, chainIsWhole, chainMaster, chainServer } from 'lightco
 const servers = ['n1', 'n2', 'n3', 'n4'] as const
 
 export default scenario({
-  title: 'Servers of a chain crash, and come back as its new tail: clients see one copy of the data',
+  title: 'Chain servers crash and rejoin as the new tail, and the store stays linearizable',
   nodes: {
     ...cluster(4, chainServer({ master: 'master' })),
     master: chainMaster({ servers }),

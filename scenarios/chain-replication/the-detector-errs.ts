@@ -15,13 +15,12 @@ import { chainMaster, chainServer } from 'lightcone/chain-replication'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title:
-    'The tail lives, but the others can not reach it: it goes on answering reads from an old history (§3.2)',
+  title: 'A partitioned tail is wrongly declared dead, and keeps serving stale reads (§3.2)',
   nodes: {
     ...cluster(3, chainServer({ master: 'master' })),
     master: chainMaster({ servers }),
     ...cluster(2, logClient({ servers, operations: 15 }), 'c'),
-    // They ask the old tail first.
+    // These clients try the old tail first.
     ...cluster(5, logClient({ servers: ['n3', 'n2', 'n1'], operations: 15 }), 'reader'),
   },
   network: { latency: uniform(ms(1), ms(5)) },

@@ -16,7 +16,8 @@ import { chainInvariants, chainIsWhole, chainMaster, chainServer } from 'lightco
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'The middle of a chain dies, and the head sends again what the tail has not acknowledged (§3.2)',
+  title:
+    'The middle server crashes, and the head resends the updates that the tail has not acknowledged (§3.2)',
   nodes: {
     ...cluster(3, chainServer({ master: 'master' })),
     master: chainMaster({ servers }),

@@ -15,8 +15,7 @@ import { chainInvariants, chainMaster, chainServer } from 'lightcone/chain-repli
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title:
-    'The tail dies, its predecessor answers in its place, and it joins again with a copy of the history (§3.2)',
+  title: 'The tail crashes, its predecessor takes over, and it rejoins with a copy of the history (§3.2)',
   nodes: {
     ...cluster(3, chainServer({ master: 'master' })),
     master: chainMaster({ servers }),

@@ -13,7 +13,7 @@ const process = payments({ balance: 100 })
 
 export default scenario({
   title:
-    'A message from after a checkpoint has its receiver take one first, so that checkpoints fit together',
+    'Communication-induced checkpointing: a message sent after a checkpoint forces its receiver to take one first',
   nodes: {
     ...cluster(
       3,

@@ -5,10 +5,10 @@ const process = payments({ balance: 100 })
 
 export default scenario({
   title:
-    'Five processes pay each other without end, and a snapshot finds all the money, also what is on its way',
+    'Five processes keep paying each other, and every snapshot accounts for all the money, including payments in flight',
   nodes: {
     ...cluster(3, chandyLamport({ process })),
-    // Two take snapshots at the same time.
+    // Two initiators take snapshots concurrently.
     auditor: chandyLamport({ process, snapshotEvery: [ms(20), ms(60)] }),
     inspector: chandyLamport({ process, snapshotEvery: [ms(20), ms(60)] }),
   },

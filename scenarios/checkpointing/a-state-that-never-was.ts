@@ -4,7 +4,7 @@ import { chandyLamport, payments, snapshotsAreConsistent, snapshotsHaveBeen } fr
 const process = payments()
 
 export default scenario({
-  title: 'A snapshot shows two processes in states in which they never were at the same time (Example 2.2)',
+  title: 'A snapshot shows a global state that never actually occurred (Example 2.2)',
   nodes: {
     p: chandyLamport({ process, snapshotEvery: ms(10), actEvery: ms(11) }),
     q: chandyLamport({ process, actEvery: ms(13) }),

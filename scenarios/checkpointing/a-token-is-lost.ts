@@ -10,7 +10,7 @@ import {
 const process = tokenRing({ losesOneIn: 30 })
 
 export default scenario({
-  title: 'A token goes round until somebody loses it: a snapshot without one proves it',
+  title: 'A token circulates until a process loses it, and a snapshot detects the loss',
   nodes: {
     ...cluster(3, chandyLamport({ process })),
     watcher: chandyLamport({ process, snapshotEvery: ms(50), detect: lostToken }),

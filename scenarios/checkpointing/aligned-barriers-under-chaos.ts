@@ -5,7 +5,7 @@ const manager = 'manager'
 const barriers = 'aligned'
 
 export default scenario({
-  title: 'A stream starts again from its last checkpoint, and counts each record once',
+  title: 'A stream restarts from its last checkpoint, and counts each record exactly once',
   nodes: {
     ...cluster(2, streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(25) }), 'source'),
     ...cluster(

@@ -5,7 +5,7 @@ const manager = 'manager'
 const barriers = 'unaligned'
 
 export default scenario({
-  title: 'Barriers overtake the records that wait, which become a part of the checkpoint',
+  title: 'Unaligned barriers overtake queued records, which become part of the checkpoint',
   nodes: {
     ...cluster(2, streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(25) }), 'source'),
     ...cluster(

@@ -4,8 +4,7 @@ import { chandyLamport, payments, snapshotsAreConsistent } from 'lightcone/check
 const process = payments()
 
 export default scenario({
-  title:
-    'Messages overtake markers where channels do not keep the order, which the algorithm takes for granted',
+  title: 'Without FIFO channels, messages overtake markers and snapshots are inconsistent',
   nodes: {
     ...cluster(2, chandyLamport({ process })),
     auditor: chandyLamport({ process, snapshotEvery: ms(50) }),

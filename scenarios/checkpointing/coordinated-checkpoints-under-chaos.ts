@@ -13,7 +13,7 @@ import {
 const process = payments({ balance: 100 })
 
 export default scenario({
-  title: 'Processes take checkpoints together, and after a crash nobody loses more than the last one',
+  title: 'With coordinated checkpoints, a crash undoes at most one checkpoint of any process',
   nodes: {
     ...cluster(
       3,

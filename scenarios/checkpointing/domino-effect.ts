@@ -10,8 +10,7 @@ import {
 const process = payments()
 
 export default scenario({
-  title:
-    'Each takes checkpoints when it likes: one crash undoes what others have heard, which undoes what they have said, and so on',
+  title: 'With uncoordinated checkpoints, one crash causes cascading rollbacks: the domino effect',
   nodes: {
     ...cluster(3, recoverable({ process, coordinator: 'coordinator', checkpoints: 'uncoordinated' })),
     coordinator: recoveryCoordinator({ processes: ['n1', 'n2', 'n3'] }),

@@ -4,8 +4,7 @@ import { chandyLamport, snapshotsAreConsistent, tokenRing } from 'lightcone/chec
 const process = tokenRing()
 
 export default scenario({
-  title:
-    'Two processes begin snapshots at the same time, while a token goes to and fro: every order of events',
+  title: 'Two processes start snapshots concurrently while passing a token, in every order of events',
   nodes: {
     alice: chandyLamport({ process, snapshotEvery: ms(10) }),
     bob: chandyLamport({ process, snapshotEvery: ms(10) }),

@@ -11,7 +11,7 @@ const process = borrowers()
 
 export default scenario({
   title:
-    'Processes wait for each other in a circle, which a snapshot shows: who asks them one by one sees circles that are none',
+    'Processes wait for each other in a cycle, and a snapshot detects the deadlock without false positives',
   nodes: {
     ...cluster(4, chandyLamport({ process, actEvery: [ms(1), ms(200)] })),
     watcher: chandyLamport({

@@ -12,7 +12,7 @@ import {
 const process = payments({ balance: 100 })
 
 export default scenario({
-  title: 'Messages go to the log some time later: who depends on what a crash has undone goes back, too',
+  title: 'Optimistic logging: processes that depend on events lost in a crash roll back too',
   nodes: {
     ...cluster(
       3,

@@ -13,8 +13,7 @@ import {
 const process = payments({ balance: 100 })
 
 export default scenario({
-  title:
-    "Whoever heard of a message's consequences knows in which order it came, and tells the receiver after a crash",
+  title: "Causal logging: peers remember a process's delivery order, so only the crashed process rolls back",
   nodes: {
     ...cluster(
       3,

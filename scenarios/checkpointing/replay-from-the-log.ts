@@ -13,8 +13,7 @@ import {
 const process = payments({ balance: 100 })
 
 export default scenario({
-  title:
-    'What a process was told is on its disk before it acts upon it: after a crash it does the same again, and nobody else notices',
+  title: 'Pessimistic logging: a crashed process replays its log, and no other process rolls back',
   nodes: {
     ...cluster(
       3,

@@ -10,7 +10,7 @@ import {
 const process = spreadingWork({ amount: 50 })
 
 export default scenario({
-  title: 'Work goes from one to the other, and a snapshot says when there is none left, on its way neither',
+  title: 'Work spreads between processes, and a snapshot detects termination once none is left or in flight',
   nodes: {
     ...cluster(4, chandyLamport({ process })),
     watcher: chandyLamport({ process, snapshotEvery: ms(20), detect: termination }),

@@ -24,12 +24,12 @@ const client = {
 }
 
 export default scenario({
-  title: 'No master comes within the grace period: clients take their sessions for lost, and begin new ones',
+  title: 'No master is elected within the grace period, so clients abandon their sessions and open new ones',
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), longLease: seconds(1) }), 'c'),
     ...cluster(2, chubbyFileClient(client), 'client'),
   },
-  // Whoever is the master dies.
+  // Crash whichever replica is the master.
   faults: cell.map((id) => ({
     when: (nodes: Nodes) => nodes.client1.over === 10 && nodes[id].master !== null,
     fault: crash(id, { lasts: seconds(5) }),

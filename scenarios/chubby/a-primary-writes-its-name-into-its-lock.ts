@@ -16,7 +16,7 @@ import { type ChubbyAnswer, type ChubbyClient, chubby, chubbyClient } from 'ligh
 
 interface Server {
   isPrimary: boolean
-  /** Its session with the cell; another one has to ask for the lock again. */
+  /** The current Chubby session. A new session must acquire the lock again. */
   session: string | null
 }
 
@@ -37,7 +37,7 @@ const chubbySession = part('session', chubbyClient, {
     }
   },
   changed(state: Server, { status, session }: ChubbyClient, ctx: Ctx) {
-    // In jeopardy it can't know whether somebody else has the lock.
+    // In jeopardy, another server may hold the lock by now.
     if (status !== 'safe') state.isPrimary = false
     if (session === state.session) return
     state.session = session
@@ -51,7 +51,7 @@ const server = defineNode<Server, never>('server', {
 })
 
 export default scenario({
-  title: 'Whoever has the lock is the primary, and writes its name into the lock for all to read',
+  title: 'The lock holder is the primary and advertises its name in the lock file',
   nodes: {
     ...cluster(5, chubby({ lease: ms(800), longLease: ms(800), masterLease: ms(300) }), 'c'),
     ...cluster(3, server()),

@@ -4,8 +4,7 @@ import { chubby, chubbyFileClient, chubbySafety, everyFileOperationReturns } fro
 const cell = ['c1', 'c2', 'c3', 'c4', 'c5']
 
 export default scenario({
-  title:
-    'A cell whose masters die keeps files that look like one copy to everybody, though clients keep copies of their own',
+  title: 'Files stay linearizable under chaos, despite master failovers and client caches',
   nodes: {
     ...cluster(5, chubby({ lease: ms(800), longLease: ms(800), masterLease: ms(300) }), 'c'),
     ...cluster(

@@ -18,7 +18,7 @@ const cell = ['c1', 'c2', 'c3'] as const
 const client = { cell, retryEvery: ms(100), workload: registerWorkload({ keys: 1 }), operations: 30 }
 
 export default scenario({
-  title: 'No master comes before leases are over: sessions are in jeopardy, and then safe again',
+  title: 'Leases expire before a new master is elected: sessions enter jeopardy and then recover',
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), longLease: seconds(5) }), 'c'),
     ...cluster(2, chubbyFileClient(client), 'client'),

@@ -17,7 +17,7 @@ const worker = lockWorker(chubbyLock)
 const service = { cell, lockDelay: seconds(1), gracePeriod: seconds(2), retryEvery: ms(100) }
 
 export default scenario({
-  title: 'Workers under a lock of a Chubby cell take turns with a store, whatever fails',
+  title: 'Workers with a Chubby lock get exclusive access to a store under chaos',
   nodes: {
     ...cluster(5, chubby({ lease: ms(800), longLease: ms(800), masterLease: ms(300) }), 'c'),
     ...cluster(3, worker({ service, store: 'store' }), 'worker'),

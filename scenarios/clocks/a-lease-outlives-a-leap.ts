@@ -2,21 +2,24 @@ import { always, clockSkews, defineProgram, ms, scenario, seconds } from 'lightc
 
 type Message = { type: 'ask' } | { type: 'granted' }
 
-/** Gives a lock to one after the other, for 100 ms each. */
+/** Grants a lock to one client at a time, for 100 ms each. */
 const lock = defineProgram<object, Message>('lock', {
   initial: () => ({}),
   steady: true,
   *run(_state, ctx) {
     for (;;) {
-      const asked = yield* ctx.receive()
-      ctx.replyTo(asked!.caller, { type: 'granted' })
+      const request = yield* ctx.receive()
+      ctx.replyTo(request!.caller, { type: 'granted' })
       yield* ctx.sleep(ms(100))
     }
   },
 })
 
-/** Takes a lock again and again, and lets go of it after 80 ms by one of its clocks. */
-const holder = (kind: string, steady: boolean) =>
+/**
+ * Repeatedly acquires the lock and releases it after 80 ms, on the monotonic clock if `steady`,
+ * else on the wall clock.
+ */
+const defineHolder = (kind: string, steady: boolean) =>
   defineProgram<{ holds: boolean }, Message, { lock: string }>(kind, {
     initial: () => ({ holds: false }),
     steady,
@@ -28,14 +31,14 @@ const holder = (kind: string, steady: boolean) =>
       }
     },
   })
-const careful = holder('carefulHolder', true)
-const careless = holder('carelessHolder', false)
+const careful = defineHolder('carefulHolder', true)
+const careless = defineHolder('carelessHolder', false)
 
 const oneAtATime = (kind: typeof careful) =>
   always(`one ${kind.kind} at a time`, kind, (all) => all.filter(({ holds }) => holds).length <= 1)
 
 export default scenario({
-  title: 'A clock is set back, and a lease that is counted by it lasts too long',
+  title: 'The wall clock jumps back, and a lease timed by it lasts too long',
   nodes: {
     ...{ a: lock(), a1: careful({ lock: 'a' }), a2: careful({ lock: 'a' }) },
     ...{ b: lock(), b1: careless({ lock: 'b' }), b2: careless({ lock: 'b' }) },

@@ -22,7 +22,7 @@ const follower = defineNode<{ log: number[] }, Message, { startsAnew: boolean },
   initial: () => ({ log: [] }),
   boot: (_state, ctx) => ctx.after(0, 'follow'),
   on: {
-    // Nothing is missing, doubled or out of order, as long as the connection lasts.
+    // Within one connection, no entry is lost, duplicated or reordered.
     entry(state, { entry }) {
       state.log.push(entry)
     },
@@ -42,8 +42,7 @@ const hasLogInOrder = (name: string) =>
   )
 
 export default scenario({
-  title:
-    'A follower that connects again is sent all entries, and has some twice if it still counts the old ones',
+  title: 'A reconnecting follower is sent all entries again, and has duplicates unless it clears its log',
   nodes: {
     leader: leader(),
     careful: follower({ startsAnew: true }),

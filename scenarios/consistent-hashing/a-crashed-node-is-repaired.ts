@@ -21,7 +21,7 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4']
 
 export default scenario({
-  title: 'A node crashes: two of three replicas go on without it, and anti-entropy repairs what it missed',
+  title: 'A node crashes: the other two replicas keep serving, and anti-entropy repairs what it missed',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(4, storeNode({ membership: 'membership' })),

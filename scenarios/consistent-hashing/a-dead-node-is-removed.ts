@@ -22,8 +22,7 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 export default scenario({
-  title:
-    'A dead node is removed: the others hand its ranges over among themselves, so that keys have N replicas again',
+  title: 'A dead node is removed, and its ranges are re-replicated so that every key has N replicas again',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(5, storeNode({ membership: 'membership' })),

@@ -24,10 +24,10 @@ import {
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
 
-// n2 loses its disk before anybody has heard of view 2, and is rebuilt in a later view. The
-// exception is an incarnation that is admitted as n2's first, because every `hello` of the one
-// before it was lost. That one never served, so nothing was lost with it.
-const emptyNodesHaveNoSay = always(
+// n2 loses its disk before any node has installed view 2, and is rebuilt in a later view. The
+// exception is an incarnation that is admitted as n2's first, because every `hello` of the previous
+// one was lost. That one never served, so nothing was lost with it.
+const wipedNodeIsNotCounted = always(
   'who has lost its disk has no say',
   { services: membershipService, stores: storeNode },
   ({ services, stores }) =>
@@ -40,18 +40,18 @@ const emptyNodesHaveNoSay = always(
     ) || services[0]!.admitted.n2?.[0] === stores.find(({ id }) => id === 'n2')!.incarnation,
 )
 
-const membersAreAsAsked = eventually('the members are as asked', membershipService, ([service]) => {
+const membersMatchRequests = eventually('the members are as asked', membershipService, ([service]) => {
   const members = service!.view.members.map(({ id }) => id).sort()
   return `${members}` === 'n2,n3,n4,n5,n6' || `the members are ${members.join(', ')}`
 })
 
 export default scenario({
   title:
-    'A node loses its disk while others join, and once more while it gets its keys back; who hands out views crashes, too',
+    'A node loses its disk while others join, and again during its rebuild, while the membership service keeps crashing',
   nodes: {
     membership: membershipService({ members: servers.slice(0, 4) }),
     ...cluster(6, storeNode({ membership: 'membership', repairEvery: seconds(1) })),
-    // The second and the third wait for the first.
+    // The second and third changes queue behind the first.
     administrator: administrator({
       membership: 'membership',
       changes: [
@@ -71,7 +71,7 @@ export default scenario({
       'c',
     ),
   },
-  // Many a write is on two of three replicas only, for a while.
+  // Message loss leaves many writes on only two of three replicas for a while.
   network: { loss: percent(10) },
   faults: [
     { when: ({ membership }) => membership.view.number === 2, fault: wipe('n2', { lasts: ms(1) }) },
@@ -86,8 +86,8 @@ export default scenario({
     ...storeSafety,
     ...storeInvariants,
     ...storeLiveness(),
-    membersAreAsAsked,
-    emptyNodesHaveNoSay,
+    membersMatchRequests,
+    wipedNodeIsNotCounted,
     everyKeyValueOperationReturns(),
   ],
   reaches: [

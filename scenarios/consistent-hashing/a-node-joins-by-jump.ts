@@ -1,3 +1,6 @@
-import { aNodeJoins } from './a-node-joins.ts'
+import { createJoinScenario } from './a-node-joins.ts'
 
-export default aNodeJoins('Jump hash: a node joins, and about K/n keys move to it, without any table', 'jump')
+export default createJoinScenario(
+  'Jump hash: a node joins, and about K/n keys move to it, with no lookup table',
+  'jump',
+)

@@ -1,6 +1,6 @@
-import { aNodeJoins } from './a-node-joins.ts'
+import { createJoinScenario } from './a-node-joins.ts'
 
-export default aNodeJoins(
+export default createJoinScenario(
   'Maglev hashing: a node joins, and besides the K/n keys that move to it, few others move',
   'maglev',
 )

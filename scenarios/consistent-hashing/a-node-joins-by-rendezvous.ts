@@ -1,6 +1,6 @@
-import { aNodeJoins } from './a-node-joins.ts'
+import { createJoinScenario } from './a-node-joins.ts'
 
-export default aNodeJoins(
-  'Rendezvous hashing: a node joins, and gets the keys for which it draws the highest number',
+export default createJoinScenario(
+  'Rendezvous hashing: a node joins, and gets the keys for which it has the highest score',
   'rendezvous',
 )

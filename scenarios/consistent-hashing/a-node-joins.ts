@@ -20,8 +20,8 @@ import {
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
 
-/** A sixth node joins a store whose keys are placed so. */
-export const aNodeJoins = (title: string, placement: PlacementName) =>
+/** Creates a scenario in which a sixth node joins a store with the given placement. */
+export const createJoinScenario = (title: string, placement: PlacementName) =>
   scenario({
     title,
     nodes: {
@@ -47,7 +47,7 @@ export const aNodeJoins = (title: string, placement: PlacementName) =>
     ],
   })
 
-export default aNodeJoins(
-  'A node joins: about K/n keys move to it, no other key moves, and reads and writes go on',
+export default createJoinScenario(
+  'A node joins: about K/n keys move to it, no other key moves, and reads and writes continue',
   'ring',
 )

@@ -21,8 +21,7 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4']
 
 export default scenario({
-  title:
-    'A node loses its disk: it says nothing until the others, in a new view, have given it all its keys again',
+  title: 'A node loses its disk, and serves nothing until a new view has restored all its keys',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(4, storeNode({ membership: 'membership' })),

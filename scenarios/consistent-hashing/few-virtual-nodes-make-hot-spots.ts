@@ -35,7 +35,7 @@ const noHotSpots = alwaysWithMemory(
 )
 
 export default scenario({
-  title: 'With one virtual node each, chance cuts the ring into pieces of very different size: hot spots',
+  title: "With one virtual node per member, the ring's ranges vary widely in size and cause hot spots",
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(8, storeNode({ membership: 'membership', virtualNodes: 1 })),

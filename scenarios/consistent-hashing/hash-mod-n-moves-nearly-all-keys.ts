@@ -19,7 +19,7 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
 
 export default scenario({
-  title: 'With hash mod n the same join moves five keys of six: still correct, but at what a price',
+  title: 'With hash mod n, a join moves five out of six keys: still correct, but expensive',
   nodes: {
     membership: membershipService({ members: servers.slice(0, 5) }),
     ...cluster(6, storeNode({ membership: 'membership', placement: 'modulo' })),

@@ -27,8 +27,8 @@ const guests = ['n5', 'n6', 'n7', 'n8']
 
 const guestsStayAway = eventually('who has left stays away', membershipService, ([service]) => {
   const { view } = service!
-  const now = view.members.map(({ id }) => id).join(', ')
-  return now === members.join(', ') || `the members are ${now}`
+  const current = view.members.map(({ id }) => id).join(', ')
+  return current === members.join(', ') || `the members are ${current}`
 })
 
 const quorumsAreOfOneView = always(
@@ -47,7 +47,7 @@ const quorumsAreOfOneView = always(
 
 export default scenario({
   title:
-    'A coordinator that has restarted gets answers to what it asked before, and the service an old change once more',
+    'A restarted coordinator gets responses to old requests, and the membership service gets duplicate changes',
   nodes: {
     membership: membershipService({ members, replicas: 4 }),
     // In quorums of three, a replica that is counted twice is seen before the operation ends.
@@ -78,7 +78,7 @@ export default scenario({
   },
   faults: [crashes({ nodes: ['n1'], every: ms(80), downFor: [ms(1), ms(2)], atMost: 1 })],
   healAt: seconds(4),
-  // Thirty operations take some six seconds, and a client may have all of them left at healAt.
+  // Thirty operations take about six seconds, and a client may have all of them left at healAt.
   until: seconds(12),
   holds: [
     ...storeSafety,

@@ -18,7 +18,7 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 export default scenario({
-  title: 'Quorums that overlap and reads that write back stay linearizable, whatever network and nodes do',
+  title: 'Overlapping quorums with read write-back stay linearizable under chaos',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(5, storeNode({ membership: 'membership' })),

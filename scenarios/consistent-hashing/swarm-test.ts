@@ -25,7 +25,7 @@ import {
 const defaults = {
   /** N, R and W. */
   quorums: '3/2/2',
-  /** How many more members than N there are at the start. */
+  /** The number of initial members beyond N. */
   extraMembers: 1,
   changes: 2,
   placement: 'ring',

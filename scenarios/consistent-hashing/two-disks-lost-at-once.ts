@@ -22,7 +22,7 @@ const servers = ['n1', 'n2', 'n3']
 
 export default scenario({
   title:
-    'Two disks of three lost at once: what both had is gone, and the store stops rather than lies about it',
+    'Two of three disks are lost at once: writes are lost, and the store stops rather than serve stale data',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(3, storeNode({ membership: 'membership' })),

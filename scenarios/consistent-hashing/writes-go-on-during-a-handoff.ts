@@ -21,8 +21,7 @@ import {
 const joiners = ['n4', 'n5', 'n6', 'n7']
 
 export default scenario({
-  title:
-    'With a single replica, a range changes hands between two writes: the old owner refuses what comes too late',
+  title: 'With a single replica, a range moves between two writes, and the old owner rejects the late one',
   nodes: {
     membership: membershipService({ members: ['n1', 'n2', 'n3'], replicas: 1 }),
     ...cluster(7, storeNode({ membership: 'membership', replicas: 1 })),
@@ -44,7 +43,7 @@ export default scenario({
   },
   network: {
     latency: uniform(ms(1), ms(10)),
-    // What tells n1 of a new view is late, so that it goes on for a while in one that others have left behind.
+    // n1 learns of new views late, so it keeps coordinating in a stale view for a while.
     links: Object.fromEntries(
       ['membership', ...joiners].map((node) => [`${node}>n1`, { latency: uniform(ms(100), ms(300)) }]),
     ),

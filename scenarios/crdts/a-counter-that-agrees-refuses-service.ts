@@ -20,14 +20,14 @@ const pace = { operations: 20, thinkTime: [ms(50), ms(100)] } as const
 
 export default scenario({
   title:
-    'Beside one server that is cut off, a counter that all agree on stands still, and one that is merged goes on',
+    'In a minority partition, a consensus-based counter is unavailable while a CRDT counter keeps working',
   nodes: {
     ...cluster(3, raft({ machine: counterStore })),
     ...cluster(3, crdtReplica({ data: pnCounter }), 'r'),
     agreeing: logClient({ ...pace, servers: ['n1', 'n2', 'n3'], workload: counterWorkload() }),
     merging: crdtClient({ ...pace, replica: 'r3', updates: additions }),
   },
-  // Either client is left with one server.
+  // Each client can reach only one server.
   faults: [
     at(
       seconds(1),

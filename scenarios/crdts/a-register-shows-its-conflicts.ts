@@ -11,7 +11,7 @@ import {
 const client = (replica: string) => crdtClient({ replica, updates: writes, thinkTime: [0, ms(400)] })
 
 export default scenario({
-  title: 'Two who write at once both find what they wrote, until somebody who has seen both writes again',
+  title: 'Concurrent writes are all kept until a write that has seen them supersedes them',
   nodes: {
     ...cluster(3, crdtReplica({ data: mvRegister, deltas: false })),
     client1: client('n1'),

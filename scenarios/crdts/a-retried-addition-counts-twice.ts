@@ -14,8 +14,7 @@ import { raft } from 'lightcone/raft'
 const client = logClient({ servers: ['n1', 'n2', 'n3'], workload: counterWorkload() })
 
 export default scenario({
-  title:
-    'A counter on a log does not know what it has counted, and an addition whose answer was lost counts twice',
+  title: 'A replicated counter without deduplication counts an addition twice when its response is lost',
   nodes: {
     ...cluster(3, raft({ machine: counterStore, bug: 'no-sessions' })),
     ...cluster(2, client, 'c'),

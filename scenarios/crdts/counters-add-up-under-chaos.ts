@@ -12,7 +12,7 @@ import {
 const client = (replica: string) => crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
 
 export default scenario({
-  title: 'Counters go on counting whoever is cut off, and add up in the end',
+  title: 'CRDT counters stay available during partitions and converge to the right total',
   nodes: {
     ...cluster(3, crdtReplica({ data: pnCounter })),
     client1: client('n1'),

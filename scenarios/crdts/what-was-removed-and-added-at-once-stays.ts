@@ -11,7 +11,7 @@ import {
 const client = (replica: string) => crdtClient({ replica, updates: elements, thinkTime: [0, ms(400)] })
 
 export default scenario({
-  title: 'Who removes an element takes back the additions that he has seen: one made meanwhile stays',
+  title: 'A removal cancels only the additions that it has seen, so a concurrent addition wins',
   nodes: {
     ...cluster(3, crdtReplica({ data: orSet })),
     client1: client('n1'),

@@ -1,11 +1,14 @@
 import { cluster, constant, mean, ms, percent, scenario, seconds } from 'lightcone'
 import { detectorTrial, swim } from 'lightcone/failure-detection'
 
-const members = Array.from({ length: 200 }, (_, place) => `n${place + 1}`)
+const members = Array.from({ length: 200 }, (_, index) => `n${index + 1}`)
 
-/** All ask at the same moments, as the paper reckons it, and the victims go just before one. */
+/**
+ * All members probe in lockstep, as the paper's analysis assumes, and the victims are removed just
+ * before a probe.
+ */
 export default scenario({
-  title: 'Who crashes is asked by somebody after 1.68 periods in the mean, however large the group',
+  title: 'A crashed member is first probed after 1.68 periods on average, regardless of group size',
   nodes: {
     ...cluster(members.length, swim({ firstAfter: seconds(1), reportTo: 'trial' })),
     trial: detectorTrial({ members, victims: 20, after: ms(1_999) }),
@@ -13,8 +16,8 @@ export default scenario({
   network: { latency: constant(ms(1)) },
   until: seconds(10),
   holds: [
-    // 1/(1 − e^−q) periods, where q of the members live: here nine tenths. The suspicion comes when the period is over in which
-    // the victim is asked.
+    // 1/(1 − e^−q) periods, where q = 0.9 is the fraction of live members. The suspicion is raised
+    // at the end of the period in which the victim is probed.
     mean('the first suspicion comes when the formula says', 'time to suspicion', {
       near: ms(1_685),
       within: percent(10),

@@ -2,7 +2,7 @@ import { always, at, cluster, each, ms, partitionOneWay, scenario, seconds, some
 import { standingOf, swim } from 'lightcone/failure-detection'
 
 export default scenario({
-  title: 'Two members can not reach each other, and ask others before they suspect anybody',
+  title: 'A link between two members fails, and indirect probes prevent any suspicion',
   nodes: cluster(5, swim({ period: ms(200) })),
   faults: [at(ms(1), partitionOneWay(['n1'], ['n2']))],
   until: seconds(5),

@@ -5,7 +5,7 @@ const gone = ['n2', 'n3', 'n4'] as const
 
 export default scenario({ pushPull: 'on' }, ({ pushPull }) => ({
   title:
-    'A member restarts long after the news of three deaths has died down, and finds them in the list of another',
+    'A member restarts long after gossip about three failures has ended, and learns of them by push-pull',
   nodes: cluster(16, swim({ period: ms(200), ...(pushPull === 'on' && { pushPullEvery: seconds(6) }) })),
   faults: [
     ...gone.map((member) => at(ms(100), removeNode(member))),

@@ -4,7 +4,7 @@ import { everybodyKnowsWhoHasGone, swim } from 'lightcone/failure-detection'
 const member = swim({ period: ms(100) })
 
 export default scenario({
-  title: 'Members join whom nobody has configured, and are missed when they go',
+  title: 'Members join without being configured anywhere, and their failures are detected too',
   nodes: { ...cluster(6, member), ...cluster(2, later(member), 'late') },
   faults: [
     at(seconds(1), addNode('late1')),

@@ -1,14 +1,13 @@
 import { cluster, ms, scenario, seconds, uniform } from 'lightcone'
 import { heartbeats, nobodyIsGivenUp } from 'lightcone/failure-detection'
 
-const pace = { period: ms(200), lookEvery: ms(20) }
+const timing = { period: ms(200), lookEvery: ms(20) }
 
 export default scenario({
-  title:
-    'Heartbeats take their time: who waits for two periods gives up the living, who goes by phi does not',
+  title: 'On a slow network, a timeout of two periods gives false positives and phi accrual does not',
   nodes: {
-    ...cluster(3, heartbeats({ ...pace, threshold: 8, deviationMin: ms(80) }), 'patient'),
-    hasty: heartbeats({ ...pace, timeout: ms(400) }),
+    ...cluster(3, heartbeats({ ...timing, threshold: 8, deviationMin: ms(80) }), 'patient'),
+    hasty: heartbeats({ ...timing, timeout: ms(400) }),
   },
   network: { latency: uniform(ms(1), ms(230)) },
   until: seconds(10),

@@ -7,7 +7,8 @@ const healthy = Object.keys(group) as (keyof typeof group)[]
 const deaf = ['deaf1', 'deaf2', 'deaf3'] as const
 
 export default scenario({
-  title: 'Who hears nobody suspects everybody, and is not believed before others have seen it too',
+  title:
+    'Lifeguard: members that receive nothing suspect everyone, but unconfirmed suspicions are refuted in time',
   nodes: { ...group, ...cluster(3, member, 'deaf') },
   faults: [at(seconds(1), partitionOneWay(healthy, deaf))],
   until: seconds(5),

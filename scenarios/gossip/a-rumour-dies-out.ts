@@ -12,8 +12,9 @@ import {
 } from 'lightcone'
 
 /**
- * Who hears a rumour for the first time tells it to three others, and then never again. Demers et al., "Epidemic algorithms
- * for replicated database maintenance" (1987), §1.4: some never hear of it, however many there are.
+ * On first hearing a rumour, a member forwards it to three random peers and then stops. Some
+ * members never hear it, regardless of group size (Demers et al., "Epidemic algorithms for
+ * replicated database maintenance", 1987, §1.4).
  */
 const member = defineNode<{ heard: number }, { type: 'rumour' }>('member', {
   initial: () => ({ heard: 0 }),
@@ -24,7 +25,7 @@ const member = defineNode<{ heard: number }, { type: 'rumour' }>('member', {
     rumour(state, _message, ctx) {
       state.heard++
       if (state.heard > 1) return
-      for (let told = 0; told < 3; told++) ctx.send(ctx.randomPeer(), { type: 'rumour' })
+      for (let sent = 0; sent < 3; sent++) ctx.send(ctx.randomPeer(), { type: 'rumour' })
     },
   },
 })
@@ -35,7 +36,7 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(1),
   holds: [
-    // Each of them tells three, and n1 told one.
+    // Each informed member sends three messages, and n1 sent the first.
     always(
       'nobody makes up a rumour',
       member,

@@ -1,10 +1,10 @@
 import { ms, scenario, seconds, sometimes, wipe } from 'lightcone'
 import { hdfsCluster, hdfsLiveness, hdfsUser } from 'lightcone/hdfs'
-import { blocks } from './sample-files.ts'
+import { fileWithBlocks } from './sample-files.ts'
 
 const { nodes, machines, client } = hdfsCluster({
   racks: { r1: ['d1'], r2: ['d2', 'd3'] },
-  files: { '/data': blocks(12, 1) },
+  files: { '/data': fileWithBlocks(12, 1) },
   heartbeat: ms(500),
 })
 

@@ -1,16 +1,15 @@
 import { at, diskFault, ms, scenario, seconds, sometimes } from 'lightcone'
 import { hdfsCluster, hdfsLiveness, hdfsUser, readConsistency } from 'lightcone/hdfs'
-import { blocks } from './sample-files.ts'
+import { fileWithBlocks } from './sample-files.ts'
 
 const { nodes, machines, client } = hdfsCluster({
   racks: { r1: ['d1'], r2: ['d2', 'd3'] },
-  files: { '/data': blocks(6) },
+  files: { '/data': fileWithBlocks(6) },
   heartbeat: ms(500),
 })
 
 export default scenario({
-  title:
-    'A disk rots; the reader notices by the checksum and reads another replica, and the bad one is replaced',
+  title: 'A reader detects bit rot by its checksum and uses another replica, and the corrupt one is replaced',
   nodes: {
     ...nodes,
     reader: hdfsUser({

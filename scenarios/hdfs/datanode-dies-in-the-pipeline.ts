@@ -12,7 +12,8 @@ import { path, slowWrite } from './sample-files.ts'
 const { nodes, machines, client } = hdfsCluster({ racks: { r1: ['d1', 'd2'], r2: ['d3', 'd4'] } })
 
 export default scenario({
-  title: 'A DataNode dies under a writer, who goes on with another under a new stamp, while a reader follows',
+  title:
+    'A DataNode dies during a write: the pipeline recovers under a new generation stamp while a reader follows',
   nodes: {
     ...nodes,
     writer: hdfsUser({ hdfs: client, script: slowWrite }),

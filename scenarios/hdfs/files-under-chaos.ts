@@ -25,7 +25,7 @@ const { nodes, machines, client } = hdfsCluster({
 })
 
 export default scenario({
-  title: 'Users append, read, rename and delete, whatever fails',
+  title: 'Users append, read, rename and delete files under chaos',
   nodes: { ...nodes, ...cluster(3, hdfsUser({ hdfs: client, operations: 7 }), 'u') },
   machines,
   network: { connections: { keepAlive: seconds(10) } },

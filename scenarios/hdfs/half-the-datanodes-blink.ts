@@ -1,12 +1,12 @@
 import { at, crash, gigabits, minutes, scenario, seconds, sometimes } from 'lightcone'
 import { hdfsCluster, hdfsLiveness, hdfsUser, noBlockLosesItsLastReplica } from 'lightcone/hdfs'
-import { blocks } from './sample-files.ts'
+import { fileWithBlocks } from './sample-files.ts'
 
 // `sweep hdfs/half-the-datanodes-blink --vary recheck=1,5,300`: with Hadoop's 300 s nothing is copied at all.
 export default scenario({ recheck: 1 }, ({ recheck }) => {
   const { nodes, machines, client } = hdfsCluster({
     racks: { r1: ['d1', 'd2'], r2: ['d3', 'd4'], r3: ['d5', 'd6'] },
-    files: { '/data': blocks(16) },
+    files: { '/data': fileWithBlocks(16) },
     recheck: seconds(recheck),
   })
   const script = Array.from({ length: 16 }, (_, block) => [
@@ -15,7 +15,7 @@ export default scenario({ recheck: 1 }, ({ recheck }) => {
   ]).flat()
   return {
     title:
-      'Half the DataNodes are away for a minute: a storm of copies fills the uplinks, and as many are deleted afterwards',
+      'Half the DataNodes are down for a minute: a re-replication storm fills the uplinks, and the copies are deleted afterwards',
     nodes: { ...nodes, reader: hdfsUser({ hdfs: client, script }) },
     machines,
     hardware: { uplink: gigabits(1) },

@@ -7,18 +7,18 @@ import {
   nameNode,
   noReplicationBeforeTheThreshold,
 } from 'lightcone/hdfs'
-import { blocks, path } from './sample-files.ts'
+import { fileWithBlocks, path } from './sample-files.ts'
 
 const { nodes, machines, client } = hdfsCluster({
   racks: { r1: ['d1', 'd2'], r2: ['d3', 'd4'], r3: ['d5', 'd6'] },
-  files: { '/data': blocks(12, 2) },
+  files: { '/data': fileWithBlocks(12, 2) },
   heartbeat: ms(500),
   safeModeExtension: seconds(1),
 })
 
 export default scenario({
   title:
-    'A NameNode restarts and knows of no replica: it changes and copies nothing until the DataNodes have reported',
+    'A restarted NameNode stays in safe mode, changing and copying nothing until the DataNodes have reported',
   nodes: {
     ...nodes,
     writer: hdfsUser({ hdfs: client, script: [seconds(2), { type: 'put', path, records: ['one'] }] }),

@@ -1,10 +1,10 @@
 import { at, eventually, minutes, scenario, seconds, sometimes, wipe } from 'lightcone'
 import { hdfsCluster, hdfsLiveness, hdfsUser } from 'lightcone/hdfs'
-import { blocks } from './sample-files.ts'
+import { fileWithBlocks } from './sample-files.ts'
 
 const { nodes, machines, client } = hdfsCluster({
   racks: { r1: ['d1', 'd2'], r2: ['d3', 'd4'], r3: ['d5', 'd6'] },
-  files: { '/data': blocks(6) },
+  files: { '/data': fileWithBlocks(6) },
   recheck: seconds(1),
 })
 

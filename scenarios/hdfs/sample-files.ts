@@ -13,8 +13,8 @@ export const slowWrite: readonly HdfsStep[] = [
   { type: 'close', path },
 ]
 
-/** A file of so many full blocks, with one record each. */
-export const blocks = (count: number, replication = 3) => ({
+/** A file of `count` full blocks, with one record each. */
+export const fileWithBlocks = (count: number, replication = 3) => ({
   records: [...Array(count).keys()],
   bytes: count * megabytes(128),
   replication,

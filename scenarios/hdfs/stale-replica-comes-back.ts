@@ -12,7 +12,7 @@ import { path, slowWrite } from './sample-files.ts'
 const { nodes, machines, client } = hdfsCluster({ racks: { r1: ['d1', 'd2'], r2: ['d3', 'd4'] } })
 
 export default scenario({
-  title: 'A DataNode comes back with half a block, which its old generation stamp gives away',
+  title: 'A DataNode returns with a partial block, which its old generation stamp marks as stale',
   nodes: {
     ...nodes,
     writer: hdfsUser({ hdfs: client, script: [...slowWrite, seconds(3), { type: 'read', path }] }),

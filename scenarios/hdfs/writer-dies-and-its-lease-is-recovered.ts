@@ -17,7 +17,7 @@ const { nodes, machines, client } = hdfsCluster({
 
 export default scenario({
   title:
-    'A writer dies; after the soft limit the next one has the file recovered, and appends to what was flushed',
+    'A writer dies; after the soft limit another client recovers the lease and appends to the flushed data',
   nodes: {
     ...nodes,
     writer: hdfsUser({ hdfs: client, script: slowWrite }),

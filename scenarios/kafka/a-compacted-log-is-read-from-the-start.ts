@@ -18,7 +18,7 @@ const changes = [
 
 export default scenario({
   title:
-    'Who reads a compacted log from offset 0 gets two records of six, and ends where one who read all does',
+    'A late reader of a compacted log gets two of six records and ends with the same values as an early reader',
   nodes: {
     ...kafka({
       topics: { accounts: { cleanupPolicy: 'compact', deleteRetention: ms(400) } },
@@ -26,7 +26,7 @@ export default scenario({
     }),
     producer: kafkaProducer({
       topic: 'accounts',
-      records: changes.map(([key, value], place) => ({ at: ms(200 + 20 * place), key, value })),
+      records: changes.map(([key, value], index) => ({ at: ms(200 + 20 * index), key, value })),
     }),
     early: kafkaConsumer({ topics: ['accounts'] }),
     late: kafkaConsumer({ topics: ['accounts'], startAt: ms(1_100) }),

@@ -11,7 +11,7 @@ import {
 
 export default scenario({
   title:
-    'A former leader has a record that the new one has not: it is told where its epoch ends, and truncates',
+    'A former leader has a record that the new leader lacks: it learns where its epoch ends and truncates',
   nodes: {
     ...kafka({ topics: { orders: { minInsyncReplicas: 2 } } }),
     producer: kafkaProducer({

@@ -11,7 +11,7 @@ import {
 const member = (protocol: GroupProtocol, startAt = 0) =>
   kafkaConsumer({ topics: ['orders'], group: protocol, protocol, startAt })
 
-const givesUp = (group: GroupProtocol, partitions: number) =>
+const revokes = (group: GroupProtocol, partitions: number) =>
   sometimes(`${group}: the first member gives up ${partitions} of 3 partitions`, kafkaConsumer, (consumers) =>
     consumers.some(({ membership, revoked }) => membership?.group === group && revoked === partitions),
   )
@@ -35,5 +35,5 @@ export default scenario({
   },
   until: ms(1_700),
   holds: [oneOwnerForEachPartition, groupsConverge, intactLogs({ drained: true })],
-  reaches: [givesUp('eager', 3), givesUp('cooperative', 1), givesUp('kip-848', 1)],
+  reaches: [revokes('eager', 3), revokes('cooperative', 1), revokes('kip-848', 1)],
 })

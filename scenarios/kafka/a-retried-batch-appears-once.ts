@@ -2,7 +2,8 @@ import { at, clog, intactLogs, ms, scenario, seconds, sometimes } from 'lightcon
 import { everySendReturns, kafka, kafkaConsumer, kafkaProducer, producerOrder } from 'lightcone/kafka'
 
 export default scenario({ idempotence: true }, ({ idempotence }) => ({
-  title: 'Acknowledgements are held up and batches go again: the leader knows them by their sequences',
+  title:
+    'Acknowledgements are delayed and batches are retried: the leader deduplicates them by sequence number',
   nodes: {
     ...kafka({ topics: { orders: {} } }),
     producer: kafkaProducer({

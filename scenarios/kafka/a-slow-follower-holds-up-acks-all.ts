@@ -2,12 +2,12 @@ import { constant, mean, ms, percent, scenario } from 'lightcone'
 import { type Acks, kafka, kafkaConsumer, kafkaProducer } from 'lightcone/kafka'
 
 export default scenario({ delay: 100, rate: 40 }, ({ delay, rate }) => {
-  // One record a batch, so that five in flight are a limit at a rate that is quick to simulate.
+  // One record per batch, so that the limit of five batches in flight matters at a rate that is
+  // cheap to simulate.
   const producer = (acks: Acks) =>
     kafkaProducer({ topic: 'orders', acks, rate, records: 3 * rate, batchSize: 1, measure: `acks=${acks}` })
   return {
-    title:
-      'A follower is slow: acks=all waits for it, acks 0 and 1 do not, and consumers do whatever the acks',
+    title: 'A slow follower delays acks=all and all consumers, but not acks=0 or acks=1',
     nodes: {
       ...kafka({ topics: { orders: { minInsyncReplicas: 2 } } }),
       none: producer(0),

@@ -8,15 +8,20 @@ import {
   partitionsRecover,
 } from 'lightcone/kafka'
 
-const till = { topic: 'orders', transactionalId: 'till', transactions: 1, thinkTime: [0, 0] } as const
+const producerOptions = {
+  topic: 'orders',
+  transactionalId: 'till',
+  transactions: 1,
+  thinkTime: [0, 0],
+} as const
 
 export default scenario({
   title:
     'A producer stalls in a transaction and is replaced: what it wrote is aborted, and it can no longer commit',
   nodes: {
     ...kafka({ topics: { orders: { partitions: 2 } } }),
-    zombie: kafkaTransactionalProducer({ ...till, openFor: seconds(1) }),
-    successor: kafkaTransactionalProducer({ ...till, startAt: ms(800) }),
+    zombie: kafkaTransactionalProducer({ ...producerOptions, openFor: seconds(1) }),
+    successor: kafkaTransactionalProducer({ ...producerOptions, startAt: ms(800) }),
     consumer: kafkaConsumer({ topics: ['orders'], isolation: 'read_committed' }),
   },
   until: seconds(2),

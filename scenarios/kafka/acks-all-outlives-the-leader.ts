@@ -10,7 +10,7 @@ import {
 
 export default scenario({
   title:
-    'The leader dies with records that only it has: with acks=all nobody was told, and they are sent again',
+    'The leader dies with unreplicated records: with acks=all they were not acknowledged, and are resent',
   nodes: {
     ...kafka({ topics: { orders: { minInsyncReplicas: 2 } }, sessionTimeout: seconds(1) }),
     producer: kafkaProducer({

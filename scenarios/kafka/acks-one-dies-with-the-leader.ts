@@ -2,7 +2,7 @@ import { at, crash, intactLogs, ms, partitionOneWay, scenario, seconds } from 'l
 import { kafka, kafkaConsumer, kafkaInvariants, kafkaProducer } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'The leader dies with records that only it has: with acks=1 they were acknowledged, and are lost',
+  title: 'The leader dies with unreplicated records: with acks=1 they were acknowledged, and are lost',
   nodes: {
     ...kafka({ topics: { orders: { minInsyncReplicas: 2 } }, sessionTimeout: seconds(1) }),
     producer: kafkaProducer({
@@ -19,7 +19,7 @@ export default scenario({
   },
   faults: [at(ms(350), partitionOneWay(['b1'], ['b2', 'b3'])), at(ms(500), crash('b1'))],
   until: seconds(4),
-  // They were never committed, so the cluster has kept its promises.
+  // The records were never committed, so the replication invariants still hold.
   holds: kafkaInvariants,
   violates: [intactLogs()],
 })

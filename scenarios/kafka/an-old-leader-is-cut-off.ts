@@ -10,7 +10,7 @@ import {
 } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'A leader beyond a partition goes on appending, but can neither commit nor shrink its ISR',
+  title: 'A partitioned leader keeps appending, but can neither commit nor shrink its ISR',
   nodes: {
     ...kafka({ topics: { orders: {} }, sessionTimeout: seconds(1), replicaLagTime: ms(600) }),
     near: kafkaProducer({

@@ -11,11 +11,11 @@ import {
   readConsistency,
 } from 'lightcone/kafka'
 
-const patience = { requestTimeout: seconds(1), retryBackoff: ms(50) }
+const timeouts = { requestTimeout: seconds(1), retryBackoff: ms(50) }
 
 export default scenario({
   title:
-    'Nothing acknowledged is lost or doubled while all fails, a partition moves, and one broker loses its tails',
+    "No acknowledged record is lost or duplicated under chaos, a reassignment and one broker's loss of unflushed data",
   nodes: {
     ...kafka({
       brokers: 4,
@@ -28,15 +28,15 @@ export default scenario({
     }),
     ...cluster(
       2,
-      kafkaProducer({ topic: 'orders', records: 15, thinkTime: [0, ms(800)], ...patience }),
+      kafkaProducer({ topic: 'orders', records: 15, thinkTime: [0, ms(800)], ...timeouts }),
       'producer',
     ),
-    consumer: kafkaConsumer({ topics: ['orders'], ...patience }),
+    consumer: kafkaConsumer({ topics: ['orders'], ...timeouts }),
     operator: kafkaAdmin({
       commands: [{ at: seconds(3), partition: 'orders-0', replicas: ['b4', 'b2', 'b3'] }],
     }),
   },
-  // With min ISR 2, Kafka promises to outlive one lost tail at a time.
+  // With min ISR 2, Kafka tolerates one replica losing its unflushed records at a time.
   faults: [
     chaos({ exclude: ['crash'], lastFor: [ms(10), seconds(3)] }),
     partitions({ every: seconds(5), lastFor: [ms(500), seconds(2)], shapes: ['ring'] }),

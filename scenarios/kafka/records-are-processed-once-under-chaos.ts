@@ -12,7 +12,7 @@ import {
   partitionsRecover,
 } from 'lightcone/kafka'
 
-const patience = { requestTimeout: seconds(1), retryBackoff: ms(50) }
+const timeouts = { requestTimeout: seconds(1), retryBackoff: ms(50) }
 const pipeline = { from: 'orders', to: 'invoices', transform: (order: unknown) => `invoice for ${order}` }
 
 export default scenario({ protocol: 'cooperative' }, ({ protocol }) => {
@@ -23,7 +23,7 @@ export default scenario({ protocol: 'cooperative' }, ({ protocol }) => {
       protocol: protocol as GroupProtocol,
       transactionalId,
       openFor: ms(100),
-      ...patience,
+      ...timeouts,
     })
   return {
     title:
@@ -33,16 +33,16 @@ export default scenario({ protocol: 'cooperative' }, ({ protocol }) => {
         topics: { orders: { partitions: 2, minInsyncReplicas: 2 }, invoices: { minInsyncReplicas: 2 } },
         sessionTimeout: seconds(1),
         fetchWait: seconds(1),
-        // So any number of brokers may crash.
+        // Flush every write, so that any number of brokers may crash.
         flushInterval: 0,
         groupSessionTimeout: ms(1_500),
         initialRebalanceDelay: 0,
         transactionTimeout: seconds(2),
       }),
-      shop: kafkaProducer({ topic: 'orders', records: 10, thinkTime: [0, ms(800)], ...patience }),
+      shop: kafkaProducer({ topic: 'orders', records: 10, thinkTime: [0, ms(800)], ...timeouts }),
       left: processor('left'),
       right: processor('right'),
-      auditor: kafkaConsumer({ topics: ['invoices'], isolation: 'read_committed', ...patience }),
+      auditor: kafkaConsumer({ topics: ['invoices'], isolation: 'read_committed', ...timeouts }),
     },
     faults: [
       chaos({ lastFor: [ms(10), seconds(2)] }),

@@ -2,7 +2,7 @@ import { at, crash, intactLogs, ms, scenario, seconds, sometimes } from 'lightco
 import { kafka, kafkaConsumer, kafkaInvariants, kafkaProducer, partitionsRecover } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'A consumer and a follower are away for longer than records are kept, and go on behind the gap',
+  title: 'A consumer and a follower fall behind the retention period and resume after the gap',
   nodes: {
     ...kafka({
       brokers: 2,

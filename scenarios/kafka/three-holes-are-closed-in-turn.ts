@@ -2,7 +2,8 @@ import { at, clog, constant, ms, scenario, seconds } from 'lightcone'
 import { kafka, kafkaAdmin, kafkaProducer, kafkaSafety, type ReplicationVariant } from 'lightcone/kafka'
 
 export default scenario({ replication: 'kip-320' }, ({ replication }) => ({
-  title: 'Leaders change in three ways: KIP-101 mended the first, KIP-279 the second, KIP-320 the third',
+  title:
+    'Three leader changes that lose data: KIP-101 fixed the first, KIP-279 the second, KIP-320 the third',
   nodes: {
     ...kafka({ topics: { orders: {} }, replication: replication as ReplicationVariant }),
     producer: kafkaProducer({
@@ -31,10 +32,10 @@ export default scenario({ replication: 'kip-320' }, ({ replication }) => ({
   },
   network: { latency: constant(ms(2)) },
   faults: [
-    // The first second needs no fault: the leader changes before followers know that 'a' is committed.
-    // Then two brokers lead in turn, and neither gets what the other writes.
+    // Case 1 needs no fault: the leader changes before followers know that 'a' is committed.
+    // Case 2: two brokers lead in turn, and neither receives the other's writes.
     at(seconds(1), clog(['b1', 'b2'], ['b1', 'b2', 'b3'], { lasts: ms(600) })),
-    // Then b1 gets 'e' and misses two epochs, in which its leader replaces that by 'f'.
+    // Case 3: b1 gets 'e' and misses two epochs, during which its leader replaces 'e' with 'f'.
     at(seconds(2), clog(['b2'], ['b3'], { lasts: ms(250) })),
     at(seconds(2), clog(['c1'], ['b1'], { lasts: seconds(1) })),
     at(seconds(2), clog(['b1'], ['b2'], { lasts: ms(500) })),

@@ -13,14 +13,14 @@ import { leaseLock, leaseServer } from 'lightcone/lease-lock'
 
 const worker = lockWorker(leaseLock)
 const service = { servers: ['n1', 'n2', 'n3'], ttl: seconds(1) }
-const plan = { service, store: 'store', turns: 1 }
+const workerOptions = { service, store: 'store', turns: 1 }
 
 export default scenario({
-  title: 'A worker that stood still writes under a lease that is over, to a store that looks at no tokens',
+  title: 'A paused worker writes after its lease has expired, to a store that does not check fencing tokens',
   nodes: {
     ...cluster(3, leaseServer({ ttl: seconds(1) })),
-    early: worker({ ...plan, thinkTime: [0, 0], writes: 100 }),
-    late: worker({ ...plan, thinkTime: [ms(1_500), ms(1_600)] }),
+    early: worker({ ...workerOptions, thinkTime: [0, 0], writes: 100 }),
+    late: worker({ ...workerOptions, thinkTime: [ms(1_500), ms(1_600)] }),
     store: guardedStore({ checksTokens: false }),
   },
   faults: [at(seconds(1), pause('early', { lasts: seconds(2) }))],

@@ -15,7 +15,7 @@ const servers = ['n1', 'n2', 'n3']
 const worker = lockWorker(leaseLock)
 
 export default scenario({
-  title: 'Workers under a lease that Raft keeps take turns with a store, whatever fails',
+  title: 'Workers with a Raft-backed lease lock get exclusive access to a store under chaos',
   nodes: {
     ...cluster(3, leaseServer({ ttl: seconds(1) })),
     ...cluster(3, worker({ service: { servers, ttl: seconds(1) }, store: 'store' }), 'worker'),

@@ -3,7 +3,7 @@ import { backend, balancer, breakerLetsOneTry, goodputRecovers, traffic } from '
 
 export default scenario({
   title:
-    'A circuit breaker fails fast while its server is down, and lets one request find out when it is back',
+    'A circuit breaker fails fast while its server is down, and probes with one request until it is back',
   nodes: {
     users: traffic({ to: ['lb'], arrivals: poisson(30) }),
     lb: balancer({ servers: ['db'], timeout: ms(200), breaker: { openFor: ms(500) } }),

@@ -1,8 +1,9 @@
 import { at, evenly, mean, ms, pause, scenario, seconds } from 'lightcone'
 import { backend, balancer, retriesStayWithinBudget, traffic } from 'lightcone/load-balancing'
 
-// Two shops, alike but for a retry budget. Each database can do 10 queries a second and is asked for 5. With two retries
-// that becomes 15, all answered too late, so the queue that the outage has left keeps growing.
+// Two identical services, except that one has a retry budget. Each database can serve 10 queries
+// per second and receives 5. With two retries that becomes 15, all answered too late, so the
+// backlog from the outage keeps growing.
 const retrying = { timeout: seconds(1), retry: { attempts: 3 } }
 const database = backend({ work: ms(100), dropsExpired: false })
 

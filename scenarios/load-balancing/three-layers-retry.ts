@@ -3,7 +3,7 @@ import { attemptsDoNotMultiply, type BalancerOptions, mesh, traffic } from 'ligh
 
 /** Three layers that would each try four times, over a database that fails. */
 export function layers(planted: Pick<BalancerOptions, 'bug'> = {}) {
-  const world = mesh({
+  const meshNodes = mesh({
     services: {
       web: { calls: ['api'], work: ms(1) },
       api: { calls: ['db'], work: ms(1) },
@@ -12,7 +12,7 @@ export function layers(planted: Pick<BalancerOptions, 'bug'> = {}) {
     sidecars: { retry: { attempts: 4, backoff: ms(1) }, ...planted },
     nodes: { users: traffic({ to: ['ingress'], arrivals: evenly(1) }) },
   })
-  return { ...world, network: { topology: lan() }, until: ms(3_900) }
+  return { ...meshNodes, network: { topology: lan() }, until: ms(3_900) }
 }
 
 export default scenario({

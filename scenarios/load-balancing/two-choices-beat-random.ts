@@ -11,7 +11,7 @@ export default scenario(
     const rate = (load * servers * seconds(1)) / work
     const until = Math.round(seconds(requests) / rate)
     return {
-      title: 'A look at two servers halves the latency of a random choice',
+      title: 'The better of two random choices halves the latency of a single random choice',
       nodes: {
         users: traffic({ to: ['lb'], arrivals: poisson(rate) }),
         lb: balancer({ servers: Object.keys(backends), policy: policy as Policy }),

@@ -7,12 +7,13 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { earlyHasTheLock, serviceNamed } from './lock-services.ts'
+import { earlyHasTheLock, getLockService } from './lock-services.ts'
 
 export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = serviceNamed(service)
+  const { servers, worker } = getLockService(service)
   return {
-    title: 'A worker is cut off from those who gave it the lock, and its clock runs at a third of its pace',
+    title:
+      'A lock holder is partitioned from the lock service, and its clock runs at a third of normal speed',
     nodes: {
       ...servers,
       early: worker({ turns: 1, thinkTime: [0, 0], writes: 60 }),

@@ -6,12 +6,12 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { earlyHasTheLock, serviceNamed } from './lock-services.ts'
+import { earlyHasTheLock, getLockService } from './lock-services.ts'
 
 export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = serviceNamed(service)
+  const { servers, worker } = getLockService(service)
   return {
-    title: 'A worker that has the lock is cut off from those who gave it, but not from the store',
+    title: 'A lock holder is partitioned from the lock service, but not from the store',
     nodes: {
       ...servers,
       early: worker({ turns: 1, thinkTime: [0, 0], writes: 60 }),

@@ -6,12 +6,12 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { earlyHasTheLock, serviceNamed } from './lock-services.ts'
+import { earlyHasTheLock, getLockService } from './lock-services.ts'
 
 export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = serviceNamed(service)
+  const { servers, worker } = getLockService(service)
   return {
-    title: 'A worker stands still with the lock, and goes on when another has it',
+    title: 'A lock holder pauses, and resumes when another worker has the lock',
     nodes: {
       ...servers,
       early: worker({ turns: 1, thinkTime: [0, 0], writes: 40 }),

@@ -9,18 +9,18 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { serviceNamed } from './lock-services.ts'
+import { getLockService } from './lock-services.ts'
 
-/** When `early`, which has ten writes to make, has sent so many. */
+/** Matches once the worker `early` has sent `writes` of its ten writes. */
 const hasWritten =
   (writes: number) =>
   ({ early }: { readonly early: LockWorker }) =>
     early.turn !== null && early.turn.left <= 10 - writes
 
 export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = serviceNamed(service)
+  const { servers, worker } = getLockService(service)
   return {
-    title: 'A worker dies with the lock, and what it wrote comes when another has it',
+    title: 'A lock holder crashes, and its delayed writes arrive when another worker has the lock',
     nodes: {
       ...servers,
       early: worker({ turns: 1, thinkTime: [0, 0], writes: 10 }),

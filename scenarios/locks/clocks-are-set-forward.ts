@@ -6,12 +6,12 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { earlyHasTheLock, serviceNamed } from './lock-services.ts'
+import { earlyHasTheLock, getLockService } from './lock-services.ts'
 
 export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = serviceNamed(service)
+  const { servers, worker } = getLockService(service)
   return {
-    title: 'Somebody sets the clocks of all servers forward, while a worker has the lock',
+    title: 'The clocks of all servers jump forward while a worker has the lock',
     nodes: {
       ...servers,
       early: worker({ turns: 1, thinkTime: [0, 0], writes: 15 }),

@@ -8,10 +8,10 @@ import {
   scenario,
   seconds,
 } from 'lightcone'
-import { serviceNamed } from './lock-services.ts'
+import { getLockService } from './lock-services.ts'
 
 export default scenario({ service: 'lease-lock', checksTokens: true }, ({ service, checksTokens }) => {
-  const { servers, worker } = serviceNamed(service)
+  const { servers, worker } = getLockService(service)
   return {
     title: 'The servers of a lock restart, one after the other, while a worker has it',
     nodes: {
@@ -21,8 +21,8 @@ export default scenario({ service: 'lease-lock', checksTokens: true }, ({ servic
       store: guardedStore({ checksTokens }),
     },
     faults: [
-      ...(['s1', 's2', 's3'] as const).map((id, place) =>
-        at(ms(1_500 + 700 * place), crash(id, { lasts: ms(100) })),
+      ...(['s1', 's2', 's3'] as const).map((id, index) =>
+        at(ms(1_500 + 700 * index), crash(id, { lasts: ms(100) })),
       ),
     ],
     healAt: seconds(6),

@@ -7,7 +7,8 @@ type Message =
   | { type: 'records'; values: string[] }
 
 const broker = defineNode<{ log: string[] }, Message>('broker', {
-  // It acknowledges what a crash takes away; `persistent: ['log']` mends it.
+  // The bug: the log is volatile, so a crash loses acknowledged records. `persistent: ['log']`
+  // fixes it.
   initial: () => ({ log: [] }),
   on: {
     send: (state, { value }, ctx) => ctx.reply({ type: 'sent', offset: state.log.push(value) - 1 }),
@@ -15,7 +16,7 @@ const broker = defineNode<{ log: string[] }, Message>('broker', {
   },
 })
 
-/** Sends to the log and polls it in turns, from the beginning on. */
+/** Alternates between sending to the log and polling it, starting at offset 0. */
 const client = defineProgram<{ next: number }, Message>('client', {
   client: true,
   initial: () => ({ next: 0 }),
@@ -27,9 +28,9 @@ const client = defineProgram<{ next: number }, Message>('client', {
       const sent = yield* ctx.call('broker', { type: 'send', value }, ms(50))
       if (sent?.type === 'sent') ctx.complete(send, [['send', 'orders', [sent.offset, value]]])
       const poll = ctx.invoke({ f: 'poll', value: [['poll']] })
-      const got = yield* ctx.call('broker', { type: 'poll', from: state.next }, ms(50))
-      if (got?.type !== 'records') continue
-      const orders = got.values.map((each, place) => [state.next + place, each])
+      const polled = yield* ctx.call('broker', { type: 'poll', from: state.next }, ms(50))
+      if (polled?.type !== 'records') continue
+      const orders = polled.values.map((record, index) => [state.next + index, record])
       state.next += orders.length
       ctx.complete(poll, [['poll', { orders }]])
     }
@@ -37,7 +38,7 @@ const client = defineProgram<{ next: number }, Message>('client', {
 })
 
 export default scenario({
-  title: 'A broker forgets what it has acknowledged, and gives its offsets to others',
+  title: 'A broker loses acknowledged records in a crash, and reuses their offsets',
   nodes: { broker: broker(), ...cluster(2, client(), 'c') },
   faults: [crashes({ every: ms(300), downFor: [ms(1), ms(20)] })],
   until: seconds(3),

@@ -13,16 +13,16 @@ const dataNode = defineNode<{ blocks: string[] }, Message>('dataNode', {
   },
 })
 
-/** Writes blocks, each to two data nodes: in different racks, or, if it is careless, to any two. */
-const writer = (kind: string, isCareless: boolean) =>
+/** Writes each block to two data nodes: in different racks or, with `isCareless`, any two. */
+const defineWriter = (kind: string, isCareless: boolean) =>
   defineProgram<{ written: string[] }, Message>(kind, {
     initial: () => ({ written: [] }),
     *run(state, ctx) {
       const dataNodes = ctx.nodes.filter((node) => ctx.locate(node).rack !== null)
       for (let number = 1; ; number++) {
         const [first, ...others] = ctx.random.shuffle(dataNodes)
-        const isApart = (node: string) => ctx.locate(node).rack !== ctx.locate(first!).rack
-        const second = others.find((node) => isCareless || isApart(node))
+        const isInOtherRack = (node: string) => ctx.locate(node).rack !== ctx.locate(first!).rack
+        const second = others.find((node) => isCareless || isInOtherRack(node))
         const block = `${ctx.self}/${number}`
         const copies = yield* ctx.gather([first!, second!], { type: 'store', block }, 2, ms(100))
         if (copies.length === 2) state.written.push(block)
@@ -31,19 +31,19 @@ const writer = (kind: string, isCareless: boolean) =>
     },
   })
 
-const careful = writer('carefulWriter', false)
-const careless = writer('carelessWriter', true)
+const careful = defineWriter('carefulWriter', false)
+const careless = defineWriter('carelessWriter', true)
 
 const keepsBlocks = (writers: typeof careful) =>
   always(
     `no block of a ${writers.kind} is lost`,
     { writers, dataNode },
-    ({ writers: [one], dataNode: nodes }) =>
-      one!.written.every((block) => nodes.some(({ blocks }) => blocks.includes(block))),
+    ({ writers: [writerState], dataNode: nodes }) =>
+      writerState!.written.every((block) => nodes.some(({ blocks }) => blocks.includes(block))),
   )
 
 export default scenario({
-  title: 'A rack burns down: what had both its copies there is lost',
+  title: 'A rack is destroyed, and blocks with both copies in it are lost',
   nodes: { careful: careful(), careless: careless(), ...cluster(6, dataNode(), 'd') },
   machines: racks({ r1: ['d1', 'd2', 'd3'], r2: ['d4', 'd5', 'd6'] }),
   faults: [at(seconds(1), wipe({ rack: 'r2' }))],

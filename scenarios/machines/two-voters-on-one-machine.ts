@@ -2,7 +2,7 @@ import { at, cluster, crash, everyOperationReturns, logClient, scenario, seconds
 import { raft, raftSafety } from 'lightcone/raft'
 
 export default scenario({
-  title: 'Two of three servers share a machine: when it fails, so does the majority, and nobody is answered',
+  title: 'Two of three servers share a machine, so its failure takes down the majority',
   nodes: { ...cluster(3, raft()), client: logClient({ servers: ['n1', 'n2', 'n3'] }) },
   machines: { m1: { nodes: ['n1', 'n2'] }, m2: { nodes: ['n3'] } },
   faults: [at(seconds(1), crash({ machine: 'm1' }))],

@@ -1,7 +1,7 @@
 import { ms, partitions, scenario } from 'lightcone'
 import { maelstrom } from 'lightcone/maelstrom'
 
-/** Each node tells its neighbours what is new to it, again and again until they answer. */
+/** Each node forwards new messages to its neighbours, retrying until they acknowledge. */
 export default scenario({
   title: 'A broadcast that is sent until it is acknowledged reaches every node',
   ...maelstrom('../../examples/maelstrom/broadcast.js', { workload: 'broadcast', operations: 10 }),

@@ -1,7 +1,7 @@
 import { crashes, ms, scenario } from 'lightcone'
 import { maelstrom } from 'lightcone/maelstrom'
 
-/** The nodes keep nothing, so their crashes lose nothing. */
+/** The nodes are stateless, so their crashes lose nothing. */
 export default scenario({
   title: 'Transactions that swap one value of lin-kv are strictly serializable',
   ...maelstrom('../../examples/maelstrom/transactions.js', {

@@ -6,12 +6,12 @@ import {
   outputAtEnd,
   wordCount,
 } from 'lightcone/mapreduce'
-import { commodityHardware, linesOfText } from '../big-data/sample-data.ts'
+import { commodityHardware, generateLines } from '../big-data/sample-data.ts'
 
 const { combine: _, ...plain } = wordCount({ name: 'plain', input: '/text', output: '/plain' })
 
 const hadoop = mapReduceCluster({
-  files: { '/text/a': linesOfText(20), '/text/b': linesOfText(20) },
+  files: { '/text/a': generateLines(20), '/text/b': generateLines(20) },
   scale: 50_000,
   jobs: [plain, wordCount({ name: 'combined', input: '/text', output: '/combined' })],
 })

@@ -1,11 +1,14 @@
 import { crash, megabytes, seconds } from 'lightcone'
 import { type MapReduceBug, type MapReduceMaster, mapReduceCluster, wordCount } from 'lightcone/mapreduce'
-import { linesOfText } from '../big-data/sample-data.ts'
+import { generateLines } from '../big-data/sample-data.ts'
 
-/** Four workers have a map each, and w1 dies for good once its own is completed, before any reducer has begun. */
+/**
+ * Four workers run one map each. w1 crashes permanently after finishing its map, before any reducer
+ * starts.
+ */
 export function dyingWorker(planted: { bug?: MapReduceBug } = {}) {
   const hadoop = mapReduceCluster({
-    files: { '/text': linesOfText(8) },
+    files: { '/text': generateLines(8) },
     scale: megabytes(1),
     hdfs: { blockSize: megabytes(40), replication: 4 },
     slowStart: 1,

@@ -1,11 +1,11 @@
 import { megabytes, scenario, seconds, sometimes } from 'lightcone'
 import { everyJobSucceeds, mapReduceCluster, mapReduceJob, mapReduceSafety } from 'lightcone/mapreduce'
-import { numbersBelow } from '../big-data/sample-data.ts'
+import { range } from '../big-data/sample-data.ts'
 
 // lightcone sweep mapreduce/skewed-key --vary reducers=1,2,4,8 --vary hotPercent=0,80 --measure "job time"
 export default scenario({ reducers: 3, hotPercent: 80 }, ({ reducers, hotPercent }) => {
   const hadoop = mapReduceCluster({
-    files: { '/clicks': numbersBelow(100) },
+    files: { '/clicks': range(100) },
     scale: 200_000,
     hdfs: { blockSize: megabytes(40) },
     measured: true,

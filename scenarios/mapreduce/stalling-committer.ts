@@ -1,11 +1,11 @@
 import { pause, seconds } from 'lightcone'
 import { type BatchWorker, type MapReduceBug, mapReduceCluster, wordCount } from 'lightcone/mapreduce'
-import { linesOfText } from '../big-data/sample-data.ts'
+import { generateLines } from '../big-data/sample-data.ts'
 
-/** Four workers have a reducer each, and w1 stands still for ten seconds just as it commits. */
+/** Four workers run one reducer each. w1 is paused for ten seconds just as it commits. */
 export function stallingCommitter(planted: { bug?: MapReduceBug } = {}) {
   const hadoop = mapReduceCluster({
-    files: { '/text': linesOfText(8) },
+    files: { '/text': generateLines(8) },
     workerTimeout: seconds(2),
     jobs: [wordCount({ input: '/text', output: '/counts', reducers: 4 })],
     ...planted,

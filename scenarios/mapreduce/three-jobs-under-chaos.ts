@@ -37,7 +37,7 @@ const hadoop = mapReduceCluster({
 
 export default scenario({
   title:
-    'A sort, an inverted index and π share a cluster in which everything fails, HDFS too, and get the known answers',
+    'A sort, an inverted index and π share a cluster under chaos, HDFS included, and produce the known results',
   nodes: hadoop.nodes,
   machines: hadoop.machines,
   faults: [

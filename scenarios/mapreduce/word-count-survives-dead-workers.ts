@@ -14,7 +14,7 @@ const hadoop = mapReduceCluster({
 })
 
 export default scenario({
-  title: 'Workers die all the time, and the words are counted as one machine counts them',
+  title: 'Workers keep crashing, and the word counts equal those of a sequential run',
   nodes: hadoop.nodes,
   machines: hadoop.machines,
   faults: [crashes({ nodes: hadoop.workers, atMost: 3, every: seconds(1), downFor: [ms(100), seconds(2)] })],

@@ -13,28 +13,30 @@ const worker = defineProgram<object, Message>('worker', {
   },
 })
 
-/** For each rush of three jobs it has a worker come, and dismisses it when they are done, or its patience ends. */
-const scaler = (kind: string, patience: number) =>
+/**
+ * Adds a worker for each batch of three jobs, and removes it when they are done or after `timeout`.
+ */
+const defineScaler = (kind: string, timeout: number) =>
   defineProgram<{ lost: number }, Message>(kind, {
     initial: () => ({ lost: 0 }),
     *run(state, ctx) {
       for (;;) {
         const helper = ctx.addNode(worker)
         if (helper === null) return
-        const done = yield* ctx.gather([helper, helper, helper], { type: 'job' }, 3, patience)
+        const done = yield* ctx.gather([helper, helper, helper], { type: 'job' }, 3, timeout)
         ctx.removeNode(helper)
         state.lost += 3 - done.length
       }
     },
   })
-const careful = scaler('carefulScaler', seconds(1))
-const careless = scaler('carelessScaler', ms(100))
+const careful = defineScaler('carefulScaler', seconds(1))
+const careless = defineScaler('carelessScaler', ms(100))
 
 const losesNoJob = (kind: typeof careful) =>
   always(`${kind.kind} loses no job`, kind, (all) => all.every(({ lost }) => lost === 0))
 
 export default scenario({
-  title: 'A scaler dismisses a worker that is not done, and its jobs are lost',
+  title: 'A scaler removes a busy worker, and its jobs are lost',
   nodes: { careful: careful(), careless: careless(), ...cluster(20, later(worker()), 'w') },
   until: seconds(2),
   holds: [losesNoJob(careful)],

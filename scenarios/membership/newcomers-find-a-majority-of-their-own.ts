@@ -7,7 +7,10 @@ interface Voter {
   leads: boolean
 }
 
-/** Votes once, for whoever asks first. Who stands leads with the votes of most nodes that were there as it started. */
+/**
+ * Votes for the first candidate to ask. A candidate wins with a majority of the nodes that existed
+ * when it started.
+ */
 const voter = defineNode<Voter, Message, { stands: boolean }>('voter', {
   initial: () => ({ votedFor: null, votes: [], leads: false }),
   boot(_state, ctx) {

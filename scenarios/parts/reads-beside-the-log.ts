@@ -18,7 +18,7 @@ import {
 } from 'lightcone'
 import { raft, raftSafety } from 'lightcone/raft'
 
-/** Each store has a server of Raft in it. */
+/** Each store nests a Raft server. */
 const log = part('log', raft)
 
 const store = defineNode<object, LogRequest | LogResponse>('store', {
@@ -28,22 +28,23 @@ const store = defineNode<object, LogRequest | LogResponse>('store', {
     register: (state, message, ctx) => log.pass(state, ctx, message),
     command: (state, message, ctx) => log.pass(state, ctx, message),
     query(state, { command }, ctx) {
-      // The mistake: what this server has applied need not be all that others have answered.
+      // The bug: this server may not have applied all the writes that clients have seen
+      // acknowledged.
       const lists = log.at(state).replica.machine as KeyValueLists
       ctx.reply({ type: 'result', output: keyValueStore.read(lists, command as never) })
     },
   },
 })
 
-const pace = { servers: ['s1', 's2', 's3'], thinkTime: [ms(10), ms(60)], operations: 40 } as const
+const clientOptions = { servers: ['s1', 's2', 's3'], thinkTime: [ms(10), ms(60)], operations: 40 } as const
 const reading = { ...keyValueWorkload(), next: () => ({ f: 'read', key: 'k1' }) }
 
 export default scenario({
-  title: 'A store that answers reads beside its replicated log answers with old values',
+  title: 'A store that serves reads from local state, bypassing its replicated log, returns stale values',
   nodes: {
     ...cluster(3, store(), 's'),
-    writer: logClient(pace),
-    reader: logClient({ ...pace, workload: reading }),
+    writer: logClient(clientOptions),
+    reader: logClient({ ...clientOptions, workload: reading }),
   },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [partitions({ every: ms(500), lastFor: [ms(500), seconds(1)], shapes: ['minority'] })],

@@ -13,11 +13,11 @@ import { electionSafety, raft } from 'lightcone/raft'
 
 type Message = { type: 'evict'; range: string }
 
-/** A group of Raft for each range of keys. */
+/** One Raft group per key range. */
 const ranges = parts('ranges', raft, {
   initial: ['a-m', 'n-z'],
   options: () => ({ preVote: false, electionTimeout: [ms(30), ms(60)] as const, heartbeat: ms(20) }),
-  // The mistake: this server may have had a replica before, which has voted; a new one needs a new name.
+  // The bug: an earlier replica on this server may have voted. A new replica needs a new id.
   missing: (store: object, range: string, ctx: Context<Message>) => ranges.add(store, ctx, range),
 })
 
@@ -39,7 +39,7 @@ const balancer = defineProgram<object, Message>('balancer', {
 })
 
 export default scenario({
-  title: 'A replica that is taken away and made anew under its old name votes twice',
+  title: 'A replica that is removed and recreated under its old id votes twice',
   nodes: { ...cluster(3, store(), 's'), balancer: balancer() },
   network: { latency: uniform(ms(1), ms(20)) },
   until: seconds(3),

@@ -20,9 +20,9 @@ const reader = { workload: reading, operations: 60 } as const
 
 export default scenario({
   title:
-    'A leader stands still: the next one first has to learn what is chosen, and the first that it leads no more',
+    'A leader pauses: its successor must learn what is chosen before serving reads, and the old leader must serve none',
   nodes: {
-    // Who waits least leads first.
+    // The shortest timeout leads first.
     n1: multiPaxos({ leaderTimeout: [ms(100), ms(110)] }),
     n2: multiPaxos({ leaderTimeout: [ms(150), ms(160)] }),
     n3: multiPaxos({ leaderTimeout: [ms(300), ms(400)] }),
@@ -33,7 +33,7 @@ export default scenario({
       thinkTime: [0, ms(10)],
       timeout: ms(100),
     }),
-    // One waits for the old leader, and others ask for the new one.
+    // One reader waits for the old leader, while the others try the new one.
     patient: logClient({
       ...reader,
       servers: ['n1', 'n2'],
@@ -46,10 +46,10 @@ export default scenario({
       'reader',
     ),
   },
-  // What the second leader sends first does not come first.
+  // The second leader's messages may be reordered.
   network: { latency: uniform(ms(1), ms(10)), links: { 'n2>n3': { latency: uniform(ms(1), ms(40)) } } },
   faults: [
-    // Its client has been told, and no other replica.
+    // Pause n1 when it has responded to a client about a slot that no other replica has applied.
     {
       when: ({ n1, n2, n3 }) => n1.lastApplied > Math.max(20, n2.lastApplied, n3.lastApplied),
       fault: pause('n1', { lasts: ms(400) }),

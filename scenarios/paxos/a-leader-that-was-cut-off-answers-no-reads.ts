@@ -14,7 +14,7 @@ import {
 import { multiPaxos, multiPaxosInvariants } from 'lightcone/paxos'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
-const pace = { servers, thinkTime: [ms(100), ms(300)] } as const
+const clientOptions = { servers, thinkTime: [ms(100), ms(300)] } as const
 const workload = keyValueWorkload()
 const writing = {
   ...workload,
@@ -23,14 +23,14 @@ const writing = {
 const reading = { ...workload, next: () => ({ f: 'read', key: 'x' }) }
 
 export default scenario({
-  title: 'A leader that was cut off answers no reads: no majority confirms that it still leads',
+  title: 'A partitioned leader serves no reads, because no majority confirms that it still leads',
   nodes: {
     ...cluster(5, multiPaxos()),
-    writer: logClient({ ...pace, workload: writing, operations: 10 }),
-    ...cluster(2, logClient({ ...pace, workload: reading, operations: 16 }), 'reader'),
+    writer: logClient({ ...clientOptions, workload: writing, operations: 10 }),
+    ...cluster(2, logClient({ ...clientOptions, workload: reading, operations: 16 }), 'reader'),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // Only servers are cut from each other: the old leader still hears its clients.
+  // Only servers are partitioned from each other. Clients can still reach the old leader.
   faults: [partitions({ every: ms(500), lastFor: [ms(500), seconds(1)], shapes: ['minority'] })],
   until: seconds(4),
   holds: [...multiPaxosInvariants(5), linearizable(keyValueModel())],

@@ -16,8 +16,7 @@ const learners = ['l1', 'l2'] as const
 const proposers = ['p1', 'p2'] as const
 
 export default scenario({
-  title:
-    'A learner that was cut off asks the acceptors what has been chosen (§2.3), each role in a process of its own',
+  title: 'With standalone roles, a learner that was partitioned asks the acceptors what was chosen (§2.3)',
   nodes: {
     ...cluster(2, proposer({ acceptors }), 'p'),
     ...cluster(3, acceptor({ learners }), 'a'),

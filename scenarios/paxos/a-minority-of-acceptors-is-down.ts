@@ -15,8 +15,7 @@ const learners = ['l1'] as const
 const proposers = ['p1', 'p2'] as const
 
 export default scenario({
-  title:
-    'Two of five acceptors are down for good: any three are a majority, and a value is chosen all the same',
+  title: 'Two of five acceptors are permanently down, and the other three still choose a value',
   nodes: {
     ...cluster(2, proposer({ acceptors }), 'p'),
     ...cluster(5, acceptor({ learners }), 'a'),

@@ -4,7 +4,7 @@ import { everyPaxosNodeDecides, paxos, paxosInvariants, paxosValidity } from 'li
 const nodes = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'Acceptors restart again and again, and remember what they promised and accepted (§2.5)',
+  title: 'Acceptors restart repeatedly, and remember what they promised and accepted (§2.5)',
   nodes: cluster(3, paxos({ backOff: [ms(10), ms(60)] })),
   network: { latency: uniform(ms(1), ms(15)) },
   faults: [crashes({ every: ms(40), downFor: [ms(1), ms(20)], atMost: 3 })],

@@ -14,8 +14,7 @@ import { multiPaxos, multiPaxosInvariants } from 'lightcone/paxos'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title:
-    'Messages take longer than replicas wait for a leader: answers come when another ballot is under way',
+  title: 'Messages take longer than the leader timeout, so responses arrive during a later ballot',
   nodes: {
     ...cluster(3, multiPaxos({ leaderTimeout: [ms(40), ms(90)], heartbeat: ms(15) })),
     client: logClient({ servers, operations: 10 }),

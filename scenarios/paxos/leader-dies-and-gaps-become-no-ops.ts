@@ -12,11 +12,14 @@ import {
   sometimes,
   uniform,
 } from 'lightcone'
-import { multiPaxos, multiPaxosInvariants, multiPaxosLeader, type MultiPaxosNode } from 'lightcone/paxos'
+import { type MultiPaxosNode, multiPaxos, multiPaxosInvariants, multiPaxosLeader } from 'lightcone/paxos'
 
 const servers = ['n1', 'n2', 'n3'] as const
 
-/** Whether a proposal of this leader has reached one of the others, and the one before it none. */
+/**
+ * Whether a pending proposal of this leader has reached another replica while the previous slot's
+ * has reached none.
+ */
 function leavesGap({ role }: MultiPaxosNode, others: readonly MultiPaxosNode[]): boolean {
   const hasReached = (slot: number) => others.some(({ accepted }) => accepted[slot] !== undefined)
   return (
@@ -27,12 +30,12 @@ function leavesGap({ role }: MultiPaxosNode, others: readonly MultiPaxosNode[]):
 
 export default scenario({
   title:
-    'The leader dies with proposals under way: its successor takes over what was accepted, and fills gaps with no-ops (§3)',
+    'The leader is cut off with proposals in flight: its successor adopts the accepted values and fills gaps with no-ops (§3)',
   nodes: {
     ...cluster(3, multiPaxos()),
     ...cluster(4, logClient({ servers, operations: 15, thinkTime: [0, ms(10)], timeout: ms(100) }), 'c'),
   },
-  // Loss lets some of the proposals under way reach others than those before them.
+  // Message loss makes consecutive proposals reach different replicas.
   network: { latency: uniform(ms(1), ms(30)), loss: percent(30) },
   faults: [
     { when: ({ n1, n2, n3 }) => leavesGap(n1, [n2, n3]), fault: isolate('n1', { lasts: seconds(1) }) },

@@ -17,8 +17,7 @@ import { multiPaxos, multiPaxosInvariants, multiPaxosLeader } from 'lightcone/pa
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
 export default scenario({
-  title:
-    'Everything at once: Multi-Paxos under chaos keeps one log, and its clients see one copy of the data',
+  title: 'Multi-Paxos under chaos keeps one log and stays linearizable',
   nodes: {
     ...cluster(5, multiPaxos({ snapshotThreshold: 15 })),
     ...cluster(2, logClient({ servers, operations: 15 }), 'querying'),

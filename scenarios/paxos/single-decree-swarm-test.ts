@@ -10,7 +10,7 @@ export default scenario(
     bug: '',
     size: 3,
     proposers: 3,
-    /** By how many acceptors a quorum of phase 2 is smaller than a majority. */
+    /** How much smaller than a majority a phase 2 quorum is. */
     phase2Discount: 0,
     backOffMs: 50,
     diskMs: 0,
@@ -28,8 +28,7 @@ export default scenario(
       backOff: [ms(backOffMs), ms(backOffMs + 200)],
     })
     return {
-      title:
-        'Single-decree Paxos holds for any options and size that a seed draws, under chaos and late messages',
+      title: 'Single-decree Paxos is correct for random options and sizes, under chaos and late messages',
       swarm: {
         size: [1, 2, 3, 3, 4, 5],
         proposers: [1, 2, 5],

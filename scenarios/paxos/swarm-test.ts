@@ -22,30 +22,33 @@ import { multiPaxos, multiPaxosInvariants, multiPaxosLeader } from 'lightcone/pa
 import { flexible, weighted } from 'lightcone/quorums'
 
 const workload = keyValueWorkload({ keys: 2 })
-const rhythm = { every: ms(150), lastFor: [ms(5), ms(400)] } as const
+const faultSchedule = { every: ms(150), lastFor: [ms(5), ms(400)] } as const
 const hasBallot = (message: object) => 'ballot' in message || 'promised' in message
 
 /**
- * Creates leaders that have been replaced and do not know it. One replica after the other is heard
- * late, and receives every ballot late. Catch-up requests, which have no ballot, also come again.
+ * Creates deposed leaders that do not know it. One replica at a time has its outgoing messages and
+ * incoming ballots delayed. Catch-up requests, which have no ballot, are also duplicated.
  */
-function staleLeaders(servers: readonly string[]) {
-  const turn = { by: ms(400), lasts: ms(330) }
-  const turns = [0, 1, 2, 3].flatMap((index) => {
-    const start = ms(180) + index * turn.lasts
+function createStaleLeaderFaults(servers: readonly string[]) {
+  const delay = { by: ms(400), lasts: ms(330) }
+  const delays = [0, 1, 2, 3].flatMap((index) => {
+    const start = ms(180) + index * delay.lasts
     const replica = [servers[index % servers.length]!]
     return [
-      at(start, delayMessages({ ...turn, from: replica })),
-      at(start, delayMessages({ ...turn, to: replica, where: hasBallot })),
+      at(start, delayMessages({ ...delay, from: replica })),
+      at(start, delayMessages({ ...delay, to: replica, where: hasBallot })),
     ]
   })
   const replays = [250, 400, 550, 700, 850].map((by) =>
     at(0, delayMessages({ type: 'catchUp', duplicate: true, by: ms(by) })),
   )
-  return [...turns, ...replays]
+  return [...delays, ...replays]
 }
 
-/** Quorums with a phase 2 below a majority, or in which n1 decides alone; none for majorities. */
+/**
+ * Returns flexible quorums with a small phase 2, weighted quorums in which n1 decides alone, or
+ * `undefined` for majorities.
+ */
 function createQuorums(kind: string, servers: readonly string[]) {
   const size = servers.length
   const phase2 = Math.max(1, Math.floor(size / 2))
@@ -89,8 +92,7 @@ export default scenario(
     })
     const nodes: Record<string, NodeSpec> = { ...cluster(size, replica), ...cluster(clients, client, 'c') }
     return {
-      title:
-        'Multi-Paxos holds for any options, size and load that a seed draws, under chaos and late messages',
+      title: 'Multi-Paxos is correct for random options, sizes and loads, under chaos and late messages',
       swarm: {
         size: [1, 2, 3, 3, 3, 3, 3, 3, 4, 5],
         quorumKind: ['majority', 'majority', 'majority', 'majority', 'flexible', 'weighted'],
@@ -114,14 +116,14 @@ export default scenario(
         ...(nemesis === 'chaos'
           ? [
               chaos({
-                ...rhythm,
+                ...faultSchedule,
                 atMost: size,
                 include: ['clockJump', 'clockDrift'],
                 exclude: ['partition'],
               }),
-              partitions({ ...rhythm, every: ms(250) }),
+              partitions({ ...faultSchedule, every: ms(250) }),
             ]
-          : staleLeaders(servers)),
+          : createStaleLeaderFaults(servers)),
       ],
       healAt: seconds(1.5),
       until: seconds(4),

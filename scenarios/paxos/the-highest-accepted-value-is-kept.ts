@@ -13,7 +13,7 @@ import {
 const acceptors = ['a1', 'a2', 'a3'] as const
 const learners = ['l1', 'l2'] as const
 const proposers = ['p1', 'p2'] as const
-const near = { latency: uniform(ms(1), ms(2)) }
+const fastLink = { latency: uniform(ms(1), ms(2)) }
 
 export default scenario({
   title: 'Acceptors have accepted different values: the next proposal keeps that of the highest ballot (P2c)',
@@ -23,8 +23,8 @@ export default scenario({
     ...cluster(3, acceptor({ learners }), 'a'),
     ...cluster(2, learner({ acceptors, proposers }), 'l'),
   },
-  network: { latency: uniform(ms(5), ms(10)), links: { 'p1>a1': near, 'a1>p1': near } },
-  // What p1 proposes reaches a1 alone; while those two are cut off, the others choose what p2 proposes.
+  network: { latency: uniform(ms(5), ms(10)), links: { 'p1>a1': fastLink, 'a1>p1': fastLink } },
+  // p1's proposal reaches only a1. While those two are partitioned, the others choose p2's value.
   faults: [
     {
       when: ({ a1 }) => a1.accepted !== null,

@@ -13,9 +13,9 @@ import { primaryBackup, primaryBackupInvariants, primaryBackupMaster } from 'lig
 
 const servers = ['n1', 'n2', 'n3'] as const
 
-// No progress is promised: the last server that has the data may crash.
+// No liveness is checked, because the last server that has the data may crash.
 export default scenario({
-  title: 'The master takes the living for dead, and fails itself: clients still see one copy',
+  title: 'The master wrongly declares servers dead and crashes itself, and the store stays linearizable',
   nodes: {
     ...cluster(3, primaryBackup({ master: 'master' })),
     master: primaryBackupMaster({ servers }),

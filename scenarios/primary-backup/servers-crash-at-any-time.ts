@@ -23,7 +23,7 @@ const servers = ['n1', 'n2', 'n3', 'n4'] as const
 
 export default scenario({
   title:
-    'The primary answers when all backups have an operation: whichever server dies, clients see one copy',
+    'The primary responds once all backups have an operation, so the store stays linearizable whichever server crashes',
   nodes: {
     ...cluster(4, primaryBackup({ master: 'master' })),
     master: primaryBackupMaster({ servers }),

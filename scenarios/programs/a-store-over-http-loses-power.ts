@@ -2,7 +2,9 @@ import { crashes, linearizable, ms, registerModel, scenario, seconds } from 'lig
 import { program } from 'lightcone/host'
 import { clients } from '../../examples/store/clients.ts'
 
-/** The new file is synced, then renamed, then its directory is synced: only then is a write answered. */
+/**
+ * The server syncs the new file, renames it and syncs the directory before it acknowledges a write.
+ */
 export default scenario({
   title: 'A Node server that replaces its file with two fsyncs survives power cuts',
   nodes: { store: program('../../examples/store/server.ts'), ...clients },

@@ -2,7 +2,7 @@ import { at, defineNode, type Micros, ms, pause, percentile, poisson, scenario, 
 
 type Message = { type: 'request' | 'served' | 'response'; id: string }
 
-/** Serves twenty requests a second, those too that nobody waits for any more. */
+/** Serves twenty requests per second, including ones that were already retried or answered. */
 const server = defineNode<Record<never, never>, Message>('server', {
   initial: () => ({}),
   on: {
@@ -11,7 +11,7 @@ const server = defineNode<Record<never, never>, Message>('server', {
   },
 })
 
-/** Gets 15 requests a second, and asks again for each that is not answered in time. */
+/** Issues 15 requests per second, and retries each one that times out. */
 const client = defineNode<
   { since: Record<string, Micros>; requests: number },
   Message,
@@ -43,7 +43,7 @@ const client = defineNode<
 })
 
 export default scenario({
-  title: 'A pause of two seconds ruins the latency for good where clients ask again too soon',
+  title: 'Aggressive retries turn a two-second pause into permanently high latency',
   nodes: {
     hasty: client({ server: 's1', retryAfter: ms(500) }),
     patient: client({ server: 's2', retryAfter: seconds(10) }),

@@ -12,7 +12,7 @@ import {
 
 type Message = { type: 'customer' | 'served'; since: Micros }
 
-/** Its clerks take 10 ms for a customer, in the mean. */
+/** Each clerk takes 10 ms per customer on average. */
 const office = defineNode<Record<never, never>, Message, { clerks: number }>('office', {
   initial: () => ({}),
   pool: ({ clerks }) => ({ slots: clerks }),
@@ -41,7 +41,7 @@ const town = defineNode<Record<never, never>, Message, Options, 'arrival'>('town
 })
 
 export default scenario({ rate: 320 }, ({ rate }) => ({
-  title: 'Four clerks with one queue serve sooner than four with a queue each',
+  title: 'Four clerks with a shared queue have lower latency than four with a queue each',
   nodes: {
     ...{ east: town({ offices: ['e1', 'e2', 'e3', 'e4'], rate }), west: town({ offices: ['w'], rate }) },
     ...{

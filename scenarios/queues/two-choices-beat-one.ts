@@ -20,7 +20,10 @@ const server = defineNode<Record<never, never>, Message>('server', {
   },
 })
 
-/** Draws some servers for each request, and sends it to the one to which it has sent the fewest that are not answered. */
+/**
+ * Samples `choices` servers for each request, and sends it to the one with the fewest outstanding
+ * requests.
+ */
 const balancer = defineNode<
   { open: Record<string, number> },
   Message,
@@ -33,8 +36,8 @@ const balancer = defineNode<
     arrival({ open }, ctx) {
       const { servers, choices, load } = ctx.options
       ctx.after(poisson(100 * load * servers.length), 'arrival')
-      const drawn = Array.from({ length: choices }, () => ctx.random.pick(servers))
-      const chosen = drawn.reduce((best, other) => (open[other]! < open[best]! ? other : best))
+      const candidates = Array.from({ length: choices }, () => ctx.random.pick(servers))
+      const chosen = candidates.reduce((best, other) => (open[other]! < open[best]! ? other : best))
       open[chosen]!++
       ctx.send(chosen, { type: 'request', since: ctx.now })
     },
@@ -47,15 +50,17 @@ const balancer = defineNode<
   },
 })
 
-const ids = (letter: string, count: number) =>
-  Array.from({ length: count }, (_, index) => letter + (index + 1))
+const createIds = (prefix: string, count: number) =>
+  Array.from({ length: count }, (_, index) => prefix + (index + 1))
 
 export default scenario({ load: 0.9, servers: 10 }, ({ load, servers }) => ({
-  title: 'Who looks at two servers and takes the emptier one needs no more to know',
+  title: 'Picking the less loaded of two random servers greatly reduces tail latency',
   nodes: {
-    random: balancer({ servers: ids('r', servers), choices: 1, load }),
-    two: balancer({ servers: ids('t', servers), choices: 2, load }),
-    ...Object.fromEntries([...ids('r', servers), ...ids('t', servers)].map((id) => [id, server()])),
+    random: balancer({ servers: createIds('r', servers), choices: 1, load }),
+    two: balancer({ servers: createIds('t', servers), choices: 2, load }),
+    ...Object.fromEntries(
+      [...createIds('r', servers), ...createIds('t', servers)].map((id) => [id, server()]),
+    ),
   },
   network: { latency: constant(0) },
   until: seconds(3),

@@ -13,7 +13,7 @@ import {
 
 type Message = { type: 'request' | 'served'; since: Micros }
 
-/** A hundred requests a second are its full load. */
+/** Its capacity is 100 requests per second. */
 const server = defineNode<Record<never, never>, Message>('server', {
   initial: () => ({}),
   on: {
@@ -34,7 +34,7 @@ const clients = defineNode<Record<never, never>, Message, { rate: number }, 'arr
 })
 
 export default scenario({ load: 0.5 }, ({ load }) => ({
-  title: 'Half loaded, a server takes twice its time; at nine tenths, ten times',
+  title: 'At 50% load, latency is twice the service time; at 90%, ten times',
   nodes: { clients: clients({ rate: 100 * load }), server: server() },
   network: { latency: constant(0) },
   until: seconds(60),

@@ -18,14 +18,14 @@ const learners = ['l1'] as const
 const proposers = ['p1', 'p2'] as const
 
 export default scenario({
-  title: 'Four acceptors in a grid: two that are a row promise, and two that are a column accept',
+  title: 'Four acceptors in a grid: a row is a phase 1 quorum, and a column a phase 2 quorum',
   nodes: {
     ...cluster(2, proposer({ quorums }), 'p'),
     ...cluster(4, acceptor({ learners }), 'a'),
     ...cluster(1, learner({ quorums, proposers }), 'l'),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // The row of a1 and a2 is left, and the column of a1 and a3.
+  // The row a1, a2 and the column a1, a3 remain.
   faults: [at(0, crash('a4'))],
   until: seconds(5),
   holds: [

@@ -5,8 +5,7 @@ import { weighted } from 'lightcone/quorums'
 const quorums = weighted({ n1: 3, n2: 1, n3: 1 })
 
 export default scenario({
-  title:
-    'A weight makes a server indispensable: without n1 the two others, though most of three, decide nothing',
+  title: 'A heavy weight makes n1 indispensable: without it, the other two servers decide nothing',
   nodes: cluster(3, paxos({ quorums })),
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [at(0, crash('n1'))],

@@ -22,8 +22,7 @@ const zones = [
 const quorums = hierarchical(zones)
 
 export default scenario({
-  title:
-    'A zone is down, then a server of each other zone: four of nine go on, as they are most of two zones',
+  title: 'One zone fails, then one server in each other zone: four of nine are still a quorum',
   nodes: {
     ...cluster(3, raft({ quorums }), 'a'),
     ...cluster(3, raft({ quorums }), 'b'),

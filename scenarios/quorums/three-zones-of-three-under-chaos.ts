@@ -19,7 +19,7 @@ const zones = [
 ] as const
 
 export default scenario({
-  title: 'Four of nine may decide and five may not: any two quorums meet, whatever fails',
+  title: 'Hierarchical quorums as small as four of nine always intersect, and stay safe under chaos',
   nodes: {
     ...cluster(9, raft({ quorums: hierarchical(zones) })),
     ...cluster(2, logClient({ servers: zones.flat(), operations: 10, thinkTime: [0, ms(200)] }), 'c'),

@@ -24,20 +24,19 @@ import {
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 const quorums = flexible({ servers, phase1: 4, phase2: 2 })
-const patient = raft({ quorums, electionTimeout: [ms(500), ms(900)], heartbeat: ms(100) })
+const slowToCampaign = raft({ quorums, electionTimeout: [ms(500), ms(900)], heartbeat: ms(100) })
 
 export default scenario({
-  title:
-    'Two of five are enough to write, while their leader lives; to elect another one it takes four of them',
+  title: 'Two of five servers can commit while their leader is up, but an election needs four',
   nodes: {
-    ...cluster(5, patient),
+    ...cluster(5, slowToCampaign),
     n1: raft({ quorums, electionTimeout: [ms(150), ms(200)], heartbeat: ms(100) }),
     ...cluster(2, logClient({ servers, thinkTime: [0, ms(40)] }), 'c'),
   },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
     ...(['n3', 'n4', 'n5'] as const).map((server) => at(ms(600), crash(server))),
-    // Nobody leads from now on, as only n2 is up.
+    // From here on there is no leader, because only n2 is up.
     at(seconds(2), crash('n1')),
   ],
   healAt: seconds(3),

@@ -24,14 +24,14 @@ import {
 } from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
-// As in ZooKeeper's test of the same: the last two have no weight, and never lead.
+// As in ZooKeeper's own test, the last two servers have weight 0 and never lead.
 const quorums = hierarchical([
   { n1: 1, n2: 1, n3: 1 },
   { n4: 0, n5: 0 },
 ])
 
 export default scenario({
-  title: 'Three servers decide and two have no weight: these follow, and never lead, under chaos',
+  title: 'Three servers vote and two have weight 0: under chaos, those two follow and never lead',
   nodes: {
     ...cluster(5, raft({ quorums, reads: 'lease' })),
     ...cluster(2, logClient({ servers, thinkTime: [0, ms(60)] }), 'c'),

@@ -3,9 +3,9 @@ import { nobodyIsDeposed, raft, raftInvariants } from 'lightcone/raft'
 
 export default scenario({
   title:
-    'Pre-vote: who no longer hears a leader asks in vain as long as the others do, though no log is longer',
+    'Pre-vote: a server that stops hearing the leader is refused while the others still hear it, even with an up-to-date log',
   nodes: {
-    // n1 is elected first, as it waits least.
+    // n1 has the shortest timeout, so it is elected first.
     n1: raft({ checkQuorum: false, electionTimeout: [ms(100), ms(150)] }),
     ...cluster(2, raft({ checkQuorum: false, electionTimeout: [ms(300), ms(400)] }), 'other'),
   },

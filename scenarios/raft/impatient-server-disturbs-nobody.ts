@@ -3,13 +3,13 @@ import { nobodyIsDeposed, raft, raftInvariants } from 'lightcone/raft'
 
 export default scenario({
   title:
-    'Pre-vote: who waits for less than a heartbeat takes asks for ever, and gets no vote, the leader’s neither',
+    'Pre-vote: a server whose timeout is shorter than the heartbeat interval keeps polling, and gets no votes',
   nodes: {
     ...cluster(2, raft({ checkQuorum: false, electionTimeout: [ms(300), ms(400)], heartbeat: ms(100) })),
     impatient: raft({ checkQuorum: false, electionTimeout: [ms(40), ms(60)] }),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // It would lead before anybody else has thought of it.
+  // Otherwise it would win the first election.
   faults: [at(0, isolate('impatient', { lasts: seconds(1) }))],
   until: seconds(3),
   holds: [...raftInvariants, nobodyIsDeposed],

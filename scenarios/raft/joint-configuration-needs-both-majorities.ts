@@ -13,26 +13,26 @@ import {
 } from 'lightcone'
 import {
   everyChangeIsAnswered,
+  type RaftServer,
   raft,
   raftAdministrator,
   raftInvariants,
-  type RaftServer,
 } from 'lightcone/raft'
 
 const members = ['n1', 'n2', 'n3'] as const
 const servers = [...members, 'n4', 'n5'] as const
-const patient = raft({ members, electionTimeout: [ms(150), ms(200)] })
+const slowToCampaign = raft({ members, electionTimeout: [ms(150), ms(200)] })
 
 const isJoint = ({ log }: RaftServer) =>
   log.some((entry) => entry.type === 'configuration' && entry.configuration.outgoing !== null)
 
 export default scenario({
   title:
-    'On the way from n1, n2 and n3 to n3, n4 and n5, the latter are cut off by themselves: they elect nobody yet',
+    'During a change from n1, n2, n3 to n3, n4, n5, the new members are partitioned off and cannot elect a leader alone',
   nodes: {
-    // n1 is elected first, as it waits least.
+    // n1 has the shortest timeout, so it is elected first.
     n1: raft({ members, electionTimeout: [ms(100), ms(110)] }),
-    ...{ n2: patient, n3: patient, n4: patient, n5: patient },
+    ...{ n2: slowToCampaign, n3: slowToCampaign, n4: slowToCampaign, n5: slowToCampaign },
     ...cluster(2, logClient({ servers, operations: 15 }), 'c'),
     administrator: raftAdministrator({
       servers,

@@ -18,8 +18,7 @@ import { raft, raftInvariants } from 'lightcone/raft'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title:
-    'A follower that was away too long gets a snapshot, chunk by chunk, as the log no longer goes back so far',
+  title: 'A follower that falls behind the compacted log gets a snapshot, chunk by chunk',
   nodes: {
     ...cluster(3, raft({ snapshotThreshold: 20, snapshotChunk: 100 })),
     ...cluster(3, logClient({ servers, operations: 40, thinkTime: [0, ms(50)] }), 'c'),

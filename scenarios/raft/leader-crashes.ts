@@ -20,7 +20,7 @@ export default scenario({
   nodes: { ...cluster(3, raft()), ...cluster(3, logClient({ servers }), 'c') },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
-    // Whoever leads first, once it has committed something.
+    // Crash the leader once it has committed a few entries.
     {
       when: ({ n1 }) => n1.role.type === 'leader' && n1.commitIndex > 5,
       fault: crash('n1', { lasts: seconds(2) }),

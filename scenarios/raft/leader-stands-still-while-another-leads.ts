@@ -20,9 +20,9 @@ const reader = { workload: reading, operations: 60 } as const
 
 export default scenario({
   title:
-    'A leader stands still: the next one first has to learn what is committed, and the first that it leads no more',
+    'A leader pauses: its successor must learn the commit index before serving reads, and the old leader must serve none',
   nodes: {
-    // Who waits least is elected first.
+    // The shortest timeout is elected first.
     n1: raft({ checkQuorum: false, electionTimeout: [ms(100), ms(110)] }),
     n2: raft({ checkQuorum: false, electionTimeout: [ms(150), ms(160)] }),
     n3: raft({ checkQuorum: false, electionTimeout: [ms(300), ms(400)] }),
@@ -33,7 +33,7 @@ export default scenario({
       thinkTime: [0, ms(10)],
       timeout: ms(100),
     }),
-    // One waits for the old leader, and others ask for the new one.
+    // One reader waits for the old leader, while the others try the new one.
     patient: logClient({
       ...reader,
       servers: ['n1', 'n2'],
@@ -46,10 +46,11 @@ export default scenario({
       'reader',
     ),
   },
-  // What the second leader sends first does not come first.
+  // The second leader's messages may be reordered.
   network: { latency: uniform(ms(1), ms(10)), links: { 'n2>n3': { latency: uniform(ms(1), ms(40)) } } },
   faults: [
-    // Its client has been told, and no other server.
+    // Pause n1 when it has responded to a client about an entry that no other server knows is
+    // committed.
     {
       when: ({ n1, n2, n3 }) => n1.commitIndex > Math.max(20, n2.commitIndex, n3.commitIndex),
       fault: pause('n1', { lasts: ms(400) }),

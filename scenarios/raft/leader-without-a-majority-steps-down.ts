@@ -17,8 +17,7 @@ import { everyServerCatchesUp, leaderIsElected, raft, raftInvariants } from 'lig
 const servers = ['n1', 'n2'] as const
 
 export default scenario({
-  title:
-    'Of two servers that do not hear each other, none leads; then the one with more in its log does again',
+  title: 'Two partitioned servers have no leader; after healing, the one with the more up-to-date log leads',
   nodes: { ...cluster(2, raft()), ...cluster(2, logClient({ servers }), 'c') },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [at(ms(600), partition([['n1'], ['n2']]))],
@@ -31,6 +30,6 @@ export default scenario({
     everyOperationReturns(),
     everyServerCatchesUp(),
   ],
-  // Nobody else was elected: it was by itself that it did.
+  // No other leader was elected, so this step-down comes from check-quorum.
   reaches: [sometimes('a leader steps down')],
 })

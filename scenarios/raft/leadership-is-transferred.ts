@@ -16,7 +16,8 @@ import { everyChangeIsAnswered, raft, raftAdministrator, raftInvariants } from '
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
 export default scenario({
-  title: 'Leadership moves to whom the administrator names, without waiting for an election timeout',
+  title:
+    'Leadership moves to the server that the administrator names, without waiting for an election timeout',
   nodes: {
     ...cluster(5, raft()),
     ...cluster(3, logClient({ servers, operations: 20, thinkTime: [0, ms(50)] }), 'c'),

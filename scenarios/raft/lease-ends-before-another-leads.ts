@@ -20,11 +20,11 @@ import { raft, raftAdministrator, raftInvariants } from 'lightcone/raft'
 const servers = ['n1', 'n2', 'n3'] as const
 const workload = keyValueWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) }
-/** The others take over long before n1 hears of it. */
-const late = { latency: constant(ms(30)) }
+/** With this latency, another server takes over long before n1 learns of it. */
+const slowLink = { latency: constant(ms(30)) }
 
 export default scenario({
-  title: 'A lease ends before another can lead: when leadership is handed over, and by the slowest of clocks',
+  title: 'A lease ends before another server can lead, even with a leadership transfer or the slowest clock',
   nodes: {
     ...cluster(
       3,
@@ -58,7 +58,7 @@ export default scenario({
     }),
   },
   clocks: { n1: { drift: -percent(30) }, n2: { drift: percent(30) }, n3: { drift: percent(30) } },
-  network: { latency: uniform(ms(1), ms(3)), links: { 'n2>n1': late, 'n3>n1': late } },
+  network: { latency: uniform(ms(1), ms(3)), links: { 'n2>n1': slowLink, 'n3>n1': slowLink } },
   faults: [at(seconds(1), partition([['n1'], ['n2', 'n3']], { lasts: ms(300) }))],
   healAt: ms(1_500),
   until: seconds(4),

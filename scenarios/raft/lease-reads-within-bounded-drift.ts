@@ -18,16 +18,16 @@ import { raft, raftInvariants } from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3'] as const
 const workload = keyValueWorkload({ keys: 1 })
-const pace = { servers, operations: 40, thinkTime: [0, ms(30)], timeout: ms(50) } as const
+const clientOptions = { servers, operations: 40, thinkTime: [0, ms(30)], timeout: ms(50) } as const
 
 export default scenario({
-  title: 'Lease reads ask nobody, and are linearizable as long as clocks drift no further than assumed',
+  title: 'Lease reads need no round trip, and are linearizable while clock drift stays within the bound',
   nodes: {
     ...cluster(3, raft({ reads: 'lease', driftBound: percent(20), heartbeat: ms(20) })),
-    ...cluster(2, logClient({ ...pace, workload }), 'writer'),
+    ...cluster(2, logClient({ ...clientOptions, workload }), 'writer'),
     ...cluster(
       2,
-      logClient({ ...pace, workload: { ...workload, next: () => ({ f: 'read', key: 'k1' }) } }),
+      logClient({ ...clientOptions, workload: { ...workload, next: () => ({ f: 'read', key: 'k1' }) } }),
       'reader',
     ),
   },

@@ -18,7 +18,7 @@ import { raft, raftAdministrator, raftInvariants } from 'lightcone/raft'
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 const server = raft({ members: ['n1', 'n2', 'n3'], membershipChange: 'single-server' })
 
-const onlySenseIsDone = eventually(
+const onlyValidRequestsSucceed = eventually(
   'what makes sense is done, and nothing else',
   raftAdministrator,
   (states) => {
@@ -34,13 +34,13 @@ const oneAtATime = eventually('the members are those asked for last', server, (s
   const changes = leader?.log.flatMap((entry) =>
     entry.type === 'configuration' ? [entry.configuration.voters.length] : [],
   )
-  // Learners come first, and then voters, one more or one less each time.
-  return `${changes}` === '3,4,5,4,3' || `the members were ${changes} in number`
+  // Learners are added first, and then the voters change by one at a time.
+  return `${changes}` === '3,4,5,4,3' || `the voter counts were ${changes}`
 })
 
 export default scenario({
   title:
-    'Members come and go one at a time; who asks for nobody, for strangers or for who is away is refused',
+    'Members change one at a time, and requests that name no servers, non-servers or unavailable targets are refused',
   nodes: {
     ...cluster(5, server),
     ...cluster(2, logClient({ servers, operations: 20 }), 'c'),
@@ -63,7 +63,7 @@ export default scenario({
   until: seconds(10),
   holds: [
     ...raftInvariants,
-    onlySenseIsDone,
+    onlyValidRequestsSucceed,
     oneAtATime,
     linearizable(keyValueModel()),
     everyOperationReturns(),

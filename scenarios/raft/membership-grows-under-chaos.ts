@@ -18,7 +18,7 @@ const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
 const server = raft({ members: ['n1', 'n2', 'n3'], snapshotThreshold: 20 })
 
-const membershipIsAsAsked = eventually('the membership is as asked', server, (states) => {
+const membershipMatchesRequest = eventually('the membership is as asked', server, (states) => {
   const leader = states.find(({ role }) => role.type === 'leader')
   const configurations = leader?.log.flatMap((entry) =>
     entry.type === 'configuration' ? entry.configuration : [],
@@ -28,7 +28,7 @@ const membershipIsAsAsked = eventually('the membership is as asked', server, (st
 })
 
 export default scenario({
-  title: 'Three servers become five by joint consensus, and three others remain, whatever fails meanwhile',
+  title: 'Joint consensus grows three servers to five and shrinks them to a different three, under chaos',
   nodes: {
     ...cluster(5, server),
     ...cluster(3, logClient({ servers, operations: 15 }), 'c'),
@@ -41,7 +41,7 @@ export default scenario({
     }),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // Of the three servers at the begin and the end, one at most may be down.
+  // The first and last configurations have three servers, so at most one may be down.
   faults: [chaos({ atMost: 1 })],
   healAt: seconds(6),
   until: seconds(15),
@@ -50,7 +50,7 @@ export default scenario({
     linearizable(keyValueModel()),
     everyOperationReturns(),
     everyChangeIsAnswered(),
-    membershipIsAsAsked,
+    membershipMatchesRequest,
   ],
   reaches: [
     sometimes('a joint configuration is used'),

@@ -15,11 +15,12 @@ import {
 import { raft, raftInvariants } from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3', 'asks1', 'asks2'] as const
-// One entry a message: those of older terms arrive by themselves, before the leader's own.
+// With one entry per message, entries of older terms arrive separately, before the leader's own.
 const options = { batch: 1, checkQuorum: false, electionTimeout: [ms(12), ms(24)] } as const
 
 export default scenario({
-  title: 'Votes and answers come terms too late, and twice, and nobody takes them for what they are not',
+  title:
+    'Votes and responses arrive duplicated and several terms late, and none is mistaken for a current one',
   nodes: {
     ...cluster(3, raft({ ...options, preVote: false })),
     ...cluster(2, raft(options), 'asks'),

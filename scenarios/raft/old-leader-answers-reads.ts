@@ -13,7 +13,7 @@ import {
 import { raft } from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
-const pace = { servers, thinkTime: [ms(100), ms(300)] } as const
+const clientOptions = { servers, thinkTime: [ms(100), ms(300)] } as const
 const workload = keyValueWorkload()
 const writing = {
   ...workload,
@@ -22,14 +22,14 @@ const writing = {
 const reading = { ...workload, next: () => ({ f: 'read', key: 'x' }) }
 
 export default scenario({
-  title: 'A leader that was cut off answers reads as if it still led, and tells what is no longer so',
+  title: 'A partitioned leader keeps serving reads, and returns stale values',
   nodes: {
     ...cluster(5, raft({ bug: 'reads-without-confirming', checkQuorum: false, preVote: false })),
-    writer: logClient({ ...pace, workload: writing, operations: 5 }),
-    reader: logClient({ ...pace, workload: reading, operations: 8 }),
+    writer: logClient({ ...clientOptions, workload: writing, operations: 5 }),
+    reader: logClient({ ...clientOptions, workload: reading, operations: 8 }),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // Only servers are cut from each other: the old leader still hears its clients.
+  // Only servers are partitioned from each other. Clients can still reach the old leader.
   faults: [partitions({ every: ms(500), lastFor: [ms(500), seconds(1)], shapes: ['minority'] })],
   until: seconds(2),
   violates: [linearizable(keyValueModel())],

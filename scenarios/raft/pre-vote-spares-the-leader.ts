@@ -18,10 +18,9 @@ const servers = ['n1', 'n2', 'n3'] as const
 const server = raft({ checkQuorum: false, electionTimeout: [ms(300), ms(400)] })
 
 export default scenario({
-  title:
-    'Pre-vote: a server that was cut off comes back without a higher term, and its leader goes on leading',
+  title: 'Pre-vote: a partitioned server rejoins without a higher term, and the leader stays in place',
   nodes: {
-    // n1 is elected first, as it waits least.
+    // n1 has the shortest timeout, so it is elected first.
     n1: raft({ checkQuorum: false, electionTimeout: [ms(100), ms(150)] }),
     n2: server,
     n3: server,
@@ -30,7 +29,7 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
     at(seconds(1), isolate('n3', { lasts: seconds(2) })),
-    // Then it is heard, and hears nobody.
+    // Then n3 can send but not receive.
     at(seconds(3), partitionOneWay(['n1', 'n2'], ['n3'], { lasts: seconds(1) })),
   ],
   healAt: seconds(5),

@@ -17,16 +17,16 @@ import { raft, raftInvariants } from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3'] as const
 const workload = keyValueWorkload({ keys: 1 })
-const pace = { servers, operations: 30, thinkTime: [0, ms(50)] } as const
+const clientOptions = { servers, operations: 30, thinkTime: [0, ms(50)] } as const
 
 export default scenario({
-  title: 'Reads that take no place in the log stay linearizable while leaders change',
+  title: 'Reads that bypass the log stay linearizable while leaders change',
   nodes: {
     ...cluster(3, raft({ checkQuorum: false })),
-    ...cluster(2, logClient({ ...pace, workload }), 'writer'),
+    ...cluster(2, logClient({ ...clientOptions, workload }), 'writer'),
     ...cluster(
       2,
-      logClient({ ...pace, workload: { ...workload, next: () => ({ f: 'read', key: 'k1' }) } }),
+      logClient({ ...clientOptions, workload: { ...workload, next: () => ({ f: 'read', key: 'k1' }) } }),
       'reader',
     ),
   },

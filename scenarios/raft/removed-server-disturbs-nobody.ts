@@ -22,9 +22,9 @@ const server = raft({ preVote: false, electionTimeout: [ms(300), ms(400)] })
 
 export default scenario({
   title:
-    'A server that was removed, and does not know it, asks for votes in vain: who hears the leader gives none',
+    'A server that does not know it was removed keeps campaigning, and servers that hear the leader ignore it',
   nodes: {
-    // n1 is elected first, as it waits least.
+    // n1 has the shortest timeout, so it is elected first.
     n1: raft({ preVote: false, electionTimeout: [ms(100), ms(150)] }),
     n2: server,
     n3: server,

@@ -21,10 +21,9 @@ const workload = keyValueWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) }
 
 export default scenario({
-  title:
-    'A leader that was replaced, and whose clock is slow, has nobody to confirm it, and answers no reads',
+  title: 'A deposed leader with a slow clock cannot confirm its leadership, and serves no reads',
   nodes: {
-    // The others miss it long before it would miss itself.
+    // The followers' election timeouts are much shorter than n1's.
     n1: raft({ checkQuorum: false, heartbeat: ms(10) }),
     n2: raft({ checkQuorum: false, electionTimeout: [ms(45), ms(70)] }),
     n3: raft({ checkQuorum: false, electionTimeout: [ms(45), ms(70)] }),
@@ -41,14 +40,14 @@ export default scenario({
     }),
     ...cluster(
       3,
-      // The second read comes while it stands still and others lead, with none shortly before.
+      // The second read arrives while n1 is paused and deposed, with no read shortly before it.
       logClient({ servers: ['n1'], workload: reading, operations: 5, thinkTime: [ms(580), ms(600)] }),
       'reader',
     ),
   },
   clocks: { n1: { drift: -percent(50) } },
   network: { latency: uniform(ms(1), ms(5)) },
-  // At first it stands still, and no command waits for it, so that it has asked for no confirmation in vain.
+  // n1 is paused with no command pending, so it has no unconfirmed heartbeat round when it resumes.
   faults: [
     at(ms(970), partitionOneWay(['writer'], ['n1'], { lasts: seconds(1) })),
     at(seconds(1), partition([['n1'], others], { lasts: seconds(1) })),

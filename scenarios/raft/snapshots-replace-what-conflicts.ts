@@ -18,9 +18,9 @@ const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
   title:
-    'A leader that was cut off has more in its log than the snapshot that it gets, and none of it is right',
+    "A partitioned leader's conflicting log extends past the snapshot that it receives, and is discarded",
   nodes: {
-    // Who notices nothing goes on taking commands.
+    // Without check-quorum, a partitioned leader keeps accepting commands.
     ...cluster(3, raft({ checkQuorum: false, snapshotThreshold: 4, snapshotChunk: 150 })),
     ...cluster(4, logClient({ servers, operations: 25, thinkTime: [0, ms(50)], timeout: ms(200) }), 'c'),
   },

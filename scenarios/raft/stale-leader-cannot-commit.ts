@@ -12,11 +12,11 @@ import {
   sometimes,
   uniform,
 } from 'lightcone'
-import { leaderIsElected, raft, raftInvariants, type RaftServer } from 'lightcone/raft'
+import { leaderIsElected, type RaftServer, raft, raftInvariants } from 'lightcone/raft'
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 const options = { checkQuorum: false } as const
-const patient = raft({ ...options, electionTimeout: [ms(300), ms(450)] })
+const slowToCampaign = raft({ ...options, electionTimeout: [ms(300), ms(450)] })
 
 const isStale = (leader: RaftServer, others: readonly RaftServer[]) =>
   leader.role.type === 'leader' &&
@@ -24,14 +24,14 @@ const isStale = (leader: RaftServer, others: readonly RaftServer[]) =>
   others.some(({ role, currentTerm }) => role.type === 'leader' && currentTerm > leader.currentTerm)
 
 export default scenario({
-  title: 'A leader on the small side of a partition goes on leading, and can commit nothing',
+  title: 'A leader on the minority side of a partition stays leader, but can commit nothing',
   nodes: {
-    // n1 is elected first, as it waits least.
+    // n1 has the shortest timeout, so it is elected first.
     n1: raft({ ...options, electionTimeout: [ms(100), ms(150)] }),
-    n2: patient,
-    n3: patient,
-    n4: patient,
-    n5: patient,
+    n2: slowToCampaign,
+    n3: slowToCampaign,
+    n4: slowToCampaign,
+    n5: slowToCampaign,
     ...cluster(3, logClient({ servers }), 'c'),
   },
   network: { latency: uniform(ms(1), ms(10)) },
@@ -54,7 +54,7 @@ export default scenario({
     everyOperationReturns({ within: seconds(4) }),
   ],
   reaches: [
-    sometimes('a replaced leader has entries that it cannot commit', patient, ([n1, ...others]) =>
+    sometimes('a replaced leader has entries that it cannot commit', slowToCampaign, ([n1, ...others]) =>
       isStale(n1!, others),
     ),
     sometimes('a conflicting entry is deleted'),

@@ -29,7 +29,7 @@ import {
 
 const workload = keyValueWorkload({ keys: 2 })
 
-/** Some links are much slower than an election timeout, and requests for votes come twice. */
+/** Some links are much slower than an election timeout, and vote requests are duplicated. */
 const slowLinks = (nodes: readonly string[]) => [
   degradations({
     nodes,
@@ -102,7 +102,7 @@ export default scenario(
     // Leases assume that clocks never jump, and hardly drift.
     const clockFaults = mode === 'lease' ? [] : (['clockJump', 'clockDrift'] as const)
     return {
-      title: 'Raft holds for any options, size and load that a seed draws, under chaos and late messages',
+      title: 'Raft is correct for random options, sizes and loads, under chaos and late messages',
       swarm: {
         size: [1, 2, 3, 3, 3, 3, 4, 5],
         mode: ['plain', 'check-quorum', 'lease', 'lease'],

@@ -14,8 +14,7 @@ const driver = 'driver'
 const accounts = { ann: 50, bob: 50, pia: 50, zoe: 50 }
 
 export default scenario({
-  title:
-    'A bank whose accounts lie in several ranges: two-phase commit keeps its money while they split and merge',
+  title: "Two-phase commit conserves a bank's money while the ranges of its accounts split and merge",
   nodes: {
     ...cluster(3, rangeStore({ driver, splits: ['n'] }), 's'),
     driver: placementDriver({ stores, draws: 8 }),

@@ -26,8 +26,7 @@ const driver = 'driver'
 const workload = keyValueWorkload({ keys: 6 })
 
 export default scenario({
-  title:
-    'Two ranges merge while a store is cut off: it hears of both halves late, and ends with the one range',
+  title: 'Two ranges merge while a store is partitioned: it catches up later and ends with the merged range',
   nodes: {
     ...cluster(3, rangeStore({ driver, splits: ['k4'], snapshotThreshold: 10 }), 's'),
     driver: placementDriver({ stores, steps: [{ at: seconds(1), type: 'merge', key: 'k4', into: 'k1' }] }),

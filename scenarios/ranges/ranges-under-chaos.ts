@@ -26,7 +26,7 @@ const driver = 'driver'
 const workload = keyValueWorkload({ keys: 6 })
 
 export default scenario({
-  title: 'Ranges split, merge and move at random, while clients write and everything fails: no key is lost',
+  title: 'Ranges split, merge and move at random under writes and chaos, and no key is lost',
   nodes: {
     ...cluster(4, rangeStore({ driver }), 's'),
     driver: placementDriver({ stores, draws: 10 }),

@@ -13,14 +13,15 @@ import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const instances = ['r1', 'r2', 'r3', 'r4', 'r5']
 const worker = lockWorker(redlock)
-const plan = { service: { instances, ttl: seconds(1) }, store: 'store', turns: 1 }
+const workerOptions = { service: { instances, ttl: seconds(1) }, store: 'store', turns: 1 }
 
 export default scenario({
-  title: 'A worker that stood still does not know that its lock is over, and no token tells the store',
+  title:
+    'A paused worker does not know that its lock has expired, and the store has no fencing token to check',
   nodes: {
     ...cluster(5, redlockInstance({ longestTtl: seconds(1) }), 'r'),
-    early: worker({ ...plan, thinkTime: [0, 0], writes: 100 }),
-    late: worker({ ...plan, thinkTime: [seconds(1), ms(1_050)] }),
+    early: worker({ ...workerOptions, thinkTime: [0, 0], writes: 100 }),
+    late: worker({ ...workerOptions, thinkTime: [seconds(1), ms(1_050)] }),
     store: guardedStore(),
   },
   faults: [at(ms(500), pause('early', { lasts: seconds(2) }))],

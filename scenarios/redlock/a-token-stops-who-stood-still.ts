@@ -14,14 +14,14 @@ import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const instances = ['r1']
 const worker = lockWorker(redlock)
-const plan = { service: { instances, ttl: seconds(1) }, store: 'store', turns: 1 }
+const workerOptions = { service: { instances, ttl: seconds(1) }, store: 'store', turns: 1 }
 
 export default scenario({
-  title: 'One server can number its grants, and the store refuses who had the lock before another',
+  title: 'A single instance provides fencing tokens, so the store rejects a former lock holder',
   nodes: {
     ...cluster(1, redlockInstance({ longestTtl: seconds(1) }), 'r'),
-    early: worker({ ...plan, thinkTime: [0, 0], writes: 100 }),
-    late: worker({ ...plan, thinkTime: [seconds(1), ms(1_050)] }),
+    early: worker({ ...workerOptions, thinkTime: [0, 0], writes: 100 }),
+    late: worker({ ...workerOptions, thinkTime: [seconds(1), ms(1_050)] }),
     store: guardedStore(),
   },
   faults: [at(ms(500), pause('early', { lasts: seconds(2) }))],

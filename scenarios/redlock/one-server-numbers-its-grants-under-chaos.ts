@@ -15,7 +15,7 @@ const worker = lockWorker(redlock)
 const service = { instances: ['r1'], ttl: seconds(1) }
 
 export default scenario({
-  title: 'Workers take turns by the numbered keys of one server, whatever fails',
+  title: 'Workers with fencing tokens from a single instance get exclusive access under chaos',
   nodes: {
     r1: redlockInstance({ longestTtl: seconds(1) }),
     ...cluster(3, worker({ service, store: 'store' }), 'worker'),

@@ -17,13 +17,13 @@ const instances = ['r1', 'r2', 'r3', 'r4', 'r5']
 const worker = lockWorker(redlock)
 
 export default scenario({
-  title: 'Workers take turns by keys in five servers, as long as they never stand still',
+  title: 'Workers take turns with a lock on five instances, provided that they never pause',
   nodes: {
     ...cluster(5, redlockInstance({ longestTtl: seconds(1) }), 'r'),
     ...cluster(3, worker({ service: { instances, ttl: seconds(1) }, store: 'store' }), 'worker'),
     store: guardedStore(),
   },
-  // What is pausing, or is slow, outlives its lease: see a-pause-outlives-the-lease.
+  // No pauses or slowdowns, which would outlast a lease: see a-pause-outlives-the-lease.
   faults: [
     crashes({ nodes: instances, every: seconds(1), downFor: [ms(10), seconds(1)] }),
     partitions({ every: seconds(1), lastFor: [ms(100), seconds(1)] }),

@@ -30,9 +30,9 @@ const protocols: Readonly<Record<string, Readonly<Record<string, NodeSpec>>>> = 
   'primary-backup': { ...cluster(5, primaryBackup({ master })), master: primaryBackupMaster({ servers }) },
 }
 
-// The protocol is decided here, and nowhere else.
+// Only this parameter depends on the protocol.
 export default scenario({ protocol: 'raft' }, ({ protocol }) => ({
-  title: 'Five servers crash one after the other, and clients see one copy of the data, by whatever protocol',
+  title: 'Five servers crash one at a time, and every replication protocol stays linearizable',
   nodes: { ...protocols[protocol], ...cluster(3, logClient({ servers }), 'c') },
   network: { latency: uniform(ms(1), ms(10)), loss: percent(1), duplication: percent(1) },
   faults: [crashes({ nodes: servers, every: ms(1_200), downFor: [ms(10), ms(500)], atMost: 1 })],

@@ -14,8 +14,7 @@ const jobs = Array.from(
 
 // lightcone sweep scheduling/a-little-patience-for-locality --vary waitMs=0,250,1000,3000
 export default scenario({ waitMs: 1_000 }, ({ waitMs }) => ({
-  title:
-    'Jobs that let others go first for a second run nearly all their tasks beside their data, and end sooner',
+  title: 'With a one-second locality wait, nearly all tasks run node-local and jobs finish sooner',
   nodes: {
     master: resourceManager({ localityWait: ms(waitMs), measured: true, jobs }),
     ...cluster(12, nodeManager()),

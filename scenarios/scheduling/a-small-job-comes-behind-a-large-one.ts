@@ -10,7 +10,7 @@ import {
 // lightcone sweep scheduling/a-small-job-comes-behind-a-large-one --vary policy=fifo,fair
 export default scenario({ policy: 'fair' }, ({ policy }) => ({
   title:
-    'A small job gets the next free workers from a fair scheduler, where FIFO has it wait for all of a large one',
+    'A fair scheduler gives a small job the next free workers, whereas FIFO makes it wait for a large one',
   nodes: {
     master: resourceManager({
       policy: policy as SchedulingPolicy,

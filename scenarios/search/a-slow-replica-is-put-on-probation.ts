@@ -7,7 +7,7 @@ const { nodes, topKOfOneIndex } = searchCluster(
 )
 
 export default scenario({
-  title: 'A slow replica gets only copies of queries, until it answers them quickly again',
+  title: 'A slow replica gets only shadow queries until it is fast again',
   nodes,
   network: { latency: constant(us(100)) },
   faults: [at(ms(100), slow('s1r1', 20, { lasts: ms(500) }))],

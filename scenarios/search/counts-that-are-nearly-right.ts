@@ -7,7 +7,8 @@ const { nodes, countsWithinTheirError, countsAreExact } = searchCluster(
 )
 
 export default scenario({
-  title: 'Each shard tells of its three largest categories, and the sums are too low, within a known error',
+  title:
+    'Each shard reports only its three largest categories, so the sums are too low, within a known error',
   nodes,
   until: ms(200),
   holds: [countsWithinTheirError],

@@ -25,7 +25,7 @@ export default scenario({ hedging: 'on' }, ({ hedging }) => {
     { users: searchUsers({ arrivals: evenly(8) }) },
   )
   return {
-    title: 'A second request for the slowest twentieth takes the tail away',
+    title: 'Hedging the slowest 5% of requests removes the latency tail',
     nodes,
     network: { latency: constant(us(100)) },
     until: seconds(8),

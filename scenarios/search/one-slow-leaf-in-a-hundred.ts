@@ -1,7 +1,8 @@
 import { bimodal, constant, evenly, mean, ms, percent, scenario, seconds, us } from 'lightcone'
 import { sampleDocuments, searchCluster, searchUsers } from 'lightcone/search'
 
-// 1 − 0.99¹⁰⁰ = 63.4 %. `sweep search/one-slow-leaf-in-a-hundred --vary shards=1,10,100` shows how it comes to that.
+// 1 − 0.99¹⁰⁰ = 63.4%. `sweep search/one-slow-leaf-in-a-hundred --vary shards=1,10,100` shows the
+// effect of fan-out.
 export default scenario({ shards: 100 }, ({ shards }) => {
   const { nodes, topKOfOneIndex } = searchCluster(
     {

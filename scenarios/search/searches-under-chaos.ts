@@ -24,7 +24,7 @@ const { nodes, topKOfOneIndex, countsWithinTheirError, hedgesWithinBudget } = se
 )
 
 export default scenario({
-  title: 'Results are right for the shards that they claim, whatever fails',
+  title: 'Results are correct for the shards that they cover, whatever fails',
   nodes,
   faults: [chaos({ every: ms(100), lastFor: [ms(50), ms(600)] })],
   healAt: ms(1_500),

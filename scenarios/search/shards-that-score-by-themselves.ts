@@ -7,7 +7,7 @@ const { nodes, topKOfOneIndex } = searchCluster(
 )
 
 export default scenario({
-  title: 'Each shard judges by its own documents how rare a word is, and the ranking changes',
+  title: 'Shards that score with local document frequencies change the ranking',
   nodes,
   until: ms(200),
   violates: [topKOfOneIndex],

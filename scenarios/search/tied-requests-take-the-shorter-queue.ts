@@ -14,7 +14,7 @@ export default scenario({ requests: 'tied' }, ({ requests }) => {
     { users: searchUsers({ arrivals: poisson(140) }) },
   )
   return {
-    title: 'A query waits at two replicas, and the first to begin it tells the other',
+    title: 'A query is queued at two replicas, and the first to start it cancels the other',
     nodes,
     network: { latency: constant(us(100)) },
     until: ms(500),

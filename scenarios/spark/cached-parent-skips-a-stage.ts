@@ -6,11 +6,11 @@ import {
   sparkCluster,
   sparkSafety,
 } from 'lightcone/spark'
-import { numbersBelow } from '../big-data/sample-data.ts'
+import { range } from '../big-data/sample-data.ts'
 
-// The job of figure 5 in the paper on RDDs.
+// The job in Figure 5 of the RDD paper.
 function* program(sc: SparkContext) {
-  const pairs = () => sc.parallelize(numbersBelow(6), 2).map((number) => [number % 3, number])
+  const pairs = () => sc.parallelize(range(6), 2).map((number) => [number % 3, number])
   const grouped = pairs().groupByKey(3).cache()
   yield* grouped.count()
   return yield* grouped.join(pairs().union(pairs())).count()

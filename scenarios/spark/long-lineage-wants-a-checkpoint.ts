@@ -1,11 +1,11 @@
 import { at, crash, ms, scenario, seconds, sometimes } from 'lightcone'
 import { everyApplicationSucceeds, type SparkContext, sparkCluster, sparkSafety } from 'lightcone/spark'
-import { numbersBelow } from '../big-data/sample-data.ts'
+import { range } from '../big-data/sample-data.ts'
 
 // lightcone sweep spark/long-lineage-wants-a-checkpoint --vary checkpoint=on,off --measure "job time"
 export default scenario({ checkpoint: 'on' }, ({ checkpoint }) => {
   function* program(sc: SparkContext) {
-    let state = sc.parallelize(numbersBelow(4), 4)
+    let state = sc.parallelize(range(4), 4)
     for (let round = 1; round <= 8; round++) {
       const next = state
         .map((value) => 3 * value + 1)

@@ -1,13 +1,16 @@
 import { ms, seconds, wipe } from 'lightcone'
 import { type SparkBug, type SparkContext, type SparkDriver, sparkCluster } from 'lightcone/spark'
-import { linesOfText } from '../big-data/sample-data.ts'
+import { generateLines } from '../big-data/sample-data.ts'
 
-/** A word count is used twice. In between w1 loses its disk, with a quarter of the map output, and the driver cannot know. */
+/**
+ * A word count is used twice. In between, w1 loses its disk and a quarter of the map output,
+ * unnoticed by the driver.
+ */
 export function lostShuffleFiles(planted: { bug?: SparkBug } = {}) {
   function* program(sc: SparkContext) {
     const seen = sc.accumulator()
     const counts = sc
-      .parallelize(linesOfText(16), 16)
+      .parallelize(generateLines(16), 16)
       .flatMap((line) => {
         seen.add(1)
         return line.trim().split(' ')

@@ -11,7 +11,7 @@ const links: [number, number[]][] = [
 ]
 
 /** The fixed point of r₁ = 0.15 + 0.85 (r₂ + 0.15) and r₂ = 0.15 + 0.85 r₁. */
-const known = new Map([
+const expectedRanks = new Map([
   [1, 1.459459],
   [2, 1.390541],
   [4, 0.15],
@@ -39,7 +39,7 @@ export default scenario({
     ...sparkSafety(spark),
     everyApplicationSucceeds,
     resultAtEnd<[number, number][]>('the ranks are near the fixed point', (ranks) =>
-      [...known].every(([page, rank]) => Math.abs(new Map(ranks).get(page)! - rank) < 0.001),
+      [...expectedRanks].every(([page, rank]) => Math.abs(new Map(ranks).get(page)! - rank) < 0.001),
     ),
   ],
   reaches: [sometimes('a stage runs again')],

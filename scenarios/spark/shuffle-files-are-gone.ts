@@ -5,7 +5,7 @@ import { lostShuffleFiles } from './lost-shuffle-files.ts'
 const { spark, world } = lostShuffleFiles()
 
 export default scenario({
-  title: 'A fetch fails, and of the stage before it the four maps run again whose files are gone',
+  title: 'A fetch fails, and only the four maps whose files are lost run again',
   ...world,
   holds: [
     ...sparkSafety(spark),

@@ -1,6 +1,6 @@
 import { at, ms, scenario, seconds, slow, sometimes } from 'lightcone'
 import { everyApplicationSucceeds, sparkCluster, sparkSafety } from 'lightcone/spark'
-import { numbersBelow } from '../big-data/sample-data.ts'
+import { range } from '../big-data/sample-data.ts'
 
 const spark = sparkCluster({
   speculation: true,
@@ -9,7 +9,7 @@ const spark = sparkCluster({
       name: 'sum',
       program: (sc) =>
         sc
-          .parallelize(numbersBelow(8))
+          .parallelize(range(8))
           .costing(seconds(1))
           .reduce((a, b) => a + b),
     },

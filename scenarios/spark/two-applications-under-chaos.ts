@@ -1,6 +1,6 @@
 import { chaos, ms, scenario, seconds, sometimes } from 'lightcone'
 import { everyApplicationSucceeds, type SparkContext, sparkCluster, sparkSafety } from 'lightcone/spark'
-import { linesOfText, numbersBelow } from '../big-data/sample-data.ts'
+import { generateLines, range } from '../big-data/sample-data.ts'
 
 function* words(sc: SparkContext) {
   const lines = sc.accumulator()
@@ -21,8 +21,8 @@ function* words(sc: SparkContext) {
 }
 
 function* numbers(sc: SparkContext) {
-  const distinct = sc.parallelize(numbersBelow(9), 3).repartition(3).cache().distinct()
-  // A job fails that has delivered a part of one deal when it needs another.
+  const distinct = sc.parallelize(range(9), 3).repartition(3).cache().distinct()
+  // A job fails if it has delivered partial results and its repartition must re-run, so retry.
   for (;;)
     try {
       return yield* distinct.collect()
@@ -32,7 +32,7 @@ function* numbers(sc: SparkContext) {
 }
 
 const spark = sparkCluster({
-  files: { '/text': linesOfText(6) },
+  files: { '/text': generateLines(6) },
   hdfs: { blockSize: 40, packetSize: 40 },
   parallelism: 2,
   cacheSize: 80,
@@ -49,8 +49,7 @@ const spark = sparkCluster({
 })
 
 export default scenario({
-  title:
-    'Two programs cache, shuffle, join and checkpoint while everything fails, HDFS too, and get what one machine gets',
+  title: 'Two programs cache, shuffle, join and checkpoint under chaos, HDFS included, and match a local run',
   nodes: spark.nodes,
   machines: spark.machines,
   faults: [chaos({ every: ms(700), lastFor: [ms(10), seconds(4)] })],

@@ -1,7 +1,7 @@
 import { always, at, crash, defineNode, ms, scenario, writeBack } from 'lightcone'
 
 interface Ledger {
-  /** How many entries the log has, and how many the other file says that it has. */
+  /** The number of entries in the log. `counted` is the number that the count file records. */
   entries: number
   counted: number
 }
@@ -16,7 +16,8 @@ const ledger = defineNode<Ledger, never, Record<never, never>, 'enter'>('ledger'
   timeout: {
     enter(state, ctx) {
       ctx.disk.append('log', Uint8Array.of(1))
-      // The mistake: the log may still be on its way to the disk when this is there. An fsync of it has to end first.
+      // The bug: this write may reach the disk before the log append. The log must be fsynced
+      // first.
       ctx.disk.write('count', 0, Uint8Array.of(state.counted + 1))
       state.entries++
       state.counted++
@@ -26,7 +27,7 @@ const ledger = defineNode<Ledger, never, Record<never, never>, 'enter'>('ledger'
 })
 
 export default scenario({
-  title: 'A crash finds the second of two files on the disk, and not the first',
+  title: 'After a crash, the second of two file writes is on disk and the first is not',
   nodes: { n1: ledger() },
   faults: [at(ms(64), writeBack('n1', 'count')), at(ms(65), crash('n1', { lasts: ms(10) }))],
   until: ms(100),

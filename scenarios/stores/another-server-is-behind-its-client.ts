@@ -14,7 +14,7 @@ type Message =
   | { type: 'commit' | 'answer'; zxid: number; value: string | null }
   | { type: 'read'; seen: number }
 
-/** s1 puts writes in order and tells the others, each of which answers reads by itself. */
+/** s1 orders the writes and broadcasts them. Every server serves reads locally. */
 const server = defineNode<{ zxid: number; value: string | null }, Message>('server', {
   initial: () => ({ zxid: 0, value: null }),
   on: {
@@ -26,7 +26,8 @@ const server = defineNode<{ zxid: number; value: string | null }, Message>('serv
     commit(state, { zxid, value }) {
       if (zxid > state.zxid) Object.assign(state, { zxid, value })
     },
-    // It answers clients that have seen more than it has; `if (state.zxid >= seen)`, as ZooKeeper asks when they connect, mends it.
+    // The bug: it serves clients that have seen a later zxid. `if (state.zxid >= seen)`, which
+    // ZooKeeper checks on connect, fixes it.
     read: (state, _message, ctx) => ctx.reply({ type: 'answer', ...state }),
   },
 })
@@ -49,7 +50,7 @@ const client = defineProgram<Record<never, never>, Message>('client', {
 })
 
 export default scenario({
-  title: 'A client that asks another server does not find what it has written',
+  title: 'A client that switches to another server does not see its own write',
   nodes: { ...cluster(3, server(), 's'), ...cluster(2, client(), 'c') },
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(1),

@@ -25,9 +25,9 @@ const store = defineNode<{ value: number }, Message>('store', {
 })
 
 /**
- * It reads the counter, adds one and writes it back, with a lock around that, as every textbook on threads has it. But the lock is
- * a variable of this process, which keeps out its own threads and nobody else: another process reads the same value meanwhile, and
- * one of the two additions is lost. A lock has to be where all can see it; or the store adds by itself.
+ * Increments the counter with a read and a write under a lock. The lock is a local variable, so it
+ * excludes only this process's threads: another process can read the same value, and one increment
+ * is lost. The fix is a shared lock, or an atomic increment in the store.
  */
 const adder = defineProgram<{ isLocked: boolean }, Message>('adder', {
   client: true,
@@ -49,7 +49,7 @@ const adder = defineProgram<{ isLocked: boolean }, Message>('adder', {
 })
 
 export default scenario({
-  title: 'Two processes count under a lock each has for itself, and additions are lost',
+  title: 'Two processes increment a counter under process-local locks, and increments are lost',
   nodes: { store: store(), ...cluster(2, adder(), 'adder') },
   until: seconds(1),
   violates: [linearizable(counterModel())],

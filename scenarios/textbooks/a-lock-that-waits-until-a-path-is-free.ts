@@ -23,18 +23,18 @@ type Ctx = Context<LockRequest | LockAnswer>
 const path = '/lock'
 
 /**
- * Whoever wants the lock waits until there is no znode `/lock`, and then creates it. Between the look and the creation somebody
- * else can do the same: all who waited see that it is free, and all create it. That ZooKeeper refuses all but one does not help,
- * as nobody looks at the answer. Looking at it, and waiting anew after a refusal, is a correct lock.
+ * Waits until the znode `/lock` does not exist, and then creates it. This is a check-then-act race:
+ * all waiters see that it is free, and all try to create it. ZooKeeper rejects all but one, but the
+ * result is ignored. The fix is to check the result and wait again after a rejection.
  */
 const session = part('session', zookeeperClient, {
   options: () => ({ ensemble: ['n1', 'n2', 'n3'] }),
-  answered(state: Lock, answer: ZookeeperAnswer, ctx: Ctx) {
+  answered(state: Lock, response: ZookeeperAnswer, ctx: Ctx) {
     if (state.caller === null) return
-    if (answer.type === 'changed') session.ask(state, ctx, { type: 'exists', path, watch: true })
-    else if (answer.request.type === 'create')
+    if (response.type === 'changed') session.ask(state, ctx, { type: 'exists', path, watch: true })
+    else if (response.request.type === 'create')
       ctx.replyTo(state.caller, { type: 'locked', name: 'store', token: null })
-    else if (answer.type === 'done' && answer.request.type === 'exists' && answer.value === null)
+    else if (response.type === 'done' && response.request.type === 'exists' && response.value === null)
       session.ask(state, ctx, { type: 'create', path, data: ctx.self, ephemeral: true })
   },
 })
@@ -58,7 +58,7 @@ const pathLock = defineNode<Lock, LockRequest | LockAnswer>('path-lock', {
 const worker = lockWorker(pathLock)
 
 export default scenario({
-  title: 'Two who wait until a path is free both create it, and both have the lock',
+  title: 'Two workers wait until a path is free, both try to create it, and both take the lock',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(200) })),
     ...cluster(3, worker({ service: {}, store: 'store', turns: 2 }), 'worker'),

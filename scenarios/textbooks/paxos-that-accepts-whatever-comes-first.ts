@@ -4,16 +4,16 @@ type Message = { readonly type: 'propose' | 'accepted'; readonly value: string }
 
 interface Server {
   accepted: string | null
-  /** Who has accepted what this server proposed. */
+  /** The servers that have accepted this server's proposal. */
   votes: string[]
   chosen: string | null
 }
 
 /**
- * Each server proposes a value, accepts the first that comes, and a value that a majority has accepted is chosen. Two values can't
- * both be chosen, as nobody accepts two. But three servers may each accept another value, and then none ever will be: whoever
- * has accepted one is not free for a second try. Paxos lets acceptors change their minds, and needs its ballots and its first phase so
- * that this never undoes a choice.
+ * Each server proposes a value and accepts the first one that it receives; a value accepted by a
+ * majority is chosen. This is safe, because no server accepts twice. But if three servers accept
+ * three different values, none is ever chosen. Paxos lets acceptors accept again, and needs ballots
+ * and phase 1 so that this never undoes a choice.
  */
 const server = defineNode<Server, Message>('server', {
   initial: () => ({ accepted: null, votes: [], chosen: null }),

@@ -10,10 +10,12 @@ const { nonBlocking } = threePhaseCommitProperties
 const site = threePhaseCommit({ bound: ms(30), sendingTime: ms(3) })
 const everyone = { alice: null, bob: null, carol: null }
 
-// What the protocol assumes holds: sites only crash, and come back with what they have logged; every message takes less
-// than the bound, with the wait until it is sent; none is lost, the network never parts; and one site never fails.
+// The protocol's assumptions hold: sites only crash and recover their logs; every message,
+// including its time in the outbox, takes less than the bound; there is no loss or partition; and
+// one site never fails.
 export default scenario({
-  title: 'Sites crash and recover at any time, all but one: whoever is up decides soon, and all alike',
+  title:
+    'All sites but one crash and recover at any time, and every running site soon reaches the same decision',
   nodes: {
     coordinator: site,
     alice: site,

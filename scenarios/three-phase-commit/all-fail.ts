@@ -10,10 +10,9 @@ const { allDecideAfterRepair } = threePhaseCommitProperties
 const site = threePhaseCommit({ bound: ms(30), sendingTime: ms(3) })
 const everyone = { alice: null, bob: null, carol: null }
 
-// The assumptions hold but for one: there may be nobody who has not failed. Then some wait, and nobody errs.
+// The assumptions hold, except that all sites may fail. Some then block, but agreement holds.
 export default scenario({
-  title:
-    'Sites crash and recover at any time, all of them: all decide alike, if only when the last to fail are back',
+  title: 'All sites crash and recover at any time, and they agree once the last to fail have recovered',
   nodes: {
     coordinator: site,
     alice: site,

@@ -21,9 +21,10 @@ const { moneyConserved, allDecideAfterRepair } = threePhaseCommitProperties
 const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
 const timing = { bound: ms(20), sendingTime: us(100) }
 
-// No message takes as long as the bound, with the wait until it is sent; none is lost, the network never parts.
+// Every message, including its time in the outbox, takes less than the bound. There is no loss or
+// partition.
 export default scenario({
-  title: 'Banks that coordinate for each other move money while they crash, and none is made or lost',
+  title: 'Banks transfer money among themselves while they crash, and the total is conserved',
   nodes: {
     north: threePhaseCommit({ resource: ledger({ n1: 50, n2: 50 }), ...timing }),
     south: threePhaseCommit({ resource: ledger({ s1: 50, s2: 50 }), ...timing }),

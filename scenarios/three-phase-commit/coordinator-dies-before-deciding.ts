@@ -8,8 +8,8 @@ import {
 
 const { nonBlocking } = threePhaseCommitProperties
 
-// Two-phase commit blocks here. In some seeds some have the pre-commit, and these make the others commit; in others
-// nobody has, so nobody can have committed, and they abort.
+// Two-phase commit blocks here. If some site has the pre-commit, all commit. If none has, no site
+// can have committed, and all abort.
 export default scenario({
   title: 'Three-phase commit does not block when the coordinator dies before deciding: the others decide',
   nodes: {

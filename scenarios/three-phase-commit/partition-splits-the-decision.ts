@@ -3,11 +3,12 @@ import { isCommittable, threePhaseCommit, threePhaseCommitProperties } from 'lig
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePhaseCommitProperties
 
-// T5: no bug. The protocol takes who is silent to have failed; here they are only on the other side. The coordinator's
-// side knows that all voted yes and commits, the other side knows of nobody who does and aborts.
+// T5, not a bug: the protocol assumes that a silent site has failed, but here it is only
+// partitioned. The coordinator's side has the pre-commit and commits; the other side does not, and
+// aborts.
 export default scenario({
   title:
-    'A partition after some have the pre-commit splits the decision: three-phase commit assumes that there is none',
+    'A partition during pre-commit splits the decision, because three-phase commit assumes no partitions',
   nodes: {
     coordinator: threePhaseCommit({ participants: ['alice', 'bob', 'carol'], sendingTime: ms(1) }),
     alice: threePhaseCommit({ vote: 'yes' }),

@@ -3,7 +3,7 @@ import { isUncertainSite, threePhaseCommit, threePhaseCommitProperties } from 'l
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePhaseCommitProperties
 
-// No bug either: a promise about time is broken, and no message is lost.
+// Not a bug: no message is lost, but the timing assumption is violated.
 export default scenario({
   title: 'A pre-commit that takes longer than the bound splits the decision just as a partition does',
   nodes: {

@@ -8,10 +8,11 @@ import {
 
 const { allDecideAfterRepair, nonBlocking } = threePhaseCommitProperties
 
-// The coordinator fails as soon as alice has the pre-commit, and then bob. When these two are back they do not know
-// whether alice, who failed after them, has committed; and only she can tell.
+// The coordinator fails as soon as alice has the pre-commit, and then bob. When they recover, they
+// must wait for alice, who failed last and may have committed.
 export default scenario({
-  title: 'When all have failed, those who recover wait for the last to fail, who alone knows how far it went',
+  title:
+    'After a total failure, recovered sites wait for the last site to fail, which alone knows the outcome',
   nodes: {
     coordinator: threePhaseCommit({ participants: ['alice', 'bob'], sendingTime: ms(1) }),
     alice: threePhaseCommit({ vote: 'yes' }),

@@ -6,7 +6,7 @@ import {
 } from 'lightcone/transaction-commit'
 
 export default scenario({
-  title: 'Two-phase commit: nobody aborts where another commits, whenever anyone loses patience',
+  title: 'Two-phase commit: no resource manager aborts while another commits, whenever the timeouts fire',
   nodes: {
     ...cluster(3, resourceManager({ transactionManager: 'tm', prepareAfter: [ms(10), ms(100)] }), 'rm'),
     tm: transactionManager({ resourceManagers: ['rm1', 'rm2', 'rm3'] }),

@@ -20,5 +20,5 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(5),
   holds: [...twoPhaseCommitInvariants, commitIfAllVotedYes, allDecideAfterRepair(), nonBlocking(ms(30))],
-  reaches: [sometimes('all commit', participant, (all) => all.every((one) => hasDecided(one, 'commit')))],
+  reaches: [sometimes('all commit', participant, (all) => all.every((state) => hasDecided(state, 'commit')))],
 })

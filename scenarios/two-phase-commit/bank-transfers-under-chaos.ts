@@ -22,8 +22,7 @@ const { moneyConserved, allDecideAfterRepair, commitsAreForgotten } = twoPhaseCo
 const workload = transferTransactions({ north: ['n1', 'n2'], south: ['s1', 's2'], west: ['w1', 'w2'] })
 
 export default scenario({
-  title:
-    'Banks that lock what they promise move money among each other under chaos, and none is made or lost',
+  title: 'Banks transfer money with two-phase commit under chaos, and the total is conserved',
   nodes: {
     ...cluster(2, coordinator(), 'c'),
     north: participant({ resource: ledger({ n1: 50, n2: 50 }) }),

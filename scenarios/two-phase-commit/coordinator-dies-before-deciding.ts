@@ -9,7 +9,7 @@ import {
 
 const { nonBlocking } = twoPhaseCommitProperties
 
-// T4: no bug. Whoever decided alone here could be wrong; so nobody does.
+// T4, not a bug: a unilateral decision could be wrong here, so the participants block.
 export default scenario({
   title: 'Two-phase commit blocks when the coordinator dies before deciding, and stays safe',
   nodes: {
@@ -18,7 +18,8 @@ export default scenario({
     bob: participant({ vote: 'yes' }),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // In some seeds it has decided just before it dies: then its decision reaches somebody, and so everybody.
+  // In some seeds the coordinator decides just before it crashes, and the decision spreads to all
+  // participants.
   faults: [
     {
       when: ({ alice, bob }) => isUncertain(alice) && isUncertain(bob),

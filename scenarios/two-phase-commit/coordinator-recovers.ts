@@ -10,7 +10,8 @@ import {
 const { allDecideAfterRepair } = twoPhaseCommitProperties
 
 export default scenario({
-  title: 'The blocked finish as soon as the coordinator is back, whether it had logged a decision or not',
+  title:
+    'Blocked participants decide as soon as the coordinator recovers, whether or not it had logged a decision',
   nodes: {
     coordinator: coordinator({ participants: ['alice', 'bob'] }),
     alice: participant({ vote: 'yes' }),

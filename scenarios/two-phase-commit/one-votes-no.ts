@@ -4,7 +4,7 @@ import { coordinator, hasDecided, participant, twoPhaseCommitProperties } from '
 const { agreement, noReversal, allDecideAfterRepair, nonBlocking } = twoPhaseCommitProperties
 
 export default scenario({
-  title: 'A single no makes everyone abort, also those who voted yes',
+  title: 'A single no vote makes all participants abort, including those that voted yes',
   nodes: {
     coordinator: coordinator({ participants: ['alice', 'bob', 'carol'] }),
     alice: participant({ vote: 'yes' }),
@@ -14,5 +14,5 @@ export default scenario({
   network: { latency: uniform(ms(1), ms(10)) },
   until: seconds(5),
   holds: [agreement, noReversal, allDecideAfterRepair(), nonBlocking(ms(30))],
-  reaches: [sometimes('all abort', participant, (all) => all.every((one) => hasDecided(one, 'abort')))],
+  reaches: [sometimes('all abort', participant, (all) => all.every((state) => hasDecided(state, 'abort')))],
 })

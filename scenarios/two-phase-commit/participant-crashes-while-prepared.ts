@@ -10,7 +10,7 @@ import {
 const { allDecideAfterRepair, nonBlocking } = twoPhaseCommitProperties
 
 export default scenario({
-  title: 'A participant that crashes after its yes finds the vote in its log, and asks how it ended',
+  title: 'A participant that crashes after voting yes finds the vote in its log, and requests the decision',
   nodes: {
     coordinator: coordinator({ participants: ['alice', 'bob'] }),
     alice: participant({ vote: 'yes' }),

@@ -22,6 +22,10 @@ export default scenario({
   holds: [agreement, noReversal, allDecideAfterRepair()],
   reaches: [
     sometimes('the coordinator presumes abort'),
-    sometimes('a coordinator logs nothing', coordinator, ([one]) => one?.lives === 2 && one.log.length === 0),
+    sometimes(
+      'a coordinator logs nothing',
+      coordinator,
+      ([state]) => state?.lives === 2 && state.log.length === 0,
+    ),
   ],
 })

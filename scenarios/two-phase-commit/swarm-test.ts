@@ -30,13 +30,13 @@ const defaults = {
   bug: '',
 }
 
-const names = (count: number, prefix: string) =>
+const createIds = (count: number, prefix: string) =>
   Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`)
 
 export default scenario(defaults, (parameters) => {
   const bug = parameters.bug === '' ? {} : { bug: parameters.bug as TwoPhaseCommitBug }
-  const coordinators = names(parameters.coordinators, 'c')
-  const sites = names(parameters.participants, 'p')
+  const coordinators = createIds(parameters.coordinators, 'c')
+  const sites = createIds(parameters.participants, 'p')
   const workload = listAppendTransactions(sites, parameters.keys)
   const site = participant({
     resource: transactionalRegisters(),

@@ -21,7 +21,7 @@ const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
   title:
-    'The primary has answered, and crashes before a backup knows: the next view finds the operation in its logs (§4.2)',
+    'The primary responds and crashes before any backup knows of the commit, and the next view keeps the operation (§4.2)',
   nodes: {
     ...cluster(3, viewstampedReplication()),
     ...cluster(3, logClient({ servers, reads: 'command', timeout: ms(100) }), 'c'),

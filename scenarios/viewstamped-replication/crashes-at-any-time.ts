@@ -13,7 +13,7 @@ import { viewstampedInvariants, viewstampedReplication } from 'lightcone/viewsta
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'When most have lost their memories it stops for good, rather than forget what it has answered',
+  title: 'If a majority loses its state, the system stops rather than lose acknowledged operations',
   nodes: {
     ...cluster(3, viewstampedReplication({ checkpointEvery: 10 })),
     ...cluster(3, logClient({ servers, operations: 15 }), 'c'),

@@ -23,15 +23,15 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
 export default scenario({
-  title:
-    'Replicas without disks under chaos: as long as most are never gone at once, clients see one copy of the data',
+  title: 'Diskless replicas stay linearizable under chaos, as long as a majority is never down at once',
   nodes: {
     ...cluster(5, viewstampedReplication({ checkpointEvery: 15 })),
     ...cluster(2, logClient({ servers, operations: 15 }), 'querying'),
     commanding: logClient({ servers, operations: 15, reads: 'command' }),
   },
   network: { latency: uniform(ms(1), ms(10)), loss: percent(1), duplication: percent(1) },
-  // A replica that has restarted counts as gone until it has recovered: so one crashes at a time, and seldom.
+  // A restarted replica counts as down until it has recovered, so crashes are rare and one at a
+  // time.
   faults: [
     together(
       [

@@ -1,9 +1,11 @@
 import { defineNode, eventually, gigabits, megabytes, ms, scenario } from 'lightcone'
 
-/** A sixty-fourth of a block of 64 MB, and to whom it is to go on from its receiver. */
+/**
+ * One 1 MB packet of a 64 MB block. `path` lists the nodes that it still has to be forwarded to.
+ */
 type Message = { type: 'packet'; path: readonly string[] }
 
-/** Stores packets and passes them on; a client has paths along which it sends a block of its own. */
+/** Stores and forwards packets. A node with `paths` also sends a block along each of them. */
 const node = defineNode<{ packets: number }, Message, { paths?: readonly string[][] }>('node', {
   initial: () => ({ packets: 0 }),
   sizes: { packet: megabytes(1) },
@@ -26,7 +28,7 @@ const isCopiedTo = (...ids: string[]) =>
 
 export default scenario({
   title:
-    'A pipeline copies a block to three nodes in little more time than to one, a star in three times as much',
+    'A pipeline copies a block to three nodes almost as fast as to one, while a star takes three times as long',
   nodes: {
     pipeline: node({ paths: [['p1', 'p2', 'p3']] }),
     ...{ p1: node({}), p2: node({}), p3: node({}) },

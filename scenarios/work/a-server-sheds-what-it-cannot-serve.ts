@@ -2,7 +2,7 @@ import { defineNode, type Micros, ms, percentile, poisson, scenario, seconds } f
 
 type Message = { type: 'request' | 'served' | 'response' | 'busy'; since: Micros }
 
-/** Works 10 ms for a request: a hundred a second. */
+/** Takes 10 ms per request, so its capacity is 100 per second. */
 const server = defineNode<Record<never, never>, Message, { queue: number }>('server', {
   initial: () => ({}),
   pool: ({ queue }) => ({ slots: 1, queue }),
@@ -30,7 +30,7 @@ const clients = defineNode<Record<never, never>, Message, { server: string }, 'a
 })
 
 export default scenario({
-  title: 'A server with more requests than it can serve answers in time only if it sheds some',
+  title: 'An overloaded server keeps latency low only if it sheds load',
   nodes: {
     ...{ c1: clients({ server: 'patient' }), patient: server({ queue: Number.POSITIVE_INFINITY }) },
     ...{ c2: clients({ server: 'shedding' }), shedding: server({ queue: 5 }) },

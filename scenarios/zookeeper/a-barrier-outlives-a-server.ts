@@ -16,7 +16,7 @@ import { type ZookeeperAnswer, type ZookeeperClient, zookeeper, zookeeperClient 
 
 interface Runner {
   hasPassed: boolean
-  /** Where its session was last. */
+  /** The session and server of the last connection. */
   at: { session: string | null; server: number } | null
 }
 
@@ -24,9 +24,9 @@ type Message = { type: 'ready' }
 type Ctx = Context<Message>
 
 const path = '/barrier'
-const look = { type: 'exists', path, watch: true }
+const watchBarrier = { type: 'exists', path, watch: true }
 
-const keeping = part('session', zookeeperClient, {
+const keeperSession = part('session', zookeeperClient, {
   options: () => ({ ensemble: ['z3'] }),
   answered(_state: object, answer: ZookeeperAnswer, ctx: Ctx) {
     if (answer.type === 'done' && answer.request.type === 'create')
@@ -36,25 +36,26 @@ const keeping = part('session', zookeeperClient, {
 
 const keeper = defineNode<{ hasOpened: boolean }, Message, object, 'open'>('keeper', {
   initial: () => ({ hasOpened: false }),
-  parts: [keeping],
+  parts: [keeperSession],
   boot(state, ctx) {
-    keeping.ask(state, ctx, { type: 'create', path, data: '' })
+    keeperSession.ask(state, ctx, { type: 'create', path, data: '' })
     ctx.after(ms(1_100), 'open')
   },
   timeout: {
     open(state, ctx) {
       state.hasOpened = true
-      keeping.ask(state, ctx, { type: 'delete', path })
+      keeperSession.ask(state, ctx, { type: 'delete', path })
     },
   },
 })
 
-/** The barrier recipe: wait while the znode is there, and look again whenever the watch tells of it. */
-const waiting = part('session', zookeeperClient, {
+/** The barrier recipe: wait while the znode exists, and check again whenever the watch fires. */
+const runnerSession = part('session', zookeeperClient, {
   options: () => ({ ensemble: ['z1', 'z2'], sessionTimeout: seconds(4) }),
   answered(state: Runner, answer: ZookeeperAnswer, ctx: Ctx) {
-    if (answer.type === 'refused') waiting.ask(state, ctx, answer.request)
-    else if (answer.type === 'changed' || answer.request.type === 'sync') waiting.ask(state, ctx, look)
+    if (answer.type === 'refused') runnerSession.ask(state, ctx, answer.request)
+    else if (answer.type === 'changed' || answer.request.type === 'sync')
+      runnerSession.ask(state, ctx, watchBarrier)
     else state.hasPassed = answer.value === null
   },
   changed(state: Runner, { status, session, server }: ZookeeperClient, ctx: Ctx) {
@@ -66,14 +67,14 @@ const waiting = part('session', zookeeperClient, {
 
 const runner = defineNode<Runner, Message>('runner', {
   initial: () => ({ hasPassed: false, at: null }),
-  parts: [waiting],
-  // Without the sync its server may not know of the barrier yet.
-  on: { ready: (state, _message, ctx) => waiting.ask(state, ctx, { type: 'sync', path }) },
+  parts: [runnerSession],
+  // Without the sync, the runner's server may not have the barrier yet.
+  on: { ready: (state, _message, ctx) => runnerSession.ask(state, ctx, { type: 'sync', path }) },
 })
 
 export default scenario({
   title:
-    'A server dies while its clients wait at a barrier: they move to another, and hear what they have missed',
+    'A server dies while its clients wait at a barrier: they reconnect and receive the watch events they missed',
   nodes: { ...cluster(3, zookeeper(), 'z'), keeper: keeper(), ...cluster(3, runner(), 'r') },
   faults: [at(seconds(1), crash('z1'))],
   healAt: seconds(4),

@@ -22,7 +22,7 @@ export default scenario({
   },
   faults: [
     at(ms(300), crash('n1', { lasts: seconds(3) })),
-    // Then each begins anew, from its snapshot and the transactions after that.
+    // Then every server restarts from its snapshot and the later transactions.
     ...ensemble.map((server) => at(seconds(4), crash(server, { lasts: ms(50) }))),
   ],
   healAt: seconds(5),

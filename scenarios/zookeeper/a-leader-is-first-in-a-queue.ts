@@ -15,7 +15,7 @@ import {
 import { zookeeper, zookeeperLock } from 'lightcone/zookeeper'
 
 interface Server {
-  /** The number of its znode, which is greater for each leader after another; `null` of who does not lead. */
+  /** Its znode's sequence number, which grows with each new leader; `null` unless it leads. */
   epoch: number | null
 }
 
@@ -23,7 +23,7 @@ type Ctx = Context<never>
 
 const ensemble = ['z1', 'z2', 'z3']
 
-/** The leader recipe is the lock recipe: who is first in the queue leads, until its session ends. */
+/** Leader election uses the lock recipe: the first in the queue leads until its session ends. */
 const queue = part('queue', zookeeperLock, {
   options: () => ({ ensemble, sessionTimeout: seconds(1) }),
   answered(state: Server, answer: LockAnswer, ctx: Ctx) {
@@ -45,7 +45,7 @@ const server = defineNode<Server, never>('server', {
 })
 
 export default scenario({
-  title: 'Whoever is first in a queue of znodes leads, and the next one when its session is over',
+  title: 'The first server in a queue of znodes leads, and the next takes over when its session expires',
   nodes: { ...cluster(3, zookeeper({ tick: ms(200) }), 'z'), ...cluster(3, server(), 's') },
   faults: [
     crashes({ every: seconds(1), downFor: [ms(100), seconds(2)] }),
@@ -53,7 +53,8 @@ export default scenario({
   ],
   until: seconds(10),
   holds: [
-    // A leader may learn late that its session is over, and by its epoch others know that it leads no more.
+    // A leader may learn late that its session has expired; its epoch lets others recognize it as
+    // deposed.
     alwaysWithMemory(
       'an epoch has one leader at most',
       server,

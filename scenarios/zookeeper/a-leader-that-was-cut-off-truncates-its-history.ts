@@ -4,7 +4,7 @@ import { everyServerIsSynchronized, zab, zabInvariants } from 'lightcone/zookeep
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'What only a leader had that was cut off is gone when it comes back',
+  title: 'A partitioned leader truncates its unreplicated transactions when it rejoins',
   nodes: {
     ...cluster(3, zab({ tick: ms(100) })),
     ...cluster(2, logClient({ servers, operations: 30 }), 'c'),

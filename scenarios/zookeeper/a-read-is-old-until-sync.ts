@@ -14,7 +14,7 @@ import {
 import { type ZookeeperAnswer, zookeeper, zookeeperClient } from 'lightcone/zookeeper'
 
 interface Reader {
-  /** Whether the znode was there, at each look. */
+  /** Whether the znode existed, for each read. */
   found: boolean[]
 }
 
@@ -22,21 +22,21 @@ type Message = { type: 'written' }
 
 const path = '/news'
 
-const writing = part('session', zookeeperClient, {
+const writerSession = part('session', zookeeperClient, {
   options: () => ({ ensemble: ['n3'] }),
-  // ZooKeeper knows nothing of this message, and so of no order between the two clients.
+  // This message bypasses ZooKeeper, which therefore guarantees no order between the two clients.
   answered: (_state: object, _answer: ZookeeperAnswer, ctx: Context<Message>) =>
     ctx.send('reader', { type: 'written' }),
 })
 
 const writer = defineNode<object, Message, object, 'write'>('writer', {
   initial: () => ({}),
-  parts: [writing],
+  parts: [writerSession],
   boot: (_state, ctx) => ctx.after(seconds(2), 'write'),
-  timeout: { write: (state, ctx) => writing.ask(state, ctx, { type: 'create', path, data: '' }) },
+  timeout: { write: (state, ctx) => writerSession.ask(state, ctx, { type: 'create', path, data: '' }) },
 })
 
-const reading = part('session', zookeeperClient, {
+const readerSession = part('session', zookeeperClient, {
   options: () => ({ ensemble: ['n1'] }),
   answered({ found }: Reader, answer: ZookeeperAnswer) {
     if (answer.type === 'done' && answer.request.type === 'exists') found.push(answer.value !== null)
@@ -45,10 +45,10 @@ const reading = part('session', zookeeperClient, {
 
 const reader = defineNode<Reader, Message>('reader', {
   initial: () => ({ found: [] }),
-  parts: [reading],
+  parts: [readerSession],
   on: {
     written(state, _message, ctx) {
-      for (const type of ['exists', 'sync', 'exists']) reading.ask(state, ctx, { type, path })
+      for (const type of ['exists', 'sync', 'exists']) readerSession.ask(state, ctx, { type, path })
     },
   },
 })
@@ -66,6 +66,6 @@ export default scenario({
     ),
   ],
   reaches: [
-    sometimes('only the second read finds it', reader, ([one]) => one!.found.join() === 'false,true'),
+    sometimes('only the second read finds it', reader, ([first]) => first!.found.join() === 'false,true'),
   ],
 })

@@ -19,13 +19,13 @@ const servers = ['n1', 'n2', 'n3'] as const
 const server = zab({ tick: ms(100) })
 
 export default scenario({
-  title: 'All servers lose power at once, and go on with what was committed',
+  title: 'All servers lose power at once and recover all committed transactions',
   nodes: {
     ...cluster(3, server),
     ...cluster(2, logClient({ servers, operations: 20 }), 'c'),
   },
   network: { latency: constant(ms(5)) },
-  faults: servers.map((id, place) => at(seconds(1), crash(id, { lasts: ms(100 + 100 * place) }))),
+  faults: servers.map((id, index) => at(seconds(1), crash(id, { lasts: ms(100 + 100 * index) }))),
   until: seconds(8),
   holds: [...zabInvariants, linearizable(keyValueModel()), everyOperationReturns()],
   reaches: [

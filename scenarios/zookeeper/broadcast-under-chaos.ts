@@ -15,7 +15,7 @@ import { everyServerIsSynchronized, zab, zabInvariants } from 'lightcone/zookeep
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
 export default scenario({
-  title: 'Five servers broadcast in one order, whatever fails meanwhile',
+  title: 'Five servers deliver transactions in the same order under chaos',
   nodes: {
     ...cluster(5, zab({ tick: ms(200), snapCount: 5 })),
     ...cluster(3, logClient({ servers, operations: 15 }), 'c'),

@@ -16,7 +16,7 @@ const ensemble = ['n1', 'n2', 'n3']
 const worker = lockWorker(zookeeperLock)
 
 export default scenario({
-  title: 'Workers in a queue of znodes take turns with a store, whatever fails',
+  title: 'Workers using the lock recipe get exclusive access to a store under chaos',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(200), snapCount: 4 })),
     ...cluster(3, worker({ service: { ensemble, sessionTimeout: seconds(1) }, store: 'store' }), 'worker'),

@@ -11,7 +11,7 @@ import {
 const ensemble = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
 export default scenario({
-  title: 'Clients read from any server, and never go back, whatever fails',
+  title: 'Clients read from any server and never see older data, under chaos',
   nodes: {
     ...cluster(5, zookeeper({ tick: ms(200), snapCount: 4 })),
     ...cluster(

@@ -2,18 +2,22 @@ import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
 import {
   type Answer,
+  filterByKind,
   type NodeView,
-  ofKind,
   type Property,
   type Rule,
   requireAnswer,
-  violation,
+  toViolationMessage,
 } from './property.ts'
 
 /**
- * A safety property of single steps of one node, from what it was to what it is. As handlers change the state in
- * place, `view` takes what is to be compared out of it (a plain value or a fresh object; never a part of the state
- * itself). A crash is a step too.
+ * A safety property of one node's state transitions. A crash counts as a transition.
+ *
+ * Handlers mutate state in place, so `view` must take a snapshot of the values to compare: a
+ * primitive or a fresh object, never a reference into the state.
+ *
+ * @example
+ * alwaysStep('terms never decrease', server, ({ term }) => term, (old, next) => next >= old)
  */
 export function alwaysStep<State, View>(
   name: string,
@@ -27,21 +31,21 @@ export function alwaysStep<State, View>(
     name,
     type: 'always',
     kinds: [kind.kind],
-    // A search shows it nodes of this kind only.
+    // The model checker passes only nodes of this kind.
     rule: { type: 'step', view, holds: check } as unknown as Rule,
     monitor(nodes) {
-      const before = new Map(ofKind(nodes, kind).map((node) => [node.id, view(node.state)]))
+      const before = new Map(filterByKind(nodes, kind).map((node) => [node.id, view(node.state)]))
       let exercised = 0
       return {
         changed(changed) {
           const node = changed as NodeView<State>
           const after = view(node.state)
-          const answer = holds(before.get(node.id) as View, after, node)
+          const result = holds(before.get(node.id) as View, after, node)
           before.set(node.id, after)
           exercised++
-          return violation(requireAnswer(answer, name))
+          return toViolationMessage(requireAnswer(result, name))
         },
-        // One that comes again has nothing to do with what it was.
+        // A node that rejoins starts afresh, so it is not compared with its old state.
         regrouped(node) {
           if (node.isThere) before.set(node.id, view(node.state as State))
           return null

@@ -1,12 +1,13 @@
 import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
-import { type Answer, type NodeView, type Property, remembering } from './property.ts'
+import { type Answer, createMemoryProperty, type NodeView, type Property } from './property.ts'
 
 /**
- * A safety property over what has been so far ("at most one leader can be elected in a given term"). The memory is a
- * history variable in TLA+'s sense: plain data that the run itself never sees. `observe` gets the node that has
- * just changed, may write to the memory, and says whether the property still holds; being asked for one node only,
- * it costs the same in a cluster of any size.
+ * A safety property over the run so far, such as "at most one leader is elected per term".
+ *
+ * The memory is a history variable in the TLA+ sense: plain data that the nodes never see.
+ * `observe` receives the node that just changed, may update the memory, and returns whether the
+ * property still holds. Its cost does not depend on the cluster size.
  */
 export function alwaysWithMemory<State, Memory extends object>(
   name: string,
@@ -15,9 +16,9 @@ export function alwaysWithMemory<State, Memory extends object>(
   observe: (memory: Memory, state: State, node: NodeView<State>) => Answer,
 ): Property {
   validateProperty('alwaysWithMemory', name, kind, { memory, observer: observe })
-  return remembering(name, [kind.kind], {
+  return createMemoryProperty(name, [kind.kind], {
     memory,
-    // It is shown nodes of this kind only.
+    // The observer receives only nodes of this kind.
     observer: () => observe as (memory: Memory, state: unknown, node: NodeView) => Answer,
   })
 }

@@ -1,13 +1,18 @@
 import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
-import { evaluation, evaluator, kindsRead, type StatesOf } from './predicate.ts'
-import { type Answer, type NodeView, type Property, requireAnswer, violation } from './property.ts'
+import { createEvaluator, listKindNames, prepareEvaluation, type StatesOf } from './predicate.ts'
+import { type Answer, type NodeView, type Property, requireAnswer, toViolationMessage } from './property.ts'
 
 /**
- * A safety property of single states: `always('AC1 agreement', participant, (participants) => …)`, or of several
- * kinds, `always('…', { coordinator, participant }, ({ coordinator, participant }) => …)`. The predicate gets the
- * states of all nodes of the kind, in the order of their declaration, and says whether they are as they must be; a
- * string says how they are not. Nodes that are down count with what they would restart with.
+ * An invariant: the predicate must hold in every state.
+ *
+ * It receives the states of all nodes of the kind, in declaration order, and returns `true`,
+ * `false` or a message that describes the violation. A crashed node has the state it would restart
+ * with. To read several kinds, pass a record such as `{ coordinator, participant }`; the predicate
+ * then receives their states under the same keys.
+ *
+ * @example
+ * always('mutual exclusion', client, (all) => all.filter(({ hasLock }) => hasLock).length <= 1)
  */
 export function always<State>(
   name: string,
@@ -28,28 +33,28 @@ export function always(
   return {
     name,
     type: 'always',
-    kinds: kindsRead(kinds),
+    kinds: listKindNames(kinds),
     rule: {
       type: 'state',
       begin(nodes) {
-        const evaluate = evaluator(kinds, holds, nodes)
+        const evaluate = createEvaluator(kinds, holds, nodes)
         return () => requireAnswer(evaluate(), name)
       },
     },
     monitor(nodes) {
-      let asked = evaluation(kinds, holds, nodes)
+      let goal = prepareEvaluation(kinds, holds, nodes)
       let exercised = 0
       return {
         changed(node) {
           exercised++
-          return violation(requireAnswer(asked.answer(node), name))
+          return toViolationMessage(requireAnswer(goal.answer(node), name))
         },
-        missed: (node) => asked.missed?.(node),
+        missed: (node) => goal.missed?.(node),
         regrouped({ isThere }) {
-          asked = evaluation(kinds, holds, nodes)
+          goal = prepareEvaluation(kinds, holds, nodes)
           if (isThere) return null
           exercised++
-          return violation(requireAnswer(asked.answer(null), name))
+          return toViolationMessage(requireAnswer(goal.answer(null), name))
         },
         exercised: () => exercised,
       }

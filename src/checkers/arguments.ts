@@ -1,12 +1,12 @@
 import * as is from '../options/checks.ts'
 import { invalidValue } from '../options/messages.ts'
 
-const isKind = (given: unknown) => typeof (given as { kind?: unknown } | null | undefined)?.kind === 'string'
+const isKind = (value: unknown) => typeof (value as { kind?: unknown } | null | undefined)?.kind === 'string'
 
 /**
  * Validates the arguments of a property constructor such as `always`.
- * @param kinds a kind of node, or a record of kinds
- * @param callbacks the arguments that must be functions, by their names
+ * @param kinds a node kind, or a record of node kinds
+ * @param callbacks the arguments that must be functions, keyed by name
  */
 export function validateProperty(
   constructorName: string,
@@ -16,8 +16,8 @@ export function validateProperty(
 ): void {
   is.name()(name, `the first argument of ${constructorName}(name, …)`)
   const call = `${constructorName}('${name}', …)`
-  const several = is.isObject(kinds) ? Object.values(kinds) : []
-  if (!isKind(kinds) && !(several.length > 0 && several.every(isKind)))
+  const kindList = is.isObject(kinds) ? Object.values(kinds) : []
+  if (!isKind(kinds) && !(kindList.length > 0 && kindList.every(isKind)))
     throw invalidValue(`the second argument of ${call}`, 'a kind of node, as defineNode returns it', kinds)
-  for (const [role, given] of Object.entries(callbacks)) is.callback()(given, `the ${role} of ${call}`)
+  for (const [role, value] of Object.entries(callbacks)) is.callback()(value, `the ${role} of ${call}`)
 }

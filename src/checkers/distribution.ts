@@ -1,20 +1,20 @@
 import { formatValue } from '../data/format.ts'
 import type { PerMillion } from '../kernel/probability.ts'
-import { type Estimate, estimateOf } from '../measures/estimate.ts'
-import { inUnit } from '../measures/in-unit.ts'
+import { type Estimate, estimateMean } from '../measures/estimate.ts'
+import { formatQuantity } from '../measures/in-unit.ts'
 import type { Measures, Series } from '../measures/series.ts'
 import * as is from '../options/checks.ts'
 import { invalid } from '../options/messages.ts'
 import type { Judgement, Property } from './property.ts'
 
-/** Where a figure of a distribution is to lie: below a bound, above one, or near a value. */
+/** The expected range of a statistic: below a limit, above a limit, or near a value. */
 export type Bound = {
-  /** Only what was measured at this node. */
+  /** Restricts the statistic to samples recorded at this node. */
   readonly at?: string
 } & (
   | { readonly below: number }
   | { readonly above: number }
-  /** `within` is in millionths of the value: 5 % unless told. */
+  /** `within` is the relative tolerance in parts per million. It defaults to 5 %. */
   | { readonly near: number; readonly within?: PerMillion }
 )
 
@@ -22,49 +22,60 @@ const finite = is.satisfying('a number', Number.isFinite)
 const checkBound = is.options({ at: is.name(), below: finite, above: finite, near: finite, within: finite })
 
 /**
- * The mean of what is measured under a name, over seeds: `mean('stays as long as the formula says', 'stay', { near: ms(50) })`.
- * What was measured during the warm-up does not count.
+ * A statistical property: the mean of a metric, estimated across seeds, lies within `bound`.
+ * Samples from the warm-up are excluded.
+ *
+ * @example
+ * mean('latency matches the formula', 'latency', { near: ms(50) })
  */
 export function mean(name: string, measure: string, bound: Bound): Property {
-  return distribution(name, measure, bound, 'the mean', (series) => series.mean)
+  return createDistributionProperty(name, measure, bound, 'the mean', (series) => series.mean)
 }
 
-/** What so many of a hundred values don't exceed, over seeds: `percentile('answers in time', 'latency', 99, { below: ms(50) })`. */
+/**
+ * A statistical property: a percentile of a metric, estimated across seeds, lies within `bound`.
+ *
+ * @throws UsageError unless `percent` is above 0 and at most 100.
+ * @example
+ * percentile('responds in time', 'latency', 99, { below: ms(50) })
+ */
 export function percentile(name: string, measure: string, percent: number, bound: Bound): Property {
   if (!(percent > 0 && percent <= 100))
     throw invalid(
       `Expected percentile('${name}', '${measure}', percent, …) with one above 0 and up to 100, such as 99, got ${String(percent)}.`,
     )
-  const figure = percent === 50 ? 'the median' : `the ${percent}th percentile`
-  return distribution(name, measure, bound, figure, (series) => series.percentile(percent))
+  const statisticName = percent === 50 ? 'the median' : `the ${percent}th percentile`
+  return createDistributionProperty(name, measure, bound, statisticName, (series) =>
+    series.percentile(percent),
+  )
 }
 
-/** One run gives one value, and decides nothing. */
-function distribution(
+/** Each run contributes one sample of the statistic; the verdict is computed across runs. */
+function createDistributionProperty(
   name: string,
   measure: string,
   bound: Bound,
-  figure: string,
-  figureOf: (series: Series) => number,
+  statisticName: string,
+  computeStatistic: (series: Series) => number,
 ): Property {
   is.name()(name, 'the name of a property')
   is.name()(measure, `the measure of '${name}'`)
   checkBound(bound, `the bound of '${name}'`)
-  const range = rangeOf(name, bound)
-  const what = `${figure} of '${measure}'${bound.at === undefined ? '' : ` at ${bound.at}`}`
+  const range = parseRange(name, bound)
+  const subject = `${statisticName} of '${measure}'${bound.at === undefined ? '' : ` at ${bound.at}`}`
   return {
     name,
     type: 'distribution',
     kinds: [],
-    judge: (values, unit) => judged(values, unit, range, what),
+    judge: (values, unit) => checkSamples(values, unit, range, subject),
     monitor() {
       let count = 0
       let measured: { readonly value: number; readonly unit: string } | undefined
       return {
         ended({ measures = {} }) {
-          const series = seriesOf(measures, measure, bound.at)
+          const series = findSeries(measures, measure, bound.at)
           count = series?.count ?? 0
-          if (series !== null && count > 0) measured = { value: figureOf(series), unit: series.unit }
+          if (series !== null && count > 0) measured = { value: computeStatistic(series), unit: series.unit }
           return null
         },
         exercised: () => count,
@@ -74,59 +85,74 @@ function distribution(
   }
 }
 
-function seriesOf(measures: Measures, measure: string, at: string | undefined): Series | null {
+function findSeries(measures: Measures, measure: string, at: string | undefined): Series | null {
   const series = Object.hasOwn(measures, measure) ? measures[measure]! : null
   return series === null || at === undefined ? series : series.at(at)
 }
 
-/** Between which values a figure has to lie, and how to say so. */
+/** The interval that a statistic must lie in, and its description. */
 interface Range {
   readonly from: number
   readonly to: number
-  readonly text: (unit: string) => string
+  readonly describe: (unit: string) => string
 }
 
-function rangeOf(name: string, bound: Bound): Range {
+function parseRange(name: string, bound: Bound): Range {
   const [below, above, near] = (['below', 'above', 'near'] as const).map((key) =>
     key in bound ? (bound as unknown as Record<string, unknown>)[key] : undefined,
   )
-  const given = [below, above, near].filter((value) => value !== undefined)
-  if (given.length !== 1 || !Number.isFinite(given[0]))
+  const limits = [below, above, near].filter((value) => value !== undefined)
+  if (limits.length !== 1 || !Number.isFinite(limits[0]))
     throw invalid(
       `Expected '${name}' to have one bound, such as { below: ms(50) }, { above: 100 } or { near: ms(20), within: percent(5) }, got ${formatValue(bound)}.`,
     )
   if (near === undefined && 'within' in bound && bound.within !== undefined)
     throw invalid(`Expected within in the bound of '${name}' only together with near.`)
-  const value = given[0] as number
+  const value = limits[0] as number
   if (below !== undefined)
-    return { from: Number.NEGATIVE_INFINITY, to: value, text: (unit) => `below ${inUnit(value, unit)}` }
+    return {
+      from: Number.NEGATIVE_INFINITY,
+      to: value,
+      describe: (unit) => `below ${formatQuantity(value, unit)}`,
+    }
   if (above !== undefined)
-    return { from: value, to: Number.POSITIVE_INFINITY, text: (unit) => `above ${inUnit(value, unit)}` }
+    return {
+      from: value,
+      to: Number.POSITIVE_INFINITY,
+      describe: (unit) => `above ${formatQuantity(value, unit)}`,
+    }
   const { within = 50_000 } = bound as { readonly within?: PerMillion }
   if (!(within > 0 && within <= 1_000_000) || value === 0)
     throw invalid(
       `Expected '${name}' to be near a value other than 0, within a share of it (write percent(5)), got ${value} within ${String(within)}.`,
     )
-  const span = Math.abs(value) * (within / 1_000_000)
+  const tolerance = Math.abs(value) * (within / 1_000_000)
   return {
-    from: value - span,
-    to: value + span,
-    text: (unit) => `within ${within / 10_000} % of ${inUnit(value, unit)}`,
+    from: value - tolerance,
+    to: value + tolerance,
+    describe: (unit) => `within ${within / 10_000} % of ${formatQuantity(value, unit)}`,
   }
 }
 
-/** Holds, or does not, where the whole confidence interval says so. */
-function judged(values: readonly number[], unit: string, { from, to, text }: Range, what: string): Judgement {
+/**
+ * The verdict is `undecided` unless the whole confidence interval is inside or outside the range.
+ */
+function checkSamples(
+  values: readonly number[],
+  unit: string,
+  { from, to, describe }: Range,
+  subject: string,
+): Judgement {
   if (values.length === 0)
     return {
       answer: 'undecided',
       estimate: null,
-      sentence: `nothing tells ${what}, as no run measured any before it was over`,
+      sentence: `${subject} is unknown, because no run recorded a sample`,
     }
-  const estimate = estimateOf(values)
+  const estimate = estimateMean(values)
   const { mean: middle, error } = estimate
-  const found = `${what} is ${estimateInWords(estimate, unit)}`
-  const expected = `expected ${text(unit)}`
+  const found = `${subject} is ${formatEstimate(estimate, unit)}`
+  const expected = `expected ${describe(unit)}`
   if (error === null)
     return {
       answer: 'undecided',
@@ -135,11 +161,13 @@ function judged(values: readonly number[], unit: string, { from, to, text }: Ran
     }
   const [low, high] = [middle - error, middle + error]
   const answer = low >= from && high <= to ? 'holds' : high < from || low > to ? 'violated' : 'undecided'
-  const more = answer === 'undecided' ? '; more seeds, or longer runs, would tell' : ''
-  return { answer, estimate, sentence: `${found}, ${expected}${more}` }
+  const advice = answer === 'undecided' ? '; more seeds or longer runs may decide it' : ''
+  return { answer, estimate, sentence: `${found}, ${expected}${advice}` }
 }
 
-/** `12.3 ms ± 0.4 ms`. */
-export function estimateInWords({ mean: middle, error }: Estimate, unit: string): string {
-  return error === null ? inUnit(middle, unit) : `${inUnit(middle, unit)} ± ${inUnit(error, unit, 2)}`
+/** Formats an estimate as `12.3 ms ± 0.4 ms`. */
+export function formatEstimate({ mean: middle, error }: Estimate, unit: string): string {
+  return error === null
+    ? formatQuantity(middle, unit)
+    : `${formatQuantity(middle, unit)} ± ${formatQuantity(error, unit, 2)}`
 }

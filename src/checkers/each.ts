@@ -1,30 +1,32 @@
-import { Marks } from './marks.ts'
+import { IndexSet } from './marks.ts'
 import type { Predicate } from './predicate.ts'
 import type { Answer, NodeView } from './property.ts'
 
 /**
- * Asks about each node by itself: `always('loads are bounded', server, each(({ load }) => load < 9 || 'overloaded'))`. It
- * answers what the first says that is not as it must be. Only nodes that have changed are asked again, so it costs the same
- * in a cluster of any size.
+ * A predicate that checks each node separately and returns the result of the first node that fails.
+ * Only changed nodes are re-evaluated, so its cost does not depend on the cluster size.
+ *
+ * @example
+ * always('load is bounded', server, each(({ load }) => load < 9 || 'overloaded'))
  */
-export function each<State, Said extends Answer>(
-  holds: (state: State, node: NodeView<State>) => Said,
-): Predicate<State, Said | true> {
-  const ask = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
-    for (const [place, node] of nodes.entries()) {
-      const answer = holds(states[place]!, node)
-      if (answer !== true) return answer
+export function each<State, Result extends Answer>(
+  holds: (state: State, node: NodeView<State>) => Result,
+): Predicate<State, Result | true> {
+  const evaluateAll = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
+    for (const [index, node] of nodes.entries()) {
+      const result = holds(states[index]!, node)
+      if (result !== true) return result
     }
     return true
   }
-  return Object.assign(ask, {
+  return Object.assign(evaluateAll, {
     follow: (nodes: readonly NodeView<State>[]) => {
-      const failing = new Marks(nodes.length)
-      const said = (place: number) => holds(nodes[place]!.state, nodes[place]!)
+      const failing = new IndexSet(nodes.length)
+      const evaluateNode = (index: number) => holds(nodes[index]!.state, nodes[index]!)
       return (changed: readonly number[]) => {
-        for (const place of changed) failing.set(place, said(place) !== true)
+        for (const index of changed) failing.set(index, evaluateNode(index) !== true)
         const first = failing.first()
-        return first < 0 ? true : said(first)
+        return first < 0 ? true : evaluateNode(first)
       }
     },
   })

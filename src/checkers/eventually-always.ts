@@ -2,8 +2,21 @@ import { formatTime, type Micros } from '../kernel/time.ts'
 import type { NodeKind } from '../node/context.ts'
 import { validateProperty } from './arguments.ts'
 import { checkEventuallyOptions, type EventuallyOptions } from './eventually.ts'
-import { type Evaluation, evaluation, evaluator, kindsRead, type StatesOf } from './predicate.ts'
-import { type Answer, type Monitor, type NodeView, type Property, undecided, violation } from './property.ts'
+import {
+  createEvaluator,
+  type Evaluation,
+  listKindNames,
+  prepareEvaluation,
+  type StatesOf,
+} from './predicate.ts'
+import {
+  type Answer,
+  type Monitor,
+  type NodeView,
+  type Property,
+  toViolationMessage,
+  undecided,
+} from './property.ts'
 
 /**
  * A liveness property: the predicate becomes true and stays true (◇□ in temporal logic). In a run
@@ -36,10 +49,10 @@ export function eventuallyAlways(
   return {
     name,
     type: 'eventually',
-    kinds: kindsRead(kinds),
-    rule: { type: 'state', mustStay: true, begin: (nodes) => evaluator(kinds, holds, nodes) },
+    kinds: listKindNames(kinds),
+    rule: { type: 'state', mustStay: true, begin: (nodes) => createEvaluator(kinds, holds, nodes) },
     monitor: (nodes) => {
-      const createEvaluation = () => evaluation(kinds, holds, nodes)
+      const createEvaluation = () => prepareEvaluation(kinds, holds, nodes)
       return within === undefined ? monitorEnd(createEvaluation) : monitorDeadline(createEvaluation, within)
     },
   }
@@ -64,7 +77,7 @@ function monitorEnd(createEvaluation: () => Evaluation): Monitor {
     },
     ended({ at }) {
       if (!isHealed) return undecided
-      const reason = violation(createEvaluation().answer(null))
+      const reason = toViolationMessage(createEvaluation().answer(null))
       return reason === null ? null : addReason(`false at the end of the run (${formatTime(at)})`, reason)
     },
     exercised: () => (hasChanged ? 1 : 0),
@@ -81,7 +94,7 @@ function monitorDeadline(createEvaluation: () => Evaluation, within: Micros): Mo
 
   const evaluate = (changed: NodeView | null) => {
     goal ??= createEvaluation()
-    reason = violation(goal.answer(changed))
+    reason = toViolationMessage(goal.answer(changed))
     if (hasChanged) exercised++
   }
   const describeFailure = (at: Micros) =>

@@ -2,8 +2,21 @@ import { formatTime, type Micros } from '../kernel/time.ts'
 import type { NodeKind } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 import { validateProperty } from './arguments.ts'
-import { type Evaluation, evaluation, evaluator, kindsRead, type StatesOf } from './predicate.ts'
-import { type Answer, type Monitor, type NodeView, type Property, undecided, violation } from './property.ts'
+import {
+  createEvaluator,
+  type Evaluation,
+  listKindNames,
+  prepareEvaluation,
+  type StatesOf,
+} from './predicate.ts'
+import {
+  type Answer,
+  type Monitor,
+  type NodeView,
+  type Property,
+  toViolationMessage,
+  undecided,
+} from './property.ts'
 
 export interface EventuallyOptions {
   /**
@@ -22,10 +35,10 @@ export const checkEventuallyOptions = is.options<EventuallyOptions>({
 
 /**
  * A liveness property: the predicate must hold at some moment after `healAt`, or at any moment if
- * the scenario has no `healAt`. A string that it returns says who is waiting for what.
+ * the scenario has no `healAt`. It may return a string that describes what is still pending.
  *
- * A predicate that is true in the initial state has not been achieved by anything. It must either
- * stay true for the whole run, or become true again after it was false.
+ * Being true in the initial state does not satisfy it. Such a predicate must either stay true for
+ * the whole run, or become true again after it was false.
  *
  * For a goal that must also last, such as convergence, use `eventuallyAlways`.
  *
@@ -55,14 +68,14 @@ export function eventually(
   return {
     name,
     type: 'eventually',
-    kinds: kindsRead(kinds),
-    rule: { type: 'state', begin: (nodes) => evaluator(kinds, holds, nodes) },
-    monitor: (nodes) => createMonitor(() => evaluation(kinds, holds, nodes), within),
+    kinds: listKindNames(kinds),
+    rule: { type: 'state', begin: (nodes) => createEvaluator(kinds, holds, nodes) },
+    monitor: (nodes) => createMonitor(() => prepareEvaluation(kinds, holds, nodes), within),
   }
 }
 
 function createMonitor(createEvaluation: () => Evaluation, within: Micros | undefined): Monitor {
-  /** `null` while changes are not being followed. */
+  /** `null` while changes are not being tracked. */
   let goal: Evaluation | null = null
   let healedAt: Micros | null = null
   /** The goal has held in every state so far, which does not fulfil the property. */
@@ -77,7 +90,7 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
 
   const evaluate = (changed: NodeView | null) => {
     goal ??= createEvaluation()
-    return violation(goal.answer(changed))
+    return toViolationMessage(goal.answer(changed))
   }
   const holdsIfDefined = (changed: NodeView | null) => {
     try {
@@ -96,7 +109,7 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
       lostAt = now
     }
   }
-  const waited = (now: Micros) => now - (lostAt ?? healedAt!)
+  const timeWaited = (now: Micros) => now - (lostAt ?? healedAt!)
   const describeWait = (time: Micros) => {
     const span = formatTime(time)
     const text =
@@ -113,7 +126,7 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
     hasChanged = true
     if (healedAt === null) holdsSinceStart = holdsIfDefined(node)
     // The goal was false until this change, so the deadline passed without it.
-    else if (!holdsSinceStart && within !== undefined && waited(now) > within) return describeWait(within)
+    else if (!holdsSinceStart && within !== undefined && timeWaited(now) > within) return describeWait(within)
     else check(node, now)
     return null
   }
@@ -138,13 +151,14 @@ function createMonitor(createEvaluation: () => Evaluation, within: Micros | unde
     ended({ at }) {
       if (healedAt === null) return undecided
       if (fulfilled && heldAtStart) {
-        // True at the start, in passing, and not at the end: the run shows no progress towards it.
+        // True initially and briefly, but false at the end: the run shows no progress towards the
+        // goal.
         goal = null
         if (!holdsIfDefined(null)) exercised = 0
       }
       if (fulfilled || holdsSinceStart) return null
-      if (within === undefined) return describeWait(waited(at))
-      return waited(at) >= within ? describeWait(within) : undecided
+      if (within === undefined) return describeWait(timeWaited(at))
+      return timeWaited(at) >= within ? describeWait(within) : undecided
     },
     exercised: () => exercised,
   }

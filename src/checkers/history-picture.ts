@@ -1,36 +1,40 @@
 /**
- * What can be drawn of how a history was judged: plain data, in which operations are named by their places in the
- * history.
+ * Plain data for drawing the result of a history check. Operations are identified by their index in
+ * the history.
  */
 export interface HistoryPicture {
-  /** For each object, an order of its operations that explains what they returned. */
+  /** For each object, an order of its operations that explains their results. */
   readonly linearizations: readonly DrawnLinearization[]
-  /** What kept a transaction from being in any order with the others. */
+  /** The dependency cycles that rule out a serial order of the transactions. */
   readonly cycles: readonly DrawnCycle[]
 }
 
 export interface DrawnLinearization {
-  /** The object's name; empty when there is but one. */
+  /** The object's key; empty if the history has only one object. */
   readonly object: string
-  /** In the order in which they take effect. */
+  /** In linearization order. */
   readonly operations: readonly DrawnOperation[]
-  /** The operation that no order explains, and the states in which the longest orders end; `null` when all is well. */
+  /**
+   * The operation that cannot be linearized, with the final states of the longest partial
+   * linearizations; `null` if the object is linearizable.
+   */
   readonly stuck: (DrawnOperation & { readonly states: readonly string[] }) | null
 }
 
 export interface DrawnOperation {
+  /** Index in the history. */
   readonly place: number
-  /** In the model's words. */
+  /** The operation as formatted by the model. */
   readonly text: string
 }
 
 export interface DrawnCycle {
-  /** Such as `G1c`. */
+  /** The anomaly's name, such as `G1c`. */
   readonly name: string
   readonly explanation: string
-  /** The transactions, in the order of the dependencies where there are any. */
+  /** The transactions, in dependency order if there are dependencies. */
   readonly operations: readonly number[]
-  /** Each from one of `operations` to another, by their places in it. */
+  /** The edges of the cycle. `from` and `to` are indices into `operations`. */
   readonly dependencies: readonly {
     readonly kind: string
     readonly from: number

@@ -1,34 +1,34 @@
 /**
- * What the clients of a run saw: the input of the linearizability and isolation checkers.
+ * The operations that clients observed: the input of the linearizability and isolation checkers.
  *
- * A history is judged by order alone, never by time: `invoked` and `returned` are positions in one total
- * order of all invocations and returns (two of them may share a virtual microsecond, never a position).
+ * Checkers use event order, never time. `invoked` and `returned` are positions in one total order
+ * of all invocations and returns. Two events may share a timestamp, but never a position.
  */
 
 /**
  * How an operation ended.
  * - `ok`: it returned `output`.
- * - `failed`: it certainly did not take effect.
- * - `indeterminate`: it may have taken effect at any time after its invocation, or never; an operation that
- *   timed out, or whose client crashed, is always this and never `failed`.
+ * - `failed`: it definitely did not take effect.
+ * - `indeterminate`: it may take effect at any time after its invocation, or never. A timeout or a
+ *   client crash is always `indeterminate`, never `failed`.
  */
 export type Outcome = 'ok' | 'failed' | 'indeterminate'
 
 /** One operation of one client, from its invocation to its return. */
 export interface Operation<Input = unknown, Output = unknown> {
-  /** The logical client, which has at most one operation under way. */
+  /** The logical client. It has at most one operation in flight. */
   readonly process: string
   readonly input: Input
   readonly outcome: Outcome
-  /** What came back; only with the outcome `ok` (or, if the client knows it, `failed`). */
+  /** The result. Present only if the outcome is `ok` or, optionally, `failed`. */
   readonly output?: Output
   /** Position of the invocation in the order of all invocations and returns. */
   readonly invoked: number
-  /** Position of the return; `null` when it is indeterminate, as it has none. */
+  /** Position of the return; `null` if the outcome is indeterminate. */
   readonly returned: number | null
-  /** Virtual time of the invocation, µs; for people, never for the verdict. */
+  /** Virtual time of the invocation in µs. For display only. */
   readonly invokedAt?: number
-  /** Virtual time of the return, µs; for people, never for the verdict. */
+  /** Virtual time of the return in µs. For display only. */
   readonly returnedAt?: number
 }
 

@@ -1,8 +1,8 @@
-/** What is said of a whole history. */
-export interface Judgement {
+/** The result of checking a whole history. */
+export interface HistoryVerdict {
   readonly verdict: 'valid' | 'invalid' | 'unknown'
-  /** For people, over several lines. */
+  /** Human-readable; may span several lines. */
   readonly explanation: string
-  /** For programs. */
+  /** Machine-readable. */
   readonly details: Readonly<Record<string, unknown>>
 }

@@ -7,16 +7,19 @@ import type { Key, Model } from './linearizability/model.ts'
 import { type Property, undecided } from './property.ts'
 
 interface LinearizableOptions {
-  /** How many steps the check may take (see `checkLinearizability`); a run that needs more is undecided. */
+  /** The step limit (see `checkLinearizability`). A run that needs more is undecided. */
   readonly budget?: number
 }
 
-/** A batch has many violations and shows few of them: one is explained in some hundredths of a second. */
-const stepsToExplain = 20_000
+/** Step limit for explaining a violation, which keeps it to some tens of milliseconds. */
+const explanationBudget = 20_000
 
 /**
- * What the clients saw can be explained by a single copy of `model` that serves one operation at a time
- * (Herlihy & Wing 1990).
+ * A history property: the clients' results are consistent with a single copy of `model` that
+ * executes each operation atomically between its invocation and return (Herlihy & Wing 1990).
+ *
+ * @example
+ * linearizable(registerModel())
  */
 export function linearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -24,17 +27,19 @@ export function linearizable<State, Input, Output>(
 ): Property {
   checkModel(model, 'the model of linearizable(…)')
   is.options<LinearizableOptions>({ budget: checkBudget })(options, 'linearizable()')
-  const judge = (history: History) => {
-    const judged = history as History<Input, Output>
-    const { verdict } = checkLinearizability(judged, model, { ...options, explain: false })
+  const check = (history: History) => {
+    const typedHistory = history as History<Input, Output>
+    const { verdict } = checkLinearizability(typedHistory, model, { ...options, explain: false })
     if (verdict === 'unknown') return undecided
     return verdict === 'linearizable' ? null : 'not linearizable'
   }
   const explain = (history: History) => {
-    const told = checkLinearizability(history as History<Input, Output>, model, { budget: stepsToExplain })
-    if (told.verdict !== 'not-linearizable' || !told.violation)
-      return 'not linearizable, and too long a history to say why in short'
-    return describeViolation(told.violation, model)
+    const result = checkLinearizability(history as History<Input, Output>, model, {
+      budget: explanationBudget,
+    })
+    if (result.verdict !== 'not-linearizable' || !result.violation)
+      return 'not linearizable; the history is too long to explain within the step limit'
+    return describeViolation(result.violation, model)
   }
   return {
     name: 'linearizability',
@@ -43,52 +48,59 @@ export function linearizable<State, Input, Output>(
     rule: {
       type: 'history',
       judge(history) {
-        const sentence = judge(history)
-        return typeof sentence === 'string' ? explain(history) : sentence
+        const message = check(history)
+        return typeof message === 'string' ? explain(history) : message
       },
     },
-    depict: (history) => pictureOf(history as History<Input, Output>, model),
+    depict: (history) => createDiagram(history as History<Input, Output>, model),
     monitor() {
-      let judged: History = []
+      let finalHistory: History = []
       let exercised = 0
       return {
         ended({ history }) {
-          judged = history
+          finalHistory = history
           exercised = history.filter(({ outcome }) => outcome === 'ok').length
-          return judge(history)
+          return check(history)
         },
-        explained: () => explain(judged),
+        explained: () => explain(finalHistory),
         exercised: () => exercised,
       }
     },
   }
 }
 
-/** An order for each object, or the one that has none: the longest orders of it, and where they get stuck. */
-function pictureOf<State, Input, Output>(
+/**
+ * Returns a linearization of each object or, for a violation, the longest partial linearization and
+ * the operation that it cannot include.
+ */
+function createDiagram<State, Input, Output>(
   history: History<Input, Output>,
   model: Model<State, Input, Output>,
 ): HistoryPicture | null {
-  const places = new Map(history.map(({ invoked }, place) => [invoked, place]))
-  const drawn = (operation: Operation<Input, Output>) => ({
-    place: places.get(operation.invoked)!,
+  const indexByInvocation = new Map(history.map(({ invoked }, index) => [invoked, index]))
+  const toDrawnOperation = (operation: Operation<Input, Output>) => ({
+    place: indexByInvocation.get(operation.invoked)!,
     text: describeOperation(operation, model),
   })
-  const result = checkLinearizability(history, model, { budget: stepsToExplain, witness: true })
+  const result = checkLinearizability(history, model, { budget: explanationBudget, witness: true })
   if (result.verdict === 'unknown') return null
   const linearizations: DrawnLinearization[] = []
   if (result.verdict === 'linearizable')
     for (const { key, operations } of result.linearizations ?? [])
-      linearizations.push({ object: nameOf(key), operations: operations.map(drawn), stuck: null })
+      linearizations.push({
+        object: formatKey(key),
+        operations: operations.map(toDrawnOperation),
+        stuck: null,
+      })
   else if (result.violation) {
     const { key, stuck, partials } = result.violation
     const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
-    const operations = partials[0]!.operations.map(drawn)
-    linearizations.push({ object: nameOf(key), operations, stuck: { ...drawn(stuck), states } })
+    const operations = partials[0]!.operations.map(toDrawnOperation)
+    linearizations.push({ object: formatKey(key), operations, stuck: { ...toDrawnOperation(stuck), states } })
   }
   return { linearizations, cycles: [] }
 }
 
-function nameOf(key: Key | null | undefined): string {
+function formatKey(key: Key | null | undefined): string {
   return key === undefined || key === null ? '' : String(key)
 }

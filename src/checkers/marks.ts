@@ -1,39 +1,39 @@
-/** Which of many places are marked, kept up to date place by place. */
-export class Marks {
-  private readonly marks: Uint8Array
-  /** No place before it is marked. */
+/** A set of indices in a fixed range, with constant-time updates and ordered iteration. */
+export class IndexSet {
+  private readonly flags: Uint8Array
+  /** A lower bound on the smallest member. */
   private lowest = 0
-  /** The marked places in their order; `null` when they have to be looked up anew. */
-  private places: readonly number[] | null = null
+  /** Cached result of `all()`; `null` when stale. */
+  private sorted: readonly number[] | null = null
   count = 0
 
-  constructor(places: number) {
-    this.marks = new Uint8Array(places)
+  constructor(capacity: number) {
+    this.flags = new Uint8Array(capacity)
   }
 
-  set(place: number, isMarked: boolean): void {
-    const mark = isMarked ? 1 : 0
-    if (this.marks[place] === mark) return
-    this.marks[place] = mark
-    this.count += isMarked ? 1 : -1
-    if (isMarked && place < this.lowest) this.lowest = place
-    this.places = null
+  set(index: number, isMember: boolean): void {
+    const flag = isMember ? 1 : 0
+    if (this.flags[index] === flag) return
+    this.flags[index] = flag
+    this.count += isMember ? 1 : -1
+    if (isMember && index < this.lowest) this.lowest = index
+    this.sorted = null
   }
 
-  /** The first marked place; −1 when there is none. */
+  /** Returns the smallest member, or −1 if the set is empty. */
   first(): number {
     if (this.count === 0) return -1
-    this.lowest = this.marks.indexOf(1, this.lowest)
+    this.lowest = this.flags.indexOf(1, this.lowest)
     return this.lowest
   }
 
-  /** All marked places in their order. */
+  /** Returns the members in ascending order. */
   all(): readonly number[] {
-    if (this.places !== null) return this.places
-    const places: number[] = []
-    for (let place = this.first(); places.length < this.count; place = this.marks.indexOf(1, place + 1))
-      places.push(place)
-    this.places = places
-    return places
+    if (this.sorted !== null) return this.sorted
+    const indices: number[] = []
+    for (let index = this.first(); indices.length < this.count; index = this.flags.indexOf(1, index + 1))
+      indices.push(index)
+    this.sorted = indices
+    return indices
   }
 }

@@ -1,4 +1,4 @@
-import { ofHistory } from './of-history.ts'
+import { createHistoryProperty } from './of-history.ts'
 import {
   checkOrderedSequential,
   checkOrderedSequentialOptions,
@@ -7,13 +7,14 @@ import {
 import type { Property } from './property.ts'
 
 /**
- * Clients of a store may read from any replica, and see what ZooKeeper promises: writes in one order that agrees with real time,
- * and reads that may be old but never go back. Answers have to tell their places in that order, as `{ zxid, value }`.
+ * A history property for ZooKeeper's guarantee, ordered sequential consistency: writes are
+ * linearizable, and reads may be stale but never go back in time. Each response must be
+ * `{ zxid, value }`, where `zxid` is its position in the write order.
  */
 export function orderedSequential(options: OrderedSequentialOptions = {}): Property {
   checkOrderedSequentialOptions(options, 'orderedSequential()')
-  return ofHistory('ordered sequential consistency', (history) => {
+  return createHistoryProperty('ordered sequential consistency', (history) => {
     const { verdict, examples } = checkOrderedSequential(history, options)
-    return { verdict, sentences: examples }
+    return { verdict, messages: examples }
   })
 }

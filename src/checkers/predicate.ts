@@ -1,119 +1,133 @@
 import type { NodeKind } from '../node/context.ts'
-import { type Answer, type NodeView, ofKind, type WatchedNodes } from './property.ts'
+import { type Answer, filterByKind, type NodeView, type WatchedNodes } from './property.ts'
 
-/** The states of each of several kinds. */
+/** Maps a record of node kinds to the states of each kind's nodes. */
 export type StatesOf<K extends Readonly<Record<string, NodeKind<unknown>>>> = {
   readonly [Name in keyof K]: K[Name] extends NodeKind<infer State> ? readonly State[] : never
 }
 
 /**
- * What is asked of the states of all nodes of a kind, and how to answer it from those that have changed. `always`,
- * `eventually` and `sometimes` take it as they take a function of your own.
+ * A predicate over the states of all nodes of a kind that can also be evaluated incrementally.
+ * `always`, `eventually` and `sometimes` accept it in place of a plain function.
  */
-export interface Predicate<State, Said extends Answer = Answer> {
-  (states: readonly State[], nodes: readonly NodeView<State>[]): Said
-  /** Begins to follow the nodes of a run. */
-  readonly follow: (nodes: readonly NodeView<State>[]) => Follower<Said>
+export interface Predicate<State, Result extends Answer = Answer> {
+  (states: readonly State[], nodes: readonly NodeView<State>[]): Result
+  /** Creates an incremental evaluator for the nodes of one run. */
+  readonly follow: (nodes: readonly NodeView<State>[]) => Follower<Result>
 }
 
-/** Answers a predicate time and again, given the places of the nodes that have changed since: all, the first time. */
-export type Follower<Said extends Answer = Answer> = (changed: readonly number[]) => Said
+/**
+ * An incremental evaluator of a predicate. It receives the indices of the nodes that changed since
+ * the previous call, or all indices on the first call.
+ */
+export type Follower<Result extends Answer = Answer> = (changed: readonly number[]) => Result
 
-/** A predicate at work on one run. */
+/** A predicate bound to the nodes of one run. */
 export interface Evaluation {
-  /** What it answers now that this node has changed. */
+  /** Evaluates the predicate after the given node has changed. */
   answer(changed: NodeView | null): Answer
-  /** A node has changed at a moment in which nobody asks; where this is missing, it need not be told. */
+  /** Records a change without evaluating. Only incremental evaluations need this. */
   readonly missed?: (node: NodeView) => void
 }
 
 type Kinds = NodeKind<unknown> | Readonly<Record<string, NodeKind<unknown>>>
 
-/** The names of the kinds that a property reads. */
-export function kindsRead(kinds: Kinds): string[] {
+export function listKindNames(kinds: Kinds): string[] {
   return isKind(kinds) ? [kinds.kind] : Object.values(kinds).map(({ kind }) => kind)
 }
 
-/** A function that collects the states of the kinds anew and asks the predicate; of nodes that are there as this is called. */
-export function evaluator(
+/**
+ * Returns a function that evaluates the predicate on the current states. The set of nodes is fixed
+ * to those present at this call.
+ */
+export function createEvaluator(
   kinds: Kinds,
   holds: (states: never, nodes: never) => Answer,
   nodes: WatchedNodes,
 ): () => Answer {
-  const ask = holds as (states: unknown, nodes: unknown) => Answer
+  const predicate = holds as (states: unknown, nodes: unknown) => Answer
   if (isKind(kinds)) {
-    const read = present(nodes, kinds)
+    const kindNodes = findPresentNodes(nodes, kinds)
     return () =>
-      ask(
-        read.map(({ state }) => state),
-        read,
+      predicate(
+        kindNodes.map(({ state }) => state),
+        kindNodes,
       )
   }
-  const read = Object.entries(kinds).map(([name, kind]) => [name, present(nodes, kind)] as const)
+  const nodesByName = Object.entries(kinds).map(
+    ([name, kind]) => [name, findPresentNodes(nodes, kind)] as const,
+  )
   return () => {
     const states: Record<string, readonly unknown[]> = {}
-    for (const [name, views] of read) states[name] = views.map(({ state }) => state)
-    return ask(states, null)
+    for (const [name, views] of nodesByName) states[name] = views.map(({ state }) => state)
+    return predicate(states, null)
   }
 }
 
 /**
- * Evaluates a predicate over the nodes that are present now. It is incremental only for predicates
- * that say how (`each`, `summed`, `alike`); any other function gets all states every time.
+ * Binds a predicate to the nodes that are present now. Evaluation is incremental only for
+ * predicates that support it (`each`, `summed`, `alike`); a plain function gets all states every
+ * time.
  */
-export function evaluation(
+export function prepareEvaluation(
   kinds: Kinds,
   holds: (states: never, nodes: never) => Answer,
   nodes: WatchedNodes,
 ): Evaluation {
-  const answer = evaluator(kinds, holds, nodes)
+  const answer = createEvaluator(kinds, holds, nodes)
   const { follow } = holds as Partial<Predicate<unknown>>
   if (follow === undefined || !isKind(kinds)) return { answer }
-  const read = present(nodes, kinds)
-  return new Following(nodes.length, read, follow(read), answer)
+  const kindNodes = findPresentNodes(nodes, kinds)
+  return new IncrementalEvaluation(nodes.length, kindNodes, follow(kindNodes), answer)
 }
 
-/** Remembers who has changed until somebody asks. */
-class Following implements Evaluation {
+/** Collects the changed nodes until the next evaluation. */
+class IncrementalEvaluation implements Evaluation {
   private follower: Follower | null
-  private readonly anew: () => Answer
-  /** Where each node of the run stands among those of the kind; −1 for others. */
-  private readonly places: Int32Array
+  private readonly evaluateAll: () => Answer
+  /** Maps a node's index in the run to its index within the kind; −1 for other kinds. */
+  private readonly indexInKind: Int32Array
   private changed: number[] = []
 
-  constructor(all: number, read: readonly NodeView[], follower: Follower, anew: () => Answer) {
+  constructor(
+    nodeCount: number,
+    kindNodes: readonly NodeView[],
+    follower: Follower,
+    evaluateAll: () => Answer,
+  ) {
     this.follower = follower
-    this.anew = anew
-    this.places = new Int32Array(all).fill(-1)
-    for (const [place, { index }] of read.entries()) {
-      this.places[index] = place
-      this.changed.push(place)
+    this.evaluateAll = evaluateAll
+    this.indexInKind = new Int32Array(nodeCount).fill(-1)
+    for (const [position, { index }] of kindNodes.entries()) {
+      this.indexInKind[index] = position
+      this.changed.push(position)
     }
   }
 
   answer(node: NodeView | null): Answer {
     if (node !== null) this.missed(node)
-    if (this.follower === null) return this.anew()
+    if (this.follower === null) return this.evaluateAll()
     try {
-      const answer = this.follower(this.changed)
-      // Mostly there was one; setting the length takes longer.
+      const result = this.follower(this.changed)
+      // There is usually one entry, and popping it is faster than setting `length`.
       while (this.changed.length > 0) this.changed.pop()
-      return answer
+      return result
     } catch {
-      // Asked one by one, a predicate may see a state that it can't judge, and would not have come to: that one decides.
+      // Incremental evaluation may throw on a node that a full evaluation would never reach, so
+      // fall back to full evaluation.
       this.follower = null
-      return this.anew()
+      return this.evaluateAll()
     }
   }
 
   readonly missed = ({ index }: NodeView): void => {
-    const place = this.places[index]!
-    if (place >= 0) this.changed.push(place)
+    const position = this.indexInKind[index]!
+    if (position >= 0) this.changed.push(position)
   }
 }
 
-function present(nodes: WatchedNodes, kind: NodeKind<unknown>): NodeView[] {
-  return ofKind(nodes, kind).filter(({ isThere }) => isThere !== false)
+function findPresentNodes(nodes: WatchedNodes, kind: NodeKind<unknown>): NodeView[] {
+  return filterByKind(nodes, kind).filter(({ isThere }) => isThere !== false)
 }
 
 function isKind(kinds: Kinds): kinds is NodeKind<unknown> {

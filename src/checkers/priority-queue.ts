@@ -1,4 +1,4 @@
-/** Items of which the first by an order comes out first; a binary heap. */
+/** A binary min-heap, ordered by `isBefore`. */
 export class PriorityQueue<Item> {
   readonly #isBefore: (a: Item, b: Item) => boolean
   readonly #heap: Item[] = []
@@ -9,14 +9,14 @@ export class PriorityQueue<Item> {
 
   push(item: Item): void {
     const heap = this.#heap
-    let at = heap.length
-    while (at > 0) {
-      const parent = (at - 1) >>> 1
+    let index = heap.length
+    while (index > 0) {
+      const parent = (index - 1) >>> 1
       if (!this.#isBefore(item, heap[parent]!)) break
-      heap[at] = heap[parent]!
-      at = parent
+      heap[index] = heap[parent]!
+      index = parent
     }
-    heap[at] = item
+    heap[index] = item
   }
 
   pop(): Item | undefined {
@@ -24,16 +24,16 @@ export class PriorityQueue<Item> {
     const top = heap[0]
     const last = heap.pop()
     if (last === undefined || heap.length === 0) return top
-    let at = 0
+    let index = 0
     for (;;) {
-      let child = 2 * at + 1
+      let child = 2 * index + 1
       if (child >= heap.length) break
       if (child + 1 < heap.length && this.#isBefore(heap[child + 1]!, heap[child]!)) child++
       if (!this.#isBefore(heap[child]!, last)) break
-      heap[at] = heap[child]!
-      at = child
+      heap[index] = heap[child]!
+      index = child
     }
-    heap[at] = last
+    heap[index] = last
     return top
   }
 }

@@ -7,87 +7,92 @@ import { formatValue, invalid } from '../options/messages.ts'
 import type { History } from './history.ts'
 import type { HistoryPicture } from './history-picture.ts'
 
-/** A node as properties see it: of one that is down, what a restart would begin with. */
+/** A node as properties see it. A crashed node has the state it would restart with. */
 export interface NodeView<State = unknown> {
   readonly id: string
-  /** Its place among the nodes of the run, from 0: memories of nodes are lists sooner than records by name. */
+  /** Zero-based index among the run's nodes. Use it to keep per-node data in arrays. */
   readonly index: number
   readonly up: boolean
-  /** False of one that has not come yet, or has gone; predicates are not shown those. */
+  /** False before the node joins and after it leaves. Predicates do not receive such nodes. */
   readonly isThere?: boolean
   readonly state: State
 }
 
-/** What a predicate answers: whether it holds, or a sentence that says how it does not. */
+/** A predicate's result: whether it holds, or a message that describes the violation. */
 export type Answer = boolean | string
 
-/** What a property is asked of at the end of a run. */
+/** The data that a monitor receives at the end of a run. */
 export interface Ending {
   readonly at: Micros
   readonly history: History
-  /** The run has stopped before its scenario's end, as an adversary's games do. */
+  /** Whether the run stopped before the scenario's end, as guided runs do. */
   readonly isCutShort?: boolean
-  /** How often each label was noted. */
+  /** The number of `ctx.note` calls per label. */
   readonly notes: ReadonlyMap<string, number>
-  /** What was measured once the system was in its stride; a run always tells. */
+  /** The metrics recorded after the warm-up. Always present in a simulation. */
   readonly measures?: Measures
 }
 
-/** What many runs say of a property that none of them decides. */
+/** The verdict on a statistical property, computed across many runs. */
 export interface Judgement {
   readonly answer: 'holds' | 'violated' | 'undecided'
   /** `null` when nothing was measured. */
   readonly estimate: Estimate | null
-  /** What was found, and what was expected. */
+  /** A message with the measured and the expected value. */
   readonly sentence: string
 }
 
-/** What a property says that could not be decided within its budget. */
+/** The result of a property that could not be decided within its budget. */
 export const undecided: unique symbol = Symbol('undecided')
 
-/** A property at work on one run. Its methods return a sentence when it is violated, and else `null`. */
+/** Checks one property during one run. Its hooks return a violation message, or `null`. */
 export interface Monitor {
   /** Called once, in the initial state: all nodes have booted and no event has been handled. */
   started?(): void
   /** Called when a node of a kind that the property reads has run, crashed or started. */
   changed?(node: NodeView, now: Micros): string | null
-  /** Called when such a node has changed while nobody looks, as its writes are not durable yet; others who change then show it too. */
+  /**
+   * Called instead of `changed` while the node's writes are not yet durable. The change is not
+   * checked now, but is visible when another node changes.
+   */
   missed?: ((node: NodeView) => void) | undefined
   /**
-   * Whether changes can tell it anything yet, or any more; asked as the run begins and after each call of `changed` and
-   * `healed`. Where they can't, it need not be shown any. Unless told, they always can.
+   * Whether the monitor currently needs `changed` calls. Polled at the start of the run and after
+   * each `changed` and `healed`. If omitted, the monitor is always active.
    */
   isAttentive?(): boolean
-  /** Called when such a node has gone, or comes, which is before it starts; its `isThere` tells which. */
+  /** Called when such a node has left, or is joining and has not started yet; see `isThere`. */
   regrouped?(node: NodeView, now: Micros): string | null
-  /** Called when the scenario has healed; once. */
+  /** Called once, when faults stop at `healAt`. */
   healed?(now: Micros): string | null
   /** Called once, when the run is over. */
   ended?(ending: Ending): string | null | typeof undecided
   /**
-   * A sentence instead of the one that `ended` returned. Asked when somebody reads what the violation says, so it may take longer
-   * than to find it.
+   * Returns a detailed message to replace the one from `ended`. It is called only when the message
+   * is read, so it may be slower than the check.
    */
   explained?(): string
-  /** How often it was looked at in a situation where it could have failed. */
+  /** The number of non-vacuous checks, in which the property could have failed. */
   exercised(): number
-  /** What the run says of the figure that many runs are judged by; `undefined` when it says nothing. */
+  /** This run's sample for a statistical property, or `undefined` if it has none. */
   measured?(): { readonly value: number; readonly unit: string } | undefined
 }
 
-/** The nodes of a run, as a property is shown them: they stay the same objects throughout, their fields change. */
+/** The nodes of a run. The objects keep their identity throughout; only their fields change. */
 export type WatchedNodes = readonly (NodeView & NodeKind<unknown>)[]
 
 /**
- * How a search asks a property, which goes from state to state in no order of time: what a monitor remembers of a run
- * is laid open, so that it can be a part of the state.
- * - `state`: one state decides. Of a liveness property, `mustStay` asks that it holds for ever from some state on.
- * - `step`: what a node was and what it is decide.
- * - `memory`: an observer gets the node that has just changed, and what earlier calls wrote into the memory, plain data;
- *   `null` says that nothing was at risk.
- * - `history`: what the clients saw decides.
+ * A property in the form that the model checker needs. The checker visits states out of execution
+ * order, so anything a monitor would remember must be explicit state.
+ * - `state`: a predicate on one state. For liveness, `mustStay` requires it to hold forever from
+ *   some state on.
+ * - `step`: a predicate on one node's state before and after a step.
+ * - `memory`: an observer of the changed node and a history variable. It returns `null` for a
+ *   vacuous check.
+ * - `history`: a check of the client history.
  * - `note`: the label must be noted.
- * - `progress`: one state, of all nodes, tells whether anything waits; nothing may wait for ever, even though who is down stays down.
+ * - `progress`: a predicate on all nodes that says whether anything is pending. Nothing may stay
+ *   pending forever, even if crashed nodes never restart.
  */
 export type Rule =
   | { readonly type: 'state'; readonly mustStay?: true; begin(nodes: WatchedNodes): () => Answer }
@@ -96,105 +101,109 @@ export type Rule =
       view(state: unknown): unknown
       holds(before: unknown, after: unknown, node: NodeView): Answer
     }
-  | ({ readonly type: 'memory' } & Remembering)
+  | ({ readonly type: 'memory' } & MemoryRule)
   | { readonly type: 'history'; judge(history: History): string | null | typeof undecided }
   | { readonly type: 'note' }
   | { readonly type: 'progress'; begin(nodes: WatchedNodes): () => Answer }
 
-/** A property that writes down what it needs of the past. */
-export interface Remembering<Memory extends object = object> {
-  /** The memory of a run that has not begun: plain data. */
+/** The definition of a property with a history variable. */
+export interface MemoryRule<Memory extends object = object> {
+  /** Creates the initial memory, which must be plain data. */
   readonly memory: () => Memory
   readonly observer: (
     nodes: WatchedNodes,
   ) => (memory: Memory, state: unknown, node: NodeView) => Answer | null
-  /** A last look at the end of a run; a search has no such end. */
+  /** A final check at the end of a run. The model checker does not call it. */
   readonly ending?: (nodes: WatchedNodes) => (memory: Memory) => Answer
 }
 
 /**
- * What a run is judged by.
- * - `always`: must hold in every state.
- * - `eventually`: must come to hold.
- * - `history`: judges what the clients saw.
- * - `sometimes`: must be reached by some run of a batch; no single run can violate it.
+ * A correctness condition that runs are checked against.
+ * - `always`: safety; must hold in every state.
+ * - `eventually`: liveness; must become true.
+ * - `history`: a check of the client history.
+ * - `sometimes`: reachability; some run of a batch must reach it, and no single run can violate it.
+ * - `distribution`: a bound on a statistic across runs.
  */
 export interface Property {
   readonly name: string
   readonly type: 'always' | 'eventually' | 'history' | 'sometimes' | 'distribution'
-  /** The kinds of node whose changes it wants to see. */
+  /** The node kinds whose changes the monitor receives. */
   readonly kinds: readonly string[]
-  /** Those of them of which a scenario need not have any node. */
+  /** The subset of `kinds` that a scenario may omit. */
   readonly optionalKinds?: readonly string[]
   /**
-   * Begins to watch a node for what the property reads of it. Where none of that is new, the monitor is not asked; unless told,
-   * it always is.
+   * Creates a change detector for one node, which returns a dirty mask. The monitor is skipped when
+   * nothing it reads is dirty. If omitted, the monitor is called on every change.
    */
   readonly news?: () => News
   /**
-   * The parts of the news that it reads, as bits; all unless told. Where none of them is new it is spared the look, as what it
-   * would say is known.
+   * The bits of the dirty mask (see `news`) that this property depends on.
+   * @defaultValue all bits
    */
   readonly reads?: number
-  /** What it would say where it is spared the look: unless told that it holds, as it did, which is counted as a look. */
+  /**
+   * How a skipped check is counted: `'holds'` as exercised, `'nothing at risk'` as vacuous.
+   * @defaultValue `'holds'`
+   */
   readonly unread?: 'holds' | 'nothing at risk'
-  /** Of distributions: judges the values that runs of different seeds gave. */
+  /** For `distribution` properties: computes the verdict from one sample per seed. */
   readonly judge?: (values: readonly number[], unit: string) => Judgement
-  /** Begins a run; `nodes` stay the same objects throughout, their fields change. */
+  /** Creates the monitor for one run. */
   monitor(nodes: WatchedNodes): Monitor
-  /** How a search asks it; one that has none can only judge runs. */
+  /** The form used by the model checker. Without it, the property is checked in simulation only. */
   readonly rule?: Rule
-  /** What can be drawn of how it judged a history; `null` when that would take too long. */
+  /** Returns diagram data for the checked history, or `null` if that would take too long. */
   readonly depict?: (history: History) => HistoryPicture | null
 }
 
-/** A safety property that remembers what it needs in plain data. */
-export function remembering<Memory extends object>(
+/** Creates a safety property with a history variable. */
+export function createMemoryProperty<Memory extends object>(
   name: string,
   kinds: readonly string[],
-  by: Remembering<Memory>,
+  definition: MemoryRule<Memory>,
 ): Property {
-  const observer: typeof by.observer = (nodes) => {
-    const observe = by.observer(nodes)
+  const observer: typeof definition.observer = (nodes) => {
+    const observe = definition.observer(nodes)
     return (memory, state, node) => {
-      const answer = observe(memory, state, node)
-      return answer === null ? null : requireAnswer(answer, name)
+      const result = observe(memory, state, node)
+      return result === null ? null : requireAnswer(result, name)
     }
   }
   return {
     name,
     type: 'always',
     kinds,
-    // It is shown no other memories than its own.
-    rule: { type: 'memory', ...({ ...by, observer } as unknown as Remembering) },
-    monitor: (nodes) => new RememberingMonitor(name, by, nodes),
+    // The observer only ever receives its own memory.
+    rule: { type: 'memory', ...({ ...definition, observer } as unknown as MemoryRule) },
+    monitor: (nodes) => new MemoryMonitor(name, definition, nodes),
   }
 }
 
-class RememberingMonitor<Memory extends object> implements Monitor {
+class MemoryMonitor<Memory extends object> implements Monitor {
   private readonly name: string
   private readonly memory: Memory
   private readonly observe: (memory: Memory, state: unknown, node: NodeView) => Answer | null
-  private readonly atEnd: ((memory: Memory) => Answer) | null
+  private readonly finalCheck: ((memory: Memory) => Answer) | null
   private count = 0
 
-  constructor(name: string, { memory, observer, ending }: Remembering<Memory>, nodes: WatchedNodes) {
+  constructor(name: string, { memory, observer, ending }: MemoryRule<Memory>, nodes: WatchedNodes) {
     this.name = name
     this.memory = memory()
     this.observe = observer(nodes)
-    this.atEnd = ending === undefined ? null : ending(nodes)
+    this.finalCheck = ending === undefined ? null : ending(nodes)
   }
 
   changed(node: NodeView): string | null {
     const { observe } = this
-    const answer = observe(this.memory, node.state, node)
-    if (answer === null) return null
+    const result = observe(this.memory, node.state, node)
+    if (result === null) return null
     this.count++
-    return answer === true ? null : violation(requireAnswer(answer, this.name))
+    return result === true ? null : toViolationMessage(requireAnswer(result, this.name))
   }
 
   ended(): string | null {
-    return this.atEnd === null ? null : violation(this.atEnd(this.memory))
+    return this.finalCheck === null ? null : toViolationMessage(this.finalCheck(this.memory))
   }
 
   exercised(): number {
@@ -203,10 +212,11 @@ class RememberingMonitor<Memory extends object> implements Monitor {
 }
 
 /**
- * The message of a violated predicate, or `null` when it holds. A value that is no `Answer`, such
- * as `undefined`, does not hold; safety properties refuse it beforehand, with `requireAnswer`.
+ * Returns the violation message for a predicate's result, or `null` if it holds. A value that is
+ * not an `Answer`, such as `undefined`, is a violation; safety properties reject it earlier with
+ * `requireAnswer`.
  */
-export function violation(answer: Answer): string | null {
+export function toViolationMessage(answer: Answer): string | null {
   if (answer === true) return null
   if (answer === false) return ''
   return typeof answer === 'string' ? answer : `the predicate returned ${describeResult(answer)}, not true`
@@ -224,8 +234,7 @@ function describeResult(result: unknown): string {
   return result === undefined ? 'nothing' : formatValue(result)
 }
 
-/** The nodes of one kind. */
-export function ofKind<State>(nodes: WatchedNodes, kind: NodeKind<State>): NodeView<State>[] {
-  // What `defineNode` knows of a kind's state holds for all its nodes.
+export function filterByKind<State>(nodes: WatchedNodes, kind: NodeKind<State>): NodeView<State>[] {
+  // All nodes of a kind have the state type declared in `defineNode`.
   return nodes.filter((node) => node.kind === kind.kind) as unknown as NodeView<State>[]
 }

@@ -2,32 +2,40 @@ import { UsageError } from '../kernel/errors.ts'
 import * as is from '../options/checks.ts'
 import type { History } from './history.ts'
 import { type IsolationOptions, isolationChecks } from './isolation/check.ts'
-import { type ConsistencyModel, consistencyModel } from './isolation/consistency-model.ts'
+import { type ConsistencyModel, parseConsistencyModel } from './isolation/consistency-model.ts'
 import type { IsolationResult } from './isolation/findings.ts'
 import { checkListAppend } from './isolation/list-append.ts'
 import { checkReadWriteRegister, registerChecks } from './isolation/read-write-register.ts'
 import { type Property, undecided } from './property.ts'
 
 interface SerializableOptions extends Omit<IsolationOptions, 'level'> {
-  /** The consistency model that the transactions must satisfy; `serializable` by default. */
+  /**
+   * The consistency model that the transactions must satisfy.
+   * @defaultValue `'serializable'`
+   */
   readonly level?: ConsistencyModel
 }
 
 const checkers = { 'list-append': checkListAppend, 'rw-register': checkReadWriteRegister }
 
 /**
- * The clients' transactions show no anomaly that the level forbids (Adya 1999; Kingsbury & Alvaro 2020). The property
- * is named after its level. A run whose transactions never met says nothing, and is not counted as exercised. In a
- * search every transaction has to write other values, lest a verdict pass over what can't be judged.
+ * A history property: the transactions show no anomaly that the level forbids (Adya 1999; Kingsbury
+ * & Alvaro 2020). The property is named after its level.
+ *
+ * A run in which no transactions conflict does not count as exercised. Under model checking,
+ * written values must be unique, so that every history can be checked.
+ *
+ * @example
+ * serializable('list-append', { level: 'snapshot-isolation' })
  */
-export function serializable(kind: keyof typeof checkers, given: SerializableOptions = {}): Property {
+export function serializable(kind: keyof typeof checkers, rawOptions: SerializableOptions = {}): Property {
   is.oneOf(Object.keys(checkers))(kind, 'the first argument of serializable()')
   const checks = kind === 'rw-register' ? registerChecks : isolationChecks
   const { level = 'serializable', ...options } = is.options<SerializableOptions>(checks)(
-    given,
+    rawOptions,
     'serializable()',
   )
-  consistencyModel(level)
+  parseConsistencyModel(level)
   const check = (history: History) => checkers[kind](history, { ...options, level })
   return {
     name: level,
@@ -35,25 +43,25 @@ export function serializable(kind: keyof typeof checkers, given: SerializableOpt
     kinds: [],
     rule: {
       type: 'history',
-      // It goes by who returned before whom was invoked, which is what a search keeps of time.
+      // The check uses only the real-time order of operations, which the model checker preserves.
       judge(history) {
         const result = check(history)
         if (!result.judged)
           throw new UsageError(
-            `Expected transactions that '${level}' can judge when it is verified, got others: ${result.reason} Have clients write another value each time.`,
+            `Expected transactions that '${level}' can check when it is verified, got others: ${result.reason} Make clients write unique values.`,
           )
-        return sentenceOf(result, history)
+        return toViolation(result, history)
       },
     },
     depict(history) {
       const { anomalies } = check(history)
-      const places = new Map(history.map(({ invoked }, place) => [invoked, place]))
+      const indexByInvocation = new Map(history.map(({ invoked }, index) => [invoked, index]))
       const cycles = anomalies
         .filter(({ forbidden }) => forbidden)
         .map(({ name, explanation, operations, cycle }) => ({
           name,
           explanation,
-          operations: operations.map(({ invoked }) => places.get(invoked)!),
+          operations: operations.map(({ invoked }) => indexByInvocation.get(invoked)!),
           dependencies: cycle,
         }))
       return { linearizations: [], cycles }
@@ -65,7 +73,7 @@ export function serializable(kind: keyof typeof checkers, given: SerializableOpt
           const result = check(history)
           if (result.verdict !== 'unknown')
             exercised = history.filter(({ outcome }) => outcome === 'ok').length
-          return sentenceOf(result, history)
+          return toViolation(result, history)
         },
         exercised: () => exercised,
       }
@@ -73,7 +81,7 @@ export function serializable(kind: keyof typeof checkers, given: SerializableOpt
   }
 }
 
-function sentenceOf(
+function toViolation(
   { verdict, complete, anomalies, reason }: IsolationResult,
   history: History,
 ): string | null | typeof undecided {

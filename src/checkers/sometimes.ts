@@ -1,12 +1,16 @@
 import type { NodeKind } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 import { validateProperty } from './arguments.ts'
-import { evaluation, evaluator } from './predicate.ts'
+import { createEvaluator, prepareEvaluation } from './predicate.ts'
 import type { NodeView, Property } from './property.ts'
 
 /**
- * An interesting situation that a batch of runs must reach, lest its passing mean little: either a predicate over
- * the states of a kind, or, by name alone, a label that handlers `note`.
+ * A reachability property: at least one run of a batch must reach this situation. Use it to guard
+ * against tests that pass vacuously. Pass a predicate over the states of a kind, or only a name,
+ * which must match a label that handlers pass to `ctx.note`.
+ *
+ * @example
+ * sometimes('a second election', server, (servers) => servers.some(({ term }) => term > 1))
  */
 export function sometimes(name: string): Property
 export function sometimes<State>(
@@ -26,7 +30,9 @@ export function sometimes<State>(
     type: 'sometimes',
     kinds: kind ? [kind.kind] : [],
     rule:
-      kind && holds ? { type: 'state', begin: (nodes) => evaluator(kind, holds, nodes) } : { type: 'note' },
+      kind && holds
+        ? { type: 'state', begin: (nodes) => createEvaluator(kind, holds, nodes) }
+        : { type: 'note' },
     monitor(nodes) {
       let reached = 0
       if (!kind || !holds)
@@ -37,16 +43,16 @@ export function sometimes<State>(
           },
           exercised: () => reached,
         }
-      let asked = evaluation(kind, holds, nodes)
+      let goal = prepareEvaluation(kind, holds, nodes)
       return {
         changed(node) {
-          if (reached === 0 && asked.answer(node)) reached = 1
+          if (reached === 0 && goal.answer(node)) reached = 1
           return null
         },
-        missed: (node) => asked.missed?.(node),
+        missed: (node) => goal.missed?.(node),
         regrouped({ isThere }) {
-          asked = evaluation(kind, holds, nodes)
-          if (reached === 0 && !isThere && asked.answer(null)) reached = 1
+          goal = prepareEvaluation(kind, holds, nodes)
+          if (reached === 0 && !isThere && goal.answer(null)) reached = 1
           return null
         },
         isAttentive: () => reached === 0,

@@ -2,36 +2,42 @@ import { UsageError } from '../kernel/errors.ts'
 import type { Predicate } from './predicate.ts'
 import type { Answer, NodeView } from './property.ts'
 
-/** What nodes add up to, by name: whole numbers. */
+/** Integer totals, keyed by name. */
 export type Sums = Readonly<Record<string, number>>
 
 /**
- * Asks about the sums of what nodes count for: `always('money is conserved', branch, summed(({ balance }) => ({ balance }),
- * ({ balance }) => balance === 100))`. To count nodes, have them count 1 under the name of what they are:
- * `summed(({ decision }) => (decision ? { [decision]: 1 } : {}), (decisions) => Object.keys(decisions).length <= 1)`. A name
- * is there while some node gives it. Only nodes that have changed are counted again.
+ * A predicate over totals across nodes. `counted` returns one node's contribution. A name appears
+ * in the totals while at least one node contributes it. Only changed nodes are recounted.
+ *
+ * @throws UsageError during the run if a contribution is not a safe integer.
+ * @example
+ * // At most one distinct decision.
+ * summed(
+ *   ({ decision }) => (decision ? { [decision]: 1 } : {}),
+ *   (counts) => Object.keys(counts).length <= 1,
+ * )
  */
-export function summed<State, Counted extends Sums, Said extends Answer>(
+export function summed<State, Counted extends Sums, Result extends Answer>(
   counted: (state: State, node: NodeView<State>) => Counted,
-  holds: (sums: Counted) => Said,
-): Predicate<State, Said> {
-  const ask = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
+  holds: (sums: Counted) => Result,
+): Predicate<State, Result> {
+  const evaluateAll = (states: readonly State[], nodes: readonly NodeView<State>[]) => {
     const totals = new Totals()
-    for (const [place, node] of nodes.entries()) totals.add(counted(states[place]!, node), 1)
+    for (const [index, node] of nodes.entries()) totals.add(counted(states[index]!, node), 1)
     return holds(totals.sums as Counted)
   }
-  return Object.assign(ask, {
+  return Object.assign(evaluateAll, {
     follow: (nodes: readonly NodeView<State>[]) => {
       const totals = new Totals()
-      const parts: Record<string, number>[] = nodes.map(() => ({}))
+      const contributions: Record<string, number>[] = nodes.map(() => ({}))
       return (changed: readonly number[]) => {
-        for (const place of changed) {
-          const node = nodes[place]!
-          const before = parts[place]!
-          const part = counted(node.state, node)
-          if (totals.shift(before, part)) continue
-          parts[place] = { ...part }
-          totals.add(part, 1)
+        for (const index of changed) {
+          const node = nodes[index]!
+          const before = contributions[index]!
+          const contribution = counted(node.state, node)
+          if (totals.updateInPlace(before, contribution)) continue
+          contributions[index] = { ...contribution }
+          totals.add(contribution, 1)
           totals.add(before, -1)
         }
         return holds(totals.sums as Counted)
@@ -40,54 +46,56 @@ export function summed<State, Counted extends Sums, Said extends Answer>(
   })
 }
 
-/** Whether both give the same names. */
-function haveSameNames(some: Sums, others: Sums): boolean {
+function haveSameNames(a: Sums, b: Sums): boolean {
   let count = 0
-  for (const name in some) {
-    if (typeof others[name] !== 'number') return false
+  for (const name in a) {
+    if (typeof b[name] !== 'number') return false
     count++
   }
-  for (const _ in others) count--
+  for (const _ in b) count--
   return count === 0
 }
 
 class Totals {
   readonly sums: Record<string, number> = {}
-  /** How many give each name. */
-  private readonly givers = new Map<string, number>()
+  /** The number of nodes that contribute each name. */
+  private readonly contributorCounts = new Map<string, number>()
 
-  /** Counts a node anew that still gives the same names, and makes `before` what it counts for now; false for others. */
-  shift(before: Record<string, number>, part: Sums): boolean {
-    if (!haveSameNames(part, before)) return false
-    for (const name in part) {
-      const given = part[name]!
-      if (given === before[name]) continue
-      requireWhole(given, name)
-      this.sums[name]! += given - before[name]!
-      before[name] = given
+  /**
+   * Fast path for a node that contributes the same names as before: updates the totals and
+   * `before`. Returns false if the names differ.
+   */
+  updateInPlace(before: Record<string, number>, contribution: Sums): boolean {
+    if (!haveSameNames(contribution, before)) return false
+    for (const name in contribution) {
+      const amount = contribution[name]!
+      if (amount === before[name]) continue
+      requireInteger(amount, name)
+      this.sums[name]! += amount - before[name]!
+      before[name] = amount
     }
     return true
   }
 
-  /** Adds what a node counts for, or takes it away again. */
-  add(part: Sums, sign: 1 | -1): void {
-    const { sums, givers } = this
-    for (const name of Object.keys(part)) {
-      const given = part[name]!
-      requireWhole(given, name)
-      const count = (givers.get(name) ?? 0) + sign
-      givers.set(name, count)
-      if (count > 0) sums[name] = (sums[name] ?? 0) + sign * given
+  /** Adds or subtracts one node's contribution. */
+  add(contribution: Sums, sign: 1 | -1): void {
+    const { sums, contributorCounts } = this
+    for (const name of Object.keys(contribution)) {
+      const amount = contribution[name]!
+      requireInteger(amount, name)
+      const count = (contributorCounts.get(name) ?? 0) + sign
+      contributorCounts.set(name, count)
+      if (count > 0) sums[name] = (sums[name] ?? 0) + sign * amount
       else {
         delete sums[name]
-        givers.delete(name)
+        contributorCounts.delete(name)
       }
     }
   }
 }
 
-/** Others would not add up to the same in another order. */
-function requireWhole(given: number, name: string): void {
-  if (!Number.isSafeInteger(given))
-    throw new UsageError(`Expected summed(…) to be given whole numbers, got ${given} as ${name}.`)
+/** Floating-point sums would depend on the order of addition. */
+function requireInteger(amount: number, name: string): void {
+  if (!Number.isSafeInteger(amount))
+    throw new UsageError(`Expected summed(…) to be given whole numbers, got ${amount} as ${name}.`)
 }

@@ -1,7 +1,11 @@
 import { transform } from 'sucrase'
 
-/** The text of an answer as a script that sets the global `answer`, or `problem`. @throws Error that says what does not parse. */
-export function answerScript(text: string): string {
+/**
+ * Compiles a student's answer to a script that sets the global `answer`, or `problem` if evaluating
+ * it throws.
+ * @throws Error if the source has a syntax error.
+ */
+export function compileAnswer(text: string): string {
   const { code } = transform(text, { transforms: ['typescript', 'imports'], disableESTransforms: true })
   return [
     'globalThis.answer = {}',
@@ -16,8 +20,8 @@ export function answerScript(text: string): string {
   ].join('\n')
 }
 
-/** What the parser throws, as a sentence: `Unexpected token (line 3, column 5)`. */
-export function parseProblem(error: unknown): string {
+/** Formats a parser error: `Unexpected token (line 3, column 5)`. */
+export function formatParseError(error: unknown): string {
   const { message } = error as Error
   return message.replace(/^.*?SyntaxError: /, '').replace(/ ?\((\d+):(\d+)\)$/, ' (line $1, column $2)')
 }

@@ -2,45 +2,51 @@ import { strFromU8, strToU8, unzipSync, zipSync } from 'fflate'
 import type { Progress } from '../course/progress.ts'
 import type { Classroom } from './classroom.ts'
 
-/** The folder that `lightcone learn` makes, and `lightcone grade` reads. */
+/** The folder that `lightcone learn` creates and `lightcone grade` reads. */
 const folder = 'lightcone-course'
-const progressName = 'progress.json'
+const progressFileName = 'progress.json'
 
-/** All answers that were begun, and how far they came, as a zip file. */
-export function answersOf({ exercises, store }: Classroom): Uint8Array<ArrayBuffer> {
+/** Zips all edited answers together with the student's progress. */
+export function exportAnswers({ exercises, store }: Classroom): Uint8Array<ArrayBuffer> {
   const files: Record<string, Uint8Array> = {
-    [`${folder}/${progressName}`]: strToU8(`${JSON.stringify(store.progress.value, null, 2)}\n`),
+    [`${folder}/${progressFileName}`]: strToU8(`${JSON.stringify(store.progress.value, null, 2)}\n`),
   }
   for (const { name } of exercises) {
-    const answer = store.answerTo(name)
+    const answer = store.getAnswer(name)
     if (answer !== null) files[`${folder}/${name}.ts`] = strToU8(answer)
   }
   return zipSync(files)
 }
 
-/** Takes answers from such a file, or from files out of it. The exercises that they answer. */
-export async function takeIn({ exercises, store }: Classroom, given: readonly File[]): Promise<string[]> {
-  const taken: string[] = []
-  for (const [path, bytes] of await unpacked(given)) {
+/**
+ * Imports answers from an exported zip file or from loose files. Returns the titles of the imported
+ * exercises.
+ */
+export async function importAnswers(
+  { exercises, store }: Classroom,
+  uploads: readonly File[],
+): Promise<string[]> {
+  const importedTitles: string[] = []
+  for (const [path, bytes] of await readUploads(uploads)) {
     const text = strFromU8(bytes)
-    if (isNamed(path, progressName)) {
+    if (hasFileName(path, progressFileName)) {
       const { done = [], hints = {} } = JSON.parse(text) as Partial<Progress>
       store.markDone(done)
-      for (const [name, count] of Object.entries(hints)) store.takeHints(name, count)
+      for (const [name, count] of Object.entries(hints)) store.recordHints(name, count)
     }
     const exercise = exercises.find(
-      ({ name }) => isNamed(path, `${name}.ts`) || path === `${name.replace(/^.*\//, '')}.ts`,
+      ({ name }) => hasFileName(path, `${name}.ts`) || path === `${name.replace(/^.*\//, '')}.ts`,
     )
     if (exercise === undefined) continue
-    store.keepAnswer(exercise.name, text)
-    taken.push(exercise.title)
+    store.saveAnswer(exercise.name, text)
+    importedTitles.push(exercise.title)
   }
-  return taken
+  return importedTitles
 }
 
-async function unpacked(given: readonly File[]): Promise<[path: string, bytes: Uint8Array][]> {
+async function readUploads(uploads: readonly File[]): Promise<[path: string, bytes: Uint8Array][]> {
   const files = await Promise.all(
-    given.map(async (file): Promise<[string, Uint8Array][]> => {
+    uploads.map(async (file): Promise<[string, Uint8Array][]> => {
       const bytes = new Uint8Array(await file.arrayBuffer())
       return file.name.endsWith('.zip') ? Object.entries(unzipSync(bytes)) : [[file.name, bytes]]
     }),
@@ -48,6 +54,6 @@ async function unpacked(given: readonly File[]): Promise<[path: string, bytes: U
   return files.flat()
 }
 
-function isNamed(path: string, name: string): boolean {
+function hasFileName(path: string, name: string): boolean {
   return path === name || path.endsWith(`/${name}`)
 }

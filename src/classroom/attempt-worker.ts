@@ -1,32 +1,32 @@
 import type { Answer, Verdict } from '../course/exercise.ts'
-import { answerScript, parseProblem } from './answer-script.ts'
-import { type Attempt, failed, type Task } from './attempt.ts'
+import { compileAnswer, formatParseError } from './answer-script.ts'
+import { type Attempt, type AttemptRequest, createFailedAttempt } from './attempt.ts'
 import { runScript } from './run-script.ts'
 
 declare global {
-  /** Set by the script of the engine. */
+  /** Console output of the answer. Set by the engine bundle. */
   var printed: readonly string[]
-  /** Set by the script of a judge. */
+  /** Grades an answer. Set by the exercise's grader script. */
   var judged: (answer: Answer) => Verdict
-  /** Set by the script of an answer. */
+  /** The answer's exports. Set by the compiled answer. */
   var answer: Answer
   var problem: string | null
 }
 
-// The first message is the engine, so that it is there when the second one brings an attempt.
-addEventListener('message', ({ data }: MessageEvent<string | Task>) => {
+// The first message is the engine bundle, sent ahead of time; the second is the attempt.
+addEventListener('message', ({ data }: MessageEvent<string | AttemptRequest>) => {
   if (typeof data === 'string') runScript(data)
-  else postMessage(attempted(data))
+  else postMessage(runAttempt(data))
 })
 
-function attempted({ judge, answer }: Task): Attempt {
+function runAttempt({ judge, answer }: AttemptRequest): Attempt {
   let script: string
   try {
-    script = answerScript(answer)
+    script = compileAnswer(answer)
     runScript(judge)
     runScript(script)
   } catch (error) {
-    return failed(parseProblem(error))
+    return createFailedAttempt(formatParseError(error))
   }
   const verdict =
     globalThis.problem === null

@@ -1,20 +1,20 @@
 import type { Verdict } from '../course/exercise.ts'
 
-/** What comes of an attempt. */
+/** The result of grading an answer once. */
 export interface Attempt {
   readonly verdict: Verdict
-  /** What the answer printed. */
+  /** Console output of the answer. */
   readonly printed: readonly string[]
-  /** The answer as a browser runs it; `null` when it does not parse. */
+  /** The compiled answer; `null` if it has a syntax error. */
   readonly script: string | null
 }
 
-/** What an attempt is made with: the judge's script, and the text of the answer. */
-export interface Task {
+/** Input of an attempt: the grader script (`judge`) and the answer's source. */
+export interface AttemptRequest {
   readonly judge: string
   readonly answer: string
 }
 
-export function failed(found: string): Attempt {
+export function createFailedAttempt(found: string): Attempt {
   return { verdict: { passed: false, found, run: null }, printed: [], script: null }
 }

@@ -1,43 +1,48 @@
-import { type Attempt, failed, type Task } from './attempt.ts'
+import { type Attempt, type AttemptRequest, createFailedAttempt } from './attempt.ts'
 import AttemptWorker from './attempt-worker.ts?worker&inline'
-import { part } from './parts.ts'
+import { loadChunk } from './parts.ts'
 
-/** What an attempt may take, ms of real time. */
-const limit = 20_000
+/** Wall-clock time limit of an attempt. */
+const timeoutMs = 20_000
 
-/** Runs attempts, each in a worker of its own, which can be ended whatever it does. */
-export class Attempts {
-  /** For the next attempt: it loads the engine while nobody waits. */
-  private next: Promise<Worker> = this.begun()
-  /** Ends the attempt that runs. */
+/** Runs each attempt in a fresh worker, so that an infinite loop can be terminated. */
+export class AttemptRunner {
+  /** Started ahead of time, so that the engine is loaded before the next attempt. */
+  private nextWorker: Promise<Worker> = this.startWorker()
+  /** Aborts the running attempt. */
   stop: () => void = () => {}
 
-  async run(task: Task): Promise<Attempt> {
+  async run(task: AttemptRequest): Promise<Attempt> {
     this.stop()
-    const worker = await this.next
-    this.next = this.begun()
+    const worker = await this.nextWorker
+    this.nextWorker = this.startWorker()
     return new Promise((resolve) => {
-      const end = (attempt: Attempt) => {
-        clearTimeout(late)
+      const finish = (attempt: Attempt) => {
+        clearTimeout(timeout)
         worker.terminate()
         resolve(attempt)
       }
-      const late = setTimeout(
-        () => end(failed(`It took longer than ${limit / 1000} s: does something go on for ever?`)),
-        limit,
+      const timeout = setTimeout(
+        () =>
+          finish(createFailedAttempt(`Timed out after ${timeoutMs / 1000} s. Is there an infinite loop?`)),
+        timeoutMs,
       )
-      this.stop = () => end(failed('It was stopped.'))
-      worker.onmessage = ({ data }: MessageEvent<Attempt>) => end(data)
+      this.stop = () => finish(createFailedAttempt('It was stopped.'))
+      worker.onmessage = ({ data }: MessageEvent<Attempt>) => finish(data)
       worker.onerror = (event) => {
         event.preventDefault()
-        end(failed(event.message || 'It ended without an answer: it may have needed too much memory.'))
+        finish(
+          createFailedAttempt(
+            event.message || 'The worker exited without a result; it may have run out of memory.',
+          ),
+        )
       }
       worker.postMessage(task)
     })
   }
 
-  private async begun(): Promise<Worker> {
-    const engine = await part<string>('engine')
+  private async startWorker(): Promise<Worker> {
+    const engine = await loadChunk<string>('engine')
     const worker = new AttemptWorker()
     worker.postMessage(engine)
     return worker

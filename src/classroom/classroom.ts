@@ -1,55 +1,54 @@
 import { computed, signal } from '@preact/signals'
 import type { SiteContents } from '../course/site-parts.ts'
-import { Attempts } from './attempts.ts'
+import { AttemptRunner } from './attempts.ts'
 import { Lesson } from './lesson.ts'
-import { Store } from './store.ts'
+import { ProgressStore } from './store.ts'
 
-/** A course in the browser, and where in it somebody is: the address says so, behind its `#`. */
+/** State of the course site. The URL fragment selects the current exercise. */
 export class Classroom {
   readonly contents: SiteContents
   readonly exercises
-  readonly store: Store
-  /** `null` while the contents are shown, or an exercise is on its way. */
+  readonly store: ProgressStore
+  /** `null` while the table of contents is shown or an exercise is loading. */
   readonly lesson = signal<Lesson | null>(null)
-  /** What could not be loaded. */
-  readonly problem = signal<string | null>(null)
-  readonly done
-  private readonly attempts = new Attempts()
+  readonly loadError = signal<string | null>(null)
+  readonly doneCount
+  private readonly attemptRunner = new AttemptRunner()
 
   constructor(contents: SiteContents) {
     this.contents = contents
     this.exercises = contents.topics.flatMap((topic) =>
       topic.exercises.map((exercise) => ({ ...exercise, topic: topic.title })),
     )
-    this.store = new Store(contents.title)
-    this.done = computed(() => {
+    this.store = new ProgressStore(contents.title)
+    this.doneCount = computed(() => {
       const { done } = this.store.progress.value
       return this.exercises.filter(({ name }) => done.includes(name)).length
     })
-    addEventListener('hashchange', () => this.follow())
-    this.follow()
+    addEventListener('hashchange', () => this.route())
+    this.route()
   }
 
-  /** The first exercise that is not done, from one on; `null` when all are. */
-  nextAfter(place: number) {
+  /** The first unsolved exercise after `index`, wrapping around; `null` if all are solved. */
+  findNextUnsolved(index: number) {
     const { done } = this.store.progress.value
-    const ahead = [...this.exercises.slice(place + 1), ...this.exercises.slice(0, place + 1)]
-    return ahead.find(({ name }) => !done.includes(name)) ?? null
+    const candidates = [...this.exercises.slice(index + 1), ...this.exercises.slice(0, index + 1)]
+    return candidates.find(({ name }) => !done.includes(name)) ?? null
   }
 
-  private async follow(): Promise<void> {
+  private async route(): Promise<void> {
     const name = decodeURIComponent(location.hash.slice(1))
-    const exercise = this.exercises.find((one) => one.name === name)
+    const exercise = this.exercises.find((candidate) => candidate.name === name)
     this.lesson.value?.stop()
-    this.problem.value = null
+    this.loadError.value = null
     document.title = exercise ? `${exercise.title} – ${this.contents.title}` : this.contents.title
     try {
-      const lesson = exercise ? await Lesson.of(name, this.store, this.attempts) : null
+      const lesson = exercise ? await Lesson.load(name, this.store, this.attemptRunner) : null
       if (decodeURIComponent(location.hash.slice(1)) !== name) return
       this.lesson.value = lesson
       scrollTo(0, 0)
     } catch (error) {
-      this.problem.value = (error as Error).message
+      this.loadError.value = (error as Error).message
     }
   }
 }

@@ -1,12 +1,12 @@
 import type { Classroom } from './classroom.ts'
-import { HandingIn } from './handing-in.tsx'
+import { AnswerTransfer } from './handing-in.tsx'
 import { Markdown } from './markdown.tsx'
 
-/** All exercises by topic, and which of them are done. */
+/** The table of contents: exercises by topic, with the solved ones marked. */
 export function ContentsPage({ classroom }: { classroom: Classroom }) {
-  const { contents, exercises, store, done } = classroom
-  const next = classroom.nextAfter(-1)
-  const hasBegun = done.value > 0 || exercises.some(({ name }) => store.answerTo(name) !== null)
+  const { contents, exercises, store, doneCount } = classroom
+  const next = classroom.findNextUnsolved(-1)
+  const hasStarted = doneCount.value > 0 || exercises.some(({ name }) => store.getAnswer(name) !== null)
   return (
     <main class="contents">
       <header>
@@ -15,12 +15,12 @@ export function ContentsPage({ classroom }: { classroom: Classroom }) {
         <div class="standing">
           {next && (
             <a class="primary" href={`#${next.name}`}>
-              {hasBegun ? 'Go on' : 'Begin'}: {next.title}
+              {hasStarted ? 'Go on' : 'Begin'}: {next.title}
             </a>
           )}
           <p>
-            <progress value={done.value} max={exercises.length} aria-label="Exercises that are done" />
-            {next === null ? 'All is done.' : `${done.value} of ${exercises.length} done`}
+            <progress value={doneCount.value} max={exercises.length} aria-label="Exercises that are done" />
+            {next === null ? 'All is done.' : `${doneCount.value} of ${exercises.length} done`}
           </p>
         </div>
       </header>
@@ -40,7 +40,7 @@ export function ContentsPage({ classroom }: { classroom: Classroom }) {
           </ol>
         </section>
       ))}
-      <HandingIn classroom={classroom} />
+      <AnswerTransfer classroom={classroom} />
     </main>
   )
 }

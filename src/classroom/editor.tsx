@@ -8,52 +8,52 @@ import { effect } from '@preact/signals'
 import { basicSetup } from 'codemirror'
 import { useEffect, useRef } from 'preact/hooks'
 import type { SiteContents } from '../course/site-parts.ts'
-import { knowledge } from './completion.ts'
+import { loadLanguageSupport } from './completion.ts'
 import type { Lesson } from './lesson.ts'
 
-const looks = [javascript({ typescript: true }), syntaxHighlighting(classHighlighter)]
+const highlighting = [javascript({ typescript: true }), syntaxHighlighting(classHighlighter)]
 
-/** The file of an exercise. */
+/** The code editor for an exercise's answer. */
 export function Editor({ contents, lesson }: { contents: SiteContents; lesson: Lesson }) {
-  const place = useRef<HTMLDivElement>(null)
+  const container = useRef<HTMLDivElement>(null)
   useEffect(() => {
-    const view = opened(place.current!, lesson.text.value, [
+    const view = createEditorView(container.current!, lesson.text.value, [
       basicSetup,
       keymap.of([indentWithTab]),
-      looks,
+      highlighting,
       EditorView.contentAttributes.of({ 'aria-label': 'Your file' }),
       EditorView.updateListener.of(({ docChanged, state }) => {
-        if (docChanged) lesson.write(state.doc.toString())
+        if (docChanged) lesson.setText(state.doc.toString())
       }),
     ])
-    const stop = effect(() => {
+    const dispose = effect(() => {
       const insert = lesson.text.value
       if (insert !== view.state.doc.toString())
         view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } })
     })
     let isOpen = true
-    knowledge(contents).then(
-      (known) => isOpen && view.dispatch({ effects: StateEffect.appendConfig.of(Prec.high(known)) }),
+    loadLanguageSupport(contents).then(
+      (extension) => isOpen && view.dispatch({ effects: StateEffect.appendConfig.of(Prec.high(extension)) }),
     )
     return () => {
       isOpen = false
-      stop()
+      dispose()
       view.destroy()
     }
   }, [contents, lesson])
-  return <div class="editor" ref={place} />
+  return <div class="editor" ref={container} />
 }
 
-/** Code that is only read. */
+/** A read-only code listing. */
 export function Code({ text }: { text: string }) {
-  const place = useRef<HTMLDivElement>(null)
+  const container = useRef<HTMLDivElement>(null)
   useEffect(() => {
-    const view = opened(place.current!, text, [looks, EditorState.readOnly.of(true)])
+    const view = createEditorView(container.current!, text, [highlighting, EditorState.readOnly.of(true)])
     return () => view.destroy()
   }, [text])
-  return <div class="editor" ref={place} />
+  return <div class="editor" ref={container} />
 }
 
-function opened(parent: Element, doc: string, extensions: Extension): EditorView {
+function createEditorView(parent: Element, doc: string, extensions: Extension): EditorView {
   return new EditorView({ parent, state: EditorState.create({ doc, extensions }) })
 }

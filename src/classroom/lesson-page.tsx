@@ -5,32 +5,32 @@ import type { Lesson } from './lesson.ts'
 import { Markdown } from './markdown.tsx'
 import { Outcome } from './outcome.tsx'
 
-/** An exercise: its text, the file, and what came of it. */
+/** An exercise: the task, the editor and the latest result. */
 export function LessonPage({ classroom, lesson }: { classroom: Classroom; lesson: Lesson }) {
   const { exercises } = classroom
-  const place = exercises.findIndex(({ name }) => name === lesson.name)
-  const { title, topic } = exercises[place]!
+  const index = exercises.findIndex(({ name }) => name === lesson.name)
+  const { title, topic } = exercises[index]!
   const isRunning = lesson.isRunning.value
   useEffect(() => {
-    const listen = (event: KeyboardEvent) => {
+    const onKeyDown = (event: KeyboardEvent) => {
       if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return
       event.preventDefault()
       event.stopPropagation()
       lesson.run()
     }
-    // Before the editor, which would begin a line.
-    addEventListener('keydown', listen, { capture: true })
-    return () => removeEventListener('keydown', listen, { capture: true })
+    // Capture phase, because the editor would insert a new line.
+    addEventListener('keydown', onKeyDown, { capture: true })
+    return () => removeEventListener('keydown', onKeyDown, { capture: true })
   }, [lesson])
   return (
     <div class="lesson">
       <nav>
         <a href="#contents">{classroom.contents.title}</a>
         <span class="place">
-          {topic} · {place + 1} of {exercises.length}
+          {topic} · {index + 1} of {exercises.length}
         </span>
-        <Neighbour exercise={exercises[place - 1]} label="Previous" sign="←" />
-        <Neighbour exercise={exercises[place + 1]} label="Next" sign="→" />
+        <NeighbourLink exercise={exercises[index - 1]} label="Previous" symbol="←" />
+        <NeighbourLink exercise={exercises[index + 1]} label="Next" symbol="→" />
       </nav>
       <article>
         <h1>
@@ -46,12 +46,12 @@ export function LessonPage({ classroom, lesson }: { classroom: Classroom; lesson
             {isRunning ? 'Stop' : 'Run'}
           </button>
           <kbd>{/Mac|iP/.test(navigator.platform) ? '⌘' : 'Ctrl'} Enter</kbd>
-          <button type="button" class="quiet" onClick={() => lesson.write(lesson.exercise.start)}>
-            Begin anew
+          <button type="button" class="quiet" onClick={() => lesson.setText(lesson.exercise.start)}>
+            Start over
           </button>
         </div>
         <Editor contents={classroom.contents} lesson={lesson} />
-        <Outcome classroom={classroom} lesson={lesson} place={place} />
+        <Outcome classroom={classroom} lesson={lesson} exerciseIndex={index} />
       </section>
     </div>
   )
@@ -60,14 +60,14 @@ export function LessonPage({ classroom, lesson }: { classroom: Classroom; lesson
 interface NeighbourProps {
   readonly exercise: { readonly name: string; readonly title: string } | undefined
   readonly label: string
-  readonly sign: string
+  readonly symbol: string
 }
 
-function Neighbour({ exercise, label, sign }: NeighbourProps) {
+function NeighbourLink({ exercise, label, symbol }: NeighbourProps) {
   if (exercise === undefined)
     return (
       <span class="neighbour" aria-hidden="true">
-        {sign}
+        {symbol}
       </span>
     )
   return (
@@ -77,25 +77,25 @@ function Neighbour({ exercise, label, sign }: NeighbourProps) {
       title={exercise.title}
       aria-label={`${label}: ${exercise.title}`}
     >
-      {sign}
+      {symbol}
     </a>
   )
 }
 
 function Hints({ lesson }: { lesson: Lesson }) {
   const { hints } = lesson.exercise
-  const taken = lesson.hintsTaken.value
+  const revealed = lesson.hintsRevealed.value
   return (
     <div class="hints">
-      {hints.slice(0, taken).map((hint, index) => (
+      {hints.slice(0, revealed).map((hint, index) => (
         <section key={hint}>
           <h2>Hint {index + 1}</h2>
           <Markdown text={hint} />
         </section>
       ))}
-      {taken < hints.length && (
-        <button type="button" onClick={() => lesson.takeHint()}>
-          {taken === 0 ? 'Give me a hint' : 'Another hint'}
+      {revealed < hints.length && (
+        <button type="button" onClick={() => lesson.revealHint()}>
+          {revealed === 0 ? 'Give me a hint' : 'Another hint'}
         </button>
       )}
     </div>

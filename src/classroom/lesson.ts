@@ -1,44 +1,49 @@
 import { computed, signal } from '@preact/signals'
-import { partOf, type SiteExercise } from '../course/site-parts.ts'
+import { getExerciseChunkName, type SiteExercise } from '../course/site-parts.ts'
 import type { Attempt } from './attempt.ts'
-import type { Attempts } from './attempts.ts'
-import { part } from './parts.ts'
-import type { Store } from './store.ts'
+import type { AttemptRunner } from './attempts.ts'
+import { loadChunk } from './parts.ts'
+import type { ProgressStore } from './store.ts'
 
-/** One exercise on which somebody works. */
+/** State of the open exercise. */
 export class Lesson {
   readonly name: string
   readonly exercise: SiteExercise
-  /** What stands in the editor. */
+  /** The editor's contents. */
   readonly text
   readonly attempt = signal<Attempt | null>(null)
   readonly isRunning = signal(false)
   readonly isDone
-  readonly hintsTaken
-  private readonly store: Store
-  private readonly attempts: Attempts
+  readonly hintsRevealed
+  private readonly store: ProgressStore
+  private readonly attemptRunner: AttemptRunner
 
-  private constructor(name: string, exercise: SiteExercise, store: Store, attempts: Attempts) {
+  private constructor(
+    name: string,
+    exercise: SiteExercise,
+    store: ProgressStore,
+    attemptRunner: AttemptRunner,
+  ) {
     this.name = name
     this.exercise = exercise
     this.store = store
-    this.attempts = attempts
-    this.text = signal(store.answerTo(name) ?? exercise.start)
+    this.attemptRunner = attemptRunner
+    this.text = signal(store.getAnswer(name) ?? exercise.start)
     this.isDone = computed(() => store.progress.value.done.includes(name))
-    this.hintsTaken = computed(() => store.progress.value.hints[name] ?? 0)
+    this.hintsRevealed = computed(() => store.progress.value.hints[name] ?? 0)
   }
 
-  static async of(name: string, store: Store, attempts: Attempts): Promise<Lesson> {
-    return new Lesson(name, await part<SiteExercise>(partOf(name)), store, attempts)
+  static async load(name: string, store: ProgressStore, attemptRunner: AttemptRunner): Promise<Lesson> {
+    return new Lesson(name, await loadChunk<SiteExercise>(getExerciseChunkName(name)), store, attemptRunner)
   }
 
-  write(text: string): void {
+  setText(text: string): void {
     this.text.value = text
-    this.store.keepAnswer(this.name, text === this.exercise.start ? null : text)
+    this.store.saveAnswer(this.name, text === this.exercise.start ? null : text)
   }
 
-  takeHint(): void {
-    this.store.takeHints(this.name, this.hintsTaken.value + 1)
+  revealHint(): void {
+    this.store.recordHints(this.name, this.hintsRevealed.value + 1)
   }
 
   async run(): Promise<void> {
@@ -46,7 +51,7 @@ export class Lesson {
     const { judge } = this.exercise
     const answer = this.text.value
     try {
-      const attempt = await this.attempts.run({ judge, answer })
+      const attempt = await this.attemptRunner.run({ judge, answer })
       this.attempt.value = attempt
       if (attempt.verdict.passed) this.store.markDone([this.name])
     } finally {
@@ -55,6 +60,6 @@ export class Lesson {
   }
 
   stop(): void {
-    this.attempts.stop()
+    this.attemptRunner.stop()
   }
 }

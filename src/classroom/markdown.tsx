@@ -1,25 +1,25 @@
 import { type MarkedToken, marked, type Token } from 'marked'
 import type { ComponentChildren } from 'preact'
 
-/** Markdown as elements: no text of a course becomes code of the page. */
+/** Renders Markdown as elements rather than HTML, so that course text cannot inject code. */
 export function Markdown({ text }: { text: string }) {
-  return <div class="text">{shown(marked.lexer(text))}</div>
+  return <div class="text">{renderTokens(marked.lexer(text))}</div>
 }
 
-function shown(tokens: readonly Token[] = []): ComponentChildren {
-  return (tokens as readonly MarkedToken[]).map(element)
+function renderTokens(tokens: readonly Token[] = []): ComponentChildren {
+  return (tokens as readonly MarkedToken[]).map(renderToken)
 }
 
-function element(token: MarkedToken): ComponentChildren {
+function renderToken(token: MarkedToken): ComponentChildren {
   switch (token.type) {
     case 'paragraph':
-      return <p>{shown(token.tokens)}</p>
+      return <p>{renderTokens(token.tokens)}</p>
     case 'heading':
-      return <h3>{shown(token.tokens)}</h3>
+      return <h3>{renderTokens(token.tokens)}</h3>
     case 'blockquote':
-      return <blockquote>{shown(token.tokens)}</blockquote>
+      return <blockquote>{renderTokens(token.tokens)}</blockquote>
     case 'list': {
-      const items = token.items.map((item) => <li key={item.raw}>{shown(item.tokens)}</li>)
+      const items = token.items.map((item) => <li key={item.raw}>{renderTokens(item.tokens)}</li>)
       return token.ordered ? <ol start={Number(token.start)}>{items}</ol> : <ul>{items}</ul>
     }
     case 'code':
@@ -31,20 +31,20 @@ function element(token: MarkedToken): ComponentChildren {
     case 'codespan':
       return <code>{token.text}</code>
     case 'strong':
-      return <strong>{shown(token.tokens)}</strong>
+      return <strong>{renderTokens(token.tokens)}</strong>
     case 'em':
-      return <em>{shown(token.tokens)}</em>
+      return <em>{renderTokens(token.tokens)}</em>
     case 'link':
-      // Others lead to files of the course, which are not on the site.
+      // Relative links point to course files, which the site does not include.
       return /^https?:/.test(token.href) ? (
         <a href={token.href} target="_blank" rel="noreferrer">
-          {shown(token.tokens)}
+          {renderTokens(token.tokens)}
         </a>
       ) : (
-        shown(token.tokens)
+        renderTokens(token.tokens)
       )
     case 'text':
-      return token.tokens ? shown(token.tokens) : token.text
+      return token.tokens ? renderTokens(token.tokens) : token.text
     case 'br':
       return <br />
     case 'space':

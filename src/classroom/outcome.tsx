@@ -4,29 +4,29 @@ import type { Classroom } from './classroom.ts'
 import { Code } from './editor.tsx'
 import type { Lesson } from './lesson.ts'
 import { Markdown } from './markdown.tsx'
-import { Picture } from './picture.tsx'
+import { RunDialog } from './picture.tsx'
 
 interface OutcomeProps {
   readonly classroom: Classroom
   readonly lesson: Lesson
-  readonly place: number
+  readonly exerciseIndex: number
 }
 
-/** What came of the last attempt; and once the exercise is done, what is to be said about it. */
-export function Outcome({ classroom, lesson, place }: OutcomeProps) {
+/** The result of the latest attempt and, once the exercise is solved, its discussion. */
+export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
   const attempt = lesson.attempt.value
   const element = useRef<HTMLDivElement>(null)
-  // Below a long file, it would not be seen.
+  // A long file would push the result off screen.
   useEffect(() => {
     if (attempt) element.current!.scrollIntoView({ block: 'nearest', behavior: 'smooth' })
   }, [attempt])
-  const next = classroom.nextAfter(place)
+  const next = classroom.findNextUnsolved(exerciseIndex)
   return (
     <div class="outcome" ref={element} aria-live="polite" aria-busy={lesson.isRunning.value}>
       {lesson.isRunning.value && <p class="running">Running it …</p>}
-      {attempt && <Found verdict={attempt.verdict} />}
+      {attempt && <VerdictReport verdict={attempt.verdict} />}
       {attempt?.verdict.run && attempt.script && (
-        <Picture
+        <RunDialog
           contents={classroom.contents}
           parts={{
             run: attempt.verdict.run,
@@ -65,7 +65,7 @@ export function Outcome({ classroom, lesson, place }: OutcomeProps) {
   )
 }
 
-function Found({ verdict: { passed, found, run } }: { verdict: Verdict }) {
+function VerdictReport({ verdict: { passed, found, run } }: { verdict: Verdict }) {
   const [first, ...rest] = found.split('\n')
   return (
     <section class={passed ? 'verdict passed' : 'verdict failed'}>

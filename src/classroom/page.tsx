@@ -2,14 +2,14 @@ import type { Classroom } from './classroom.ts'
 import { ContentsPage } from './contents-page.tsx'
 import { LessonPage } from './lesson-page.tsx'
 
-/** The page: the contents, or one exercise. */
+/** Root component: the table of contents or one exercise. */
 export function Page({ classroom }: { classroom: Classroom }) {
   const lesson = classroom.lesson.value
-  const problem = classroom.problem.value
-  if (problem !== null)
+  const error = classroom.loadError.value
+  if (error !== null)
     return (
       <main class="contents">
-        <p role="alert">{problem}</p>
+        <p role="alert">{error}</p>
         <a href="#contents">To the contents</a>
       </main>
     )

@@ -1,28 +1,31 @@
-/** The parts of the site that were asked for, by their names, and who waits for them. */
-const parts = new Map<string, Promise<unknown>>()
-const waiting = new Map<string, (value: unknown) => void>()
+/** Requested chunks of the site, by name. */
+const chunks = new Map<string, Promise<unknown>>()
+const resolvers = new Map<string, (value: unknown) => void>()
 
 declare global {
-  /** Called by the script of each part. */
+  /** JSONP-style callback that each chunk's script calls with its value. */
   var lightconePart: (name: string, value: unknown) => void
 }
 
-globalThis.lightconePart = (name, value) => waiting.get(name)?.(value)
+globalThis.lightconePart = (name, value) => resolvers.get(name)?.(value)
 
-/** A part of the site. They are scripts: from disk, a browser loads nothing else. @throws Error when it is not there. */
-export function part<T>(name: string): Promise<T> {
-  const known = parts.get(name)
-  if (known !== undefined) return known as Promise<T>
+/**
+ * Loads a chunk of the site. Chunks are scripts because a `file:` page can load nothing else.
+ * @throws Error if the chunk is missing.
+ */
+export function loadChunk<T>(name: string): Promise<T> {
+  const cached = chunks.get(name)
+  if (cached !== undefined) return cached as Promise<T>
   const loaded = new Promise((resolve, reject) => {
-    waiting.set(name, resolve)
+    resolvers.set(name, resolve)
     const script = document.createElement('script')
     script.src = `lightcone/${name}.js`
     script.onerror = () => {
-      parts.delete(name)
+      chunks.delete(name)
       reject(new Error(`Expected the site to have lightcone/${name}.js, but it can't be loaded.`))
     }
     document.head.append(script)
   })
-  parts.set(name, loaded)
+  chunks.set(name, loaded)
   return loaded as Promise<T>
 }

@@ -1,28 +1,28 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import type { SiteContents } from '../course/site-parts.ts'
-import { type RunPage, type RunParts, runPage } from './run-page.ts'
+import { createRunPage, type RunPage, type RunPageInput } from './run-page.ts'
 
-/** Opens a run as a page of its own, over this one. */
-export function Picture({ contents, parts }: { contents: SiteContents; parts: RunParts }) {
-  const shown = useSignal<RunPage | null>(null)
+/** A button that opens a run in the viewer, in a modal dialog. */
+export function RunDialog({ contents, parts }: { contents: SiteContents; parts: RunPageInput }) {
+  const openPage = useSignal<RunPage | null>(null)
   const dialog = useRef<HTMLDialogElement>(null)
-  const page = shown.value
+  const page = openPage.value
   useEffect(() => {
     if (page === null) return
     dialog.current!.showModal()
-    return () => URL.revokeObjectURL(page.address)
+    return () => URL.revokeObjectURL(page.url)
   }, [page])
   const open = async () => {
-    shown.value = await runPage(contents, parts)
+    openPage.value = await createRunPage(contents, parts)
   }
   const close = () => {
-    shown.value = null
+    openPage.value = null
   }
   return (
     <>
       <button type="button" onClick={open}>
-        Look into this run
+        Inspect this run
       </button>
       {page && (
         <dialog class="picture" ref={dialog} onClose={close}>
@@ -31,7 +31,7 @@ export function Picture({ contents, parts }: { contents: SiteContents; parts: Ru
           </button>
           <iframe
             title="The run"
-            src={page.address}
+            src={page.url}
             onLoad={({ currentTarget }) => currentTarget.contentWindow!.postMessage(page.scripts, '*')}
           />
         </dialog>

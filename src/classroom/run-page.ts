@@ -1,47 +1,47 @@
 import type { ShownRun } from '../course/exercise.ts'
-import type { SiteContents, SiteStudio } from '../course/site-parts.ts'
-import { part } from './parts.ts'
+import type { SiteContents, SiteViewer } from '../course/site-parts.ts'
+import { loadChunk } from './parts.ts'
 
-/** What a run is made of. */
-export interface RunParts {
+/** Everything needed to reproduce a run. */
+export interface RunPageInput {
   readonly run: ShownRun
-  /** The scripts of the judge and of the answer. */
+  /** The grader script; `answer` is the compiled answer. */
   readonly judge: string
   readonly answer: string
-  /** What the run is called. */
+  /** The run's display name. */
   readonly scenario: string
 }
 
 export interface RunPage {
-  readonly address: string
-  /** What the page waits for, as messages: from disk, it may load nothing of this one. */
+  readonly url: string
+  /** Scripts to post to the page: opened from disk, it cannot load them itself. */
   readonly scripts: readonly {
     readonly type: string
     readonly text: string
-    /** Those whose nodes it shows, where it is of use for some runs only. */
+    /** If set, the script is loaded only for runs that have a node of one of these kinds. */
     readonly kinds?: readonly string[]
   }[]
 }
 
-/** The page that `--report` writes, made in the browser: it runs the world again, so that it can go on otherwise, too. */
-export async function runPage(
+/** Builds the `--report` page in the browser. It re-runs the scenario, so what-if branches work. */
+export async function createRunPage(
   { engine: version }: SiteContents,
-  { run, judge, answer, scenario }: RunParts,
+  { run, judge, answer, scenario }: RunPageInput,
 ): Promise<RunPage> {
-  const [engine, studio] = await Promise.all([part<string>('engine'), part<SiteStudio>('studio')])
+  const [engine, viewer] = await Promise.all([loadChunk<string>('engine'), loadChunk<SiteViewer>('studio')])
   const origin = { engine: version, scenario, commands: [], notLive: null, told: null }
   const { world, property, plan } = run
   const live = [
     `lightconeLive = liveScenario(worlds(answer)[${JSON.stringify(world)}], ${JSON.stringify(property)})`,
     `lightconeRecording = lightconeLive.record(${JSON.stringify(plan)})`,
   ].join('\n')
-  // The policy of this page is that of the other one.
+  // The blob page inherits this page's Content Security Policy.
   const { nonce } = document.querySelector<HTMLScriptElement>('script[nonce]')!
   const page = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <title>A run</title>
-<style>${studio.style}</style>
+<style>${viewer.style}</style>
 <div id="page"></div>
 <script type="application/json" id="lightcone-origin">${JSON.stringify(origin).replaceAll('<', '\\u003c')}</script>
 <script nonce="${nonce}">
@@ -56,11 +56,11 @@ export async function runPage(
 </script>
 </html>`
   return {
-    address: URL.createObjectURL(new Blob([page], { type: 'text/html' })),
+    url: URL.createObjectURL(new Blob([page], { type: 'text/html' })),
     scripts: [
       ...[engine, judge, answer, live].map((text) => ({ type: 'text/javascript', text })),
-      ...studio.views.map(({ kinds, script: text }) => ({ type: 'text/javascript', text, kinds })),
-      { type: 'module', text: studio.script },
+      ...viewer.views.map(({ kinds, script: text }) => ({ type: 'text/javascript', text, kinds })),
+      { type: 'module', text: viewer.script },
     ],
   }
 }

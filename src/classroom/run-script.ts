@@ -1,7 +1,10 @@
-/** What a worker has, and a page has not. */
+/** Available in workers only. */
 declare function importScripts(...urls: readonly string[]): void
 
-/** Runs a script in a worker, under a policy without `eval`. From disk, a worker may load only what it has made itself. */
+/**
+ * Runs a script in a worker without `eval`, which the Content Security Policy forbids. On a `file:`
+ * page, a worker can load only blobs that it created itself.
+ */
 export function runScript(text: string): void {
   const url = URL.createObjectURL(new Blob([text], { type: 'text/javascript' }))
   try {

@@ -1,24 +1,24 @@
 import { createSystem, createVirtualTypeScriptEnvironment } from '@typescript/vfs'
 import type ts from 'typescript-6'
 
-/** Something that TypeScript says of a place in the file. */
-export interface TypeProblem {
+/** A TypeScript diagnostic for a range of the file. */
+export interface TypeDiagnostic {
   readonly from: number
   readonly to: number
   readonly message: string
 }
 
-export interface Offer {
+export interface CompletionItem {
   readonly label: string
   readonly type: string
 }
 
 const path = '/answer.ts'
 
-/** Typed by the newest TypeScript, which has no compiler to give. */
+/** This parameter is typed against the newest TypeScript, which has no compiler API. */
 type AnyCompiler = Parameters<typeof createVirtualTypeScriptEnvironment>[2]
 
-/** One file, and what TypeScript knows of it. */
+/** A TypeScript language service over a single in-memory file. */
 export class TypedFile {
   private readonly compiler: typeof ts
   private readonly environment: {
@@ -53,8 +53,8 @@ export class TypedFile {
     )
   }
 
-  problems(text: string): TypeProblem[] {
-    const service = this.with(text)
+  getDiagnostics(text: string): TypeDiagnostic[] {
+    const service = this.syncText(text)
     return [...service.getSyntacticDiagnostics(path), ...service.getSemanticDiagnostics(path)].map(
       ({ start = 0, length = 0, messageText }) => ({
         from: start,
@@ -64,35 +64,42 @@ export class TypedFile {
     )
   }
 
-  /** What may stand at a place. */
-  offers(text: string, at: number): Offer[] {
-    const offered = this.with(text).getCompletionsAtPosition(path, at, {})
-    return (offered?.entries ?? []).map(({ name, kind }) => ({ label: name, type: kind }))
+  getCompletions(text: string, offset: number): CompletionItem[] {
+    const completions = this.syncText(text).getCompletionsAtPosition(path, offset, {})
+    return (completions?.entries ?? []).map(({ name, kind }) => ({ label: name, type: kind }))
   }
 
-  /** Of something that may stand at a place: its type, and what it is for. */
-  about(text: string, at: number, name: string): string {
-    const found = this.with(text).getCompletionEntryDetails(path, at, name, {}, undefined, {}, undefined)
-    return found ? this.told(found) : ''
+  /** The type and documentation of a completion item. */
+  describeCompletion(text: string, offset: number, name: string): string {
+    const found = this.syncText(text).getCompletionEntryDetails(
+      path,
+      offset,
+      name,
+      {},
+      undefined,
+      {},
+      undefined,
+    )
+    return found ? this.formatInfo(found) : ''
   }
 
-  /** The same of what stands at a place. */
-  quickInfo(text: string, at: number): { from: number; to: number; about: string } | null {
-    const found = this.with(text).getQuickInfoAtPosition(path, at)
+  /** The type and documentation of the symbol at `offset`. */
+  quickInfo(text: string, offset: number): { from: number; to: number; description: string } | null {
+    const found = this.syncText(text).getQuickInfoAtPosition(path, offset)
     if (!found) return null
     const { start, length } = found.textSpan
-    return { from: start, to: start + length, about: this.told(found) }
+    return { from: start, to: start + length, description: this.formatInfo(found) }
   }
 
-  private told({
+  private formatInfo({
     displayParts,
     documentation,
   }: Pick<ts.QuickInfo, 'displayParts' | 'documentation'>): string {
-    const textOf = (parts: readonly ts.SymbolDisplayPart[] = []) => parts.map((part) => part.text).join('')
-    return `${textOf(displayParts)}\n\n${textOf(documentation)}`.trim()
+    const joinParts = (parts: readonly ts.SymbolDisplayPart[] = []) => parts.map((part) => part.text).join('')
+    return `${joinParts(displayParts)}\n\n${joinParts(documentation)}`.trim()
   }
 
-  private with(text: string): ts.LanguageService {
+  private syncText(text: string): ts.LanguageService {
     if (text !== this.text) this.environment.updateFile(path, text || ' ')
     this.text = text
     return this.environment.languageService

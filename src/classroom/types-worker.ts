@@ -3,7 +3,7 @@ import { runScript } from './run-script.ts'
 import { TypedFile } from './typed-file.ts'
 
 declare global {
-  /** Set by the script of the compiler. */
+  /** Set by the compiler's script. */
   var ts: typeof import('typescript-6')
 }
 
@@ -14,11 +14,11 @@ const types = {
     runScript(`${compiler}\nglobalThis.ts = ts`)
     file = new TypedFile(globalThis.ts, files)
   },
-  problems: (text: string) => file!.problems(text),
-  offers: (text: string, at: number) => file!.offers(text, at),
-  about: (text: string, at: number, name: string) => file!.about(text, at, name),
+  problems: (text: string) => file!.getDiagnostics(text),
+  offers: (text: string, at: number) => file!.getCompletions(text, at),
+  about: (text: string, at: number, name: string) => file!.describeCompletion(text, at, name),
   quickInfo: (text: string, at: number) => file!.quickInfo(text, at),
 }
 
-export type Types = typeof types
+export type TypeService = typeof types
 expose(types)

@@ -1,19 +1,19 @@
-/** What the process says with its exit code. */
+/** Process exit codes of the command line. */
 export const exitCodes = {
-  /** Everything was as declared. */
+  /** Every scenario passed. */
   ok: 0,
-  /** A property was violated, or a declared violation did not show. */
+  /** A property was violated, or an expected violation did not occur. */
   violated: 1,
-  /** Not decided within the budget; with --strict, also not exercised. */
+  /** No verdict within the budget or, with --strict, a property was not exercised. */
   undecided: 2,
-  /** The same seed went two ways, or a saved failure another way than it did. */
+  /** Two runs of one seed diverged, or a saved failure replayed differently. */
   nondeterministic: 3,
-  /** A mistake in how the command was used. */
+  /** Invalid usage. */
   usage: 64,
-  /** A mistake of lightcone's own. */
+  /** Internal error. */
   internal: 70,
-  /** With --expect-pass, anything but an answer: `git bisect run` skips the commit. */
-  cannotTell: 125,
+  /** With --expect-pass, any result other than pass or fail. `git bisect run` skips the commit. */
+  bisectSkip: 125,
   /** Stopped by Ctrl-C. */
   interrupted: 130,
 } as const

@@ -1,15 +1,15 @@
 import { type StatsListener, unwatchFile, watchFile } from 'node:fs'
 
-/** ms: half of it is added to the wait for each verdict. */
-const interval = 40
+/** On average, half of this is added to the delay between a save and its verdict. */
+const POLL_INTERVAL_MS = 40
 
 /**
- * Calls whenever one of the files changes. They are looked at, not listened to: so it works with every editor, and on
- * every disk.
- * @returns what ends it
+ * Calls `onSave` whenever one of the files changes. Polls instead of using change events, which
+ * works with every editor and file system.
+ * @returns a function that stops watching
  */
 export function watchSaves(paths: readonly string[], onSave: StatsListener): () => void {
-  for (const path of paths) watchFile(path, { interval }, onSave)
+  for (const path of paths) watchFile(path, { interval: POLL_INTERVAL_MS }, onSave)
   return () => {
     for (const path of paths) unwatchFile(path, onSave)
   }

@@ -1,14 +1,14 @@
-/** Why a signal of {@link interruption} is aborted when it was not by Ctrl-C. */
-export const unread = 'nobody reads standard output'
+/** The abort reason of {@link createInterruptSignal} when standard output was closed. */
+export const STDOUT_CLOSED = 'nobody reads standard output'
 
 /**
- * Aborted by Ctrl-C, a second one of which ends the process, and when nobody reads standard output any more
- * (`run --json | head`). Then a campaign stops, which might go on for hours for nobody, but comes to its end as one that
- * is stopped by hand: what it found is saved, and its exit code speaks of that, as whoever set `pipefail` relies on it.
- * A closed pipe is noticed when something is written to it.
+ * Returns a signal that aborts on Ctrl-C (a second one ends the process) or when standard output is
+ * closed (`run --json | head`, detected on the next write). In both cases the campaign stops
+ * gracefully: it saves its failures and its exit code reflects them, which scripts that use
+ * `pipefail` rely on.
  */
-export function interruption(interrupt: AbortController = new AbortController()): AbortSignal {
+export function createInterruptSignal(interrupt: AbortController = new AbortController()): AbortSignal {
   process.once('SIGINT', () => interrupt.abort())
-  process.stdout.once('error', () => interrupt.abort(unread))
+  process.stdout.once('error', () => interrupt.abort(STDOUT_CLOSED))
   return interrupt.signal
 }

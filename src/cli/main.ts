@@ -2,17 +2,18 @@
 import Module from 'node:module'
 import { version } from '../corpus/version.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { addRunning } from './declarations/campaign-commands.ts'
-import { addExamining } from './declarations/debugging-commands.ts'
-import { addLearning } from './declarations/learning-commands.ts'
-import { addRecords } from './declarations/record-commands.ts'
+import { addRunCommands } from './declarations/campaign-commands.ts'
+import { addDebugCommands } from './declarations/debugging-commands.ts'
+import { addLearningCommands } from './declarations/learning-commands.ts'
+import { addInspectionCommands } from './declarations/record-commands.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
 
-// Node keeps compiled modules for the next command, from 22.1 on: a quarter of what loading them takes.
+// Node.js 22.1+ can cache compiled modules between invocations, which saves a quarter of the load
+// time.
 const { enableCompileCache } = Module as typeof Module & { readonly enableCompileCache?: () => unknown }
 enableCompileCache?.()
 
-// Not by `import`, which would load it before the cache is on.
+// A static `import` would load commander before the compile cache is enabled.
 const { Command, CommanderError } = Module.createRequire(import.meta.url)(
   'commander',
 ) as typeof import('commander')
@@ -22,14 +23,14 @@ const program = new Command('lightcone')
   .version(version)
   .exitOverride()
   .showSuggestionAfterError()
-  .addHelpText('after', '\nTo begin with: npx lightcone demo')
+  .addHelpText('after', '\nGet started: npx lightcone demo')
 
-addLearning(program)
-addRunning(program)
-addExamining(program)
-addRecords(program)
+addLearningCommands(program)
+addRunCommands(program)
+addDebugCommands(program)
+addInspectionCommands(program)
 
-// A reader that has seen enough (| head) is no error, and changes no result.
+// A closed pipe (`| head`) is not an error and does not change the result.
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error
@@ -39,12 +40,13 @@ process.on('exit', reportEarlyExit)
 try {
   await program.parseAsync()
 } catch (error) {
-  process.exitCode = reported(error)
+  process.exitCode = reportError(error)
 }
 process.off('exit', reportEarlyExit)
 
 /**
- * Keeps a command that never reached its verdict from ending silently, or with a verdict's code.
+ * Reports a command that exited before its verdict, so that it neither ends silently nor uses a
+ * verdict's exit code.
  */
 function reportEarlyExit(code: number): void {
   if (code === exitCodes.interrupted) return
@@ -54,13 +56,13 @@ function reportEarlyExit(code: number): void {
   process.exitCode = exitCodes.usage
 }
 
-function reported(error: unknown): ExitCode {
-  // Commander has printed its sentence, or the help that was asked for.
+function reportError(error: unknown): ExitCode {
+  // Commander has already printed the error or the help text.
   if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.ok : exitCodes.usage
   if (error instanceof UsageError) {
     console.error(error.message)
     return exitCodes.usage
   }
-  console.error(`A mistake of lightcone's own: ${error instanceof Error ? error.stack : String(error)}`)
+  console.error(`Internal error: ${error instanceof Error ? error.stack : String(error)}`)
   return exitCodes.internal
 }

@@ -1,18 +1,25 @@
-// Compiled files are kept in node_modules/.cache/lightcone, for other threads and later commands.
-// An entry lists every file that was read to make it, and is valid while all of them are unchanged.
+// Caches compiled files in node_modules/.cache/lightcone, for other threads and later commands. An
+// entry lists every file that was read to produce it, and is valid while all of them are unchanged.
 import { randomUUID } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { areUnchanged, findFolderWith, hashText, type InputHashes, Inputs, ownRequire } from './files.ts'
+import {
+  areUnchanged,
+  findFolderWith,
+  hashText,
+  type InputHashes,
+  InputTracker,
+  libraryRequire,
+} from './files.ts'
 
-const ownFile = fileURLToPath(import.meta.url)
+const thisFile = fileURLToPath(import.meta.url)
 
 /** Whether lightcone runs from its sources, as in its own tests. */
-export const isSource = ownFile.endsWith('.ts')
+export const isSource = thisFile.endsWith('.ts')
 
-const project = findFolderWith('node_modules', ownFile)
-const cacheFolder = project && join(project, 'node_modules/.cache/lightcone', hashOwnCode())
+const project = findFolderWith('node_modules', thisFile)
+const cacheFolder = project && join(project, 'node_modules/.cache/lightcone', hashCompilerCode())
 
 export interface CacheEntry<Value> {
   readonly value: Value
@@ -20,11 +27,11 @@ export interface CacheEntry<Value> {
 }
 
 /** Returns the valid entry for `key`, or makes one. `make` must read files through `inputs`. */
-export function withCache<Value>(key: string, make: (inputs: Inputs) => Value): CacheEntry<Value> {
+export function withCache<Value>(key: string, make: (inputs: InputTracker) => Value): CacheEntry<Value> {
   const name = `${hashText(key)}.json`
-  const known = parseEntry<Value>(readCacheFile(name))
-  if (known !== null && areUnchanged(known.inputs)) return known
-  const inputs = new Inputs()
+  const cached = parseEntry<Value>(readCacheFile(name))
+  if (cached !== null && areUnchanged(cached.inputs)) return cached
+  const inputs = new InputTracker()
   const entry = { value: make(inputs), inputs: inputs.hashes }
   writeCacheFile(name, JSON.stringify(entry))
   return entry
@@ -40,11 +47,11 @@ export function readCacheFile(name: string): Buffer | undefined {
 
 export function writeCacheFile(name: string, content: string | Buffer): void {
   if (cacheFolder === null) return
-  const draft = join(cacheFolder, randomUUID())
+  const tempPath = join(cacheFolder, randomUUID())
   try {
     mkdirSync(cacheFolder, { recursive: true })
-    writeFileSync(draft, content)
-    renameSync(draft, join(cacheFolder, name))
+    writeFileSync(tempPath, content)
+    renameSync(tempPath, join(cacheFolder, name))
   } catch {
     // On a read-only disk, files are compiled each time.
   }
@@ -60,12 +67,12 @@ function parseEntry<Value>(content: Buffer | undefined): CacheEntry<Value> | nul
 }
 
 /**
- * Identifies the code that compiles: this folder's sources, or the one module that they are built
- * into, whose name has its hash and which names the TypeScript version.
+ * Identifies the compiler's own code: a hash of this folder's sources or, in a build, the chunk's
+ * file name. That name contains a content hash, which also covers the TypeScript version.
  */
-function hashOwnCode(): string {
-  if (!isSource) return basename(ownFile, '.js')
-  const folder = dirname(ownFile)
+function hashCompilerCode(): string {
+  if (!isSource) return basename(thisFile, '.js')
+  const folder = dirname(thisFile)
   const sources = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'))
-  return hashText([...sources, ownRequire('typescript-6/package.json').version].join())
+  return hashText([...sources, libraryRequire('typescript-6/package.json').version].join())
 }

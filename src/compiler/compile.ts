@@ -4,7 +4,7 @@
 import { resolve } from 'node:path'
 import type ts from 'typescript-6'
 import { withCache } from './cache.ts'
-import { type Inputs, isTypeScript } from './files.ts'
+import { type InputTracker, isTypeScript } from './files.ts'
 import { type ModuleSyntax, scanModule } from './module-syntax.ts'
 import { type Aliases, resolveInProject } from './resolve.ts'
 import { hoistImports, replaceImportExpressions, suspendAtImports } from './transformers.ts'
@@ -34,10 +34,10 @@ export interface CompiledFile
   readonly aliases: Aliases | null
 }
 
-/** A mistake in the syntax of a source file. */
+/** A syntax error in a source file. */
 export class CompileError extends SyntaxError {
   readonly path: string
-  /** From 1, as is `column`. */
+  /** One-based, as is `column`. */
   readonly line: number
   readonly column: number
 
@@ -51,9 +51,9 @@ export class CompileError extends SyntaxError {
 }
 
 /**
- * Compiles a file, or finds it in the cache.
+ * Compiles a file, or returns the cached result.
  * @param text compiled in place of the file's content
- * @throws SyntaxError for a mistake in the file or in its configuration.
+ * @throws SyntaxError if the file or its configuration is invalid.
  */
 export function compileCached(path: string, output: Output, text?: string): CompiledFile {
   const key = [path, output, text].join('\n')
@@ -61,7 +61,7 @@ export function compileCached(path: string, output: Output, text?: string): Comp
 }
 
 /** @throws Error if there is no such file. */
-export function readSource(path: string, inputs: Inputs): string {
+export function readSource(path: string, inputs: InputTracker): string {
   const text = inputs.read(path)
   if (text === undefined) throw new Error(`Cannot find the file ${path}`)
   return text
@@ -75,7 +75,7 @@ export function compile(
   path: string,
   text: string,
   output: Output,
-  inputs: Inputs,
+  inputs: InputTracker,
   forcesModule = false,
 ): CompiledFile {
   if (path.endsWith('.json')) return compileJson(text)
@@ -87,11 +87,11 @@ export function compile(
     const options = createOptions(ts, project, syntax, isModule, output)
     const program = createProgram(ts, { path, source, aliases: project.aliases }, options, inputs)
     const file = program.getSourceFile(toCompilerName(path))!
-    const [mistake] = program.getSyntacticDiagnostics(file)
-    if (mistake !== undefined) {
-      const { line, character } = file.getLineAndCharacterOfPosition(mistake.start)
+    const [diagnostic] = program.getSyntacticDiagnostics(file)
+    if (diagnostic !== undefined) {
+      const { line, character } = file.getLineAndCharacterOfPosition(diagnostic.start)
       throw new CompileError(
-        ts.flattenDiagnosticMessageText(mistake.messageText, ' '),
+        ts.flattenDiagnosticMessageText(diagnostic.messageText, ' '),
         path,
         line + 1,
         character + 1,
@@ -135,7 +135,7 @@ function compileJson(text: string): CompiledFile {
   return { code, mappings: '', ...syntax, honoursEsModule: false, aliases: null }
 }
 
-function isEsModule(path: string, syntax: ModuleSyntax, { modules }: Project, inputs: Inputs): boolean {
+function isEsModule(path: string, syntax: ModuleSyntax, { modules }: Project, inputs: InputTracker): boolean {
   // These cannot run as CommonJS, whatever the configuration says.
   if (syntax.hasTopLevelAwait || syntax.hasImportMeta) return true
   if (syntax.hasExportEquals || /\.c[jt]s$/.test(path)) return false
@@ -196,7 +196,12 @@ interface Root {
  * A program of one file. Unless `noResolve` is set, it also has the project's files that this one
  * imports, and those that they re-export: following all imports would take quadratic time.
  */
-function createProgram(ts: TypeScript, root: Root, options: ts.CompilerOptions, inputs: Inputs): ts.Program {
+function createProgram(
+  ts: TypeScript,
+  root: Root,
+  options: ts.CompilerOptions,
+  inputs: InputTracker,
+): ts.Program {
   const rootName = toCompilerName(root.path)
   const texts = new Map([
     [rootName, root.source],

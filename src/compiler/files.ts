@@ -4,7 +4,7 @@ import Module from 'node:module'
 import { dirname, join } from 'node:path'
 
 /** Loads lightcone's own dependencies on demand. */
-export const ownRequire = Module.createRequire(import.meta.url)
+export const libraryRequire = Module.createRequire(import.meta.url)
 
 export function isTypeScript(path: string): boolean {
   return /\.([cm]?ts|tsx)$/.test(path)
@@ -41,7 +41,7 @@ export function hashText(text: string): string {
 export type InputHashes = Readonly<Record<string, string | null>>
 
 /** Reads files and records their hashes, so that a result is known to be stale when one changes. */
-export class Inputs {
+export class InputTracker {
   readonly hashes: Record<string, string | null> = {}
 
   /** The text without a byte order mark; `undefined` if there is no such file. */

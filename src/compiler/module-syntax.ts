@@ -90,17 +90,17 @@ function isAwait(ts: TypeScript, node: ts.Node): boolean {
   return ts.isAwaitExpression(node) || (ts.isForOfStatement(node) && node.awaitModifier !== undefined)
 }
 
-function addImportedNames(ts: TypeScript, node: ts.Node, all: ModuleSyntax['importedNames']): void {
+function addImportedNames(ts: TypeScript, node: ts.Node, importedNames: ModuleSyntax['importedNames']): void {
   const loaded = findLoadedSpecifier(ts, node)
-  if (loaded !== undefined && ts.isStringLiteralLike(loaded)) all[loaded.text] = null
+  if (loaded !== undefined && ts.isStringLiteralLike(loaded)) importedNames[loaded.text] = null
   if (!hasSpecifier(ts, node) || !node.moduleSpecifier || !ts.isStringLiteral(node.moduleSpecifier)) return
   const { text } = node.moduleSpecifier
   const bindings = ts.isImportDeclaration(node) ? node.importClause?.namedBindings : node.exportClause
-  const isWhole = bindings ? !('elements' in bindings) : ts.isExportDeclaration(node)
+  const isNamespace = bindings ? !('elements' in bindings) : ts.isExportDeclaration(node)
   const elements = bindings && 'elements' in bindings ? bindings.elements : []
-  const known = Object.hasOwn(all, text) ? all[text] : []
+  const known = Object.hasOwn(importedNames, text) ? importedNames[text] : []
   const names = elements.map(({ propertyName, name }) => (propertyName ?? name).text)
-  all[text] = isWhole || !known ? null : [...known, ...names]
+  importedNames[text] = isNamespace || !known ? null : [...known, ...names]
 }
 
 /** The `x` of `import(x)`, `require(x)` and `import a = require(x)`. */

@@ -1,8 +1,8 @@
 export type Exports = Readonly<Record<string, unknown>>
 
 /**
- * The namespace object of a compiled ES module: live, and with its keys sorted as the standard has
- * them.
+ * Creates the namespace object of a compiled ES module, with live bindings and sorted keys as the
+ * specification requires.
  */
 export function createNamespace(exports: Exports): Exports {
   const namespace = {}
@@ -12,21 +12,25 @@ export function createNamespace(exports: Exports): Exports {
 }
 
 /**
- * What an ES module gets when it imports CommonJS.
+ * Creates the namespace that an ES module sees when it imports CommonJS.
  * @param honoursEsModule whether `exports.default` is the default export if `__esModule` is set
  */
 export function wrapCommonJs(exports: unknown, honoursEsModule: boolean): Exports {
-  const own: Record<PropertyKey, unknown> = Object(exports)
-  if (honoursEsModule && own.__esModule && 'default' in own) return own
+  const exportsObject: Record<PropertyKey, unknown> = Object(exports)
+  if (honoursEsModule && exportsObject.__esModule && 'default' in exportsObject) return exportsObject
   return new Proxy(
     {},
     {
-      get: (_, name) => (name === 'default' ? exports : name === '__esModule' || own[name]),
-      has: (_, name) => name === 'default' || name in own,
-      ownKeys: () => [...new Set([...Object.keys(own), 'default'])],
+      get: (_, name) => (name === 'default' ? exports : name === '__esModule' || exportsObject[name]),
+      has: (_, name) => name === 'default' || name in exportsObject,
+      ownKeys: () => [...new Set([...Object.keys(exportsObject), 'default'])],
       getOwnPropertyDescriptor: (_, name) =>
-        name === 'default' || name in own
-          ? { get: () => (name === 'default' ? exports : own[name]), enumerable: true, configurable: true }
+        name === 'default' || name in exportsObject
+          ? {
+              get: () => (name === 'default' ? exports : exportsObject[name]),
+              enumerable: true,
+              configurable: true,
+            }
           : undefined,
     },
   )

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { isFile, isTypeScript, ownRequire } from './files.ts'
+import { isFile, isTypeScript, libraryRequire } from './files.ts'
 
 /** Which conditions of a package's `exports` apply. */
 export type ImportKind = 'require' | 'import'
@@ -24,12 +24,12 @@ export interface Importer {
 const typeScriptExtensions = ['.ts', '.tsx', '.mts', '.cts']
 const javaScriptExtensions = ['.js', '.json', '.mjs', '.cjs']
 
-/** The real path of the file that a specifier means; `null` if there is none. */
+/** Resolves a specifier to a real path; `null` if it cannot be resolved. */
 export function resolveModule(specifier: string, importer: Importer, kind: ImportKind): string | null {
   // Node's own rules come first for JavaScript: `./a` is a/index.js, even beside an a.mjs.
-  const isNodes = kind === 'require' && !isTypeScript(importer.path)
+  const usesNodeRules = kind === 'require' && !isTypeScript(importer.path)
   return (
-    (isNodes ? resolveRequire(specifier, importer.path) : null) ??
+    (usesNodeRules ? resolveRequire(specifier, importer.path) : null) ??
     resolveInProject(specifier, importer) ??
     resolvePackage(specifier, importer.path, kind)
   )
@@ -108,7 +108,7 @@ function resolveRequire(specifier: string, importer: string): string | null {
 
 /** Node's `import.meta.resolve` accepts another module's URL only behind a flag. */
 function resolveImport(specifier: string, importer: string, kind: ImportKind): string | null {
-  const { moduleResolve } = ownRequire('import-meta-resolve') as typeof import('import-meta-resolve')
+  const { moduleResolve } = libraryRequire('import-meta-resolve') as typeof import('import-meta-resolve')
   try {
     const conditions = new Set(['node', kind, ...(isTypeScript(importer) ? ['import'] : [])])
     const url = moduleResolve(specifier, pathToFileURL(importer), conditions)

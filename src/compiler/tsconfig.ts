@@ -1,10 +1,10 @@
 import { dirname, join, resolve } from 'node:path'
 import type ts from 'typescript-6'
-import { type Inputs, isInstalled, isTypeScript } from './files.ts'
+import { type InputTracker, isInstalled, isTypeScript } from './files.ts'
 import type { Aliases } from './resolve.ts'
 import type { TypeScript } from './typescript.ts'
 
-/** What a project's `tsconfig.json` says about the meaning of a file. */
+/** The settings from `tsconfig.json` that affect how a file is compiled and resolved. */
 export interface Project {
   /** The options that change the behaviour of emitted code, with their defaults filled in. */
   readonly options: ts.CompilerOptions
@@ -20,7 +20,7 @@ const brokenExtends = new Set([5083, 6053, 18000])
  * Reads the configuration of a file. JavaScript and installed packages have none.
  * @throws SyntaxError when it, or one that it extends, cannot be read.
  */
-export function readProject(ts: TypeScript, path: string, inputs: Inputs): Project {
+export function readProject(ts: TypeScript, path: string, inputs: InputTracker): Project {
   if (!isTypeScript(path)) return { options: { alwaysStrict: false }, modules: 'node', aliases: null }
   const config = isInstalled(path) ? null : findConfig(ts, path, inputs)
   if (config === null) return { options: {}, modules: 'esm', aliases: null }
@@ -56,7 +56,7 @@ export function readProject(ts: TypeScript, path: string, inputs: Inputs): Proje
 }
 
 /** The nearest `tsconfig.json`, or the project among its `references` that includes the file. */
-function findConfig(ts: TypeScript, path: string, inputs: Inputs): ts.ParsedCommandLine | null {
+function findConfig(ts: TypeScript, path: string, inputs: InputTracker): ts.ParsedCommandLine | null {
   const nearest = inputs.readNearest('tsconfig.json', path)
   if (nearest === null) return null
   const config = parseConfig(ts, nearest.path, inputs, false)
@@ -72,7 +72,7 @@ function findConfig(ts: TypeScript, path: string, inputs: Inputs): ts.ParsedComm
 function parseConfig(
   ts: TypeScript,
   path: string,
-  inputs: Inputs,
+  inputs: InputTracker,
   listsFiles: boolean,
 ): ts.ParsedCommandLine {
   const host: ts.ParseConfigHost = {

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { Script } from 'node:vm'
 import type ts from 'typescript-6'
 import { isSource, readCacheFile, writeCacheFile } from './cache.ts'
-import { ownRequire } from './files.ts'
+import { libraryRequire } from './files.ts'
 
 export type TypeScript = typeof ts
 
@@ -16,13 +16,13 @@ export const typeScriptFile = 'typescript/typescript-6.0.3.cjs'
 
 const codeCacheName = `typescript-${process.versions.v8}-${process.arch}.bin`
 
-let idle: TypeScript | undefined
+let cachedInstance: TypeScript | undefined
 
 /** Calls `use` with TypeScript, which is loaded on first use. */
 export function withTypeScript<Result>(use: (ts: TypeScript) => Result): Result {
-  const { ts, script } = idle ? { ts: idle, script: null } : load()
+  const { ts, script } = cachedInstance ? { ts: cachedInstance, script: null } : load()
   // TypeScript has global state. If this call is terminated, the next one loads a new instance.
-  idle = undefined
+  cachedInstance = undefined
   try {
     const result = use(ts)
     // Made after the first use, so that it includes the functions that V8 compiles lazily.
@@ -30,17 +30,17 @@ export function withTypeScript<Result>(use: (ts: TypeScript) => Result): Result 
       writeCacheFile(codeCacheName, script.createCachedData())
     return result
   } finally {
-    idle = ts
+    cachedInstance = ts
   }
 }
 
 function load(): { readonly ts: TypeScript; readonly script: Script } {
   const path = isSource
-    ? ownRequire.resolve('typescript-6')
+    ? libraryRequire.resolve('typescript-6')
     : fileURLToPath(new URL(`../${typeScriptFile}`, import.meta.url))
   const code = `(function (module, require, __filename, __dirname) {${readFileSync(path, 'utf8')}\n})`
   const script = new Script(code, { filename: path, cachedData: readCacheFile(codeCacheName) })
   const module = { exports: {} }
-  script.runInThisContext()(module, ownRequire, path, dirname(path))
+  script.runInThisContext()(module, libraryRequire, path, dirname(path))
   return { ts: module.exports as TypeScript, script }
 }

@@ -1,6 +1,6 @@
-/** A lightcone command line that can be pasted into a shell. */
-export function commandText(...words: readonly string[]): string {
-  return ['npx lightcone', ...words.map((word) => shellWord(word))].join(' ')
+/** Formats a lightcone command line that can be pasted into a shell. */
+export function formatCommand(...words: readonly string[]): string {
+  return ['npx lightcone', ...words.map((word) => quoteShellArgument(word))].join(' ')
 }
 
 /** Needs no quotes in any shell. PowerShell gives a meaning to a comma and to a leading `@`. */
@@ -14,7 +14,7 @@ const windowsPath = /^(?:[a-z]:|\.\.?)?\\|\\.*\.\w+$/i
  * PowerShell, so they are used wherever possible. A word that no common form can express (one with
  * `$`, for example) is quoted for PowerShell on Windows and for a POSIX shell elsewhere.
  */
-export function shellWord(word: string, platform: NodeJS.Platform = process.platform): string {
+export function quoteShellArgument(word: string, platform: NodeJS.Platform = process.platform): string {
   if (platform === 'win32') return quoteForWindows(windowsPath.test(word) ? word.replaceAll('\\', '/') : word)
   if (bareWord.test(word)) return word
   return /["$`\\!]/.test(word) ? `'${word.replaceAll("'", "'\\''")}'` : `"${word}"`

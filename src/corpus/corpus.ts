@@ -3,18 +3,18 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { failureText } from './failure-text.ts'
+import { formatFailureJson } from './failure-text.ts'
 import { isFile } from './project.ts'
 import { readTextFile } from './text-file.ts'
-import { writeWhole } from './whole-file.ts'
+import { writeFileAtomically } from './whole-file.ts'
 
-/** A file of the corpus. */
+/** A failure record and the corpus file that holds it. */
 export interface SavedFailure {
   readonly path: string
   readonly failure: FailureRecord
 }
 
-/** A file of the corpus that is no saved failure, or one of a newer format: it is left alone. */
+/** A corpus file that is not a failure record, or has a newer format. It is never modified. */
 export interface UnreadableFile {
   readonly path: string
   readonly reason: string
@@ -26,7 +26,10 @@ export interface Corpus {
   readonly unreadable: readonly UnreadableFile[]
 }
 
-/** All failures saved under a folder; none when there is no such folder. @throws UsageError when it is a file. */
+/**
+ * Reads all failures saved under a folder. A missing folder is an empty corpus.
+ * @throws UsageError if `folder` is a file.
+ */
 export function readCorpus(folder: string): Corpus {
   if (!existsSync(folder)) return { saved: [], unreadable: [] }
   if (!statSync(folder).isDirectory())
@@ -48,7 +51,7 @@ export function readCorpus(folder: string): Corpus {
   return { saved, unreadable }
 }
 
-/** Where a failure is saved: by its scenario, its property and the hash of its run. */
+/** Returns a failure's path in the corpus, derived from its scenario, property and trace hash. */
 export function corpusPath(folder: string, { scenario, property, hash }: FailureRecord): string {
   const slug = property
     .toLowerCase()
@@ -67,8 +70,8 @@ export function corpusSubfolder(folder: string, scenario: string): string {
 }
 
 /**
- * Saves a failure; true when it was not saved yet. The file appears whole or not at all.
- * @throws UsageError when it can't be written.
+ * Atomically saves a failure. `isNew` is false if it was already saved.
+ * @throws UsageError if it cannot be written.
  */
 export function saveFailure(
   folder: string,
@@ -80,13 +83,13 @@ export function saveFailure(
     mkdirSync(dirname(path), { recursive: true })
   } catch (error) {
     throw new UsageError(
-      `Expected to save a failure in the folder '${folder}', but there it can't: ${(error as Error).message}; name another with --corpus, or none with --no-corpus.`,
+      `Expected to save a failure in the folder '${folder}', but that failed: ${(error as Error).message}; name another with --corpus, or none with --no-corpus.`,
     )
   }
-  // Threads share a process id, and so can containers on one volume.
-  const unfinished = `${path}.${randomUUID()}.unfinished`
+  // Use a UUID: threads share a process ID, and so can containers on one volume.
+  const tempPath = `${path}.${randomUUID()}.unfinished`
   try {
-    writeWhole(path, [Buffer.from(failureText(failure))], 'a failure', unfinished)
+    writeFileAtomically(path, [Buffer.from(formatFailureJson(failure))], 'a failure', tempPath)
   } catch (error) {
     // Windows refuses to replace a file that another writer has just saved and still has open.
     if (isFile(path)) return { path, isNew: false }
@@ -95,7 +98,6 @@ export function saveFailure(
   return { path, isNew: true }
 }
 
-/** Removes a saved failure from the corpus. */
 export function removeFailure({ path }: Pick<SavedFailure, 'path'>): void {
   rmSync(path)
 }

@@ -1,15 +1,20 @@
 import { toJsonValue } from '../data/serialize.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 
-/** A record as JSON for people and for diffs: a line for each field, each fault, each operation and each pinned message. */
-export function failureText(failure: FailureRecord): string {
-  return `${written(toJsonValue(failure), '', 0)}\n`
+/**
+ * Formats a failure record as diff-friendly JSON, with one line per field, fault, operation and
+ * pinned message.
+ */
+export function formatFailureJson(failure: FailureRecord): string {
+  return `${formatJson(toJsonValue(failure), '', 0)}\n`
 }
 
-/** The record, its plan, and the parts of that are spread over lines; what stands deeper is not. */
-const deepest = 2
+/**
+ * The record, its plan and the plan's fields span several lines. Deeper values stay on one line.
+ */
+const MAX_EXPANDED_DEPTH = 2
 
-function written(value: unknown, indent: string, depth: number): string {
+function formatJson(value: unknown, indent: string, depth: number): string {
   const text = JSON.stringify(value)
   if (typeof value !== 'object' || value === null || text.length === 2) return text
   const inner = `${indent}  `
@@ -17,9 +22,9 @@ function written(value: unknown, indent: string, depth: number): string {
     if (typeof value[0] !== 'object') return text
     return `[\n${value.map((item) => inner + JSON.stringify(item)).join(',\n')}\n${indent}]`
   }
-  if (depth > deepest) return text
+  if (depth > MAX_EXPANDED_DEPTH) return text
   const fields = Object.entries(value)
-    .filter(([, part]) => part !== undefined)
-    .map(([key, part]) => `${inner}${JSON.stringify(key)}: ${written(part, inner, depth + 1)}`)
+    .filter(([, field]) => field !== undefined)
+    .map(([key, field]) => `${inner}${JSON.stringify(key)}: ${formatJson(field, inner, depth + 1)}`)
   return `{\n${fields.join(',\n')}\n${indent}}`
 }

@@ -1,38 +1,40 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import nativePaths, { dirname, join, type PlatformPath, relative, resolve } from 'node:path'
 
-/** The names of the folders in which a project keeps its scenarios, and the failures that are saved. */
-const scenarios = 'scenarios'
-const corpus = 'corpus'
+const SCENARIO_FOLDER = 'scenarios'
+const CORPUS_FOLDER = 'corpus'
 
 /** The extensions of scenario files. */
 export const scenarioExtensions = ['.ts', '.mts', '.js', '.mjs']
 
 /**
- * The folder of the project in which a command runs: the nearest one upwards with a package.json, as other tools find
- * it. Who keeps scenarios or saved failures where the command runs, or has no package.json anywhere, is at home there.
+ * Returns the project root: the nearest ancestor with a package.json. The working directory is used
+ * instead if it has a scenarios or corpus folder, or if there is no package.json.
  */
 export function projectFolder(): string {
-  const here = process.cwd()
-  if ([scenarios, corpus].some((name) => isFolder(join(here, name)))) return here
-  for (let folder = here; ; folder = dirname(folder)) {
+  const cwd = process.cwd()
+  if ([SCENARIO_FOLDER, CORPUS_FOLDER].some((name) => isFolder(join(cwd, name)))) return cwd
+  for (let folder = cwd; ; folder = dirname(folder)) {
     if (existsSync(join(folder, 'package.json'))) return folder
-    if (folder === dirname(folder)) return here
+    if (folder === dirname(folder)) return cwd
   }
 }
 
-/** Where a project's scenarios are looked for by name. */
+/** Returns the folder in which scenario names are resolved. */
 export function scenarioFolder(): string {
-  return join(projectFolder(), scenarios)
+  return join(projectFolder(), SCENARIO_FOLDER)
 }
 
-/** Where saved failures stand unless told, seen from where the command runs. */
-export function usualCorpus(): string {
-  return relative(process.cwd(), join(projectFolder(), corpus)) || '.'
+/** Returns the default corpus folder, relative to the working directory. */
+export function defaultCorpusFolder(): string {
+  return relative(process.cwd(), join(projectFolder(), CORPUS_FOLDER)) || '.'
 }
 
-/** Such as `raft/leader-crashes`: how reports, saved failures and command lines call a file, from its project's folder. */
-export function nameOfScenarioFile(path: string): string {
+/**
+ * Returns the name, such as `raft/leader-crashes`, by which reports, saved failures and commands
+ * refer to a scenario file.
+ */
+export function getScenarioName(path: string): string {
   return nameWithin(scenarioFolder(), path) ?? nameFrom(projectFolder(), path)
 }
 
@@ -48,10 +50,12 @@ function nameFrom(folder: string, path: string, paths: PlatformPath = nativePath
   return segments.join('/').replace(/\.m?[jt]s$/, '')
 }
 
-/** The real path of the file that a scenario name means in a project, if there is one. */
+/** Resolves a scenario name to a real path in a project. */
 export function findScenarioFile(project: string, name: string): string | undefined {
-  const stems = [resolve(project, scenarios, name), resolve(project, name)]
-  const path = stems.flatMap((stem) => ['', ...scenarioExtensions].map((end) => stem + end)).find(isFile)
+  const stems = [resolve(project, SCENARIO_FOLDER, name), resolve(project, name)]
+  const path = stems
+    .flatMap((stem) => ['', ...scenarioExtensions].map((extension) => stem + extension))
+    .find(isFile)
   return path === undefined ? undefined : realpathSync(path)
 }
 

@@ -1,37 +1,40 @@
-import { judgedByOne } from '../explore/shrink/trials.ts'
+import { restrictToProperty } from '../explore/shrink/trials.ts'
 import type { ConditionalFault, TimedFault } from '../faults/fault.ts'
 import { UsageError } from '../kernel/errors.ts'
 import * as is from '../options/checks.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import { simulate } from '../simulation/simulate.ts'
 import type { Answer, Exercise } from './exercise.ts'
-import { failingRun, reasonOf } from './failing-run.ts'
-import { eventsIn, telling } from './told-run.ts'
-import { watchedRun } from './watched-run.ts'
+import { describeViolation, explainFailure } from './failing-run.ts'
+import { formatTrace, listEvents } from './told-run.ts'
+import { createDemoRun } from './watched-run.ts'
 
-/** One fault, of nodes that any world may have: a generator would have any number of them. */
-type Given = TimedFault<never> | ConditionalFault<never, unknown>
+/** A single fault. Generators are excluded because they could inject any number of faults. */
+type AnswerFault = TimedFault<never> | ConditionalFault<never, unknown>
 
-interface BreakItParts {
-  /** The world that is to break, with the faults of an answer. */
-  readonly world: (faults: readonly Given[]) => Scenario
-  /** The fewest faults that do it. */
+interface BreakItOptions {
+  /** Builds the scenario to break, with the student's faults. */
+  readonly world: (faults: readonly AnswerFault[]) => Scenario
+  /** The smallest number of faults that causes a violation. */
   readonly fewest: number
 }
 
-/** The most lines in which a run is told as it was. */
-const mostOfOwn = 30
+/** Runs with more events than this are shrunk before they are shown. */
+const maxUnshrunkEvents = 30
 
-/** An answer exports a list of faults by default, with which the run of seed 1 must violate what the world holds. */
-export function breakIt(parts: BreakItParts): Exercise {
-  const { world, fewest } = is.options<BreakItParts>(
+/**
+ * An exercise whose answer default-exports a list of faults. It passes if the run with seed 1 then
+ * violates a property.
+ */
+export function breakIt(options: BreakItOptions): Exercise {
+  const { world, fewest } = is.options<BreakItOptions>(
     { world: is.callback(), fewest: is.integer(undefined, 0) },
     ['world', 'fewest'],
-  )(parts, 'breakIt()')
+  )(options, 'breakIt()')
   return {
-    worlds: (answer) => ({ world: world(faultsOf(answer)) }),
+    worlds: (answer) => ({ world: world(parseFaults(answer)) }),
     grade(answer, grading) {
-      const faults = faultsOf(answer)
+      const faults = parseFaults(answer)
       if (faults.length === 0)
         return {
           passed: false,
@@ -45,33 +48,33 @@ export function breakIt(parts: BreakItParts): Exercise {
         return {
           passed: false,
           found: 'It withstands that: all that should hold does. Watch:',
-          run: watchedRun('world', scenario),
+          run: createDemoRun('world', scenario),
         }
       const { property } = violation
-      // Who broke it wants to see the own faults at work, as long as it doesn't take too many lines.
-      const own = eventsIn(judgedByOne(scenario, property), plan)
+      // Students want to see their own faults at work, so shrink only long runs.
+      const unshrunkEvents = listEvents(restrictToProperty(scenario, property), plan)
       const { run, reason } =
-        own.length <= mostOfOwn
+        unshrunkEvents.length <= maxUnshrunkEvents
           ? {
-              run: { world: 'world', plan, property, ...telling(own, scenario) },
-              reason: reasonOf(violation),
+              run: { world: 'world', plan, property, ...formatTrace(unshrunkEvents, scenario) },
+              reason: describeViolation(violation),
             }
-          : failingRun(['world', scenario], plan, property, grading)
-      const done = `Broken, with ${faults.length === 1 ? 'one fault' : `${faults.length} faults`}.`
-      const record = faults.length <= fewest ? 'It takes no fewer.' : `${fewest} would do: which?`
-      return { passed: true, found: `${done} ${record}\n${reason}`, run }
+          : explainFailure(['world', scenario], plan, property, grading)
+      const summary = `Broken, with ${faults.length === 1 ? 'one fault' : `${faults.length} faults`}.`
+      const minimality = faults.length <= fewest ? 'It takes no fewer.' : `${fewest} would do: which?`
+      return { passed: true, found: `${summary} ${minimality}\n${reason}`, run }
     },
   }
 }
 
-/** @throws UsageError for anything else. */
-function faultsOf({ default: given = [] }: Answer): readonly Given[] {
-  if (Array.isArray(given) && given.every(isFault)) return given
+/** @throws UsageError if the default export is not a list of faults. */
+function parseFaults({ default: exported = [] }: Answer): readonly AnswerFault[] {
+  if (Array.isArray(exported) && exported.every(isFault)) return exported
   throw new UsageError(
     "Expected a list of faults by default, each with its time, such as [at(ms(100), crash('n1'))].",
   )
 }
 
-function isFault(value: unknown): value is Given {
+function isFault(value: unknown): value is AnswerFault {
   return typeof value === 'object' && value !== null && ('at' in value || 'when' in value)
 }

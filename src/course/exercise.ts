@@ -1,45 +1,45 @@
 import type { Plan } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 
-/** What the file of who learns exports, by name. */
+/** The exports of a student's file, by name. */
 export type Answer = Readonly<Record<string, unknown>>
 
-/** How an exercise judges an answer: by running it, never by comparing text. */
+/** Grades an answer by running it, never by comparing text. */
 export interface Exercise<A = Answer> {
-  /** The worlds in which an answer is tried, by name; runs of them are shown as pages. */
+  /** The scenarios that an answer is run in, by name. The viewer replays their runs. */
   readonly worlds: (answer: A) => Readonly<Record<string, Scenario>>
   readonly grade: (answer: A, grading: Grading) => Verdict
 }
 
-/** What else a judgement depends on. */
+/** Grading options. */
 export interface Grading {
-  /** Draws other seeds than those that everybody knows; `null` for these. */
+  /** Mixed into the seeds so that students cannot predict them; `null` uses seeds 1, 2, …. */
   readonly salt: string | null
   /**
-   * How many events may be run to find the shortest way to a failure: no time, so that every machine tells the same. With none, it
-   * is not told.
+   * Budget for shrinking a failure, in simulated events rather than time, so that every machine
+   * gives the same result. With 0, the failure is neither shrunk nor explained.
    */
   readonly effort: number
 }
 
-/** What comes of an answer. */
+/** The result of grading an answer. */
 export interface Verdict {
   readonly passed: boolean
-  /** What was found, to who wrote the answer; the first line says it all. */
+  /** Feedback for the student. The first line is the summary. */
   readonly found: string
-  /** The run that shows it. */
+  /** A run that illustrates the feedback. */
   readonly run: ShownRun | null
 }
 
-/** A run that shows something, as small as it gets. */
+/** An example run for the student, as short as possible. */
 export interface ShownRun {
-  /** Of which world. */
+  /** The scenario's key in `Exercise.worlds`. */
   readonly world: string
   readonly plan: Plan
-  /** What it violates; `null` when it shows what happens. */
+  /** The violated property; `null` if the run is only a demonstration. */
   readonly property: string | null
-  /** What happens in it, a line each. */
+  /** The trace, one line per event. */
   readonly story: readonly string[]
-  /** The same as a picture. */
+  /** The same events as a text space-time diagram. */
   readonly diagram: readonly string[]
 }

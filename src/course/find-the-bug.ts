@@ -3,74 +3,89 @@ import * as is from '../options/checks.ts'
 import type { Plan } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import type { Answer, Exercise } from './exercise.ts'
-import { failingRun } from './failing-run.ts'
-import { tried } from './tried.ts'
+import { explainFailure } from './failing-run.ts'
+import { runTrials } from './tried.ts'
 
-interface FindTheBugParts {
-  /** The world in which nothing is wrong, judged by a property. */
+interface FindTheBugOptions {
+  /** Builds the bug-free scenario, checked with the given property. */
   readonly correct: (property: Property) => Scenario
-  /** The same world with a mistake, by what is wrong: 'a server forgets its vote in a crash'. */
+  /**
+   * Buggy variants of the scenario, keyed by description: 'a server forgets its vote in a crash'.
+   */
   readonly bugs: Readonly<Record<string, (property: Property) => Scenario>>
-  /** How many seeds each is run with; 200 unless told. */
+  /**
+   * Seeds per scenario.
+   * @defaultValue 200
+   */
   readonly seeds?: number
 }
 
-/** An answer exports a property by default, which must hold where nothing is wrong, and be violated by each mistake. */
-export function findTheBug(parts: FindTheBugParts): Exercise {
+/**
+ * An exercise whose answer default-exports a property. It passes if the property holds in the
+ * correct scenario and is violated in every buggy one.
+ */
+export function findTheBug(options: FindTheBugOptions): Exercise {
   const {
     correct,
     bugs,
     seeds = 200,
-  } = is.options<FindTheBugParts>(
+  } = is.options<FindTheBugOptions>(
     { correct: is.callback(), bugs: is.record(is.callback()), seeds: is.integer() },
     ['correct', 'bugs'],
-  )(parts, 'findTheBug()')
-  const wrongWorlds = (property: Property) =>
+  )(options, 'findTheBug()')
+  const buildBuggyScenarios = (property: Property) =>
     Object.entries(bugs).map(([name, world]) => [name, world(property)] as const)
   return {
-    worlds: ({ default: given }) =>
-      isProperty(given) ? { correct: correct(given), ...Object.fromEntries(wrongWorlds(given)) } : {},
-    grade({ default: given }, grading) {
-      if (!isProperty(given))
+    worlds: ({ default: exported }) =>
+      isProperty(exported)
+        ? { correct: correct(exported), ...Object.fromEntries(buildBuggyScenarios(exported)) }
+        : {},
+    grade({ default: exported }, grading) {
+      if (!isProperty(exported))
         return {
           passed: false,
           found: "Not answered yet. Write 'export default always(…)', or another property.",
           run: null,
         }
-      const twin = correct(given)
-      const { failing } = tried(twin, seeds, grading)
+      const correctScenario = correct(exported)
+      const { failing } = runTrials(correctScenario, seeds, grading)
       if (failing !== null) {
-        const { run, reason } = failingRun(['correct', twin], failing.plan, failing.property, grading)
+        const { run, reason } = explainFailure(
+          ['correct', correctScenario],
+          failing.plan,
+          failing.property,
+          grading,
+        )
         return {
           passed: false,
-          found: `It accuses who did nothing wrong: ${reason}\nThis is a run of the correct protocol:`,
+          found: `False positive: ${reason}\nThis is a run of the correct protocol:`,
           run,
         }
       }
-      const finds: Find[] = []
-      for (const [name, world] of wrongWorlds(given)) {
-        const { failing } = tried(world, seeds, grading)
+      const detections: Detection[] = []
+      for (const [name, world] of buildBuggyScenarios(exported)) {
+        const { failing } = runTrials(world, seeds, grading)
         if (failing === null)
           return {
             passed: false,
-            found: `It holds even where ${name}: it held in all ${seeds} runs with that mistake.`,
+            found: `It misses the bug where ${name}: it held in all ${seeds} runs with that bug.`,
             run: null,
           }
-        finds.push({ name, world, ...failing })
+        detections.push({ name, world, ...failing })
       }
-      const [{ name, world, plan, property }] = finds as [Find]
-      const { run, reason } = failingRun([name, world], plan, property, grading)
+      const [{ name, world, plan, property }] = detections as [Detection]
+      const { run, reason } = explainFailure([name, world], plan, property, grading)
       return {
         passed: true,
-        found: `It finds the mistake, and spares the correct protocol. This is where ${name}:\n${reason}`,
+        found: `It finds the bug and accepts the correct protocol. This is where ${name}:\n${reason}`,
         run,
       }
     },
   }
 }
 
-/** A mistake that was found, and a run that shows it. */
-interface Find {
+/** A detected bug and a run that exposes it. */
+interface Detection {
   readonly name: string
   readonly world: Scenario
   readonly plan: Plan

@@ -1,6 +1,6 @@
 import type { Answer, Exercise, Grading, Verdict } from './exercise.ts'
 
-/** Judges an answer. What it throws is a verdict, too: its sentence says what to mend. */
+/** Grades an answer. An exception becomes a failing verdict with the error's message. */
 export function graded(exercise: Exercise, answer: Answer, grading: Grading): Verdict {
   try {
     return exercise.grade(answer, grading)

@@ -2,37 +2,40 @@ import * as is from '../options/checks.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import { verify } from '../verify/verify.ts'
 import type { Answer, Exercise, Grading, Verdict } from './exercise.ts'
-import { failingRun } from './failing-run.ts'
-import { tried } from './tried.ts'
+import { explainFailure } from './failing-run.ts'
+import { runTrials } from './tried.ts'
 
-interface MendParts<A> {
+interface RepairOptions<A> {
   /**
-   * The world in which the nodes that an answer exports must uphold what it `holds`, and reach what it `reaches`. Where it states
-   * `verify` bounds, everything within them is looked at, too.
+   * Builds the scenario from the answer's exports. Its `holds` properties must hold and its
+   * `reaches` goals must be reached. If it has `verify` bounds, it is also model-checked.
    */
   readonly world: (answer: A) => Scenario
-  /** How many seeds it is run with; 200 unless told. */
+  /**
+   * Number of seeds.
+   * @defaultValue 200
+   */
   readonly seeds?: number
 }
 
 /**
- * Something is missing or wrong: an answer passes once its nodes uphold all that the world holds, and reach all that it
- * reaches.
+ * An exercise in which the student completes or fixes code. It passes if the scenario's properties
+ * hold and all its coverage goals are reached.
  */
-export function mend<A = Answer>(parts: MendParts<A>): Exercise<A> {
-  const { world, seeds = 200 } = is.options<MendParts<A>>({ world: is.callback(), seeds: is.integer() }, [
+export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
+  const { world, seeds = 200 } = is.options<RepairOptions<A>>({ world: is.callback(), seeds: is.integer() }, [
     'world',
-  ])(parts, 'fillIn()')
+  ])(options, 'fillIn()')
   return {
     worlds: (answer) => ({ world: world(answer) }),
     grade(answer, grading) {
       const scenario = world(answer)
-      const { runs, failing, failures, missed } = tried(scenario, seeds, grading)
+      const { runs, failing, failures, missed } = runTrials(scenario, seeds, grading)
       if (failing !== null) {
-        const { run, reason } = failingRun(['world', scenario], failing.plan, failing.property, grading)
+        const { run, reason } = explainFailure(['world', scenario], failing.plan, failing.property, grading)
         return {
           passed: false,
-          found: `${reason}\n${timesOf(failures, runs)}The shortest way there:`,
+          found: `${reason}\n${formatFailureCount(failures, runs)}Minimal counterexample:`,
           run,
         }
       }
@@ -44,37 +47,37 @@ export function mend<A = Answer>(parts: MendParts<A>): Exercise<A> {
         }
       return scenario.verify === null
         ? { passed: true, found: runs === 1 ? 'It holds.' : `All ${runs} runs uphold it.`, run: null }
-        : searched(scenario, runs, grading)
+        : modelCheck(scenario, runs, grading)
     },
   }
 }
 
-function timesOf(failures: number, runs: number): string {
+function formatFailureCount(failures: number, runs: number): string {
   if (runs === 1) return ''
-  return `So it was in ${failures === 1 ? 'one' : failures} of ${runs} runs. `
+  return `It failed in ${failures === 1 ? 'one' : failures} of ${runs} runs. `
 }
 
-/** Enough for the worlds of a lesson, and no more than a few seconds. */
-const mostStates = 200_000
+/** Enough for an exercise's scenario, and explored within a few seconds. */
+const maxStates = 200_000
 
-function searched(scenario: Scenario, runs: number, grading: Grading): Verdict {
-  const search = verify(scenario, { bounds: { states: mostStates, ...scenario.verify } })
+function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict {
+  const search = verify(scenario, { bounds: { states: maxStates, ...scenario.verify } })
   const [violation] = search.violations
   if (violation === undefined) {
-    const all = search.verdict === 'verified' ? 'everything that can happen' : 'much of what can happen'
+    const extent = search.verdict === 'verified' ? 'everything that can happen' : 'much of what can happen'
     return {
       passed: true,
-      found: `All ${runs} runs uphold it, and so does ${all} within bounds: ${search.states} states.`,
+      found: `All ${runs} runs uphold it, and so does ${extent} within bounds: ${search.states} states.`,
       run: null,
     }
   }
-  const rare = `${runs} runs uphold it, but a search through everything that can happen finds a way`
+  const summary = `${runs} runs uphold it, but a search through everything that can happen finds a way`
   if (!violation.replays)
     return {
       passed: false,
-      found: `'${violation.property}' does not hold: ${violation.message}.\n${rare}.`,
+      found: `'${violation.property}' does not hold: ${violation.message}.\n${summary}.`,
       run: null,
     }
-  const { run, reason } = failingRun(['world', scenario], violation.plan, violation.property, grading)
-  return { passed: false, found: `${reason}\n${rare}:`, run }
+  const { run, reason } = explainFailure(['world', scenario], violation.plan, violation.property, grading)
+  return { passed: false, found: `${reason}\n${summary}:`, run }
 }

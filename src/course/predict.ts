@@ -5,34 +5,35 @@ import { simulate } from '../simulation/simulate.ts'
 import type { Run } from '../simulation/simulation.ts'
 import { shortJson } from '../trace/short-json.ts'
 import type { Answer, Exercise } from './exercise.ts'
-import { watchedRun } from './watched-run.ts'
+import { createDemoRun } from './watched-run.ts'
 
-interface PredictParts {
-  /** What happens in it with seed 1 is to be predicted. */
+interface PredictOptions {
+  /** The scenario whose run with seed 1 the student predicts. */
   readonly world: Scenario
-  /** What the run says to each question, by the name under which an answer exports a guess. */
+  /** Computes the correct answers from the run, keyed by the export name of each guess. */
   readonly truth: (run: Run) => Answer
 }
 
-/** Questions about a run, which answers them itself. */
-export function predict(parts: PredictParts): Exercise {
-  const { world, truth } = is.options<PredictParts>(
+/** An exercise in which the student predicts the outcome of a run. */
+export function predict(options: PredictOptions): Exercise {
+  const { world, truth } = is.options<PredictOptions>(
     { world: is.satisfying('a scenario', isScenario), truth: is.callback() },
     ['world', 'truth'],
-  )(parts, 'predict()')
+  )(options, 'predict()')
   return {
     worlds: () => ({ world }),
     grade(answer) {
-      const truths = Object.entries(truth(simulate(world, { seed: 1, record: true })))
-      const open = truths.filter(([name]) => answer[name] === undefined).map(([name]) => name)
-      if (open.length > 0) return { passed: false, found: `Not answered yet: ${open.join(', ')}.`, run: null }
-      const wrong = truths
+      const expected = Object.entries(truth(simulate(world, { seed: 1, record: true })))
+      const unanswered = expected.filter(([name]) => answer[name] === undefined).map(([name]) => name)
+      if (unanswered.length > 0)
+        return { passed: false, found: `Not answered yet: ${unanswered.join(', ')}.`, run: null }
+      const wrong = expected
         .filter(([name, value]) => shortJson(answer[name]) !== shortJson(value))
         .map(([name]) => `${name} is not ${shortJson(answer[name])}`)
       return {
         passed: wrong.length === 0,
         found: wrong.length === 0 ? 'So it happens:' : `It happens otherwise: ${wrong.join(', ')}. Watch:`,
-        run: watchedRun('world', world),
+        run: createDemoRun('world', world),
       }
     },
   }

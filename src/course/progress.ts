@@ -1,9 +1,9 @@
 export const progressFormat = 'lightcone-progress/1'
 
-/** What who learns has done so far, by the names of exercises. */
+/** A student's progress, by exercise name. */
 export interface Progress {
   readonly format: typeof progressFormat
   readonly done: readonly string[]
-  /** How many hints were read. */
+  /** Number of hints revealed per exercise. */
   readonly hints: Readonly<Record<string, number>>
 }

@@ -1,14 +1,14 @@
-/** What a site of a course is made of: the page loads these parts as it needs them. */
+/** Types of the chunks that make up a course site. The page loads them on demand. */
 
-/** All exercises, in order; of each only what a table of contents says. */
+/** The table of contents. */
 export interface SiteContents {
   readonly title: string
-  /** Markdown that stands before the first topic. */
+  /** Introduction in Markdown. */
   readonly about: string
   readonly topics: readonly SiteTopic[]
-  /** The version of lightcone that wrote the site. */
+  /** The lightcone version that generated the site. */
   readonly engine: string
-  /** Whether there are the parts `typescript` and `types`; else there is `names`. */
+  /** Whether the site has the chunks `typescript` and `types`. If not, it has `names`. */
   readonly hasTypes: boolean
 }
 
@@ -17,47 +17,46 @@ export interface SiteTopic {
   readonly exercises: readonly { readonly name: string; readonly title: string }[]
 }
 
-/** All else of an exercise. */
+/** The full contents of an exercise. */
 export interface SiteExercise {
-  /** Markdown, as are hints and what follows. */
+  /** Markdown, like `hints` and `afterwards` (the discussion shown once it is solved). */
   readonly task: string
   readonly hints: readonly string[]
   readonly afterwards: string
   readonly start: string
   readonly solution: string
-  /** A script that sets the globals `judged` and `worlds`. */
+  /** The grader: a script that sets the globals `judged` and `worlds`. */
   readonly judge: string
 }
 
-/** The name of the part that has an exercise. */
-export function partOf(exercise: string): string {
+export function getExerciseChunkName(exercise: string): string {
   return `exercise.${exercise.replaceAll('/', '.')}`
 }
 
-/** A name that an editor offers. */
+/** A completion item with its documentation. */
 export interface SiteName {
   readonly name: string
   readonly about: string
 }
 
-/** What an editor offers where there is no TypeScript. */
+/** Completion items for sites without TypeScript. */
 export interface SiteNames {
-  /** What `lightcone` exports. */
+  /** The exports of `lightcone`. */
   readonly exports: readonly SiteName[]
-  /** What handlers and programs find on `ctx`. */
+  /** The members of `ctx`. */
   readonly context: readonly SiteName[]
 }
 
-/** The page that shows a run. */
-export interface SiteStudio {
+/** The bundled viewer. */
+export interface SiteViewer {
   readonly script: string
   readonly style: string
   readonly views: readonly ProtocolScript[]
 }
 
-/** What a page shows of a protocol, as a script that stands before the page's own. */
+/** A bundled protocol view, loaded before the viewer's own script. */
 export interface ProtocolScript {
-  /** The kinds of node that it knows: a page without them does without it. */
+  /** The node kinds that it displays. Pages without such nodes omit it. */
   readonly kinds: readonly string[]
   readonly script: string
 }

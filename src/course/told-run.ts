@@ -1,50 +1,52 @@
-import { longestPayload, shortLine } from '../explore/explain/brief.ts'
-import { diagramOf } from '../explore/explain/diagram.ts'
-import { sentenceOf, timesOf } from '../explore/explain/sentence.ts'
-import { type ToldEvent, tell } from '../explore/explain/story.ts'
+import { payloadLengthMax, truncateLine } from '../explore/explain/brief.ts'
+import { renderDiagram } from '../explore/explain/diagram.ts'
+import { formatAnnotatedEvent, formatTimeColumn } from '../explore/explain/sentence.ts'
+import { type AnnotatedEvent, annotateRun } from '../explore/explain/story.ts'
 import type { Fault } from '../faults/fault.ts'
 import type { Plan } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 
-/** A line for each event, in words and as a picture. */
-export interface Telling {
+/** A trace as prose (`story`) and as a text diagram, one line per event. */
+export interface TraceText {
   readonly story: string[]
   readonly diagram: string[]
 }
 
-/** All that happens in a run, but for starts of which nothing comes. */
-export function eventsIn(scenario: Scenario, plan: Plan): ToldEvent[] {
-  const { events } = tell(scenario, plan)
+/** The events of a run, without initial boots that have no effect. */
+export function listEvents(scenario: Scenario, plan: Plan): AnnotatedEvent[] {
+  const { events } = annotateRun(scenario, plan)
   const causes = new Set(events.map(({ event }) => event.cause))
-  const isIdleStart = ({ event, changes }: ToldEvent) =>
+  const isIdleStart = ({ event, changes }: AnnotatedEvent) =>
     event.kind === 'boot' && event.at === 0 && changes.length === 0 && !causes.has(event.index)
-  // Who crashes is told by the crash.
-  const isOfCrash = ({ event: { kind, detail } }: ToldEvent) =>
+  // The crash event that follows already names the node.
+  const isCrashFault = ({ event: { kind, detail } }: AnnotatedEvent) =>
     (kind === 'fault' || kind === 'fault-end') && ['crash', 'wipe'].includes((detail as Fault).type)
   return events
-    .filter((told) => !isIdleStart(told) && !isOfCrash(told))
-    .map((told) => ({ ...told, part: null }))
+    .filter((explained) => !isIdleStart(explained) && !isCrashFault(explained))
+    .map((explained) => ({ ...explained, scriptEntry: null }))
 }
 
-/** Whether it made a difference to what nodes know, or is a fault. */
-export function matters({ event: { kind }, changes }: ToldEvent): boolean {
+/** Whether an event changed node state, or is a fault or violation. */
+export function isSignificant({ event: { kind }, changes }: AnnotatedEvent): boolean {
   return changes.length > 0 || ['crash', 'fault', 'fault-end', 'heal', 'violation'].includes(kind)
 }
 
-/** Events in words and as a picture, a line each. */
-export function telling(events: readonly ToldEvent[], { nodes }: Scenario): Telling {
-  const times = timesOf(events.map(({ event }) => event.at))
+export function formatTrace(events: readonly AnnotatedEvent[], { nodes }: Scenario): TraceText {
+  const times = formatTimeColumn(events.map(({ event }) => event.at))
   return {
-    story: events.map((told, row) => {
-      const sentence = sentenceOf(told, told.changes.length > 0 ? longestPayload : undefined)
-      return `${times[row]}  ${shortLine(inPlainWords(sentence))}`
+    story: events.map((explained, row) => {
+      const description = formatAnnotatedEvent(
+        explained,
+        explained.changes.length > 0 ? payloadLengthMax : undefined,
+      )
+      return `${times[row]}  ${truncateLine(simplifyLine(description))}`
     }),
-    diagram: diagramOf(events, Object.keys(nodes)).map(inPlainWords),
+    diagram: renderDiagram(events, Object.keys(nodes)).map(simplifyLine),
   }
 }
 
-/** Without the numbers of a script that is not shown, and with what a program's timer is for. */
-export function inPlainWords(line: string): string {
+/** Removes references to the fault script, which students do not see, and rewords sleep timers. */
+export function simplifyLine(line: string): string {
   return line
     .replace(/, by (?:fault|pin|condition)#\d+/, '')
     .replace(/(?:fault|condition)#\d+: /, 'fault: ')

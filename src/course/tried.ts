@@ -1,39 +1,40 @@
 import type { Property } from '../checkers/property.ts'
-import { Games } from '../explore/adversary/games-to-play.ts'
+import { GuidedRunScheduler } from '../explore/adversary/games-to-play.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { Plan, Seed } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import { simulate } from '../simulation/simulate.ts'
 import type { Grading } from './exercise.ts'
 
-/** What many runs of a world came to. */
-export interface Tried {
+/** Aggregate results of running a scenario with many seeds. */
+export interface TrialResults {
   readonly runs: number
-  /** The shortest run that violates something. */
+  /** The shortest failing run. */
   readonly failing: { readonly plan: Plan; readonly property: string; readonly events: number } | null
-  /** How many runs violate something. */
   readonly failures: number
-  /** Of `holds`, what was never put at risk, and of `reaches`, what was never reached. */
+  /**
+   * Properties in `holds` that were never exercised and goals in `reaches` that were never reached.
+   */
   readonly missed: readonly string[]
 }
 
-/** The events of a run, unless its world says another limit: an answer may send messages for ever. */
-const mostEvents = 100_000
-/** After so many failing runs, there is one that is short enough to be told. */
-const enoughFailures = 10
+/** Upper limit on events per run: a student's code may send messages forever. */
+const maxEvents = 100_000
+/** Stop after this many failures; one of them is usually short enough to show. */
+const maxFailures = 10
 
-/** Runs a world with many seeds, and with an adversary after them. */
-export function tried(world: Scenario, seeds: number, { salt }: Grading): Tried {
-  const limited: Scenario = { ...world, events: Math.min(world.events, mostEvents) }
-  const seen = new Set<string>()
-  const games = new Games(limited)
+/** Runs a scenario with many seeds and, if none fails, with adversarial guided runs. */
+export function runTrials(scenario: Scenario, seeds: number, { salt }: Grading): TrialResults {
+  const limited: Scenario = { ...scenario, events: Math.min(scenario.events, maxEvents) }
+  const exercisedNames = new Set<string>()
+  const guidedRuns = new GuidedRunScheduler(limited)
   let [runs, failures] = [0, 0]
-  let failing: Tried['failing'] = null
-  while (runs < seeds && failures < enoughFailures) {
+  let failing: TrialResults['failing'] = null
+  while (runs < seeds && failures < maxFailures) {
     runs++
-    const run = simulate(limited, { seed: seedOf(runs, salt) })
-    games.count(run)
-    for (const { name, exercised } of run.properties) if (exercised > 0) seen.add(name)
+    const run = simulate(limited, { seed: deriveSeed(runs, salt) })
+    guidedRuns.recordRun(run)
+    for (const { name, exercised } of run.properties) if (exercised > 0) exercisedNames.add(name)
     const [violation] = run.violations
     if (violation !== undefined) {
       failures++
@@ -45,17 +46,20 @@ export function tried(world: Scenario, seeds: number, { salt }: Grading): Tried 
       )
   }
   if (failing === null) {
-    const won = games.play()
-    if (won !== null) {
+    const guidedFailure = guidedRuns.runWithinBudget()
+    if (guidedFailure !== null) {
       failures++
-      failing = { plan: won.plan, property: won.violations[0]!.property, events: won.events }
+      failing = {
+        plan: guidedFailure.plan,
+        property: guidedFailure.violations[0]!.property,
+        events: guidedFailure.events,
+      }
     }
   }
-  const wanted = [...world.holds, ...world.reaches].map(({ name }: Property) => name)
-  return { runs, failing, failures, missed: wanted.filter((name) => !seen.has(name)) }
+  const required = [...scenario.holds, ...scenario.reaches].map(({ name }: Property) => name)
+  return { runs, failing, failures, missed: required.filter((name) => !exercisedNames.has(name)) }
 }
 
-/** Known to all, or to who knows the salt. */
-function seedOf(number: number, salt: string | null): Seed {
+function deriveSeed(number: number, salt: string | null): Seed {
   return salt === null ? number : `${salt}/${number}`
 }

@@ -1,20 +1,19 @@
 import type { Scenario } from '../simulation/scenario.ts'
 import { simulate } from '../simulation/simulate.ts'
 import type { ShownRun } from './exercise.ts'
-import { eventsIn, matters, telling } from './told-run.ts'
+import { formatTrace, isSignificant, listEvents } from './told-run.ts'
 
-/** How much of a run is told. */
-const mostLines = 40
+const maxLines = 40
 
 /**
- * The run of seed 1, from its beginning: to be watched, as nothing needs to be wrong in it. Of a long one, what changed
- * something.
+ * The start of the run with seed 1, as a demonstration; it need not fail. Of a long run, only
+ * significant events are shown.
  */
-export function watchedRun(world: string, scenario: Scenario): ShownRun {
+export function createDemoRun(world: string, scenario: Scenario): ShownRun {
   const { plan } = simulate(scenario, { seed: 1 })
-  const all = eventsIn(scenario, plan)
-  const events = all.length <= mostLines ? all : all.filter(matters)
-  const { story, diagram } = telling(events.slice(0, mostLines), scenario)
-  if (events.length > mostLines) for (const lines of [story, diagram]) lines.push('…')
+  const all = listEvents(scenario, plan)
+  const events = all.length <= maxLines ? all : all.filter(isSignificant)
+  const { story, diagram } = formatTrace(events.slice(0, maxLines), scenario)
+  if (events.length > maxLines) for (const lines of [story, diagram]) lines.push('…')
   return { world, plan, property: null, story, diagram }
 }

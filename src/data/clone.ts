@@ -1,7 +1,7 @@
 import { createDate } from './dates.ts'
 import { isImmutable } from './freeze.ts'
 import { type Binary, classify, createEmpty, type Fields, isObject, type Kind, setField } from './kind.ts'
-import { originalOf } from './stand-in.ts'
+import { unwrapProxy } from './stand-in.ts'
 
 /**
  * A deep, mutable copy. It keeps the order of keys, classes, shared references and cycles.
@@ -13,12 +13,13 @@ export function clone<Value>(value: Value): Value {
 
 /**
  * Like {@link clone}, for large graphs such as a whole simulation: immutable objects are shared,
- * and frozen ones stay frozen. Functions are shared too, so no closure may hold what is copied.
+ * and frozen ones stay frozen. Functions are shared too, so closures must not capture copied
+ * objects.
  *
- * @param replacements What the copy has in place of some objects. Map an object to itself to
+ * @param replacements Substitutes to use in the copy for some objects. Map an object to itself to
  *   share it.
- * @param earlier A previous copy. Records and arrays that have not changed are shared with it, so
- *   neither copy may be modified afterwards.
+ * @param earlier A previous copy. Unchanged records and arrays are shared with it, so neither copy
+ *   may be modified afterwards.
  */
 export function cloneGraph<Root extends object>(
   root: Root,
@@ -39,7 +40,7 @@ export interface GraphCopy<Root> {
 class Copier {
   private readonly copies: Map<object, unknown>
   private readonly sharesImmutable: boolean
-  /** The objects of the earlier copy that are in use: each may stand for one original only. */
+  /** Objects of the earlier copy that were already reused. Each may replace only one original. */
   private reused: Set<object> | null = null
 
   constructor(copies: Map<object, unknown>, sharesImmutable: boolean) {
@@ -48,16 +49,16 @@ class Copier {
   }
 
   copy(value: object, earlier: unknown): unknown {
-    const known = this.copies.get(value)
-    if (known !== undefined) return known
+    const existing = this.copies.get(value)
+    if (existing !== undefined) return existing
     if (!this.sharesImmutable) return this.copyContents(value, earlier)
-    const original = originalOf(value)
+    const original = unwrapProxy(value)
     if (original !== value) return this.copy(original, earlier)
     if (!Object.isFrozen(value)) return this.copyContents(value, earlier)
     return isImmutable(value) ? value : Object.freeze(this.copyContents(value, undefined))
   }
 
-  private part(value: unknown, earlier?: unknown): unknown {
+  private copyValue(value: unknown, earlier?: unknown): unknown {
     return isObject(value) ? this.copy(value, earlier) : value
   }
 
@@ -103,7 +104,7 @@ class Copier {
     let isSame = isPlain && earlier?.length === array.length
     for (let index = 0; index < array.length; index++) {
       const before = earlier?.[index]
-      const part = this.part(array[index], before)
+      const part = this.copyValue(array[index], before)
       // Holes stay holes: forEach and Object.keys skip them.
       const isPresent = part !== undefined || index in array
       if (isPresent) copy[index] = part
@@ -130,7 +131,8 @@ class Copier {
   }
 
   private fill(copy: Fields, fields: Fields, earlier?: Fields): Fields {
-    for (const name of Object.keys(fields)) setField(copy, name, this.part(fields[name], earlier?.[name]))
+    for (const name of Object.keys(fields))
+      setField(copy, name, this.copyValue(fields[name], earlier?.[name]))
     return copy
   }
 
@@ -138,17 +140,17 @@ class Copier {
     const copy = this.register(value, createEmpty(value, kind))
     // The built-in methods, because those of a subclass may do more than store the value.
     if (kind === 'set')
-      for (const part of value as Set<unknown>) Set.prototype.add.call(copy, this.part(part))
+      for (const part of value as Set<unknown>) Set.prototype.add.call(copy, this.copyValue(part))
     else
       for (const [key, part] of value as Map<unknown, unknown>) {
         const before: unknown = earlier instanceof Map ? Map.prototype.get.call(earlier, key) : undefined
-        Map.prototype.set.call(copy, this.part(key), this.part(part, before))
+        Map.prototype.set.call(copy, this.copyValue(key), this.copyValue(part, before))
       }
     return this.fill(copy as Fields, value as Fields)
   }
 }
 
-/** Whether two records have the very same values, under the same keys in the same order. */
+/** Whether two records have the same keys in the same order, with `Object.is`-equal values. */
 function hasSameFields(a: Fields, b: Fields): boolean {
   const names = Object.keys(b)
   let index = 0
@@ -158,7 +160,7 @@ function hasSameFields(a: Fields, b: Fields): boolean {
 
 function copyBinary(value: Binary): Binary {
   if (!ArrayBuffer.isView(value)) return value.slice(0)
-  // Not `value.slice()`: that of a Buffer returns a view of the same memory.
+  // Not `value.slice()`, because Buffer's `slice` returns a view of the same memory.
   if ('length' in value) return Uint8Array.prototype.slice.call(value)
   return new DataView(value.buffer.slice(value.byteOffset, value.byteOffset + value.byteLength))
 }

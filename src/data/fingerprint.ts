@@ -1,26 +1,27 @@
 import { assert } from '../kernel/errors.ts'
-import { className, isObject, reveal } from './kind.ts'
+import { className, isObject, readOpaqueContents } from './kind.ts'
 import { type TextStyle, TextWriter } from './text-writer.ts'
-import { findUnsupported, isBuiltIn, notData, validate } from './validate.ts'
+import { findUnsupported, isBuiltIn, notDataError, validate } from './validate.ts'
 
 /**
- * A text that two values share exactly if they are `equal`, for use as the key of a map. It is not
- * a hash: it is as long as the value. Classes are identified by name, and cycles by their length.
+ * Returns a canonical string for use as a map key: two values get the same string if and only if
+ * they are `equal`. It is not a hash, and is as long as the value. Classes are identified by name,
+ * and cycles by their length.
  *
- * Functions, symbols and objects whose contents cannot be read equal only themselves. They are
- * numbered, so their text is valid in this thread only.
+ * Functions, symbols and opaque objects equal only themselves. They are given ids, so their string
+ * is valid only in this thread.
  *
- * @param where Refuses these instead, and names the value in the error. Pass it if the text can
- *   affect a run, or if two copies of the value must have the same text.
- * @throws UsageError with the path of the part that is refused.
+ * @param where If given, such values are rejected, and this names the value in the error. Pass it
+ *   if the string can affect a run, or if two copies of the value must get the same string.
+ * @throws UsageError with the path of the rejected part.
  */
 export function fingerprint(value: unknown, where?: () => string): string {
-  return new TextWriter(where ? byEquality : byEqualityOrIdentity, value, where ?? String).write(value)
+  return new TextWriter(where ? equalityStyle : identityFallbackStyle, value, where ?? String).write(value)
 }
 
 /** The text that `hmac` signs: a {@link fingerprint} that keeps the sign of zero. */
-export function signedText(value: unknown, where: () => string): string {
-  return new TextWriter(forSignatures, value, where).write(value)
+export function signatureText(value: unknown, where: () => string): string {
+  return new TextWriter(signatureStyle, value, where).write(value)
 }
 
 /**
@@ -31,25 +32,25 @@ export function signedText(value: unknown, where: () => string): string {
  * @throws UsageError with the path of a part that is not data (see `validate`).
  */
 export function stateFingerprint(value: unknown, where: () => string): string {
-  return new TextWriter(byBehaviour, value, where).write(value)
+  return new TextWriter(stateStyle, value, where).write(value)
 }
 
-const byEquality: TextStyle = {
+const equalityStyle: TextStyle = {
   sortsKeys: true,
   sortsCollections: true,
   negativeZero: '0',
-  accepts: (value, kind) => kind !== 'opaque' || reveal(value) !== undefined,
+  accepts: (value, kind) => kind !== 'opaque' || readOpaqueContents(value) !== undefined,
   reject(part, root, where) {
     const description = isObject(part) ? `an instance of ${className(part)}` : `a ${typeof part}`
     const found = findUnsupported(root, (other) => (other === part ? description : null))
-    throw notData(found ?? { path: '', description }, where())
+    throw notDataError(found ?? { path: '', description }, where())
   },
 }
 
-const forSignatures: TextStyle = { ...byEquality, negativeZero: '-0' }
+const signatureStyle: TextStyle = { ...equalityStyle, negativeZero: '-0' }
 
-const byEqualityOrIdentity: TextStyle = {
-  ...byEquality,
+const identityFallbackStyle: TextStyle = {
+  ...equalityStyle,
   reject: (part) => `${isObject(part) ? className(part) : typeof part}#${identify(part as object | symbol)}`,
 }
 
@@ -63,7 +64,7 @@ function identify(part: object | symbol): number {
   return ids.get(part)!
 }
 
-const byBehaviour: TextStyle = {
+const stateStyle: TextStyle = {
   sortsKeys: true,
   sortsCollections: false,
   negativeZero: '-0',

@@ -1,4 +1,4 @@
-import { className, isObject, reveal } from './kind.ts'
+import { className, isObject, readOpaqueContents } from './kind.ts'
 import { type TextStyle, TextWriter } from './text-writer.ts'
 
 /**
@@ -6,14 +6,14 @@ import { type TextStyle, TextWriter } from './text-writer.ts'
  * `5n`, `Set{1,2}` or `Map{"a"=>1}`. It accepts any value.
  */
 export function formatValue(value: unknown): string {
-  return new TextWriter(forPeople, value, String).write(value)
+  return new TextWriter(displayStyle, value, String).write(value)
 }
 
-const forPeople: TextStyle = {
+const displayStyle: TextStyle = {
   sortsKeys: false,
   sortsCollections: false,
   negativeZero: '0',
-  accepts: (value, kind) => kind !== 'opaque' || reveal(value) !== undefined,
+  accepts: (value, kind) => kind !== 'opaque' || readOpaqueContents(value) !== undefined,
   reject(part) {
     if (isObject(part)) return `${className(part)}{…}`
     return typeof part === 'symbol' ? String(part) : 'function'

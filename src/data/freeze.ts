@@ -1,4 +1,4 @@
-import { classify, isObject, type Kind, listParts } from './kind.ts'
+import { classify, isObject, type Kind, listChildren } from './kind.ts'
 
 /** `Object.freeze` does not protect the contents of maps and sets, so these methods are replaced. */
 const mutators = { map: ['set', 'delete', 'clear'], set: ['add', 'delete', 'clear'] } as const
@@ -15,18 +15,18 @@ export function deepFreeze(value: unknown): void {
   const kind = classify(value)
   if (kind === 'binary' || kind === 'opaque') return
   if (kind === 'map' || kind === 'set')
-    for (const name of mutators[kind]) Object.defineProperty(value, name, { value: refuseChange })
+    for (const name of mutators[kind]) Object.defineProperty(value, name, { value: throwFrozenError })
   Object.freeze(value)
-  for (const part of listParts(value, kind)) deepFreeze(part)
+  for (const part of listChildren(value, kind)) deepFreeze(part)
 }
 
-function refuseChange(): never {
+function throwFrozenError(): never {
   throw new TypeError('Cannot change a frozen Map or Set')
 }
 
 /**
  * Whether nothing in a value can change, so that copies may share it. A frozen class instance
- * counts as immutable whatever it refers to: the engine uses such instances as handles.
+ * counts as immutable whatever it refers to, because the simulator uses such instances as handles.
  */
 export function isImmutable(value: object): boolean {
   if (!Object.isFrozen(value)) return false
@@ -35,7 +35,8 @@ export function isImmutable(value: object): boolean {
     if (knownImmutable.has(object)) continue
     const kind = classify(object)
     if (!isProtected(object, kind)) return false
-    if (kind !== 'instance') for (const part of listParts(object, kind)) if (isObject(part)) visited.add(part)
+    if (kind !== 'instance')
+      for (const part of listChildren(object, kind)) if (isObject(part)) visited.add(part)
   }
   knownImmutable.add(value)
   return true
@@ -43,5 +44,5 @@ export function isImmutable(value: object): boolean {
 
 function isProtected(value: object, kind: Kind): boolean {
   if (kind === 'binary' || kind === 'date' || !Object.isFrozen(value)) return false
-  return (kind !== 'map' && kind !== 'set') || (value as Set<unknown>).clear === refuseChange
+  return (kind !== 'map' && kind !== 'set') || (value as Set<unknown>).clear === throwFrozenError
 }

@@ -1,9 +1,9 @@
 /**
- * The kinds of object that the state contract distinguishes. Every function in this folder
+ * The kinds of object that can occur in node state and messages. Every function in this folder
  * dispatches on {@link classify}, so they all agree on what an object consists of.
  *
  * - `binary`: a typed array, a `DataView` or an `ArrayBuffer`.
- * - `instance`: an instance of a class whose contents are its enumerable fields.
+ * - `instance`: a class instance whose contents are its enumerable fields.
  * - `opaque`: an object whose contents cannot be read, such as a `WeakMap`, a `Promise` or an
  *   instance of a class with `#private` fields.
  */
@@ -78,10 +78,10 @@ export function binaryElements(value: Binary): ArrayLike<number | bigint> {
 }
 
 /**
- * What an opaque object reveals of its contents: the result of its `toJSON`, or the text of an
- * error or a regular expression. `undefined` if it reveals nothing.
+ * Returns a readable representation of an opaque object: the result of its `toJSON`, or the text of
+ * an error or a regular expression. `undefined` if there is none.
  */
-export function reveal(value: object): unknown {
+export function readOpaqueContents(value: object): unknown {
   const { toJSON } = value as { readonly toJSON?: unknown }
   if (typeof toJSON === 'function') return toJSON.call(value)
   const name = builtInName(value)
@@ -111,7 +111,7 @@ export function createEmpty(value: object, kind: Kind): object {
 }
 
 /** The values that an object holds directly. A map's keys and values alternate. */
-export function listParts(value: object, kind: Kind = classify(value)): readonly unknown[] {
+export function listChildren(value: object, kind: Kind = classify(value)): readonly unknown[] {
   switch (kind) {
     case 'array':
       return value as unknown[]
@@ -129,7 +129,7 @@ export function listParts(value: object, kind: Kind = classify(value)): readonly
   }
 }
 
-/** The name of an object's class, for people. */
+/** The name of an object's class, for display. */
 export function className(value: object): string {
   return (value.constructor as { readonly name?: string } | undefined)?.name || builtInName(value)
 }

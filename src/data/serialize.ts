@@ -83,13 +83,13 @@ export function measureJson(value: unknown): number {
     // It holds a bigint or a cycle.
   }
   try {
-    return JSON.stringify(value, spellOut).length
+    return JSON.stringify(value, expandForJson).length
   } catch {
     return serialize(value).length
   }
 }
 
-function spellOut(_key: string, part: unknown): unknown {
+function expandForJson(_key: string, part: unknown): unknown {
   if (typeof part === 'bigint') return `${part}`
   if (!isObject(part)) return part
   const kind = classify(part)
@@ -97,17 +97,17 @@ function spellOut(_key: string, part: unknown): unknown {
   return kind === 'binary' && !('length' in part) ? Array.from(binaryElements(part as Binary)) : part
 }
 
-function tagged(tag: string, value?: unknown): Fields {
+function createTagged(tag: string, value?: unknown): Fields {
   return { [tagKey]: tag, value }
 }
 
 function encode(value: unknown, ancestors: object[], prefersToJson: boolean): unknown {
-  if (typeof value === 'number') return Number.isFinite(value) ? value : tagged('number', `${value}`)
-  if (typeof value === 'bigint') return tagged('bigint', `${value}`)
-  if (value === undefined) return tagged('undefined')
+  if (typeof value === 'number') return Number.isFinite(value) ? value : createTagged('number', `${value}`)
+  if (typeof value === 'bigint') return createTagged('bigint', `${value}`)
+  if (value === undefined) return createTagged('undefined')
   if (!isObject(value)) return value
   const level = ancestors.indexOf(value)
-  if (level >= 0) return tagged('cycle', ancestors.length - level)
+  if (level >= 0) return createTagged('cycle', ancestors.length - level)
   const kind = classify(value)
   const { toJSON } = value as { readonly toJSON?: unknown }
   if (typeof toJSON === 'function' && (prefersToJson || (kind !== 'binary' && kind !== 'date'))) {
@@ -125,23 +125,23 @@ function encodeContents(value: object, part: (value: unknown) => unknown): unkno
     case 'array':
       return Array.from(value as unknown[], part)
     case 'map':
-      return tagged(
+      return createTagged(
         'Map',
         Array.from(value as Map<unknown, unknown>, (entry) => entry.map(part)),
       )
     case 'set':
-      return tagged('Set', Array.from(value as Set<unknown>, part))
+      return createTagged('Set', Array.from(value as Set<unknown>, part))
     case 'binary':
-      return tagged(builtInName(value), Array.from(binaryElements(value as Binary), part))
+      return createTagged(builtInName(value), Array.from(binaryElements(value as Binary), part))
     case 'date':
-      return tagged('Date', part(Number(value)))
+      return createTagged('Date', part(Number(value)))
     case 'record':
     case 'instance':
     case 'opaque': {
       const fields: Fields = {}
       for (const [name, field] of Object.entries(value))
         if (field !== undefined) setField(fields, name, part(field))
-      return Object.hasOwn(fields, tagKey) ? tagged('record', fields) : fields
+      return Object.hasOwn(fields, tagKey) ? createTagged('record', fields) : fields
     }
   }
 }

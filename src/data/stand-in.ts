@@ -1,13 +1,16 @@
 const originals = new WeakMap<object, object>()
 
-/** A proxy that is known for what it stands for, so that a copy of both is one object. */
-export function standIn<Value extends object>(value: Value, handler: ProxyHandler<Value>): Value {
+/**
+ * Creates a proxy and records its target, so that cloning maps the proxy and the target to one
+ * copy.
+ */
+export function createTrackedProxy<Value extends object>(value: Value, handler: ProxyHandler<Value>): Value {
   const proxy = new Proxy(value, handler)
   originals.set(proxy, value)
   return proxy
 }
 
-/** What a stand-in stands for; any other object is its own original. */
-export function originalOf(value: object): object {
+/** Returns the target of a tracked proxy, or the value itself if it is not one. */
+export function unwrapProxy(value: object): object {
   return originals.get(value) ?? value
 }

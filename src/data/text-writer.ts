@@ -7,10 +7,10 @@ import {
   type Fields,
   isObject,
   type Kind,
-  reveal,
+  readOpaqueContents,
 } from './kind.ts'
 
-/** How a {@link TextWriter} treats what JSON leaves open. */
+/** How a {@link TextWriter} orders keys and handles values that JSON does not cover. */
 export interface TextStyle {
   readonly sortsKeys: boolean
   /** Whether the entries of maps and the members of sets are sorted. */
@@ -85,7 +85,7 @@ export class TextWriter {
       case 'instance':
         return className(value) + this.writeFields(value as Fields)
       case 'opaque':
-        return `${className(value)}(${this.write(reveal(value))})`
+        return `${className(value)}(${this.write(readOpaqueContents(value))})`
     }
   }
 
@@ -112,11 +112,11 @@ export class TextWriter {
 }
 
 /** Up to this length, a loop is faster than a call of the built-in function. */
-const shortMax = 16
+const shortLengthMax = 16
 
 /** `JSON.stringify` of a string. */
 function quote(text: string): string {
-  if (text.length > shortMax) return JSON.stringify(text)
+  if (text.length > shortLengthMax) return JSON.stringify(text)
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index)
     // Anything but printable ASCII, a quote or a backslash may need an escape.
@@ -127,7 +127,7 @@ function quote(text: string): string {
 
 /** `names.sort()`: in place, by code units. */
 function sortNames(names: string[]): string[] {
-  if (names.length > shortMax) return names.sort()
+  if (names.length > shortLengthMax) return names.sort()
   for (let next = 1; next < names.length; next++) {
     const name = names[next]!
     let index = next

@@ -1,11 +1,13 @@
 import { UsageError } from '../kernel/errors.ts'
-import { builtInName, classify, className, isObject, type Kind, listParts } from './kind.ts'
+import { builtInName, classify, className, isObject, type Kind, listChildren } from './kind.ts'
 
-/** A part of a value that a mode cannot support. */
+/**
+ * A part of a value that an execution mode (such as model checking or rewinding) cannot support.
+ */
 export interface Unsupported {
-  /** The way to it, such as `queue[2].callback`; empty for the value itself. */
+  /** Its path, such as `queue[2].callback`; empty for the value itself. */
   readonly path: string
-  /** What it is, such as `a function`. */
+  /** A description, such as `a function`. */
   readonly description: string
 }
 
@@ -21,7 +23,7 @@ export function findUnsupported(value: unknown, restriction: Restriction): Unsup
     if (description !== null) return { path: '', description }
     if (!isObject(part) || visited.has(part)) return null
     visited.add(part)
-    for (const [step, inner] of listSteps(part)) {
+    for (const [step, inner] of listPathSegments(part)) {
       const found = visit(inner)
       if (found !== null) return { ...found, path: step + found.path }
     }
@@ -38,7 +40,7 @@ function containsUnsupported(value: unknown, restriction: Restriction): boolean 
   for (const object of objects) {
     const kind = classify(object)
     if (restriction(object, kind) !== null) return true
-    for (const part of listParts(object, kind))
+    for (const part of listChildren(object, kind))
       if (isObject(part)) objects.add(part)
       else if (restriction(part, null) !== null) return true
   }
@@ -54,11 +56,11 @@ function containsUnsupported(value: unknown, restriction: Restriction): boolean 
  */
 export function validate(value: unknown, where: () => string): void {
   const found = findUnsupported(value, describeNonData)
-  if (found !== null) throw notData(found, where())
+  if (found !== null) throw notDataError(found, where())
 }
 
 /** The error for a part that is not data. */
-export function notData({ path, description }: Unsupported, where: string): UsageError {
+export function notDataError({ path, description }: Unsupported, where: string): UsageError {
   return new UsageError(
     `Expected plain data in ${where}, got ${description}${path === '' ? '' : ` at ${path}`}; use records, arrays, maps, sets, typed arrays and primitives instead.`,
   )
@@ -84,13 +86,13 @@ function describeNonData(part: unknown, kind: Kind | null): string | null {
  */
 export function describeUnreadable(part: unknown, kind: Kind | null): string | null {
   // A copy's arrow functions and bound methods would still act on the original.
-  if (kind === 'instance' && listParts(part as object).some((field) => typeof field === 'function'))
+  if (kind === 'instance' && listChildren(part as object).some((field) => typeof field === 'function'))
     return `an instance of ${className(part as object)} with a function in a field`
   if (kind !== 'opaque' || ['Error', 'RegExp'].includes(builtInName(part as object))) return null
   return `an instance of ${className(part as object)}`
 }
 
-/** Whether an object is of a built-in data type, and not of a class of the user's. */
+/** Whether an object is of a built-in data type rather than a user-defined class. */
 export function isBuiltIn(value: object, kind: Kind): boolean {
   if (kind === 'instance' || kind === 'opaque') return false
   return kind === 'record' || className(value) === builtInName(value) || isBuffer(value)
@@ -101,14 +103,14 @@ export function isBuffer(value: object): boolean {
   return ArrayBuffer.isView(value) && className(value) === 'Buffer'
 }
 
-/** The parts of an object, each with the text that leads to it in a path. */
-function listSteps(value: object): (readonly [step: string, part: unknown])[] {
+/** Lists the children of an object, each with its path segment. */
+function listPathSegments(value: object): (readonly [step: string, part: unknown])[] {
   switch (classify(value)) {
     case 'array':
       return Array.from(value as unknown[], (part, index) => [`[${index}]`, part])
     case 'record':
     case 'instance':
-      return Object.entries(value).map(([name, part]) => [fieldStep(name), part])
+      return Object.entries(value).map(([name, part]) => [formatFieldSegment(name), part])
     case 'map':
       return [...(value as Map<unknown, unknown>)].flatMap(([key, part], index) => [
         [`.keys()[${index}]`, key],
@@ -123,7 +125,7 @@ function listSteps(value: object): (readonly [step: string, part: unknown])[] {
   }
 }
 
-function fieldStep(name: string): string {
+function formatFieldSegment(name: string): string {
   return /^[A-Za-z_$][\w$]*$/.test(name) ? `.${name}` : `[${quote(name)}]`
 }
 

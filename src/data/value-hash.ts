@@ -2,119 +2,132 @@ import { hashText } from '../kernel/text-hash.ts'
 import { formatValue } from './format.ts'
 import { classify } from './kind.ts'
 
-// What is added before a value is taken in, so that no two kinds of it look alike.
-const marks = { missing: 1, no: 2, yes: 3, integer: 4, fraction: 5, text: 6, list: 7, record: 8, other: 9 }
-const beginning = 0x811c9dc5 | 0
-const doubleWords = new DataView(new ArrayBuffer(8))
+// Type tags, mixed in before each value so that values of different types hash differently.
+const typeTags = {
+  missing: 1,
+  isFalse: 2,
+  isTrue: 3,
+  integer: 4,
+  fraction: 5,
+  text: 6,
+  list: 7,
+  record: 8,
+  other: 9,
+}
+const initialHash = 0x811c9dc5 | 0
+const floatBuffer = new DataView(new ArrayBuffer(8))
 
 /**
- * What the latest part at some place consisted of: the next there mostly has the same name and often the same text, whose
- * hashes then need not be found letter by letter.
+ * Caches the name and string value last seen at one position of a message. The next message usually
+ * has the same field name there, and often the same string, so their hashes can be reused.
  */
-class Part {
+class HashCacheEntry {
   name = ''
   nameHash = hashText('')
   text = ''
   textHash = hashText('')
   /**
-   * The first of what it consists of, each of which leads to the next: behind the end of a list is `undefined`, and V8 does
-   * comparisons that have ever met it out of line. Of a list's elements, one stands for all.
+   * The first child; children form a linked list. An array would yield `undefined` past its end,
+   * and V8 stops inlining comparisons that have seen `undefined`. All elements of an array value
+   * share one child.
    */
-  first: Part | null = null
-  next: Part | null = null
-  private last: Part | null = null
-  /** See {@link ValueHash}. Every part carries it, which spares the walk an argument. */
+  first: HashCacheEntry | null = null
+  next: HashCacheEntry | null = null
+  private last: HashCacheEntry | null = null
+  /** See {@link ValueHash}. Stored in every entry to save an argument in the recursion. */
   readonly isExact: boolean
 
   constructor(isExact: boolean) {
     this.isExact = isExact
   }
 
-  append(): Part {
-    const part = new Part(this.isExact)
-    if (this.last === null) this.first = part
-    else this.last.next = part
-    this.last = part
-    return part
+  append(): HashCacheEntry {
+    const entry = new HashCacheEntry(this.isExact)
+    if (this.last === null) this.first = entry
+    else this.last.next = entry
+    this.last = entry
+    return entry
   }
 
-  learnName(name: string): void {
+  cacheName(name: string): void {
     this.name = name
     this.nameHash = hashText(name)
   }
 
-  learnText(text: string): void {
+  cacheText(text: string): void {
     this.text = text
     this.textHash = hashText(text)
   }
 }
 
 /**
- * Hashes a message or a state to 32 bits, in the order of its fields. `undefined` fields and
- * functions do not count.
+ * Hashes a message or a state to 32 bits, in field order. `undefined` fields and functions are
+ * ignored.
  *
- * Stored hashes fix how other values count by default: `NaN`, the infinities and bigints as `null`,
- * and maps, sets and dates as `{}`. An exact hash covers their contents.
+ * For compatibility with stored hashes, `NaN`, infinities and bigints hash as `null` by default,
+ * and maps, sets and dates as `{}`. With `isExact`, their contents are hashed too.
  */
 export class ValueHash {
-  /** By type, where the data has one. */
-  private readonly types = new Map<string, Part>()
-  private latestType = ''
-  private latest: Part
+  /** One cache for each value of the `type` field. */
+  private readonly cachesByType = new Map<string, HashCacheEntry>()
+  private currentType = ''
+  private currentCache: HashCacheEntry
 
   constructor(isExact = false) {
-    this.latest = new Part(isExact)
+    this.currentCache = new HashCacheEntry(isExact)
   }
 
-  of(value: unknown): number {
+  hash(value: unknown): number {
     try {
       return this.hashTree(value)
     } catch {
       // The stack has overflowed on a cycle. Checking for one first would slow down every message.
-      this.latest = new Part(this.latest.isExact)
-      this.types.set(this.latestType, this.latest)
-      return hashOther(value, beginning)
+      this.currentCache = new HashCacheEntry(this.currentCache.isExact)
+      this.cachesByType.set(this.currentType, this.currentCache)
+      return hashOther(value, initialHash)
     }
   }
 
   private hashTree(value: unknown): number {
     if (typeof value !== 'object' || value === null || Array.isArray(value))
-      return hashPart(value, beginning, this.latest)
+      return hashValue(value, initialHash, this.currentCache)
     const { type } = value as { readonly type?: unknown }
-    // What has no such type may be anything.
+    // Values without a string `type` share one cache.
     const name = typeof type === 'string' ? type : ''
-    if (name !== this.latestType) this.find(name)
-    return hashRecord(value as Readonly<Record<string, unknown>>, beginning, this.latest)
+    if (name !== this.currentType) this.selectCache(name)
+    return hashRecord(value as Readonly<Record<string, unknown>>, initialHash, this.currentCache)
   }
 
-  private find(type: string): void {
-    const latest = this.types.get(type) ?? new Part(this.latest.isExact)
-    this.types.set(type, latest)
-    this.latestType = type
-    this.latest = latest
+  private selectCache(type: string): void {
+    const cache = this.cachesByType.get(type) ?? new HashCacheEntry(this.currentCache.isExact)
+    this.cachesByType.set(type, cache)
+    this.currentType = type
+    this.currentCache = cache
   }
 }
 
-function hashRecord(fields: Readonly<Record<string, unknown>>, hash: number, known: Part): number {
+function hashRecord(fields: Readonly<Record<string, unknown>>, hash: number, cache: HashCacheEntry): number {
   let count = 0
-  let next = known.first
+  let next = cache.first
   for (const name in fields) {
     const value = fields[name]
     if (value === undefined || typeof value === 'function') continue
-    const part = next ?? known.append()
-    next = part.next
+    const entry = next ?? cache.append()
+    next = entry.next
     count++
-    if (part.name !== name) part.learnName(name)
-    hash = mixed(hash, part.nameHash)
-    // Most fields are a text or a whole number, and V8 does a `switch` over `typeof`, as below, out of line.
+    if (entry.name !== name) entry.cacheName(name)
+    hash = mixWord(hash, entry.nameHash)
+    // Fast path for strings and integers, the most common fields: V8 does not inline the `switch`
+    // on `typeof` in `hashValue`.
     if (typeof value === 'string') {
-      if (part.text !== value) part.learnText(value)
-      hash = mixed(hash + marks.text, part.textHash)
-    } else if (typeof value === 'number' && (value | 0) === value) hash = mixed(hash + marks.integer, value)
-    else hash = hashPart(value, hash, part)
+      if (entry.text !== value) entry.cacheText(value)
+      hash = mixWord(hash + typeTags.text, entry.textHash)
+    } else if (typeof value === 'number' && (value | 0) === value)
+      hash = mixWord(hash + typeTags.integer, value)
+    else hash = hashValue(value, hash, entry)
   }
-  if (known.isExact && hasHiddenContents(fields)) hash = hashOther(fields, hash)
-  return mixed(hash + marks.record, count)
+  if (cache.isExact && hasHiddenContents(fields)) hash = hashOther(fields, hash)
+  return mixWord(hash + typeTags.record, count)
 }
 
 /** Whether an object holds more than its enumerable fields, as a `Set` does. */
@@ -124,46 +137,49 @@ function hasHiddenContents(value: object): boolean {
 }
 
 function hashOther(value: unknown, hash: number): number {
-  return mixed(hash + marks.other, hashText(formatValue(value)))
+  return mixWord(hash + typeTags.other, hashText(formatValue(value)))
 }
 
-function hashPart(value: unknown, hash: number, known: Part): number {
+function hashValue(value: unknown, hash: number, cache: HashCacheEntry): number {
   switch (typeof value) {
     case 'number':
-      return (value | 0) === value ? mixed(hash + marks.integer, value) : hashFraction(value, hash, known)
+      return (value | 0) === value
+        ? mixWord(hash + typeTags.integer, value)
+        : hashFraction(value, hash, cache)
     case 'string':
-      if (known.text !== value) known.learnText(value)
-      return mixed(hash + marks.text, known.textHash)
+      if (cache.text !== value) cache.cacheText(value)
+      return mixWord(hash + typeTags.text, cache.textHash)
     case 'boolean':
-      return mixed(hash, value ? marks.yes : marks.no)
+      return mixWord(hash, value ? typeTags.isTrue : typeTags.isFalse)
     case 'object':
-      if (value === null) return mixed(hash, marks.missing)
+      if (value === null) return mixWord(hash, typeTags.missing)
       return Array.isArray(value)
-        ? hashList(value, hash, known)
-        : hashRecord(value as Readonly<Record<string, unknown>>, hash, known)
+        ? hashList(value, hash, cache)
+        : hashRecord(value as Readonly<Record<string, unknown>>, hash, cache)
     case 'bigint':
-      return known.isExact ? hashOther(value, hash) : mixed(hash, marks.missing)
+      return cache.isExact ? hashOther(value, hash) : mixWord(hash, typeTags.missing)
     default:
-      return mixed(hash, marks.missing)
+      return mixWord(hash, typeTags.missing)
   }
 }
 
-function hashFraction(value: number, hash: number, known: Part): number {
-  // Not by their bits: those of a NaN differ between JavaScript engines.
-  if (!Number.isFinite(value)) return known.isExact ? hashOther(value, hash) : mixed(hash, marks.missing)
-  doubleWords.setFloat64(0, value)
-  return mixed(mixed(hash + marks.fraction, doubleWords.getInt32(0)), doubleWords.getInt32(4))
+function hashFraction(value: number, hash: number, cache: HashCacheEntry): number {
+  // Non-finite numbers are not hashed by their bits, because NaN's bits differ between JavaScript
+  // engines.
+  if (!Number.isFinite(value)) return cache.isExact ? hashOther(value, hash) : mixWord(hash, typeTags.missing)
+  floatBuffer.setFloat64(0, value)
+  return mixWord(mixWord(hash + typeTags.fraction, floatBuffer.getInt32(0)), floatBuffer.getInt32(4))
 }
 
-function hashList(list: readonly unknown[], hash: number, known: Part): number {
-  hash = mixed(hash + marks.list, list.length)
-  // Elements are mostly alike: one stands for all.
-  const part = known.first ?? known.append()
-  for (const value of list) hash = hashPart(value, hash, part)
+function hashList(list: readonly unknown[], hash: number, cache: HashCacheEntry): number {
+  hash = mixWord(hash + typeTags.list, list.length)
+  // Elements usually have the same shape, so they share one cache entry.
+  const entry = cache.first ?? cache.append()
+  for (const value of list) hash = hashValue(value, hash, entry)
   return hash
 }
 
-function mixed(hash: number, word: number): number {
-  const turned = Math.imul(hash ^ Math.imul(word, 0xcc9e2d51), 0x1b873593)
-  return (turned << 13) | (turned >>> 19)
+function mixWord(hash: number, word: number): number {
+  const product = Math.imul(hash ^ Math.imul(word, 0xcc9e2d51), 0x1b873593)
+  return (product << 13) | (product >>> 19)
 }

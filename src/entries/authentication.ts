@@ -1,4 +1,7 @@
-/** `lightcone/authentication`: messages under an HMAC, with numbers, replay windows and changing keys. */
+/**
+ * `lightcone/authentication`: HMAC-authenticated messages with sequence numbers, replay windows and
+ * key rotation.
+ */
 
 export { type AuthenticationBug, authenticationBugs } from '../systems/authentication/bugs.ts'
 export {

@@ -1,4 +1,7 @@
-/** `lightcone/cassandra`: a store without a leader, with a consistency level for each operation, its clients and planted bugs. */
+/**
+ * `lightcone/cassandra`: a leaderless store with per-operation consistency levels, its clients and
+ * planted bugs.
+ */
 export { type CassandraBug, cassandraBugs } from '../systems/cassandra/bugs.ts'
 export { cassandra } from '../systems/cassandra/cassandra.ts'
 export {

@@ -1,4 +1,6 @@
-/** `lightcone/chain-replication`: a log that goes down a chain of servers, with its master and planted bugs. */
+/**
+ * `lightcone/chain-replication`: chain replication, with its master, properties and planted bugs.
+ */
 export {
   type ChainReplicationBug,
   chainReplicationBugs,

@@ -1,4 +1,7 @@
-/** `lightcone/checkpoint-lease`: replicas that take turns at checkpoints, with their property and a planted bug. */
+/**
+ * `lightcone/checkpoint-lease`: replicas that use a lease to checkpoint one at a time, with their
+ * properties and a planted bug.
+ */
 export { type CheckpointLeaseBug, checkpointLeaseBugs } from '../systems/checkpoint-lease/bugs.ts'
 export {
   type CheckpointModel,

@@ -1,4 +1,7 @@
-/** `lightcone/checkpointing`: snapshots of a computation, and what brings it back after a crash, with planted bugs. */
+/**
+ * `lightcone/checkpointing`: distributed snapshots, rollback recovery and stream checkpoints, with
+ * planted bugs.
+ */
 export type { GlobalState, Process, Surroundings } from '../protocols/checkpointing/process.ts'
 export { borrowers } from '../protocols/checkpointing/processes/borrowers.ts'
 export { moneyIn, payments } from '../protocols/checkpointing/processes/payments.ts'

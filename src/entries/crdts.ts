@@ -1,4 +1,6 @@
-/** `lightcone/crdts`: replicated data that takes updates anywhere, with its properties and planted bugs. */
+/**
+ * `lightcone/crdts`: conflict-free replicated data types, with their properties and planted bugs.
+ */
 export { type CrdtBug, crdtBugs } from '../systems/crdts/bugs.ts'
 export {
   additions,

@@ -1,4 +1,7 @@
-/** `lightcone/failure-detection`: members of a group find out which of them have crashed, with planted bugs. */
+/**
+ * `lightcone/failure-detection`: SWIM, heartbeat and phi accrual failure detectors, with planted
+ * bugs.
+ */
 export { type SwimBug, swimBugs } from '../protocols/failure-detection/bugs.ts'
 export {
   type HeartbeatBug,

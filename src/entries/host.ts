@@ -1,4 +1,4 @@
-/** `lightcone/host`: Node programs as they are, as nodes of a scenario. */
+/** `lightcone/host`: runs unmodified Node.js programs as nodes of a scenario. */
 export { dial, type HttpAnswer, type HttpQuestion, httpCall, type Line } from '../host/dialling.ts'
 export type { ProgramOptions } from '../host/launch.ts'
 export { program, type Signal, signal } from '../host/program.ts'

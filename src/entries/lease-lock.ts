@@ -1,4 +1,7 @@
-/** `lightcone/lease-lock`: locks with leases and tokens, kept by Raft, with their planted bugs. */
+/**
+ * `lightcone/lease-lock`: a Raft-backed lock service with leases and fencing tokens, and its
+ * planted bugs.
+ */
 export { type LeaseLockBug, leaseLockBugs } from '../systems/lease-lock/bugs.ts'
 export { type LeaseLock, type LeaseLockOptions, leaseLock } from '../systems/lease-lock/lock.ts'
 export { type LeaseServer, type LeaseServerOptions, leaseServer } from '../systems/lease-lock/server.ts'

@@ -1,4 +1,7 @@
-/** `lightcone/load-balancing`: traffic, balancers, backends and meshes of them, with their properties and planted bugs. */
+/**
+ * `lightcone/load-balancing`: traffic generators, load balancers, backends and service meshes, with
+ * their properties and planted bugs.
+ */
 export type { Duration } from '../node/duration.ts'
 export { type Backend, type BackendOptions, backend, type Job } from '../systems/load-balancing/backend.ts'
 export { balancer } from '../systems/load-balancing/balancer.ts'

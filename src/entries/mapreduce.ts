@@ -1,4 +1,4 @@
-/** `lightcone/mapreduce`: MapReduce on HDFS, with jobs whose answers are known, its properties and planted bugs. */
+/** `lightcone/mapreduce`: MapReduce on HDFS, with example jobs, properties and planted bugs. */
 export type { BatchCluster, BatchClusterOptions } from '../systems/batch/cluster.ts'
 export type { JobOutcome } from '../systems/batch/master-state.ts'
 export { rangePartition, type SortKey } from '../systems/batch/records.ts'

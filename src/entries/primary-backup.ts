@@ -1,4 +1,7 @@
-/** `lightcone/primary-backup`: a primary that answers when all its backups have an operation, with planted bugs. */
+/**
+ * `lightcone/primary-backup`: synchronous primary-backup replication, with its properties and
+ * planted bugs.
+ */
 export { type PrimaryBackupBug, primaryBackupBugs } from '../protocols/primary-backup/bugs.ts'
 export {
   type PrimaryBackupMaster,

@@ -1,4 +1,4 @@
-/** `lightcone/quorums`: which servers may decide for all, for Raft and Paxos. */
+/** `lightcone/quorums`: quorum systems for Raft and Paxos. */
 export { type QuorumBug, quorumBugs } from '../problems/quorums/bugs.ts'
 export {
   brokenOnPurpose,

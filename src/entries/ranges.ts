@@ -1,4 +1,7 @@
-/** `lightcone/ranges`: ranges of keys in Raft groups of their own, which split, merge and move. */
+/**
+ * `lightcone/ranges`: a range-sharded store with one Raft group per range. Ranges split, merge and
+ * move.
+ */
 export {
   bankModel,
   everyTransferReturns,

@@ -1,4 +1,7 @@
-/** `lightcone/search`: a search that scatters and gathers, with deadlines, hedged and tied requests, and planted bugs. */
+/**
+ * `lightcone/search`: scatter-gather search with deadlines, hedged and tied requests, and planted
+ * bugs.
+ */
 
 export { type SearchBug, searchBugs } from '../systems/search/bugs.ts'
 export { type SearchCluster, searchCluster } from '../systems/search/cluster.ts'

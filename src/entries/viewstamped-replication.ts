@@ -1,4 +1,7 @@
-/** `lightcone/viewstamped-replication`: a log kept in several memories, with its properties and planted bugs. */
+/**
+ * `lightcone/viewstamped-replication`: Viewstamped Replication, with its properties and planted
+ * bugs.
+ */
 export {
   type ViewstampedReplicationBug,
   viewstampedReplicationBugs,

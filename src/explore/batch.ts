@@ -1,41 +1,51 @@
+// Aggregates the results of many seeds of one scenario, and compares them with what the scenario
+// declares. Merging is order-independent, so the result does not depend on how seeds were divided
+// among workers.
+
 import type { Judgement, Property } from '../checkers/property.ts'
-import { possibleOf } from '../faults/generator.ts'
-import { faultLabel, fewestNodes } from '../faults/label.ts'
+import { listPossibleKinds } from '../faults/generator.ts'
+import { faultLabel, nodesMinByKind } from '../faults/label.ts'
 import type { Micros } from '../kernel/time.ts'
 import { DigestSum } from '../kernel/trace-hash.ts'
-import { settled } from '../measures/series.ts'
+import { dropWarmUp } from '../measures/series.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
 import { noCrash } from '../simulation/judge.ts'
 import type { Peril } from '../simulation/perils.ts'
-import { outlookOf, type Plan } from '../simulation/plan.ts'
+import { getFaultContext, type Plan } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import type { Run } from '../simulation/simulation.ts'
 import type { IgnoredMessages } from '../simulation/statistics.ts'
-import type { Game } from './adversary/adversary.ts'
-import { type MeasureTally, talliesOf } from './measured.ts'
-import { mergedPerils, neverMet } from './never-met.ts'
+import type { GuidedRunResult } from './adversary/adversary.ts'
+import { type MetricTally, summarizeMetrics } from './measured.ts'
+import { describeCoverageGaps, mergeFaultCoverage } from './never-met.ts'
 
-/** A property that one seed violates. */
+/** A property violation found by one seed. */
 export interface Failure {
   readonly seed: string
   readonly property: string
   readonly node: string | null
-  /** µs of virtual time. */
+  /** Virtual time in µs. */
   readonly at: Micros
   readonly message: string
   readonly hash: string
-  /** The plan that fails, where the scenario draws another from the seed; of a property's first failure only. */
+  /**
+   * The failing plan, if it differs from the one the seed generates. Kept only for each property's
+   * first failure.
+   */
   readonly plan?: Plan
 }
 
-/** How a property fared in a batch. */
+/** The results of one property across a batch. */
 export interface PropertyTally {
   readonly type: Property['type']
-  /** In how many runs it was violated. */
+  /** Number of runs that violated it. */
   readonly violated: number
-  /** In how many runs it was looked at where it could have failed; of `sometimes`, in how many it was reached. */
+  /**
+   * Number of runs in which it was evaluated and could have failed; for `sometimes`, in which it
+   * was reached.
+   */
   readonly exercised: number
-  /** Of distributions, what each run said of them. */
+  /** For statistical properties, the value measured in each run. */
   readonly measured?: { readonly unit: string; readonly runs: readonly SeedValue[] }
 }
 
@@ -44,55 +54,71 @@ interface SeedValue {
   readonly value: number
 }
 
-/** What came of some seeds of a scenario: plain data, the same however the seeds were divided among workers. */
+/** The aggregated results of a set of seeds, as plain data. */
 export interface Batch {
   readonly seeds: number
-  /** Runs in which every property that had to hold did. */
+  /** Number of runs that satisfied every required property. */
   readonly passed: number
   readonly failed: number
   readonly undecided: number
   readonly events: number
-  /** Further runs, in which an adversary played; of what it won the failures are here, and else nothing counts. */
+  /**
+   * Number of additional guided (adversarial) runs. Only those that find a violation add to the
+   * other results.
+   */
   readonly games: number
+  /** Total events of the guided runs. */
   readonly eventsOfGames: number
-  /** Over the hashes of all runs, whatever their order. */
+  /** Order-independent digest of all trace hashes. */
   readonly hash: string
-  /** How often each kind of fault really struck; 0 for one that was allowed and never did. */
+  /** Injection count by fault kind; 0 for a kind that was allowed but never injected. */
   readonly faults: Readonly<Record<string, number>>
   readonly properties: Readonly<Record<string, PropertyTally>>
   readonly ignored: IgnoredMessages
-  /** What faults met with, in games as well. */
+  /** Fault coverage, including guided runs. */
   readonly perils: readonly Peril[]
-  /** What was measured once the systems were in their stride. */
-  readonly measures: Readonly<Record<string, MeasureTally>>
-  /** The violations of properties that had to hold, of the first seeds that show them; by seed. */
+  /** Metrics recorded after the warm-up period. */
+  readonly measures: Readonly<Record<string, MetricTally>>
+  /** Unexpected violations, sorted by seed and capped at `failuresMax`. */
   readonly failures: readonly Failure[]
-  /** The first seed of each violation that the scenario declares. */
+  /** The first occurrence of each expected violation (`scenario.violates`). */
   readonly shown: readonly Failure[]
 }
 
-/** How many failures are kept. */
-const failuresKept = 1_000
+const failuresMax = 1_000
 
-/** A batch of no seeds yet: all that the scenario allows and judges, at zero. */
+/** Creates a batch with a zero count for every allowed fault kind and every property. */
 export function emptyBatch(scenario: Scenario): Batch {
   const faults = Object.fromEntries(allowedFaults(scenario).map((kind) => [kind, 0]))
-  const judged = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
+  const declared = [...scenario.holds, ...scenario.violates, ...scenario.reaches]
   const properties = Object.fromEntries(
-    judged.map(({ name, type }): [string, PropertyTally] => [name, { type, violated: 0, exercised: 0 }]),
+    declared.map(({ name, type }): [string, PropertyTally] => [name, { type, violated: 0, exercised: 0 }]),
   )
   const hash = new DigestSum().digest()
-  const none = { seeds: 0, passed: 0, failed: 0, undecided: 0, events: 0, games: 0, eventsOfGames: 0 }
-  return { ...none, hash, faults, properties, ignored: {}, perils: [], measures: {}, failures: [], shown: [] }
+  const zeroCounts = { seeds: 0, passed: 0, failed: 0, undecided: 0, events: 0, games: 0, eventsOfGames: 0 }
+  return {
+    ...zeroCounts,
+    hash,
+    faults,
+    properties,
+    ignored: {},
+    perils: [],
+    measures: {},
+    failures: [],
+    shown: [],
+  }
 }
 
-/** What came of one run, as a batch of one. */
-export function batchOf(scenario: Scenario, run: Run): Batch {
-  return batchWith(scenario, run, false)
+/** Converts one run into a batch. */
+export function batchFromRun(scenario: Scenario, run: Run): Batch {
+  return createBatch(scenario, run, false)
 }
 
-/** @param isGame whether the plan is an adversary's, which no seed draws, and is kept with its failures */
-function batchWith(scenario: Scenario, { plan, ...run }: Run, isGame: boolean): Batch {
+/**
+ * @param isGuided Whether the plan comes from a guided run. No seed generates such a plan, so it is
+ *   stored with the failures.
+ */
+function createBatch(scenario: Scenario, { plan, ...run }: Run, isGuided: boolean): Batch {
   const { seed } = plan
   const expected = new Set(scenario.violates.map(({ name }) => name))
   const violations = run.violations.map(
@@ -103,7 +129,7 @@ function batchWith(scenario: Scenario, { plan, ...run }: Run, isGame: boolean): 
       at,
       message,
       hash: run.hash,
-      ...(isGame && { plan }),
+      ...(isGuided && { plan }),
     }),
   )
   const failures = violations.filter(({ property }) => !expected.has(property))
@@ -134,27 +160,39 @@ function batchWith(scenario: Scenario, { plan, ...run }: Run, isGame: boolean): 
     ),
     ignored: run.stats.ignored,
     perils: run.perils ?? [],
-    measures: talliesOf(seed, settled(run.measures, scenario.measures.warmUp)),
+    measures: summarizeMetrics(seed, dropWarmUp(run.measures, scenario.measures.warmUp)),
     failures,
     shown: violations.filter(({ property }) => expected.has(property)),
   }
 }
 
-/** What came of a game: nothing but its cost and what it met with, unless the adversary has won. */
-export function batchOfGame(scenario: Scenario, { events, perils, won }: Game): Batch {
-  const batch = won === null ? emptyBatch(scenario) : batchWith(scenario, won, true)
-  // What an adversary does is no sample of anything.
-  return { ...unmeasured(batch), seeds: 0, events: 0, games: 1, eventsOfGames: events, perils }
+/**
+ * Converts a guided run into a batch: its event count, its fault coverage and any violation it
+ * found.
+ */
+export function batchFromGuidedRun(
+  scenario: Scenario,
+  { events, faultCoverage, failingRun }: GuidedRunResult,
+): Batch {
+  const batch = failingRun === null ? emptyBatch(scenario) : createBatch(scenario, failingRun, true)
+  // Guided runs are biased, so they must not contribute to metrics.
+  return {
+    ...withoutMetrics(batch),
+    seeds: 0,
+    events: 0,
+    games: 1,
+    eventsOfGames: events,
+    perils: faultCoverage,
+  }
 }
 
-/** The batch without what its seeds measured. */
-export function unmeasured(batch: Batch): Batch {
+export function withoutMetrics(batch: Batch): Batch {
   const properties = mapRecord(batch.properties, ({ measured: _, ...tally }) => tally)
   return { ...batch, properties, measures: {} }
 }
 
-/** Batches of different seeds as one. */
-export function merged(...batches: readonly Batch[]): Batch {
+/** Merges batches of disjoint seeds. */
+export function mergeBatches(...batches: readonly Batch[]): Batch {
   const total = { seeds: 0, passed: 0, failed: 0, undecided: 0, events: 0, games: 0, eventsOfGames: 0 }
   const hash = new DigestSum()
   for (const batch of batches) {
@@ -168,82 +206,86 @@ export function merged(...batches: readonly Batch[]): Batch {
     hash.merge(batch.hash)
   }
   const sum = (a: number, b: number) => a + b
-  const sumOfTallies = (a: PropertyTally, b: PropertyTally): PropertyTally => ({
+  const addTallies = (a: PropertyTally, b: PropertyTally): PropertyTally => ({
     type: a.type,
     violated: a.violated + b.violated,
     exercised: a.exercised + b.exercised,
-    ...((a.measured ?? b.measured) && { measured: together(a.measured, b.measured)! }),
+    ...((a.measured ?? b.measured) && { measured: mergeMeasurements(a.measured, b.measured)! }),
   })
-  const measures = mergedRecords(
+  const measures = mergeRecords(
     batches.map((batch) => batch.measures),
-    (a, b) => together(a, b)!,
+    (a, b) => mergeMeasurements(a, b)!,
   )
   const failures = batches.flatMap((batch) => batch.failures)
   const shown = batches.flatMap((batch) => batch.shown)
   return {
     ...total,
     hash: hash.digest(),
-    faults: mergedRecords(
+    faults: mergeRecords(
       batches.map(({ faults }) => faults),
       sum,
     ),
-    properties: mergedRecords(
+    properties: mergeRecords(
       batches.map(({ properties }) => properties),
-      sumOfTallies,
+      addTallies,
     ),
-    ignored: mergedRecords(
+    ignored: mergeRecords(
       batches.map(({ ignored }) => ignored),
-      (a, b) => mergedRecords([a, b], sum),
+      (a, b) => mergeRecords([a, b], sum),
     ),
-    perils: mergedPerils(batches.map(({ perils }) => perils)),
+    perils: mergeFaultCoverage(batches.map(({ perils }) => perils)),
     measures,
-    failures: withFewPlans(bySeed(failures).slice(0, failuresKept)),
-    shown: firstOfEach(bySeed(shown)),
+    failures: dropRedundantPlans(sortBySeed(failures).slice(0, failuresMax)),
+    shown: firstPerProperty(sortBySeed(shown)),
   }
 }
 
-/** Every kind of fault that the scenario may see: by its schedule, its generators, its conditions and its network. */
+/**
+ * Lists every fault kind that the scenario's scheduled faults, generators, triggers and network can
+ * produce.
+ */
 export function allowedFaults(scenario: Scenario): string[] {
   const { faults, network } = scenario
-  const outlook = outlookOf(scenario)
+  const context = getFaultContext(scenario)
   const links: Partial<LinkOptions>[] = [network, ...Object.values(network.links ?? {})]
-  const ofNetwork = (['loss', 'duplication', 'corruption'] as const).filter((kind) =>
+  const networkFaults = (['loss', 'duplication', 'corruption'] as const).filter((kind) =>
     links.some((options) => (options[kind] ?? 0) > 0),
   )
   const listed = faults.flatMap((source) =>
-    'generate' in source ? possibleOf(source, outlook) : [faultLabel(source.fault)],
+    'generate' in source ? listPossibleKinds(source, context) : [faultLabel(source.fault)],
   )
-  const possible = listed.filter((kind) => outlook.nodes.length >= (fewestNodes[kind] ?? 1))
-  return [...new Set([...possible, ...ofNetwork])]
+  const possible = listed.filter((kind) => context.nodes.length >= (nodesMinByKind[kind] ?? 1))
+  return [...new Set([...possible, ...networkFaults])]
 }
 
 /** How a batch compares with what its scenario declares. */
 export interface BatchVerdict {
+  /** Whether the scenario passed: every declared expectation was met. */
   readonly asDeclared: boolean
-  /** What had to hold and did not. */
+  /** Required properties that were violated. */
   readonly violated: readonly string[]
-  /** What some seed had to violate, and none did. */
+  /** Expected violations that no seed produced. */
   readonly notShown: readonly string[]
-  /** What some seed had to reach, and none did. */
+  /** `reaches` properties that no seed reached. */
   readonly notReached: readonly string[]
-  /** What no seed put at risk: properties never asked, and kinds of fault that never struck. */
+  /** Properties that were never evaluated, and fault kinds that were never injected. */
   readonly notExercised: readonly string[]
-  /** What faults never met with, though it takes that for them to do harm: sentences, where all was as declared. */
+  /** Warnings about gaps in fault coverage. Empty unless the scenario passed. */
   readonly neverMet: readonly string[]
-  /** What all seeds together say of distributions. */
+  /** Results of the statistical properties over all seeds. */
   readonly judgements: Readonly<Record<string, Judgement>>
-  /** Of which distributions they say too little. */
+  /** Statistical properties with too little data for a decision. */
   readonly open: readonly string[]
 }
 
-export function verdictOf(scenario: Scenario, batch: Batch): BatchVerdict {
-  const violatedBy = (name: string) => batch.properties[name]?.violated ?? 0
+export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
+  const countViolations = (name: string) => batch.properties[name]?.violated ?? 0
   const unexpectedCrash = batch.failures.some(({ property }) => property === noCrash.name)
-  const judgements = judgementsOf(scenario, batch)
+  const judgements = checkStatisticalProperties(scenario, batch)
   const open = Object.keys(judgements).filter((name) => judgements[name]!.answer === 'undecided')
   const violated = [
     ...scenario.holds
-      .filter(({ name }) => violatedBy(name) > 0 || judgements[name]?.answer === 'violated')
+      .filter(({ name }) => countViolations(name) > 0 || judgements[name]?.answer === 'violated')
       .map(({ name }) => name),
     ...(unexpectedCrash ? [noCrash.name] : []),
   ]
@@ -254,10 +296,10 @@ export function verdictOf(scenario: Scenario, batch: Batch): BatchVerdict {
   const notReached = scenario.reaches
     .filter(({ name }) => (batch.properties[name]?.exercised ?? 0) === 0)
     .map(({ name }) => name)
-  const notAsked = [...scenario.holds, ...scenario.violates]
+  const notEvaluated = [...scenario.holds, ...scenario.violates]
     .filter(({ name }) => name !== noCrash.name && (batch.properties[name]?.exercised ?? 0) === 0)
     .map(({ name }) => name)
-  const notStruck = Object.keys(batch.faults).filter((kind) => batch.faults[kind] === 0)
+  const notInjected = Object.keys(batch.faults).filter((kind) => batch.faults[kind] === 0)
   const asDeclared =
     violated.length + notShown.length + notReached.length + open.length + batch.undecided === 0
   return {
@@ -265,14 +307,14 @@ export function verdictOf(scenario: Scenario, batch: Batch): BatchVerdict {
     violated,
     notShown,
     notReached,
-    notExercised: [...notAsked, ...notStruck.map((kind) => `fault ${kind}`)],
-    neverMet: asDeclared ? neverMet(scenario, batch.perils) : [],
+    notExercised: [...notEvaluated, ...notInjected.map((kind) => `fault ${kind}`)],
+    neverMet: asDeclared ? describeCoverageGaps(scenario, batch.perils) : [],
     judgements,
     open,
   }
 }
 
-function judgementsOf(scenario: Scenario, batch: Batch): Record<string, Judgement> {
+function checkStatisticalProperties(scenario: Scenario, batch: Batch): Record<string, Judgement> {
   const judgements: Record<string, Judgement> = {}
   for (const { name, judge } of [...scenario.holds, ...scenario.violates]) {
     if (judge === undefined) continue
@@ -285,43 +327,46 @@ function judgementsOf(scenario: Scenario, batch: Batch): Record<string, Judgemen
   return judgements
 }
 
-/** What was measured in different seeds, by seed: so that no sum depends on which was done first. */
-function together<Run extends { readonly seed: string }>(
+/**
+ * Concatenates per-seed measurements, sorted by seed so that floating-point sums do not depend on
+ * merge order.
+ */
+function mergeMeasurements<Run extends { readonly seed: string }>(
   a: { readonly unit: string; readonly runs: readonly Run[] } | undefined,
   b: { readonly unit: string; readonly runs: readonly Run[] } | undefined,
 ): { readonly unit: string; readonly runs: readonly Run[] } | undefined {
   return a === undefined || b === undefined
     ? (a ?? b)
-    : { unit: a.unit, runs: bySeed([...a.runs, ...b.runs]) }
+    : { unit: a.unit, runs: sortBySeed([...a.runs, ...b.runs]) }
 }
 
 function mapRecord<Value, Other>(
   record: Readonly<Record<string, Value>>,
-  change: (value: Value) => Other,
+  transform: (value: Value) => Other,
 ): Record<string, Other> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]))
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, transform(value)]))
 }
 
-function mergedRecords<Value>(
+function mergeRecords<Value>(
   records: readonly Readonly<Record<string, Value>>[],
-  together: (a: Value, b: Value) => Value,
+  combine: (a: Value, b: Value) => Value,
 ): Record<string, Value> {
   const sums = new Map<string, Value>()
   for (const record of records) {
     for (const key of Object.keys(record)) {
       const [sum, value] = [sums.get(key), record[key]!]
-      sums.set(key, sum === undefined ? value : together(sum, value))
+      sums.set(key, sum === undefined ? value : combine(sum, value))
     }
   }
-  // In the order of names, so that the result does not tell who came first.
+  // Sort by key so that the result does not depend on merge order.
   return Object.fromEntries([...sums].sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-function bySeed<Run extends { readonly seed: string }>(runs: readonly Run[]): Run[] {
+function sortBySeed<Run extends { readonly seed: string }>(runs: readonly Run[]): Run[] {
   return [...runs].sort((a, b) => compareSeeds(a.seed, b.seed))
 }
 
-/** Numbers by size, before other seeds by their text. */
+/** Orders numeric seeds first, by value, then other seeds lexicographically. */
 function compareSeeds(a: string, b: string): number {
   const [x, y] = [Number(a), Number(b)]
   if (!Number.isNaN(x) && !Number.isNaN(y)) return x - y
@@ -329,9 +374,9 @@ function compareSeeds(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-/** The plans of the first failure of each property: plans are large. */
-function withFewPlans(failures: readonly Failure[]): Failure[] {
-  const first = new Set(firstOfEach(failures))
+/** Keeps the plan only for the first failure of each property, because plans are large. */
+function dropRedundantPlans(failures: readonly Failure[]): Failure[] {
+  const first = new Set(firstPerProperty(failures))
   return failures.map((failure) => {
     if (failure.plan === undefined || first.has(failure)) return failure
     const { plan: _, ...rest } = failure
@@ -339,12 +384,12 @@ function withFewPlans(failures: readonly Failure[]): Failure[] {
   })
 }
 
-/** The first failing seed of each property that had to hold and did not. */
+/** Returns the first failure of each violated required property. */
 export function firstFailures({ failures }: Batch): Failure[] {
-  return firstOfEach(failures)
+  return firstPerProperty(failures)
 }
 
-function firstOfEach(failures: readonly Failure[]): Failure[] {
+function firstPerProperty(failures: readonly Failure[]): Failure[] {
   const seen = new Set<string>()
   return failures.filter(({ property }) => !seen.has(property) && seen.add(property))
 }

@@ -6,13 +6,13 @@ import { raftBugs } from '../protocols/raft/bugs.ts'
 import { threePhaseCommitBugs } from '../protocols/three-phase-commit/bugs.ts'
 import { twoPhaseCommitBugs } from '../protocols/two-phase-commit/bugs.ts'
 
-/** A planted bug, with the protocol it is in and the name that switches it on. */
+/** A planted bug, with its protocol and the name that enables it. */
 export interface ZooEntry extends PlantedBug {
   readonly protocol: string
   readonly name: string
 }
 
-const tables: Readonly<Record<string, Readonly<Record<string, PlantedBug>>>> = {
+const bugsByProtocol: Readonly<Record<string, Readonly<Record<string, PlantedBug>>>> = {
   'consistent-hashing': consistentHashingBugs,
   paxos: { ...paxosBugs, ...multiPaxosBugs },
   raft: raftBugs,
@@ -21,7 +21,7 @@ const tables: Readonly<Record<string, Readonly<Record<string, PlantedBug>>>> = {
 }
 
 /** All planted bugs, by protocol. */
-export const bugZoo: readonly ZooEntry[] = Object.entries(tables).flatMap(([protocol, bugs]) =>
+export const bugZoo: readonly ZooEntry[] = Object.entries(bugsByProtocol).flatMap(([protocol, bugs]) =>
   Object.entries(bugs).map(([name, { id, brokenRule, violates }]) => ({
     protocol,
     name,

@@ -6,39 +6,43 @@ import type { Scenario } from '../simulation/scenario.ts'
 import type { Trace } from '../simulation/simulation.ts'
 import type { EventKind, Journal, TraceEvent } from '../trace/journal.ts'
 import { shortJson } from '../trace/short-json.ts'
-import { describeEvent, transcriptOf } from '../trace/transcript.ts'
-import { scriptOf } from './explain/script.ts'
+import { describeEvent, formatTranscript } from '../trace/transcript.ts'
+import { formatScript } from './explain/script.ts'
 
-/** Where two recorded runs part. */
+/** The first divergence between two recorded runs. */
 export interface Difference {
-  /** The index of the first event that is not the same; up to there the runs are one. */
+  /** Index of the first event that differs. All earlier events are identical. */
   readonly index: number
-  /** The event in each run; `null` in the one that has ended. */
+  /** The event in each run; `null` if that run has already ended. */
   readonly a: TraceEvent | null
   readonly b: TraceEvent | null
-  /** What differs, the weightiest first; `end` when one run has no such event. */
+  /** The most significant aspect that differs; `end` if one run has no event at this index. */
   readonly differs: 'end' | 'kind' | 'node' | 'peer' | 'detail' | 'time' | 'cause'
-  /** The field of the message, fault, … that differs first, as `entries[0].term`; empty for the whole of it. */
+  /**
+   * Path of the first differing field in the event's detail, such as `entries[0].term`; empty for
+   * the whole detail.
+   */
   readonly path?: string
+  /** A human-readable description of the difference. */
   readonly sentence: string
 }
 
 /**
- * The first event in which two recorded runs differ; `null` when they are the same run.
- * @param names how the sentence calls the runs
+ * Finds the first event at which two recorded runs diverge; `null` if the runs are identical.
+ * @param names Phrases that refer to the two runs in `sentence`.
  */
 export function differenceOf(
   a: Pick<Trace, 'events'>,
   b: Pick<Trace, 'events'>,
   names: readonly [a: string, b: string] = ['in A', 'in B'],
 ): Difference | null {
-  const shared = Math.max(a.events.length, b.events.length)
-  for (let index = 0; index < shared; index++) {
+  const length = Math.max(a.events.length, b.events.length)
+  for (let index = 0; index < length; index++) {
     const left = a.events.at(index) ?? null
     const right = b.events.at(index) ?? null
     if (left === null || right === null) {
-      const [ended, going] = left === null ? names : [names[1], names[0]]
-      const sentence = `${afterShared(index)}, ${ended} it ends, and ${going} comes ${inWords((left ?? right)!)}.`
+      const [ended, continuing] = left === null ? names : [names[1], names[0]]
+      const sentence = `${formatSharedPrefix(index)}, ${ended} it ends, and ${continuing} comes ${formatEvent((left ?? right)!)}.`
       return { index, a: left, b: right, differs: 'end', sentence }
     }
     const difference = compare(left, right, names)
@@ -47,18 +51,19 @@ export function differenceOf(
   return null
 }
 
-/** How the transcripts of two runs go on from where they part, with the events before that they share. */
+/** Transcript excerpts around the point where two runs diverge. */
 export interface Parting {
-  /** Lines of the transcript that both have, the last ones before they part. */
+  /** The last transcript lines that both runs share. */
   readonly before: readonly string[]
   readonly a: readonly string[]
   readonly b: readonly string[]
-  /** The number of the first line of `before`, of `a` and of `b`, from 1. */
+  /** 1-based line number of the first line of `before`. */
   readonly from: number
+  /** 1-based line number of the first line of `a` and `b`. */
   readonly parted: number
 }
 
-/** A few lines of the transcripts around where two runs part. */
+/** Returns up to `lines` transcript lines before and after the divergence of two runs. */
 export function partingOf(
   a: Pick<Trace, 'events'>,
   b: Pick<Trace, 'events'>,
@@ -67,82 +72,82 @@ export function partingOf(
 ): Parting {
   const from = Math.max(0, index - lines)
   return {
-    before: linesOf(a.events, from, index),
-    a: linesOf(a.events, index, index + lines),
-    b: linesOf(b.events, index, index + lines),
+    before: formatLines(a.events, from, index),
+    a: formatLines(a.events, index, index + lines),
+    b: formatLines(b.events, index, index + lines),
     from: from + 1,
     parted: index + 1,
   }
 }
 
-function linesOf(events: Journal, from: number, to: number): string[] {
-  const some: TraceEvent[] = []
-  for (let index = from; index < Math.min(to, events.length); index++) some.push(events.at(index)!)
-  return [...transcriptOf(some)]
+function formatLines(events: Journal, from: number, to: number): string[] {
+  const slice: TraceEvent[] = []
+  for (let index = from; index < Math.min(to, events.length); index++) slice.push(events.at(index)!)
+  return [...formatTranscript(slice)]
 }
 
-/** The lines of the scripts of two plans that only one of them has. */
+/** Compares the scripts of two plans, and returns the lines unique to each. */
 export function scriptDifference(
   scenario: Scenario,
   a: Plan,
   b: Plan,
 ): { readonly onlyA: readonly string[]; readonly onlyB: readonly string[] } {
-  const [left, right] = [scriptOf(scenario, a), scriptOf(scenario, b)]
-  return { onlyA: missingFrom(right, left), onlyB: missingFrom(left, right) }
+  const [left, right] = [formatScript(scenario, a), formatScript(scenario, b)]
+  return { onlyA: subtractLines(right, left), onlyB: subtractLines(left, right) }
 }
 
-/** The lines that `others` do not have, as often as they do not; numbers do not count. */
-function missingFrom(others: readonly string[], lines: readonly string[]): string[] {
+/** Multiset difference `lines − others`, ignoring `kind#n:` prefixes. */
+function subtractLines(others: readonly string[], lines: readonly string[]): string[] {
   const counts = new Map<string, number>()
-  for (const line of others.map(unnumbered)) counts.set(line, (counts.get(line) ?? 0) + 1)
+  for (const line of others.map(stripNumber)) counts.set(line, (counts.get(line) ?? 0) + 1)
   return lines.filter((line) => {
-    const left = counts.get(unnumbered(line)) ?? 0
-    counts.set(unnumbered(line), left - 1)
-    return left <= 0
+    const remaining = counts.get(stripNumber(line)) ?? 0
+    counts.set(stripNumber(line), remaining - 1)
+    return remaining <= 0
   })
 }
 
-function unnumbered(line: string): string {
+function stripNumber(line: string): string {
   return line.replace(/^[a-z]+#\d+: /, '')
 }
 
 function compare(a: TraceEvent, b: TraceEvent, [inA, inB]: readonly [string, string]): Difference | null {
-  const part = { index: a.index, a, b }
-  const both = `${inA} comes ${inWords(a)}, ${inB} ${inWords(b)}`
-  const begin = afterShared(a.index)
+  const common = { index: a.index, a, b }
+  const both = `${inA} comes ${formatEvent(a)}, ${inB} ${formatEvent(b)}`
+  const prefix = formatSharedPrefix(a.index)
   for (const differs of ['kind', 'node', 'peer'] as const)
     if (a[differs] !== b[differs])
-      return { ...part, differs, sentence: `${begin}, another ${words[differs]}: ${both}.` }
-  const path = firstDifferent(a.detail, b.detail)
+      return { ...common, differs, sentence: `${prefix}, another ${fieldLabels[differs]}: ${both}.` }
+  const path = findDifferingPath(a.detail, b.detail)
   if (path !== null) {
-    const what = detailWords[a.kind] ?? 'detail'
+    const label = detailLabels[a.kind] ?? 'detail'
     const [left, right] = [valueAt(a.detail, path), valueAt(b.detail, path)]
     const values =
-      path.length > 0 ? ` (${written(path)}: ${shortJson(left, 40)} or ${shortJson(right, 40)})` : ''
+      path.length > 0 ? ` (${formatPath(path)}: ${shortJson(left, 40)} or ${shortJson(right, 40)})` : ''
     return {
-      ...part,
+      ...common,
       differs: 'detail',
-      path: written(path),
-      sentence: `${begin}, another ${what}${values}: ${both}.`,
+      path: formatPath(path),
+      sentence: `${prefix}, another ${label}${values}: ${both}.`,
     }
   }
-  if (a.at !== b.at) return { ...part, differs: 'time', sentence: `${begin}, another time: ${both}.` }
+  if (a.at !== b.at) return { ...common, differs: 'time', sentence: `${prefix}, another time: ${both}.` }
   if (a.cause !== b.cause)
     return {
-      ...part,
+      ...common,
       differs: 'cause',
-      sentence: `${begin}, another cause (${numberOf(a.cause)} or ${numberOf(b.cause)}) of ${inWords(a)}.`,
+      sentence: `${prefix}, another cause (${formatEventNumber(a.cause)} or ${formatEventNumber(b.cause)}) of ${formatEvent(a)}.`,
     }
   return null
 }
 
-function numberOf(index: number | null): string {
+function formatEventNumber(index: number | null): string {
   return index === null ? 'none' : `event #${index + 1}`
 }
 
-const words = { kind: 'kind of event', node: 'node', peer: 'peer' } as const
+const fieldLabels = { kind: 'kind of event', node: 'node', peer: 'peer' } as const
 
-const detailWords: Partial<Record<EventKind, string>> = {
+const detailLabels: Partial<Record<EventKind, string>> = {
   deliver: 'message',
   corrupted: 'message',
   held: 'message',
@@ -156,30 +161,30 @@ const detailWords: Partial<Record<EventKind, string>> = {
   return: 'result',
 }
 
-function afterShared(index: number): string {
+function formatSharedPrefix(index: number): string {
   return index === 0 ? 'From the beginning' : `After ${index} shared ${index === 1 ? 'event' : 'events'}`
 }
 
-function inWords(event: TraceEvent): string {
+function formatEvent(event: TraceEvent): string {
   return `"${describeEvent(event).replace(/\s+/g, ' ')}" at ${formatTime(event.at)}`
 }
 
 type Path = readonly (string | number)[]
 
-/** Ends the descent into a value that contains itself. */
-const pathMax = 32
+/** Bounds the recursion on cyclic values. */
+const pathLengthMax = 32
 
 /** The path of the first part in which two values differ; `null` if they are equal. */
-function firstDifferent(a: unknown, b: unknown, path: Path = []): Path | null {
+function findDifferingPath(a: unknown, b: unknown, path: Path = []): Path | null {
   if (equal(a, b)) return null
-  if (!isObject(a) || !isObject(b) || path.length >= pathMax) return path
+  if (!isObject(a) || !isObject(b) || path.length >= pathLengthMax) return path
   const kind = classify(a)
   if (kind !== classify(b) || (kind !== 'record' && kind !== 'array')) return path
   const keys = Array.isArray(a)
     ? Array.from({ length: Math.max(a.length, (b as unknown[]).length) }, (_, index) => index)
     : [...new Set([...Object.keys(a), ...Object.keys(b)])]
   for (const key of keys) {
-    const different = firstDifferent(valueAt(a, [key]), valueAt(b, [key]), [...path, key])
+    const different = findDifferingPath(valueAt(a, [key]), valueAt(b, [key]), [...path, key])
     if (different !== null) return different
   }
   return path
@@ -189,7 +194,7 @@ function valueAt(value: unknown, path: Path): unknown {
   return path.reduce<unknown>((part, key) => (part as Record<string, unknown> | null)?.[key], value)
 }
 
-function written(path: Path): string {
+function formatPath(path: Path): string {
   return path
     .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`))
     .join('')

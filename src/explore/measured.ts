@@ -1,21 +1,24 @@
-import { type Estimate, estimateOf } from '../measures/estimate.ts'
+import { type Estimate, estimateMean } from '../measures/estimate.ts'
 import type { Measures, Summary } from '../measures/series.ts'
 
-/** What one seed measured under a name. */
+/** Summary statistics of one metric in one seed. */
 export interface SeedSummary extends Summary {
   readonly seed: string
 }
 
-/** What some seeds measured under one name, each by itself: values of one run hang together, and don't count as many. */
-export interface MeasureTally {
+/**
+ * Per-seed summaries of one metric. Values within a run are correlated, so each run counts as one
+ * sample.
+ */
+export interface MetricTally {
   readonly unit: string
   readonly runs: readonly SeedSummary[]
 }
 
-/** A distribution over seeds: each figure with its confidence interval; plain data. */
-export interface Overview {
+/** Statistics of one metric across seeds, with confidence intervals. */
+export interface MetricOverview {
   readonly unit: string
-  /** How many values there were in all. */
+  /** Total number of values. */
   readonly count: number
   readonly mean: Estimate
   readonly median: Estimate
@@ -24,16 +27,16 @@ export interface Overview {
   readonly max: number
 }
 
-/** What one seed measured, by name; what it measured nothing of is left out. */
-export function talliesOf(seed: string, measures: Measures): Record<string, MeasureTally> {
-  const tallies: Record<string, MeasureTally> = {}
+/** Summarizes each metric of one seed, omitting empty ones. */
+export function summarizeMetrics(seed: string, measures: Measures): Record<string, MetricTally> {
+  const tallies: Record<string, MetricTally> = {}
   for (const [name, series] of Object.entries(measures))
     if (series.count > 0) tallies[name] = { unit: series.unit, runs: [{ seed, ...series.summary() }] }
   return tallies
 }
 
-export function overviewOf({ unit, runs }: MeasureTally): Overview {
-  const over = (figure: keyof Summary) => estimateOf(runs.map((run) => run[figure]))
+export function aggregateMetric({ unit, runs }: MetricTally): MetricOverview {
+  const estimate = (statistic: keyof Summary) => estimateMean(runs.map((run) => run[statistic]))
   let [count, max] = [0, Number.NEGATIVE_INFINITY]
   for (const run of runs) {
     count += run.count
@@ -42,10 +45,10 @@ export function overviewOf({ unit, runs }: MeasureTally): Overview {
   return {
     unit,
     count,
-    mean: over('mean'),
-    median: over('median'),
-    p90: over('p90'),
-    p99: over('p99'),
+    mean: estimate('mean'),
+    median: estimate('median'),
+    p90: estimate('p90'),
+    p99: estimate('p99'),
     max,
   }
 }

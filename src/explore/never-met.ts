@@ -1,68 +1,77 @@
 import type { Danger, Peril } from '../simulation/perils.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 
-/** With fewer chances, that something was never met says more of luck than of the scenario. */
-const fewestChances = 100
-/** Who is told more reads none of it. */
-const mostSentences = 2
-const mostNames = 3
+/** With fewer opportunities than this, a missed coverage point is probably just bad luck. */
+const opportunitiesMin = 100
+/** Keeps the report short. */
+const warningsMax = 2
+const namesMax = 3
 
 /**
- * What faults never met with, though they had many chances to; first what leaves most untested. Only where chance says when
- * faults strike: who says it himself means that moment.
+ * Returns warnings for fault coverage points that were never hit despite many opportunities, most
+ * important first. Applies only to scenarios with fault generators, because explicitly scheduled
+ * faults are timed deliberately.
  */
-export function neverMet({ faults, violates }: Scenario, perils: readonly Peril[]): string[] {
+export function describeCoverageGaps({ faults, violates }: Scenario, points: readonly Peril[]): string[] {
   if (violates.length > 0 || !faults.some((source) => 'generate' in source)) return []
-  const missed = perils
-    .filter(({ met, chances }) => met === 0 && chances >= fewestChances)
-    .sort((a, b) => order.indexOf(a.danger) - order.indexOf(b.danger) || b.chances - a.chances)
+  const missed = points
+    .filter(({ met, chances }) => met === 0 && chances >= opportunitiesMin)
+    .sort(
+      (a, b) => priorityOrder.indexOf(a.danger) - priorityOrder.indexOf(b.danger) || b.chances - a.chances,
+    )
   const isFirst = ({ danger, kind }: Peril, index: number) =>
-    missed.findIndex((one) => one.danger === danger && one.kind === kind) === index
+    missed.findIndex((other) => other.danger === danger && other.kind === kind) === index
   return missed
     .filter(isFirst)
-    .slice(0, mostSentences)
+    .slice(0, warningsMax)
     .map(({ danger, kind, chances }) => {
-      const names = missed.flatMap((one) =>
-        one.danger === danger && one.kind === kind ? [`'${one.what}'`] : [],
+      const names = missed.flatMap((other) =>
+        other.danger === danger && other.kind === kind ? [`'${other.what}'`] : [],
       )
-      return sentences[danger](kind, oneOf(names.slice(0, mostNames)), chances)
+      return warningFormatters[danger](kind, formatAlternatives(names.slice(0, namesMax)), chances)
     })
 }
 
-/** The first leaves most untested. */
-const sentences: Readonly<Record<Danger, (kind: string, what: string, chances: number) => string>> = {
-  'operation after': () => 'no client asked for anything after the faults were over',
-  'operation struck': (_, __, chances) => `no fault struck while a client waited (${chances} faults)`,
-  'field kept': (kind, what, chances) =>
-    `no ${kind} restarted with anything in ${what} (${chances} restarts), so that it persists was not tested`,
+/** In order of importance. */
+const warningFormatters: Readonly<
+  Record<Danger, (kind: string, subject: string, chances: number) => string>
+> = {
+  'operation after': () => 'no client invoked an operation after the faults had ended',
+  'operation struck': (_, __, chances) =>
+    `no fault was injected while a client operation was pending (${chances} faults)`,
+  'field kept': (kind, subject, chances) =>
+    `no ${kind} restarted with data in ${subject} (${chances} restarts), so its persistence was not tested`,
   'write lost': (kind, _, chances) =>
     `no ${kind} crashed while it was writing to its disk (${chances} crashes)`,
-  'message behind': (kind, what, chances) =>
-    `no ${kind} crashed just after it had sent ${what} (${chances} crashes)`,
+  'message behind': (kind, subject, chances) =>
+    `no ${kind} crashed just after it had sent ${subject} (${chances} crashes)`,
   'message from before': (kind, _, chances) =>
-    `no message that was on its way to a ${kind} when it crashed came after its restart (${chances} restarts)`,
+    `no message in flight to a ${kind} when it crashed arrived after its restart (${chances} restarts)`,
 }
 
-const order = Object.keys(sentences)
+const priorityOrder = Object.keys(warningFormatters)
 
-/** Several perils as one of each danger, in the order of their names: it does not tell who came first. */
-export function mergedPerils(lists: readonly (readonly Peril[])[]): Peril[] {
-  const sums = new Map<string, { peril: Peril; met: number; chances: number }>()
-  for (const perils of lists)
-    for (const peril of perils) {
-      const name = `${peril.danger}/${peril.kind}/${peril.what}`
+/**
+ * Sums the counts of each coverage point. The result is sorted by name, so it does not depend on
+ * merge order.
+ */
+export function mergeFaultCoverage(lists: readonly (readonly Peril[])[]): Peril[] {
+  const sums = new Map<string, { point: Peril; met: number; chances: number }>()
+  for (const points of lists)
+    for (const point of points) {
+      const name = `${point.danger}/${point.kind}/${point.what}`
       const sum = sums.get(name)
-      if (sum === undefined) sums.set(name, { peril, met: peril.met, chances: peril.chances })
+      if (sum === undefined) sums.set(name, { point, met: point.met, chances: point.chances })
       else {
-        sum.met += peril.met
-        sum.chances += peril.chances
+        sum.met += point.met
+        sum.chances += point.chances
       }
     }
   return [...sums]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, { peril, met, chances }]) => ({ ...peril, met, chances }))
+    .map(([, { point, met, chances }]) => ({ ...point, met, chances }))
 }
 
-function oneOf(names: readonly string[]): string {
+function formatAlternatives(names: readonly string[]): string {
   return names.length === 1 ? names[0]! : `${names.slice(0, -1).join(', ')} or ${names.at(-1)}`
 }

@@ -1,26 +1,28 @@
 import type { TimedFault } from './fault.ts'
-import { type FaultGenerator, type FaultOutlook, inOrder } from './generator.ts'
+import { type FaultGenerator, type FaultOutlook, sortByTime } from './generator.ts'
 import { faultLabel } from './label.ts'
 
 /**
- * Of a schedule that none of the generators has drawn as it stands, what they admit, in order of time: each fault
- * counts for the first generator that may draw its kind, and within that one's budget. Faults of nobody's kind are
- * left out.
+ * Filters an arbitrary schedule down to what the generators could have produced, sorted by time.
+ * Each fault counts against the budget of the first generator of its kind. Faults that match no
+ * generator are dropped.
  */
-export function admitted(
+export function filterByGeneratorBudgets(
   generators: readonly FaultGenerator[],
   schedule: readonly TimedFault[],
-  outlook: FaultOutlook,
+  context: FaultOutlook,
 ): TimedFault[] {
-  const parts = new Map<FaultGenerator, TimedFault[]>(generators.map((generator) => [generator, []]))
-  for (const timed of inOrder(schedule)) {
+  const faultsByGenerator = new Map<FaultGenerator, TimedFault[]>(
+    generators.map((generator) => [generator, []]),
+  )
+  for (const timed of sortByTime(schedule)) {
     const generator = generators.find(({ kinds }) => kinds.includes(faultLabel(timed.fault)))
-    if (generator) parts.get(generator)!.push(timed)
+    if (generator) faultsByGenerator.get(generator)!.push(timed)
   }
-  return inOrder(
+  return sortByTime(
     generators.flatMap((generator) => {
-      const part = parts.get(generator)!
-      return generator.within ? generator.within(part, outlook) : part
+      const faults = faultsByGenerator.get(generator)!
+      return generator.within ? generator.within(faults, context) : faults
     }),
   )
 }

@@ -1,61 +1,69 @@
 import type { Micros } from '../kernel/time.ts'
 import { cutPairs } from '../network/partition.ts'
 import type { Fault, TimedFault } from './fault.ts'
-import { type FaultOutlook, inOrder } from './generator.ts'
-import { type Locate, type PlaceKind, partsOf, standsAlone } from './outage.ts'
+import { type FaultOutlook, sortByTime } from './generator.ts'
+import { defaultLocation, expandOutage, type Locate, type LocationKind } from './outage.ts'
 
-/** How much of the cluster faults may take away at one time. */
+/** Limits how many nodes faults may take down at once. */
 export interface Budget {
   /**
-   * The most nodes that may be down at once: crashed, wiped, paused, restarting as another version, or with a disk
-   * (`full`, `fsync-fails`) that may stop them, until the `restart` after it.
+   * The maximum number of nodes that are down at once. A node is down while crashed, wiped, paused
+   * or upgrading, and from a `full` or `fsync-fails` disk fault until the following `restart`.
    */
   readonly atMost: number
   /**
-   * Count as down, too, nodes that partitions and clogs leave without a two-way sight of a running majority. False
-   * unless told: safety must not depend on the network, and progress is asked for after it has healed.
+   * Also count nodes that partitions or clogs leave without two-way links to a running majority.
+   * Off by default, because safety must not depend on the network and liveness is checked after
+   * healing.
+   * @defaultValue false
    */
   readonly countPartitions?: boolean
 }
 
-/** What a budget is unless told, for faults that strike whole places. */
-interface Whole {
-  readonly by?: PlaceKind | undefined
+/** The kind of location that a generator targets, which determines its default budget. */
+interface LocationScope {
+  readonly by?: LocationKind | undefined
 }
 
-/** The most nodes that leave a majority of `count` running; one at least, or a pair would never lose a node. */
+/**
+ * The most nodes that can fail while a majority of `count` survives; at least 1, so that faults
+ * also occur in clusters of two.
+ */
 export function minority(count: number): number {
   return Math.max(1, Math.floor((count - 1) / 2))
 }
 
 /**
- * The faults of a schedule, in order of time, that keep within the budget: a filter over the intervals in which
- * nodes are down. Left out is what would exceed it, and what could do nothing, such as crashing a node that is down.
- * A node is down up to and including the moment at which it comes back, as a fault of that moment strikes first.
+ * Returns the faults of a schedule that stay within the budget, sorted by time. Faults with no
+ * effect, such as crashing a crashed node, are dropped too. A node counts as down at the instant it
+ * recovers, because a fault at that instant is applied first.
  */
-export function withinBudget(
+export function filterByBudget(
   schedule: readonly TimedFault[],
   nodes: readonly string[],
   budget: Budget,
-  locate: Locate = standsAlone,
+  locate: Locate = defaultLocation,
 ): TimedFault[] {
-  const outages = new Outages(nodes, budget, locate)
-  return inOrder(schedule).filter(({ at, fault }) => outages.admits(at, fault))
+  const tracker = new DownNodeTracker(nodes, budget, locate)
+  return sortByTime(schedule).filter(({ at, fault }) => tracker.tryApply(at, fault))
 }
 
-/** The same for a generator, with a minority of the nodes unless told, or of the places that it strikes as a whole. */
-export function keeping(
-  budget: Partial<Budget> & Whole,
-): (schedule: readonly TimedFault[], outlook: FaultOutlook) => TimedFault[] {
-  return (schedule, { nodes, locate = standsAlone }) => {
+/**
+ * Creates a generator's budget filter. The default budget is a minority of the nodes or, with `by`,
+ * of the locations.
+ */
+export function createBudgetFilter(
+  budget: Partial<Budget> & LocationScope,
+): (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[] {
+  return (schedule, { nodes, locate = defaultLocation }) => {
     const { by, countPartitions = false } = budget
-    const usual = by === undefined ? minority(nodes.length) : minorityOfPlaces(nodes, by, locate)
-    return withinBudget(schedule, nodes, { atMost: budget.atMost ?? usual, countPartitions }, locate)
+    const defaultMax = by === undefined ? minority(nodes.length) : countNodesInMinority(nodes, by, locate)
+    return filterByBudget(schedule, nodes, { atMost: budget.atMost ?? defaultMax, countPartitions }, locate)
   }
 }
 
-/** How many nodes may stand in a minority of the places. */
-function minorityOfPlaces(nodes: readonly string[], by: PlaceKind, locate: Locate): number {
+/** Counts the nodes in the largest minority of locations. */
+function countNodesInMinority(nodes: readonly string[], by: LocationKind, locate: Locate): number {
   const counts = new Map<string | null, number>()
   for (const node of nodes) counts.set(locate(node)[by], (counts.get(locate(node)[by]) ?? 0) + 1)
   const largest = [...counts.values()].sort((a, b) => b - a).slice(0, minority(counts.size))
@@ -64,12 +72,15 @@ function minorityOfPlaces(nodes: readonly string[], by: PlaceKind, locate: Locat
 
 type Pair = readonly [from: string, to: string]
 
-/** What is down as a schedule goes by. */
-class Outages {
-  /** Until when each node is down, µs. */
+/** Tracks which nodes are down while a schedule is scanned in time order. */
+class DownNodeTracker {
+  /** When each stopped node recovers, in µs. */
   private readonly stopped = new Map<string, Micros>()
   private readonly paused = new Map<string, Micros>()
-  /** Nodes that their disk may stop, and until when it fails; they stay down until a `restart` after that. */
+  /**
+   * Nodes with a disk fault that may stop them, and when it ends. They count as down until a later
+   * `restart`.
+   */
   private readonly failing = new Map<string, Micros>()
   private cuts: { readonly pairs: readonly Pair[]; readonly until: Micros }[] = []
   private readonly nodes: readonly string[]
@@ -82,26 +93,26 @@ class Outages {
     this.locate = locate
   }
 
-  /** Whether a fault may strike now; if so, it has. */
-  admits(at: Micros, fault: Fault): boolean {
-    this.endBefore(at)
+  /** Applies the fault and returns true, unless it would exceed the budget or have no effect. */
+  tryApply(at: Micros, fault: Fault): boolean {
+    this.expireBefore(at)
     const until =
       at + ('lasts' in fault && fault.lasts !== undefined ? fault.lasts : Number.POSITIVE_INFINITY)
     switch (fault.type) {
       case 'crash':
       case 'wipe':
-        return this.stops(fault.node, until)
+        return this.tryStop(fault.node, until)
       case 'upgrade':
-        return this.stops(fault.node, at + (fault.lasts ?? 0))
+        return this.tryStop(fault.node, at + (fault.lasts ?? 0))
       case 'pause':
         return (
           !this.stopped.has(fault.node) &&
           !this.paused.has(fault.node) &&
-          this.takes(fault.node, this.paused, until)
+          this.tryMarkDown(fault.node, this.paused, until)
         )
       case 'disk':
         return (
-          (fault.fault !== 'full' && fault.fault !== 'fsync-fails') || this.diskMayStop(fault.node, until)
+          (fault.fault !== 'full' && fault.fault !== 'fsync-fails') || this.tryFailDisk(fault.node, until)
         )
       case 'restart': {
         const repaired = (this.failing.get(fault.node) ?? at) < at && this.failing.delete(fault.node)
@@ -110,9 +121,9 @@ class Outages {
       case 'resume':
         return this.paused.delete(fault.node)
       case 'partition':
-        return this.cutsWithin(cutPairs(fault.cut, this.nodes), until)
+        return this.tryCut(cutPairs(fault.cut, this.nodes), until)
       case 'clog':
-        return this.cutsWithin(
+        return this.tryCut(
           fault.from.flatMap((from) => fault.to.map((to): Pair => [from, to])),
           until,
         )
@@ -120,14 +131,14 @@ class Outages {
         this.cuts = []
         return true
       case 'outage':
-        return this.strikesTogether(at, partsOf(fault, this.nodes, this.locate))
+        return this.tryApplyOutage(at, expandOutage(fault, this.nodes, this.locate))
       case 'slow':
       case 'degrade':
       case 'delay':
       case 'clockJump':
       case 'clockDrift':
       case 'writeBack':
-      // Who is taken away on purpose is not missed.
+      // Planned membership changes do not count against the budget.
       case 'add':
       case 'remove':
       case 'replay':
@@ -139,77 +150,80 @@ class Outages {
     }
   }
 
-  /** Whether all of it keeps within the budget, and some of it does something; what is down already stays so. */
-  private strikesTogether(at: Micros, parts: readonly Fault[]): boolean {
+  /**
+   * Applies all faults of an outage or none, skipping nodes that are already down. Fails if none
+   * has an effect.
+   */
+  private tryApplyOutage(at: Micros, parts: readonly Fault[]): boolean {
     const { stopped, paused } = this
-    const striking = parts.filter(
+    const effective = parts.filter(
       (part) =>
         !('node' in part) || !(stopped.has(part.node) || (part.type === 'pause' && paused.has(part.node))),
     )
-    return striking.length > 0 && this.allOrNone(striking, (part) => this.admits(at, part))
+    return effective.length > 0 && this.applyAtomically(effective, (part) => this.tryApply(at, part))
   }
 
-  /** The disk of a machine may stop all who run on it. */
-  private diskMayStop(node: string, until: Micros): boolean {
+  /** A disk fault may stop every node on the machine. */
+  private tryFailDisk(node: string, until: Micros): boolean {
     const { failing, locate, nodes } = this
     const { machine } = locate(node)
-    const neighbours = nodes.filter((other) => other !== node && locate(other).machine === machine)
-    return this.allOrNone([node, ...neighbours], (one) =>
-      this.takes(one, failing, Math.max(until, failing.get(one) ?? 0)),
+    const colocated = nodes.filter((other) => other !== node && locate(other).machine === machine)
+    return this.applyAtomically([node, ...colocated], (candidate) =>
+      this.tryMarkDown(candidate, failing, Math.max(until, failing.get(candidate) ?? 0)),
     )
   }
 
-  private allOrNone<Part>(parts: readonly Part[], strikes: (part: Part) => boolean): boolean {
-    const kept = [this.stopped, this.paused, this.failing].map((down) => [down, [...down]] as const)
-    if (parts.every(strikes)) return true
-    for (const [down, before] of kept) {
+  private applyAtomically<Part>(parts: readonly Part[], apply: (part: Part) => boolean): boolean {
+    const saved = [this.stopped, this.paused, this.failing].map((down) => [down, [...down]] as const)
+    if (parts.every(apply)) return true
+    for (const [down, before] of saved) {
       down.clear()
       for (const [node, until] of before) down.set(node, until)
     }
     return false
   }
 
-  private endBefore(at: Micros): void {
+  private expireBefore(at: Micros): void {
     for (const down of [this.stopped, this.paused])
       for (const [node, until] of down) if (until < at) down.delete(node)
     this.cuts = this.cuts.filter(({ until }) => until >= at)
   }
 
-  private stops(node: string, until: Micros): boolean {
-    if (this.stopped.has(node) || !this.takes(node, this.stopped, until)) return false
+  private tryStop(node: string, until: Micros): boolean {
+    if (this.stopped.has(node) || !this.tryMarkDown(node, this.stopped, until)) return false
     this.paused.delete(node)
     return true
   }
 
-  private takes(node: string, down: Map<string, Micros>, until: Micros): boolean {
+  private tryMarkDown(node: string, down: Map<string, Micros>, until: Micros): boolean {
     const before = down.get(node)
     down.set(node, until)
-    if (this.isWithin()) return true
+    if (this.isWithinBudget()) return true
     if (before === undefined) down.delete(node)
     else down.set(node, before)
     return false
   }
 
-  private cutsWithin(pairs: readonly Pair[], until: Micros): boolean {
+  private tryCut(pairs: readonly Pair[], until: Micros): boolean {
     if (!this.budget.countPartitions) return true
     this.cuts.push({ pairs, until })
-    if (this.isWithin()) return true
+    if (this.isWithinBudget()) return true
     this.cuts.pop()
     return false
   }
 
-  private isWithin(): boolean {
+  private isWithinBudget(): boolean {
     const down = new Set([...this.stopped.keys(), ...this.paused.keys(), ...this.failing.keys()])
-    const lonely = this.cuts.length === 0 ? 0 : this.withoutMajority(down)
-    return down.size + lonely <= this.budget.atMost
+    const isolatedCount = this.cuts.length === 0 ? 0 : this.countWithoutMajority(down)
+    return down.size + isolatedCount <= this.budget.atMost
   }
 
-  /** How many running nodes see, both ways and with themselves, less than a majority run. */
-  private withoutMajority(down: ReadonlySet<string>): number {
+  /** Counts running nodes that lack two-way links to a running majority (including themselves). */
+  private countWithoutMajority(down: ReadonlySet<string>): number {
     const cut = new Set(this.cuts.flatMap(({ pairs }) => pairs.map(([from, to]) => `${from}>${to}`)))
     const running = this.nodes.filter((node) => !down.has(node))
-    const seenBy = (node: string) =>
+    const countReachable = (node: string) =>
       running.filter((peer) => !cut.has(`${node}>${peer}`) && !cut.has(`${peer}>${node}`)).length
-    return running.filter((node) => seenBy(node) * 2 <= this.nodes.length).length
+    return running.filter((node) => countReachable(node) * 2 <= this.nodes.length).length
   }
 }

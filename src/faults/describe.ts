@@ -5,18 +5,18 @@ import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import type { Delay } from './delay.ts'
 import type { Fault, TimedFault } from './fault.ts'
-import { namedPlace } from './outage.ts'
+import { getKindAndName } from './outage.ts'
 
 /**
- * A fault in plain words: `crash n1 for 300 ms`, `partition {n1 | n2 n3}`, `n2 → n3 clogged for 2 s`; `parseFault`
- * reads them back.
+ * Formats a fault as text that `parseFault` can read back: `crash n1 for 300 ms`,
+ * `partition {n1 | n2 n3}`, `n2 → n3 clogged for 2 s`.
  */
 export function describeFault(fault: Fault): string {
   switch (fault.type) {
     case 'crash':
     case 'pause':
     case 'wipe':
-      return `${fault.type} ${fault.node}${during(fault.lasts)}`
+      return `${fault.type} ${fault.node}${formatDuration(fault.lasts)}`
     case 'restart':
     case 'resume':
       return `${fault.type} ${fault.node}`
@@ -25,15 +25,15 @@ export function describeFault(fault: Fault): string {
     case 'remove':
       return `remove ${fault.node}${fault.keepsDisk ? ', but keep its disk' : ''}`
     case 'slow':
-      return `slow ${fault.node} down ${fault.factor} times${during(fault.lasts)}`
+      return `slow ${fault.node} down ${fault.factor} times${formatDuration(fault.lasts)}`
     case 'upgrade':
       return `upgrade ${fault.node} to ${fault.to}${fault.lasts !== undefined ? `, down for ${formatTime(fault.lasts)}` : ''}`
     case 'partition':
-      return `${describeCut(fault.cut)}${during(fault.lasts)}`
+      return `${describeCut(fault.cut)}${formatDuration(fault.lasts)}`
     case 'clog':
-      return `${names(fault.from)} → ${names(fault.to)} clogged${during(fault.lasts)}`
+      return `${formatNodes(fault.from)} → ${formatNodes(fault.to)} clogged${formatDuration(fault.lasts)}`
     case 'degrade':
-      return `${links(fault.from, fault.to)}: ${describeChange(fault.change)}${during(fault.lasts)}`
+      return `${formatLinks(fault.from, fault.to)}: ${describeChange(fault.change)}${formatDuration(fault.lasts)}`
     case 'delay':
       return describeDelay(fault)
     case 'heal':
@@ -42,28 +42,28 @@ export function describeFault(fault: Fault): string {
       return `set the clock of ${fault.node} ${formatTime(Math.abs(fault.by))} ${fault.by < 0 ? 'back' : 'forward'}`
     case 'clockDrift': {
       const size = `${Math.abs(fault.drift)} millionths too ${fault.drift < 0 ? 'slow' : 'fast'}`
-      return `clock of ${fault.node} runs ${fault.drift === 0 ? 'true' : size}${during(fault.lasts)}`
+      return `clock of ${fault.node} runs ${fault.drift === 0 ? 'true' : size}${formatDuration(fault.lasts)}`
     }
     case 'writeBack':
       return `write ${fault.file} of ${fault.node} back`
     case 'disk':
-      return `disk of ${fault.node}: ${fault.fault}${during(fault.lasts)}`
+      return `disk of ${fault.node}: ${fault.fault}${formatDuration(fault.lasts)}`
     case 'outage':
-      return `${fault.fault} ${namedPlace(fault.place).join(' ')}${during(fault.lasts)}`
+      return `${fault.fault} ${getKindAndName(fault.place).join(' ')}${formatDuration(fault.lasts)}`
     case 'replay': {
       const { from, to, back = 0 } = fault
-      return `replay the last message${back > 0 ? ` but ${back}` : ''}${between(from, to)}`
+      return `replay the last message${back > 0 ? ` but ${back}` : ''}${formatEndpoints(from, to)}`
     }
     case 'alter':
-      return `alter the next message${between(fault.from, fault.to)}: ${made(fault.change)}`
+      return `alter the next message${formatEndpoints(fault.from, fault.to)}: ${formatContent(fault.change)}`
     case 'forge':
-      return `forge a message${between(fault.from, fault.to)}: ${made(fault.message)}`
+      return `forge a message${formatEndpoints(fault.from, fault.to)}: ${formatContent(fault.message)}`
     default:
       return fault satisfies never
   }
 }
 
-/** A line of a script: `at 120 ms partition {n1 | n2 n3}`. */
+/** Formats a fault with its time: `at 120 ms partition {n1 | n2 n3}`. */
 export function describeTimedFault({ at, fault }: TimedFault): string {
   return `at ${formatTime(at)} ${describeFault(fault)}`
 }
@@ -76,7 +76,7 @@ function describeDelay({ message, from, to, where, count, duplicate, by, lasts }
     message,
     count === 1 ? 'message' : 'messages',
     where !== undefined && `chosen by ${typeof where === 'number' ? `faults[${where}]` : 'a predicate'}`,
-    `on ${links(from, to)} ${duplicate ? 'after' : 'by'} ${formatTime(by)}${during(lasts)}`,
+    `on ${formatLinks(from, to)} ${duplicate ? 'after' : 'by'} ${formatTime(by)}${formatDuration(lasts)}`,
   ]
   return words.filter(Boolean).join(' ')
 }
@@ -84,13 +84,13 @@ function describeDelay({ message, from, to, where, count, duplicate, by, lasts }
 function describeCut(cut: PartitionShape): string {
   switch (cut.shape) {
     case 'groups':
-      return `partition ${groups(cut.groups)}`
+      return `partition ${formatGroups(cut.groups)}`
     case 'oneWay':
-      return `cut ${names(cut.from)} → ${names(cut.to)}`
+      return `cut ${formatNodes(cut.from)} → ${formatNodes(cut.to)}`
     case 'bridge':
-      return `partition ${groups(cut.sides)} bridged by ${cut.bridge}`
+      return `partition ${formatGroups(cut.sides)} bridged by ${cut.bridge}`
     case 'ring':
-      return `partition into a ring ${names(cut.ring)}`
+      return `partition into a ring ${formatNodes(cut.ring)}`
     case 'isolate':
       return `isolate ${cut.node}`
     default:
@@ -101,8 +101,8 @@ function describeCut(cut: PartitionShape): string {
 function describeChange(change: Partial<LinkOptions>): string {
   const parts: string[] = []
   for (const name of ['loss', 'duplication', 'corruption'] as const) {
-    const parted = change[name]
-    if (parted !== undefined) parts.push(`${name} ${parted / 10_000} %`)
+    const probability = change[name]
+    if (probability !== undefined) parts.push(`${name} ${probability / 10_000} %`)
   }
   if (change.corruptionIs !== undefined) parts.push(`corruption is ${change.corruptionIs}`)
   if (change.latency !== undefined) parts.push(`latency ${describeLatency(change.latency)}`)
@@ -123,40 +123,42 @@ function describeLatency(latency: Latency): string {
     case 'logNormal':
       return `log-normal, median ${formatTime(latency.median)}, sigma ${latency.sigma}`
     case 'bimodal':
-      return `${inBrackets(latency.usual)}, and rarely (${latency.rarely / 10_000} %) ${describeLatency(latency.tail)}`
+      return `${describeNestedLatency(latency.usual)}, and rarely (${latency.rarely / 10_000} %) ${describeLatency(latency.tail)}`
     default:
       return latency satisfies never
   }
 }
 
-/** A mixture within a mixture would else be read as the other way round. */
-function inBrackets(latency: Latency): string {
-  const words = describeLatency(latency)
-  return latency.type === 'bimodal' ? `(${words})` : words
+/**
+ * Parenthesizes a nested bimodal distribution, which would otherwise parse with the wrong grouping.
+ */
+function describeNestedLatency(latency: Latency): string {
+  const text = describeLatency(latency)
+  return latency.type === 'bimodal' ? `(${text})` : text
 }
 
-function links(from: readonly string[] | undefined, to: readonly string[] | undefined): string {
+function formatLinks(from: readonly string[] | undefined, to: readonly string[] | undefined): string {
   if (from === undefined && to === undefined) return 'all links'
-  return `${from ? names(from) : 'all'} → ${to ? names(to) : 'all'}`
+  return `${from ? formatNodes(from) : 'all'} → ${to ? formatNodes(to) : 'all'}`
 }
 
-function between(from: string | undefined, to: string | undefined): string {
+function formatEndpoints(from: string | undefined, to: string | undefined): string {
   return from === undefined && to === undefined ? '' : ` ${from ?? 'all'} → ${to ?? 'all'}`
 }
 
-/** What a message has become, or by which number it was drawn. */
-function made(content: object | number): string {
+/** Formats explicit message content, or the seed that it is generated from. */
+function formatContent(content: object | number): string {
   return typeof content === 'number' ? `by chance ${content}` : formatValue(content)
 }
 
-function names(nodes: readonly string[]): string {
+function formatNodes(nodes: readonly string[]): string {
   return nodes.join(' ')
 }
 
-function groups(parts: readonly (readonly string[])[]): string {
-  return `{${parts.map(names).join(' | ')}}`
+function formatGroups(parts: readonly (readonly string[])[]): string {
+  return `{${parts.map(formatNodes).join(' | ')}}`
 }
 
-function during(lasts: Micros | undefined): string {
+function formatDuration(lasts: Micros | undefined): string {
   return lasts === undefined ? '' : ` for ${formatTime(lasts)}`
 }

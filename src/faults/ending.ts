@@ -1,39 +1,42 @@
 import type { Micros } from '../kernel/time.ts'
 import type { Fault, TimedFault } from './fault.ts'
 
-/** What each fault ends that is itself an end of others. */
-const ended: Readonly<Partial<Record<Fault['type'], readonly Fault['type'][]>>> = {
+/** For each recovery action, the fault types that it ends. */
+const faultsEndedBy: Readonly<Partial<Record<Fault['type'], readonly Fault['type'][]>>> = {
   restart: ['crash', 'wipe', 'disk'],
   resume: ['pause'],
   heal: ['partition', 'clog', 'degrade', 'delay'],
 }
 
-/** Whether a fault does nothing but end others: left out, they would last for ever. */
-export function isEnding({ type }: Fault): boolean {
-  return ended[type] !== undefined
+/** Whether a fault is a recovery action, which only ends other faults. */
+export function isRecovery({ type }: Fault): boolean {
+  return faultsEndedBy[type] !== undefined
 }
 
-/** When a fault ends by itself, µs. */
-export function endOf({ at, fault }: TimedFault): Micros {
+/** Returns the time in µs at which a fault expires, or infinity if it has no duration. */
+export function getEndTime({ at, fault }: TimedFault): Micros {
   return 'lasts' in fault && fault.lasts !== undefined ? at + fault.lasts : Number.POSITIVE_INFINITY
 }
 
-/** Whether some fault goes on after the time at which another one ended it before. */
-export function outlastsItsEnd(before: readonly TimedFault[], now: readonly TimedFault[]): boolean {
+/**
+ * Whether some fault in `after` continues past the time at which a recovery action ended it in
+ * `before`.
+ */
+export function extendsAnyFault(before: readonly TimedFault[], after: readonly TimedFault[]): boolean {
   return before.some(
     ({ at: end, fault }) =>
-      isEnding(fault) &&
-      now.some(
-        (struck) =>
-          ends(fault, struck.fault) &&
-          struck.at <= end &&
-          endOf(struck) > end &&
-          !now.some(({ at, fault }) => ends(fault, struck.fault) && struck.at <= at && at <= end),
+      isRecovery(fault) &&
+      after.some(
+        (active) =>
+          recoversFrom(fault, active.fault) &&
+          active.at <= end &&
+          getEndTime(active) > end &&
+          !after.some(({ at, fault }) => recoversFrom(fault, active.fault) && active.at <= at && at <= end),
       ),
   )
 }
 
-function ends(ending: Fault, fault: Fault): boolean {
-  const isOfItsKind = ended[ending.type]?.includes(fault.type) ?? false
-  return isOfItsKind && (!('node' in ending) || ('node' in fault && fault.node === ending.node))
+function recoversFrom(recovery: Fault, fault: Fault): boolean {
+  const matchesType = faultsEndedBy[recovery.type]?.includes(fault.type) ?? false
+  return matchesType && (!('node' in recovery) || ('node' in fault && fault.node === recovery.node))
 }

@@ -6,8 +6,8 @@ import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Delay } from './delay.ts'
 
 /**
- * Something that goes wrong, as plain data. A fault with `lasts` (µs) ends by itself; without it, it lasts until the
- * fault that ends it, or until the scenario heals.
+ * A fault, as plain data. With `lasts` (µs) it ends automatically. Otherwise it lasts until a
+ * recovery action (`restart`, `resume`, `heal`) or the scenario's `healAt`.
  */
 export type Fault<Id extends string = string> =
   | { readonly type: 'crash'; readonly node: Id; readonly lasts?: Micros }
@@ -28,7 +28,7 @@ export type Fault<Id extends string = string> =
     }
   | {
       readonly type: 'degrade'
-      /** All nodes when left out. */
+      /** @defaultValue every node */
       readonly from?: readonly Id[]
       readonly to?: readonly Id[]
       readonly change: Partial<LinkOptions>
@@ -44,16 +44,20 @@ export type Fault<Id extends string = string> =
   | Intrusion<Id>
 
 /**
- * What somebody in the network does who hears every message between two machines, and knows no keys (Dolev & Yao, "On the
- * security of public key protocols", 1983). Without `from` and `to` it is done to anybody's messages; what a number says
- * is drawn from it, out of what was heard.
+ * An action of a man-in-the-middle attacker who sees every message between machines but knows no
+ * keys (Dolev & Yao, "On the security of public key protocols", 1983). Without `from` and `to`, it
+ * applies to any link. A number in `change` or `message` is a seed from which the content is
+ * generated out of observed messages.
  */
 export type Intrusion<Id extends string = string> =
   | {
       readonly type: 'replay'
       readonly from?: Id
       readonly to?: Id
-      /** Which of the messages: the last, unless told, or the last but so many. */
+      /**
+       * How many messages before the most recent one.
+       * @defaultValue 0
+       */
       readonly back?: number
     }
   | {
@@ -73,16 +77,16 @@ export function isIntrusion(fault: Fault): fault is Intrusion {
   return fault.type === 'replay' || fault.type === 'alter' || fault.type === 'forge'
 }
 
-/** Whose messages somebody in the network is after. */
-export interface Ends<Id extends string> {
+/** The sender and receiver whose messages an attacker targets. */
+export interface Endpoints<Id extends string> {
   readonly from?: Id
   readonly to?: Id
 }
 
-/** A place by its name, with all nodes that stand there. */
+/** A failure domain: a named machine, rack or site. */
 export type Place = { readonly machine: string } | { readonly rack: string } | { readonly site: string }
 
-/** Something befalls all nodes of a place at one instant. */
+/** A fault that affects all nodes of a machine, rack or site at once. */
 export interface Outage {
   readonly type: 'outage'
   readonly fault: 'crash' | 'wipe' | 'pause' | 'isolate'
@@ -90,40 +94,58 @@ export interface Outage {
   readonly lasts?: Micros
 }
 
-/** What tells faults apart. */
+/** The `type` tag of a fault. */
 export type FaultType = Fault['type']
 
-interface Lasting {
-  /** After how long it ends by itself, µs. */
+interface DurationOptions {
+  /**
+   * Duration in µs.
+   * @defaultValue until the fault is explicitly ended or the scenario heals
+   */
   readonly lasts?: Micros
 }
 
 const lasts = is.time(undefined, 0)
-const checkLasting = is.options<Lasting>({ lasts }, [], { for: 'lasts', duration: 'lasts', lastFor: 'lasts' })
+const checkDurationOptions = is.options<DurationOptions>({ lasts }, [], {
+  for: 'lasts',
+  duration: 'lasts',
+  lastFor: 'lasts',
+})
 const checkDegradation = is.options({ lasts, from: is.names(), to: is.names() })
-const endsShape = { from: is.name(), to: is.name() }
+const endpointsShape = { from: is.name(), to: is.name() }
 
-/** Strikes a node, or all nodes of a place: `crash('n1')`, `crash({ rack: 'r1' })`. */
+/**
+ * A fault constructor that accepts a node or a failure domain: `crash('n1')`,
+ * `crash({ rack: 'r1' })`.
+ */
 export interface Blow {
-  (place: Place, options?: Lasting): Fault<never>
-  <Id extends string>(node: Id, options?: Lasting): Fault<Id>
+  (place: Place, options?: DurationOptions): Fault<never>
+  <Id extends string>(node: Id, options?: DurationOptions): Fault<Id>
 }
 
-const blow = (type: 'crash' | 'wipe' | 'pause'): Blow =>
-  ((target: string | Place, options: Lasting = {}): Fault => {
-    checkLasting(options, `${type}()`)
+const createFaultFactory = (type: 'crash' | 'wipe' | 'pause'): Blow =>
+  ((target: string | Place, options: DurationOptions = {}): Fault => {
+    checkDurationOptions(options, `${type}()`)
     return typeof target === 'object'
       ? { type: 'outage', fault: type, place: target, ...options }
       : { type, node: target, ...options }
   }) as Blow
 
-/** The node stops at once: volatile state and timers are gone. With `lasts` it restarts after that. */
-export const crash: Blow = blow('crash')
-/** A crashed node boots again, over what its disk kept. */
+/**
+ * Crashes a node, which loses its volatile state and timers. With `lasts`, it restarts after that
+ * time.
+ * @example
+ * faults: [at(ms(120), crash('n1', { lasts: ms(300) }))]
+ */
+export const crash: Blow = createFaultFactory('crash')
+/** Restarts a crashed node with the contents of its disk. */
 export const restart = <Id extends string>(node: Id): Fault<Id> => ({ type: 'restart', node })
-/** A node comes that the scenario declares with `later`, or one that was removed comes again. */
+/** Starts a node that was declared with `later`, or that was removed earlier. */
 export const addNode = <Id extends string>(node: Id): Fault<Id> => ({ type: 'add', node })
-/** The node is taken away for good, and its disk with it unless that is kept: neither `restart` nor healing brings it back. */
+/**
+ * Removes a node, and erases its disk unless `keepsDisk` is set. Neither `restart` nor healing
+ * brings it back.
+ */
 export const removeNode = <Id extends string>(
   node: Id,
   options: { readonly keepsDisk?: boolean } = {},
@@ -132,163 +154,214 @@ export const removeNode = <Id extends string>(
   node,
   ...is.options<typeof options>({ keepsDisk: is.boolean() })(options, 'removeNode()'),
 })
-/** The node stands still, as in a long garbage collection; then what came meanwhile happens at once, in order. */
-export const pause: Blow = blow('pause')
+/**
+ * Suspends a node, as a long garbage collection would. On resuming, it handles the queued events in
+ * order.
+ */
+export const pause: Blow = createFaultFactory('pause')
 /** Ends a pause. */
 export const resume = <Id extends string>(node: Id): Fault<Id> => ({ type: 'resume', node })
-/** The node takes `factor` times as long for its work, and to handle anything (of the scenario's `handling`, or else of 100 µs). */
-export const slow = <Id extends string>(node: Id, factor: number, options: Lasting = {}): Fault<Id> => ({
+/**
+ * Multiplies a node's work time and event processing time (the scenario's `handling`, or else 100
+ * µs) by `factor`.
+ */
+export const slow = <Id extends string>(
+  node: Id,
+  factor: number,
+  options: DurationOptions = {},
+): Fault<Id> => ({
   type: 'slow',
   node,
   factor,
-  ...checkLasting(options, 'slow()'),
+  ...checkDurationOptions(options, 'slow()'),
 })
-/** The node stops and its disk is lost. With `lasts` it comes back empty after that. */
-export const wipe: Blow = blow('wipe')
-/** The node restarts, after `lasts` (at once unless told), as the version `to` of the scenario's `versions`. */
-export const upgrade = <Id extends string>(node: Id, to: string, options: Lasting = {}): Fault<Id> => ({
+/** Crashes a node and erases its disk. With `lasts`, it restarts empty after that time. */
+export const wipe: Blow = createFaultFactory('wipe')
+/**
+ * Restarts a node as version `to` of the scenario's `versions`, after `lasts` µs of downtime (0 by
+ * default).
+ */
+export const upgrade = <Id extends string>(
+  node: Id,
+  to: string,
+  options: DurationOptions = {},
+): Fault<Id> => ({
   type: 'upgrade',
   node,
   to,
-  ...checkLasting(options, 'upgrade()'),
+  ...checkDurationOptions(options, 'upgrade()'),
 })
-/** Cuts the groups from each other, both ways; nodes in no group see everyone. */
+/**
+ * Cuts all links between the groups, in both directions. Nodes in no group are unaffected.
+ * @example
+ * faults: [at(seconds(1), partition([['n1'], ['n2', 'n3']], { lasts: seconds(2) }))]
+ */
 export const partition = <const Id extends string>(
   groups: readonly (readonly Id[])[],
-  options: Lasting = {},
+  options: DurationOptions = {},
 ): Fault<Id> => ({
   type: 'partition',
   cut: { shape: 'groups', groups },
-  ...checkLasting(options, 'partition()'),
+  ...checkDurationOptions(options, 'partition()'),
 })
-/** What `from` sends does not reach `to`; the way back is open. */
+/** Drops messages from `from` to `to`, but not in the other direction. */
 export const partitionOneWay = <const Id extends string>(
   from: readonly Id[],
   to: readonly Id[],
-  options: Lasting = {},
+  options: DurationOptions = {},
 ): Fault<Id> => ({
   type: 'partition',
   cut: { shape: 'oneWay', from, to },
-  ...checkLasting(options, 'partitionOneWay()'),
+  ...checkDurationOptions(options, 'partitionOneWay()'),
 })
-/** Cuts the sides from each other; the bridge sees both. */
+/** Cuts the sides from each other, while the bridge node stays connected to all. */
 export const partitionBridge = <const Id extends string>(
   bridge: Id,
   sides: readonly (readonly Id[])[],
-  options: Lasting = {},
+  options: DurationOptions = {},
 ): Fault<Id> => ({
   type: 'partition',
   cut: { shape: 'bridge', bridge, sides },
-  ...checkLasting(options, 'partitionBridge()'),
+  ...checkDurationOptions(options, 'partitionBridge()'),
 })
-/** Each node sees a majority, and no two the same one. */
+/** Partitions the nodes into overlapping majorities: each node reaches a different majority. */
 export const partitionRing = <const Id extends string>(
   ring: readonly Id[],
-  options: Lasting = {},
+  options: DurationOptions = {},
 ): Fault<Id> => ({
   type: 'partition',
   cut: { shape: 'ring', ring },
-  ...checkLasting(options, 'partitionRing()'),
+  ...checkDurationOptions(options, 'partitionRing()'),
 })
-/** Cuts one node, or the nodes of one place, from all others. */
-export const isolate: Blow = ((struck: string | Place, options: Lasting = {}): Fault =>
-  typeof struck === 'object'
-    ? { type: 'outage', fault: 'isolate', place: struck, ...checkLasting(options, 'isolate()') }
+/** Cuts a node, or a failure domain, from all other nodes. */
+export const isolate: Blow = ((target: string | Place, options: DurationOptions = {}): Fault =>
+  typeof target === 'object'
+    ? { type: 'outage', fault: 'isolate', place: target, ...checkDurationOptions(options, 'isolate()') }
     : {
         type: 'partition',
-        cut: { shape: 'isolate', node: struck },
-        ...checkLasting(options, 'isolate()'),
+        cut: { shape: 'isolate', node: target },
+        ...checkDurationOptions(options, 'isolate()'),
       }) as Blow
-/** Messages on these links are held, and arrive when the clog ends. */
+/** Holds messages on these links, and delivers them when the clog ends. */
 export const clog = <const Id extends string>(
   from: readonly Id[],
   to: readonly Id[],
-  options: Lasting = {},
-): Fault<Id> => ({ type: 'clog', from, to, ...checkLasting(options, 'clog()') })
+  options: DurationOptions = {},
+): Fault<Id> => ({ type: 'clog', from, to, ...checkDurationOptions(options, 'clog()') })
 /** Changes how links behave: `degrade({ loss: percent(30) }, { from: ['n1'] })`. */
-export function degrade(change: Partial<LinkOptions>, options?: Lasting): Fault<never>
+export function degrade(change: Partial<LinkOptions>, options?: DurationOptions): Fault<never>
 export function degrade<const Id extends string>(
   change: Partial<LinkOptions>,
-  options: Lasting & { from?: readonly Id[]; to?: readonly Id[] },
+  options: DurationOptions & { from?: readonly Id[]; to?: readonly Id[] },
 ): Fault<Id>
 export function degrade(
   change: Partial<LinkOptions>,
-  options: Lasting & { from?: readonly string[]; to?: readonly string[] } = {},
+  options: DurationOptions & { from?: readonly string[]; to?: readonly string[] } = {},
 ): Fault {
   checkDegradation(options, 'degrade()')
   return { type: 'degrade', change, ...options }
 }
 /** Ends every partition, clog, degradation and delay. */
 export const heal = (): Fault<never> => ({ type: 'heal' })
-/** The node's clock is set forward, or back when negative, by so many µs. */
+/** Moves a node's wall clock by `by` µs; backwards if negative. */
 export const clockJump = <Id extends string>(node: Id, by: Micros): Fault<Id> => ({
   type: 'clockJump',
   node,
   by,
 })
-/** The node's clock runs `drift` millionths too fast, or too slow when negative. */
-export const clockDrift = <Id extends string>(node: Id, drift: number, options: Lasting = {}): Fault<Id> => ({
+/** Makes a node's clock run fast by `drift` parts per million; slow if negative. */
+export const clockDrift = <Id extends string>(
+  node: Id,
+  drift: number,
+  options: DurationOptions = {},
+): Fault<Id> => ({
   type: 'clockDrift',
   node,
   drift,
-  ...checkLasting(options, 'clockDrift()'),
+  ...checkDurationOptions(options, 'clockDrift()'),
 })
-/** Something is wrong with the node's disk. */
+/** Injects a fault into a node's disk. */
 export const diskFault = <Id extends string>(
   node: Id,
   fault: DiskFaultKind,
-  options: Lasting = {},
-): Fault<Id> => ({ type: 'disk', node, fault, ...checkLasting(options, 'diskFault()') })
+  options: DurationOptions = {},
+): Fault<Id> => ({ type: 'disk', node, fault, ...checkDurationOptions(options, 'diskFault()') })
 
-/** What the node has written to a file reaches its disk, though no fsync has asked for it: of several files, only that one. */
+/**
+ * Flushes one file to disk without an fsync, as the operating system may. Other files stay
+ * unsynced.
+ */
 export const writeBack = <Id extends string>(node: Id, file: string): Fault<Id> => ({
   type: 'writeBack',
   node,
   file,
 })
 
-/** The last message that was sent arrives once more: `replayMessage({ from: 'alice', to: 'bank' })`; with `back: 2`, the last but two. */
+/**
+ * Delivers the most recent message again: `replayMessage({ from: 'alice', to: 'bank'
+ * })`. With `back: 2`, replays the third most recent.
+ */
 export const replayMessage = <const Id extends string>(
-  options: Ends<Id> & { readonly back?: number } = {},
+  options: Endpoints<Id> & { readonly back?: number } = {},
 ): Fault<Id> => ({
   type: 'replay',
-  ...is.options<typeof options>({ ...endsShape, back: is.integer(undefined, 0) })(options, 'replayMessage()'),
+  ...is.options<typeof options>({ ...endpointsShape, back: is.integer(undefined, 0) })(
+    options,
+    'replayMessage()',
+  ),
 })
-/** The next message that is sent arrives with other fields: `alterMessage({ amount: 1000 }, { from: 'alice' })`. */
+/**
+ * Overwrites fields of the next message sent: `alterMessage({ amount: 1000 }, { from: 'alice' })`.
+ */
 export const alterMessage = <const Id extends string>(
   change: Readonly<Record<string, unknown>>,
-  ends: Ends<Id> = {},
-): Fault<Id> => ({ type: 'alter', ...is.options<Ends<Id>>(endsShape)(ends, 'alterMessage()'), change })
-/** A message arrives that nobody has sent: `forgeMessage({ type: 'transfer', amount: 1000 }, { from: 'alice', to: 'bank' })`. */
+  endpoints: Endpoints<Id> = {},
+): Fault<Id> => ({
+  type: 'alter',
+  ...is.options<Endpoints<Id>>(endpointsShape)(endpoints, 'alterMessage()'),
+  change,
+})
+/**
+ * Delivers a forged message: `forgeMessage({ type: 'transfer', amount: 1000 }, { from: 'alice', to:
+ * 'bank' })`.
+ */
 export const forgeMessage = <const Id extends string>(
   message: { readonly type: string; readonly [field: string]: unknown },
-  ends: Required<Ends<Id>>,
+  endpoints: Required<Endpoints<Id>>,
 ): Fault<Id> => ({
   type: 'forge',
-  ...is.options<Ends<Id>>(endsShape, ['from', 'to'])(ends, 'forgeMessage()'),
+  ...is.options<Endpoints<Id>>(endpointsShape, ['from', 'to'])(endpoints, 'forgeMessage()'),
   message,
 })
 
-/** A fault and when it strikes, µs of true time. */
+/** A fault and its injection time, in µs of simulation time. */
 export interface TimedFault<Id extends string = string> {
   readonly at: Micros
   readonly fault: Fault<Id>
 }
 
-/** `at(ms(120), crash('n1'))`. */
+/**
+ * Schedules a fault at a time in µs.
+ * @example
+ * faults: [at(ms(120), crash('n1')), at(ms(500), restart('n1'))]
+ */
 export const at = <Id extends string>(time: Micros, fault: Fault<Id>): TimedFault<Id> => ({ at: time, fault })
 
-/** The states of all nodes by name, as a condition sees them. */
+/** The states of all nodes, by node id. */
 export type States = Readonly<Record<string, unknown>>
 
 /**
- * A fault that strikes when the states first meet a condition, once a run:
- * `{ when: ({ alice, bob }) => isUncertain(alice) && isUncertain(bob), fault: crash('coordinator') }`.
+ * A fault that is injected once per run, when the node states first satisfy a condition.
+ * @example
+ * { when: ({ alice, bob }) => isUncertain(alice) && isUncertain(bob), fault: crash('coordinator') }
  */
 export interface ConditionalFault<Id extends string = string, Nodes = States> {
   /** Whether the condition is met. */
   readonly when: (states: Nodes) => boolean
   readonly fault: Fault<Id>
-  /** How long after the condition is met, µs; 0 unless told. */
+  /**
+   * Delay between the condition and the fault, in µs.
+   * @defaultValue 0
+   */
   readonly delay?: Micros
 }

@@ -3,44 +3,55 @@ import type { Micros } from '../kernel/time.ts'
 import type { Location } from '../network/topology.ts'
 import type { TimedFault } from './fault.ts'
 
-/** What a generator of faults may go by. */
+/** The context that a fault generator receives: the nodes and the time window. */
 export interface FaultOutlook {
-  /** The nodes of the system under test, clients left out. */
+  /** The nodes of the system under test, excluding clients. */
   readonly nodes: readonly string[]
-  /** Faults strike and end before this time, µs: the end of the run, or where the scenario heals. */
+  /** Faults must start and end before this time in µs: `healAt`, or else the end of the run. */
   readonly until: Micros
-  /** Those of them that are not there as the run begins. */
+  /** The nodes that are absent at the start of the run. */
   readonly later?: readonly string[]
-  /** Where a node stands. */
+  /** Returns a node's machine, rack and site. */
   readonly locate?: (node: string) => Location
 }
 
-/** Draws a schedule of faults, in order of time, from a stream of its own. */
+/** Generates a random fault schedule, sorted by time, from its own random stream. */
 export interface FaultGenerator {
   readonly name: string
-  /** The kinds of fault it may draw, as reports name them: for the report of what never fired. */
+  /**
+   * The labels of the fault kinds it can generate. Reports use them to list kinds that were never
+   * injected.
+   */
   readonly kinds: readonly string[]
-  /** Those of its kinds that it can draw for such a system: no node alone is partitioned. All of them when left out. */
-  readonly possible?: (outlook: FaultOutlook) => readonly string[]
-  /** @throws UsageError when an option names a node that the outlook does not have. */
-  readonly generate: (random: Random, outlook: FaultOutlook) => TimedFault[]
-  /** Of faults of its kinds, in order of time, those that its budget admits; all of them when it has no budget. */
-  readonly within?: (schedule: readonly TimedFault[], outlook: FaultOutlook) => TimedFault[]
+  /**
+   * The subset of `kinds` that is feasible for this cluster; a single node cannot be partitioned,
+   * for example.
+   * @defaultValue all of `kinds`
+   */
+  readonly possible?: (context: FaultOutlook) => readonly string[]
+  /** @throws UsageError if an option names an unknown node. */
+  readonly generate: (random: Random, context: FaultOutlook) => TimedFault[]
+  /**
+   * Filters a time-ordered schedule of its kinds down to its budget. Absent if it has no budget.
+   */
+  readonly within?: (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[]
 }
 
-/** The kinds of fault that a generator can draw for such a system. */
-export function possibleOf({ kinds, possible }: FaultGenerator, outlook: FaultOutlook): readonly string[] {
-  return possible === undefined ? kinds : possible(outlook)
+export function listPossibleKinds(
+  { kinds, possible }: FaultGenerator,
+  context: FaultOutlook,
+): readonly string[] {
+  return possible === undefined ? kinds : possible(context)
 }
 
-/** From `min` to `max`, both included, µs. */
+/** An inclusive range in µs. */
 export type Span = readonly [min: Micros, max: Micros]
 
 /**
- * A whole number from `min` (1 or more) to `max`, each doubling as likely: what breaks at one scale of time, and
- * nobody knows at which, is met at all of them.
+ * Draws an integer from `min` (at least 1) to `max`, with each doubling equally likely, so that
+ * every time scale gets tested.
  */
-export function scaled(random: Random, min: number, max: number): number {
+export function drawLogUniform(random: Random, min: number, max: number): number {
   let doublings = 0
   for (let low = min; low * 2 <= max; low *= 2) doublings++
   let low = min
@@ -48,12 +59,15 @@ export function scaled(random: Random, min: number, max: number): number {
   return random.int(low, Math.min(max, low * 2 - 1))
 }
 
-/** A stream for one part of a generator, so that a draw more in one part shifts nothing in the others. */
+/**
+ * Derives an independent stream, so that extra draws in one part of a generator do not shift the
+ * others.
+ */
 export function substream(random: Random, part: string): Random {
   return new Random(`${random.bits()}/${random.bits()}/${part}`)
 }
 
-/** By time; those of one time stay in the order given (sorting is stable). */
-export function inOrder(schedule: readonly TimedFault[]): TimedFault[] {
+/** Returns a copy sorted by time. The sort is stable. */
+export function sortByTime(schedule: readonly TimedFault[]): TimedFault[] {
   return [...schedule].sort((a, b) => a.at - b.at)
 }

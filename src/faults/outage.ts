@@ -1,31 +1,33 @@
 import type { Location } from '../network/topology.ts'
 import { crash, type Fault, type Outage, type Place, partition, pause, wipe } from './fault.ts'
 
-/** Tells where a node stands. */
+/** Returns a node's machine, rack and site. */
 export type Locate = (node: string) => Location
 
-/** What can be struck as a whole. */
-export type PlaceKind = keyof Location
+/** A kind of failure domain. */
+export type LocationKind = keyof Location
 
-/** Where nodes stand of which nothing is said. */
-export const standsAlone: Locate = (node) => ({ machine: node, rack: null, site: null })
+/** By default, each node has its own machine, and no rack or site. */
+export const defaultLocation: Locate = (node) => ({ machine: node, rack: null, site: null })
 
-/** What kind of place it is, and its name. */
-export function namedPlace(place: Place): readonly [kind: PlaceKind, name: string] {
-  return Object.entries(place)[0] as [PlaceKind, string]
+export function getKindAndName(place: Place): readonly [kind: LocationKind, name: string] {
+  return Object.entries(place)[0] as [LocationKind, string]
 }
 
-/** Those of the nodes that stand in a place. */
-export function nodesAt(place: Place, nodes: readonly string[], locate: Locate): string[] {
-  const [kind, name] = namedPlace(place)
+export function listNodesAt(place: Place, nodes: readonly string[], locate: Locate): string[] {
+  const [kind, name] = getKindAndName(place)
   return nodes.filter((node) => locate(node)[kind] === name)
 }
 
-/** What an outage does to single nodes; nothing where nobody stands. */
-export function partsOf({ fault, place, lasts }: Outage, nodes: readonly string[], locate: Locate): Fault[] {
-  const struck = nodesAt(place, nodes, locate)
+/** Expands an outage into node-level faults; empty if the location has no nodes. */
+export function expandOutage(
+  { fault, place, lasts }: Outage,
+  nodes: readonly string[],
+  locate: Locate,
+): Fault[] {
+  const affected = listNodesAt(place, nodes, locate)
   const options = lasts === undefined ? {} : { lasts }
-  if (fault !== 'isolate') return struck.map((node) => ({ crash, wipe, pause })[fault](node, options))
-  const others = nodes.filter((node) => !struck.includes(node))
-  return struck.length === 0 || others.length === 0 ? [] : [partition([struck, others], options)]
+  if (fault !== 'isolate') return affected.map((node) => ({ crash, wipe, pause })[fault](node, options))
+  const others = nodes.filter((node) => !affected.includes(node))
+  return affected.length === 0 || others.length === 0 ? [] : [partition([affected, others], options)]
 }

@@ -6,122 +6,139 @@ import type { DiskFaultKind } from '../storage/disk.ts'
 import type { Fault, TimedFault } from './fault.ts'
 import { parseLinkChange } from './parse-link-change.ts'
 
-type Words = Readonly<Record<string, string | undefined>>
+type MatchGroups = Readonly<Record<string, string | undefined>>
 
-/** A way to put one type of fault: an example, the pattern of its words, and what they mean. */
-interface Sentence {
+/**
+ * The syntax of one fault type: an example, a pattern, and a function that builds the fault from a
+ * match.
+ */
+interface GrammarRule {
   readonly example: string
   readonly pattern: RegExp
-  readonly fault: (words: Words) => Fault
+  readonly fault: (captures: MatchGroups) => Fault
 }
 
 const time = String.raw`\d+(?:\.\d+)?\s*(?:us|µs|ms|s|min|m|h)`
 const number = String.raw`\d+(?:\.\d+)?(?:e[+-]?\d+)?`
 const arrow = '(?:→|->)'
-const during = `(?: for (?<lasts>${time}))?`
+const optionalDuration = `(?: for (?<lasts>${time}))?`
 
-const ends = `(?: (?<from>\\S+) ${arrow} (?<to>\\S+))?`
+const optionalEndpoints = `(?: (?<from>\\S+) ${arrow} (?<to>\\S+))?`
 const content = '(?:by chance (?<chance>\\d+)|(?<json>\\{[^]*\\}))'
 
-/** What `describeFault` says, sentence for sentence. */
-const sentences: readonly Sentence[] = [
-  sentence(
+/** One rule for each form that `describeFault` produces. */
+const grammar: readonly GrammarRule[] = [
+  rule(
     'delay the next 2 vote messages on n1 → n2 by 1 s',
-    `(?<verb>delay|repeat)(?: the next (?<count>\\d+))?(?: (?<message>.+))? messages?(?: chosen by faults\\[(?<where>\\d+)\\])?(?: on (?:all links|(?<from>.+) ${arrow} (?<to>.+)))? (?:by|after) (?<by>${time})${during}`,
+    `(?<verb>delay|repeat)(?: the next (?<count>\\d+))?(?: (?<message>.+))? messages?(?: chosen by faults\\[(?<where>\\d+)\\])?(?: on (?:all links|(?<from>.+) ${arrow} (?<to>.+)))? (?:by|after) (?<by>${time})${optionalDuration}`,
     ({ verb, count, message, where, from = 'all', to = 'all', by }) => ({
       type: 'delay',
       ...(message !== undefined && { message }),
-      ...(from !== 'all' && { from: names(from) }),
-      ...(to !== 'all' && { to: names(to) }),
+      ...(from !== 'all' && { from: parseNodes(from) }),
+      ...(to !== 'all' && { to: parseNodes(to) }),
       ...(where !== undefined && { where: Number(where) }),
       ...(count !== undefined && { count: Number(count) }),
       ...(verb === 'repeat' && { duplicate: true }),
       by: parseTime(by!),
     }),
   ),
-  sentence(
+  rule(
     'replay the last message but 2 n1 → n2',
-    `replay the last message(?: but (?<back>\\d+))?${ends}`,
-    ({ back, ...ends }) => ({
+    `replay the last message(?: but (?<back>\\d+))?${optionalEndpoints}`,
+    ({ back, ...endpoints }) => ({
       type: 'replay',
-      ...endsOf(ends),
+      ...parseEndpoints(endpoints),
       ...(back !== undefined && { back: Number(back) }),
     }),
   ),
-  sentence(
+  rule(
     'alter the next message n1 → n2: {"amount":1000}',
-    `alter the next message${ends}: ${content}`,
-    (words) => ({ type: 'alter', ...endsOf(words), change: contentOf(words) as Record<string, unknown> }),
+    `alter the next message${optionalEndpoints}: ${content}`,
+    (captures) => ({
+      type: 'alter',
+      ...parseEndpoints(captures),
+      change: parseContent(captures) as Record<string, unknown>,
+    }),
   ),
-  sentence('forge a message n1 → n2: {"type":"transfer"}', `forge a message${ends}: ${content}`, (words) => ({
-    type: 'forge',
-    ...endsOf(words),
-    message: contentOf(words) as { type: string },
-  })),
-  sentence('crash n1 for 300 ms', `(?<type>crash|pause|wipe) (?<node>\\S+)${during}`, ({ type, node }) => ({
-    type: type as 'crash' | 'pause' | 'wipe',
-    node: node!,
-  })),
-  sentence(
+  rule(
+    'forge a message n1 → n2: {"type":"transfer"}',
+    `forge a message${optionalEndpoints}: ${content}`,
+    (captures) => ({
+      type: 'forge',
+      ...parseEndpoints(captures),
+      message: parseContent(captures) as { type: string },
+    }),
+  ),
+  rule(
+    'crash n1 for 300 ms',
+    `(?<type>crash|pause|wipe) (?<node>\\S+)${optionalDuration}`,
+    ({ type, node }) => ({
+      type: type as 'crash' | 'pause' | 'wipe',
+      node: node!,
+    }),
+  ),
+  rule(
     'crash rack r1 for 300 ms',
-    `(?<fault>crash|pause|wipe|isolate) (?<kind>machine|rack|site) (?<name>\\S+)${during}`,
+    `(?<fault>crash|pause|wipe|isolate) (?<kind>machine|rack|site) (?<name>\\S+)${optionalDuration}`,
     ({ fault, kind, name }) =>
       ({ type: 'outage', fault, place: { [kind!]: name } }) as Extract<Fault, { type: 'outage' }>,
   ),
-  sentence('restart n1', '(?<type>restart|resume) (?<node>\\S+)', ({ type, node }) => ({
+  rule('restart n1', '(?<type>restart|resume) (?<node>\\S+)', ({ type, node }) => ({
     type: type as 'restart' | 'resume',
     node: node!,
   })),
-  sentence('add n4', 'add (?<node>\\S+)', ({ node }) => ({ type: 'add', node: node! })),
-  sentence(
+  rule('add n4', 'add (?<node>\\S+)', ({ node }) => ({ type: 'add', node: node! })),
+  rule(
     'remove n4, but keep its disk',
     'remove (?<node>\\S+?)(?<kept>, but keep its disk)?',
     ({ node, kept }) => ({ type: 'remove', node: node!, ...(kept !== undefined && { keepsDisk: true }) }),
   ),
-  sentence(
+  rule(
     'slow n1 down 10 times',
-    `slow (?<node>\\S+) down (?<factor>${number}) times${during}`,
+    `slow (?<node>\\S+) down (?<factor>${number}) times${optionalDuration}`,
     ({ node, factor }) => ({ type: 'slow', node: node!, factor: Number(factor) }),
   ),
-  sentence(
+  rule(
     'upgrade n1 to v2, down for 20 ms',
     `upgrade (?<node>\\S+) to (?<to>.+?)(?:, down for (?<lasts>${time}))?`,
     ({ node, to }) => ({ type: 'upgrade', node: node!, to: to! }),
   ),
-  sentence('partition into a ring n1 n2 n3 n4', `partition into a ring (?<ring>.+?)${during}`, ({ ring }) =>
-    partition({ shape: 'ring', ring: names(ring) }),
+  rule(
+    'partition into a ring n1 n2 n3 n4',
+    `partition into a ring (?<ring>.+?)${optionalDuration}`,
+    ({ ring }) => partition({ shape: 'ring', ring: parseNodes(ring) }),
   ),
-  sentence(
+  rule(
     'partition {n1 n2 | n4} bridged by n3',
-    `partition \\{(?<sides>.*)\\} bridged by (?<bridge>\\S+)${during}`,
-    ({ sides, bridge }) => partition({ shape: 'bridge', bridge: bridge!, sides: groups(sides) }),
+    `partition \\{(?<sides>.*)\\} bridged by (?<bridge>\\S+)${optionalDuration}`,
+    ({ sides, bridge }) => partition({ shape: 'bridge', bridge: bridge!, sides: parseGroups(sides) }),
   ),
-  sentence('partition {n1 | n2 n3}', `partition \\{(?<parts>.*)\\}${during}`, ({ parts }) =>
-    partition({ shape: 'groups', groups: groups(parts) }),
+  rule('partition {n1 | n2 n3}', `partition \\{(?<parts>.*)\\}${optionalDuration}`, ({ parts }) =>
+    partition({ shape: 'groups', groups: parseGroups(parts) }),
   ),
-  sentence('isolate n1', `isolate (?<node>\\S+)${during}`, ({ node }) =>
+  rule('isolate n1', `isolate (?<node>\\S+)${optionalDuration}`, ({ node }) =>
     partition({ shape: 'isolate', node: node! }),
   ),
-  sentence('cut n1 → n2 n3', `cut (?<from>.+?) ${arrow} (?<to>.+?)${during}`, ({ from, to }) =>
-    partition({ shape: 'oneWay', from: names(from), to: names(to) }),
+  rule('cut n1 → n2 n3', `cut (?<from>.+?) ${arrow} (?<to>.+?)${optionalDuration}`, ({ from, to }) =>
+    partition({ shape: 'oneWay', from: parseNodes(from), to: parseNodes(to) }),
   ),
-  sentence('n2 → n3 clogged', `(?<from>.+?) ${arrow} (?<to>.+?) clogged${during}`, ({ from, to }) => ({
+  rule('n2 → n3 clogged', `(?<from>.+?) ${arrow} (?<to>.+?) clogged${optionalDuration}`, ({ from, to }) => ({
     type: 'clog',
-    from: names(from),
-    to: names(to),
+    from: parseNodes(from),
+    to: parseNodes(to),
   })),
-  sentence(
+  rule(
     'n1 → all: loss 30 %',
-    `(?:all links|(?<from>.+?) ${arrow} (?<to>.+)): (?<change>.+?)${during}`,
+    `(?:all links|(?<from>.+?) ${arrow} (?<to>.+)): (?<change>.+?)${optionalDuration}`,
     ({ from = 'all', to = 'all', change }) => ({
       type: 'degrade',
-      ...(from !== 'all' && { from: names(from) }),
-      ...(to !== 'all' && { to: names(to) }),
+      ...(from !== 'all' && { from: parseNodes(from) }),
+      ...(to !== 'all' && { to: parseNodes(to) }),
       change: parseLinkChange(change!),
     }),
   ),
-  sentence('heal all links', 'heal all links', () => ({ type: 'heal' })),
-  sentence(
+  rule('heal all links', 'heal all links', () => ({ type: 'heal' })),
+  rule(
     'set the clock of n1 5 ms forward',
     `set the clock of (?<node>\\S+) (?<by>${time}) (?<way>forward|back)`,
     ({ node, by, way }) => ({
@@ -130,54 +147,58 @@ const sentences: readonly Sentence[] = [
       by: way === 'back' ? -parseTime(by!) : parseTime(by!),
     }),
   ),
-  sentence(
+  rule(
     'clock of n1 runs 200 millionths too fast',
-    `clock of (?<node>\\S+) runs (?:true|(?<size>${number}) millionths too (?<way>fast|slow))${during}`,
+    `clock of (?<node>\\S+) runs (?:true|(?<size>${number}) millionths too (?<way>fast|slow))${optionalDuration}`,
     ({ node, size = '0', way }) => ({
       type: 'clockDrift',
       node: node!,
       drift: way === 'slow' ? -Number(size) : Number(size),
     }),
   ),
-  sentence('write log of n1 back', 'write (?<file>.+) of (?<node>\\S+) back', ({ node, file }) => ({
+  rule('write log of n1 back', 'write (?<file>.+) of (?<node>\\S+) back', ({ node, file }) => ({
     type: 'writeBack',
     node: node!,
     file: file!,
   })),
-  sentence('disk of n1: torn-write', `disk of (?<node>\\S+): (?<fault>\\S+)${during}`, ({ node, fault }) => ({
-    type: 'disk',
-    node: node!,
-    fault: fault as DiskFaultKind,
-  })),
+  rule(
+    'disk of n1: torn-write',
+    `disk of (?<node>\\S+): (?<fault>\\S+)${optionalDuration}`,
+    ({ node, fault }) => ({
+      type: 'disk',
+      node: node!,
+      fault: fault as DiskFaultKind,
+    }),
+  ),
 ]
 
 /**
- * A fault from the words of `describeFault` (`->` and `...` will do for `→` and `…`), or from its JSON. Whether
- * there are such nodes, `validateFault` says. Nodes named `all`, `cut` or `→` can only be told in JSON.
- * @throws UsageError when it is neither.
+ * Parses a fault from the text of `describeFault` or from JSON. `->` and `...` are accepted for `→`
+ * and `…`. Node names are not validated here. Nodes named `all`, `cut` or `→` require JSON.
+ * @throws UsageError if the text is in neither format.
  */
 export function parseFault(text: string): Fault {
-  const words = text.trim()
-  if (words.startsWith('{')) return parseJson(words) as Fault
-  for (const { pattern, fault } of sentences) {
-    const match = pattern.exec(words)
+  const trimmed = text.trim()
+  if (trimmed.startsWith('{')) return parseJson(trimmed) as Fault
+  for (const { pattern, fault } of grammar) {
+    const match = pattern.exec(trimmed)
     if (match === null) continue
     const parts = match.groups ?? {}
     const { lasts } = parts
     return lasts === undefined ? fault(parts) : ({ ...fault(parts), lasts: parseTime(lasts) } as Fault)
   }
-  const [first = ''] = words.split(' ')
-  const alike = sentences.filter(({ example }) => example.startsWith(`${first} `))
-  const examples = (alike.length > 0 ? alike : sentences).map(({ example }) => `'${example}'`)
-  const verbs = sentences.map(({ example }) => example.split(' ')[0]!)
+  const [first = ''] = trimmed.split(' ')
+  const similar = grammar.filter(({ example }) => example.startsWith(`${first} `))
+  const examples = (similar.length > 0 ? similar : grammar).map(({ example }) => `'${example}'`)
+  const verbs = grammar.map(({ example }) => example.split(' ')[0]!)
   throw new UsageError(
-    `Expected a fault in the words of a script, such as ${examples.slice(0, 3).join(', ')}, or in JSON, got '${words}'.${alike.length > 0 ? '' : didYouMean(first, [...new Set(verbs)])}`,
+    `Expected a fault in script syntax, such as ${examples.slice(0, 3).join(', ')}, or in JSON, got '${trimmed}'.${similar.length > 0 ? '' : didYouMean(first, [...new Set(verbs)])}`,
   )
 }
 
 /**
- * A fault with its time: a line of a script such as `! fault#2: at 120 ms crash n1`, or its JSON.
- * @throws UsageError when it is neither.
+ * Parses a timed fault from a script line, such as `! fault#2: at 120 ms crash n1`, or from JSON.
+ * @throws UsageError if the text is in neither format.
  */
 export function parseTimedFault(text: string): TimedFault {
   const line = text.trim()
@@ -189,15 +210,15 @@ export function parseTimedFault(text: string): TimedFault {
       )
     return value as TimedFault
   }
-  const words = timedFault.exec(line)?.groups
-  if (words === undefined)
+  const captures = timedFaultPattern.exec(line)?.groups
+  if (captures === undefined)
     throw new UsageError(`Expected a fault with its time, such as 'at 120 ms crash n1', got '${line}'.`)
-  return { at: parseTime(words.at!), fault: parseFault(words.fault!) }
+  return { at: parseTime(captures.at!), fault: parseFault(captures.fault!) }
 }
 
-const timedFault = new RegExp(`^(?:! )?(?:fault#\\d+: )?at (?<at>${time}) (?<fault>.+)$`)
+const timedFaultPattern = new RegExp(`^(?:! )?(?:fault#\\d+: )?at (?<at>${time}) (?<fault>.+)$`)
 
-function sentence(example: string, pattern: string, fault: Sentence['fault']): Sentence {
+function rule(example: string, pattern: string, fault: GrammarRule['fault']): GrammarRule {
   return { example, fault, pattern: new RegExp(`^${pattern}$`) }
 }
 
@@ -205,20 +226,20 @@ function partition(cut: PartitionShape): Fault {
   return { type: 'partition', cut }
 }
 
-function endsOf({ from = 'all', to = 'all' }: Words): { from?: string; to?: string } {
+function parseEndpoints({ from = 'all', to = 'all' }: MatchGroups): { from?: string; to?: string } {
   return { ...(from !== 'all' && { from }), ...(to !== 'all' && { to }) }
 }
 
-function contentOf({ chance, json }: Words): unknown {
+function parseContent({ chance, json }: MatchGroups): unknown {
   return chance === undefined ? parseJson(json!) : Number(chance)
 }
 
-function names(words: string | undefined): string[] {
-  return (words ?? '').split(/\s+/).filter((name) => name !== '')
+function parseNodes(text: string | undefined): string[] {
+  return (text ?? '').split(/\s+/).filter((name) => name !== '')
 }
 
-function groups(parts: string | undefined): string[][] {
-  return (parts ?? '').split('|').map(names)
+function parseGroups(parts: string | undefined): string[][] {
+  return (parts ?? '').split('|').map(parseNodes)
 }
 
 function parseJson(text: string): unknown {

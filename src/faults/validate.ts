@@ -7,7 +7,7 @@ import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
 import type { Fault, Place } from './fault.ts'
-import { namedPlace, standsAlone } from './outage.ts'
+import { defaultLocation, getKindAndName } from './outage.ts'
 
 const type = is.anything
 /** Nodes are checked against the scenario afterwards, in `checkNodeNames`. */
@@ -96,7 +96,7 @@ export function validateFault(
   nodes: readonly string[],
   versions: readonly string[],
   where: string,
-  locations: () => readonly Location[] = () => nodes.map(standsAlone),
+  locations: () => readonly Location[] = () => nodes.map(defaultLocation),
 ): void {
   try {
     checkType(fault?.type, 'the type of a fault')
@@ -138,7 +138,7 @@ function checkVersion(version: string, versions: readonly string[]): void {
 function checkPlace(place: Place, locations: readonly Location[]): void {
   if (Object.keys(place).length !== 1)
     throw invalid(`Expected outage.place to be one place, such as { rack: 'r1' }, got ${formatValue(place)}.`)
-  const [field, name] = namedPlace(place)
+  const [field, name] = getKindAndName(place)
   const names = [...new Set(locations.flatMap((location) => location[field] ?? []))]
   if (names.length === 0)
     throw invalid(

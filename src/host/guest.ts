@@ -1,97 +1,117 @@
+// An emulated Node.js process runs only during a turn: one event of its node. A turn installs the
+// process's patched globals, runs the event's callbacks, restores the globals, flushes buffered
+// output and arms one node timer for the earliest scheduled task. Code takes no virtual time,
+// except for synchronous calls that block. The process exits when no ref'd handle remains.
+
 import type { EventEmitter } from 'node:events'
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { Host } from '../node/host.ts'
-import { restorers } from '../simulation/ambient-guard.ts'
-import type { Launch } from './launch.ts'
-import { Agenda, type Task } from './loop/agenda.ts'
+import type { NodeInstance } from '../node/host.ts'
+import { restoreHooks } from '../simulation/ambient-guard.ts'
+import type { LaunchConfig } from './launch.ts'
+import { type Task, TaskQueue } from './loop/agenda.ts'
 import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
-import { Patches } from './realm/patches.ts'
-import { revealPaths, stackIn } from './realm/stacks.ts'
-import { coded } from './system-error.ts'
+import { SharedObjectPatches } from './realm/patches.ts'
+import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
+import { createCodedError } from './system-error.ts'
 
-/** How a process ended. */
-export type Ending =
+/** How a process ended. `refusal` means that it used a feature that cannot be simulated. */
+export type ExitReason =
   | { readonly by: 'exit'; readonly code: number }
   | { readonly by: 'signal'; readonly signal: string }
   | { readonly by: 'error' | 'refusal'; readonly error: unknown }
 
-/** Unwinds the stack of a process that has ended. Who catches it can do nothing more. */
-const ended = new Error('The process has ended.')
+/**
+ * Thrown to unwind the stack of a process that has exited. If the program catches it, every further
+ * runtime call throws it again.
+ */
+const processEndedError = new Error('The process has ended.')
 
-/** Code takes no time, so who reads the clock so often in one event waits for what never comes. */
-const mostReadings = 1_000_000
+/**
+ * Code takes no virtual time, so a program that reads the clock this often in one event is
+ * busy-waiting forever.
+ */
+const MAX_CLOCK_READS_PER_TURN = 1_000_000
 
-let running: Guest | null = null
+let running: EmulatedProcess | null = null
 
-/** What a turn has replaced. */
-const outer = { nextTick: process.nextTick, prepareStackTrace: Error.prepareStackTrace }
+/** The real globals, saved for the duration of a turn. */
+const savedGlobals = { nextTick: process.nextTick, prepareStackTrace: Error.prepareStackTrace }
 
-restorers.push(() => running?.leave())
+restoreHooks.push(() => running?.leaveTurn())
 
-const stackOf = (error: Error, sites: NodeJS.CallSite[]) => stackIn(running!.launch.image, error, sites)
+const formatStack = (error: Error, sites: NodeJS.CallSite[]) =>
+  formatProgramStack(running!.launch.image, error, sites)
 
-/** The process whose code runs. */
-export function guest(): Guest {
+/**
+ * Returns the process whose code is running.
+ * @throws UsageError outside a turn.
+ */
+export function currentProcess(): EmulatedProcess {
   if (running === null)
     throw new UsageError(
       'Expected the code of a program to run within an event of its node, but it was called from outside.',
     )
-  if (running.isOver) throw ended
+  if (running.hasExited) throw processEndedError
   return running
 }
 
-export function isInGuest(): boolean {
+export function isInProcess(): boolean {
   return running !== null
 }
 
-let slots = 0
+let slotCount = 0
 
-/** Something of which each process has its own, made when it is first asked for. */
-export function perProcess<Value>(make: (owner: Guest) => Value): (owner?: Guest) => Value {
-  const slot = slots++
-  return (owner = guest()) => {
-    owner.belongings[slot] ??= make(owner)
-    return owner.belongings[slot] as Value
+/** Declares a per-process value. Returns a getter that creates it on first use. */
+export function perProcess<Value>(
+  make: (owner: EmulatedProcess) => Value,
+): (owner?: EmulatedProcess) => Value {
+  const slot = slotCount++
+  return (owner = currentProcess()) => {
+    owner.slotValues[slot] ??= make(owner)
+    return owner.slotValues[slot] as Value
   }
 }
 
-/** A function that ends the run, saying what can't be simulated; a class may extend it. */
-export function refused(what: string, instead: string): () => never {
+/**
+ * Returns a stub for a feature that cannot be simulated. Calling it ends the run with an error. It
+ * can also serve as a base class.
+ */
+export function unsupported(feature: string, advice: string): () => never {
   return function refusal() {
-    return guest().refuse(what, instead)
+    return currentProcess().abortUnsupported(feature, advice)
   }
 }
 
-/** One life of a real program at a node: a process with its event loop. */
-export class Guest implements JobOwner {
-  readonly host: Host
-  readonly launch: Launch
+/** One incarnation of a Node.js program on a node, with its own event loop. */
+export class EmulatedProcess implements JobOwner {
+  readonly host: NodeInstance
+  readonly launch: LaunchConfig
   readonly jobs: Jobs = new Jobs(this)
-  readonly belongings: unknown[] = Array(slots).fill(null)
-  /** What is to leave the node before it does anything that takes time. */
-  readonly unsent: { flush(): void }[] = []
+  readonly slotValues: unknown[] = Array(slotCount).fill(null)
+  /** Output buffers to flush before virtual time advances. */
+  readonly pendingFlushes: { flush(): void }[] = []
   readonly pid: number
   readonly startedAt: Micros
-  /** Its `process`, once it has looked at that. */
+  /** The program's `process` object, created on first access. */
   emitter: (EventEmitter & { exitCode?: number | undefined }) | null = null
-  ending: Ending | null = null
-  isOver = false
-  /** How many timers, sockets and requests keep it alive. */
-  holds = 0
-  /** How long synchronous calls have held it up in this event, µs. */
-  blocked: Micros = 0
-  private readonly patches = new Patches()
-  private readonly dependencies = new Set<string>()
-  readonly agenda = new Agenda()
-  /** The timer of the node that is set, and for when. */
-  private awaited: Task['kind'] | undefined
-  private awaitedAt: Micros = 0
+  exitReason: ExitReason | null = null
+  hasExited = false
+  /** Number of timers, sockets and requests that keep the process alive. */
+  refCount = 0
+  /** Virtual time spent in synchronous calls during this turn, in µs. */
+  blockedTime: Micros = 0
+  private readonly patches = new SharedObjectPatches()
+  private readonly reportedFeatures = new Set<string>()
+  readonly tasks = new TaskQueue()
+  /** The name of the node timer that is currently armed. It fires at `armedAt`. */
+  private armedKind: Task['kind'] | undefined
+  private armedAt: Micros = 0
   private readonly origin: Micros
-  private readings = 0
+  private clockReads = 0
   private isExiting = false
 
-  constructor(host: Host, launch: Launch) {
+  constructor(host: NodeInstance, launch: LaunchConfig) {
     this.host = host
     this.launch = launch
     this.pid = host.ctx.random.int(100, 32_767)
@@ -99,85 +119,92 @@ export class Guest implements JobOwner {
     this.origin = this.startedAt - this.elapsed(0)
   }
 
-  /** The clock that never jumps, µs. */
+  /** The monotonic clock, in µs. */
   get steadyNow(): Micros {
-    return this.origin + this.elapsed(this.blocked)
+    return this.origin + this.elapsed(this.blockedTime)
   }
 
-  /** Counts that the program looks at a clock. */
-  reading(): this {
-    if (++this.readings > mostReadings)
-      this.refuse('a loop that waits for the clock', 'code takes no time here, so wait with a timer')
+  /** Counts a clock read, to detect busy-waiting. */
+  countClockRead(): this {
+    if (++this.clockReads > MAX_CLOCK_READS_PER_TURN)
+      this.abortUnsupported(
+        'a loop that waits for the clock',
+        'code takes no time here, so wait with a timer',
+      )
     return this
   }
 
-  /** Lets the process handle an event of its node. */
-  turn(body: () => void): void {
-    // Node's own classes, such as EventTarget and Hash, schedule by this too.
-    outer.nextTick = process.nextTick
-    process.nextTick = nextTick as typeof outer.nextTick
-    outer.prepareStackTrace = Error.prepareStackTrace
-    Error.prepareStackTrace = stackOf
+  /** Runs `body` as one turn, with this process's globals installed. */
+  runTurn(body: () => void): void {
+    // Node.js's own classes, such as EventTarget and Hash, also schedule through
+    // `process.nextTick`.
+    savedGlobals.nextTick = process.nextTick
+    process.nextTick = nextTick as typeof savedGlobals.nextTick
+    savedGlobals.prepareStackTrace = Error.prepareStackTrace
+    Error.prepareStackTrace = formatStack
     running = this
     this.patches.apply()
     this.jobs.enter()
-    this.blocked = 0
-    this.readings = 0
+    this.blockedTime = 0
+    this.clockReads = 0
     try {
       body()
     } finally {
-      this.leave()
+      this.leaveTurn()
     }
     this.flush()
-    this.arm()
+    this.armTimer()
   }
 
-  leave(): void {
-    this.patches.lift()
+  leaveTurn(): void {
+    this.patches.revert()
     running = null
-    Error.prepareStackTrace = outer.prepareStackTrace
-    process.nextTick = outer.nextTick
+    Error.prepareStackTrace = savedGlobals.prepareStackTrace
+    process.nextTick = savedGlobals.nextTick
   }
 
-  /** Has something done after a delay, µs; that does not keep the process alive. */
+  /** Schedules a task after `delay` µs. The task does not keep the process alive. */
   schedule(kind: Task['kind'], delay: Micros, run: () => void): Task {
-    return this.agenda.set(
-      { kind, context: this.jobs.context, run, period: 0, at: 0, order: 0, place: -1 },
+    return this.tasks.set(
+      { kind, context: this.jobs.context, run, period: 0, at: 0, sequence: 0, heapIndex: -1 },
       this.steadyNow + delay,
     )
   }
 
-  /** The same, and the process stays for it. */
-  request(kind: Task['kind'], delay: Micros, run: () => void): void {
-    this.holds++
+  /** Like {@link schedule}, but keeps the process alive until the task has run. */
+  scheduleRequest(kind: Task['kind'], delay: Micros, run: () => void): void {
+    this.refCount++
     this.schedule(kind, delay, () => {
-      this.holds--
+      this.refCount--
       run()
     })
   }
 
-  /** The node's timer has run out. */
-  wake(isUnheard: boolean): void {
-    this.awaited = undefined
+  /**
+   * Runs the tasks that are due when the node timer fires. If the event is suppressed, drops them
+   * and only reschedules intervals.
+   */
+  runDueTasks(isSuppressed: boolean): void {
+    this.armedKind = undefined
     const now = this.steadyNow
-    for (let task = this.agenda.first; task !== undefined && task.at <= now; task = this.agenda.first) {
-      this.agenda.cancel(task)
-      if (!isUnheard) this.jobs.run(task.run, task.context)
-      else if (task.period > 0) this.agenda.set(task, now + task.period)
+    for (let task = this.tasks.first; task !== undefined && task.at <= now; task = this.tasks.first) {
+      this.tasks.cancel(task)
+      if (!isSuppressed) this.jobs.run(task.run, task.context)
+      else if (task.period > 0) this.tasks.set(task, now + task.period)
     }
   }
 
-  /** Holds the node up, as a synchronous call does. */
+  /** Blocks the node for `time` µs, as a synchronous call does. */
   block(time: Micros): void {
     if (time === 0) return
     this.flush()
-    this.blocked += time
+    this.blockedTime += time
     this.host.occupy(time)
   }
 
   exit(code: number): never {
-    this.end({ by: 'exit', code: this.announceExit(code) })
-    throw ended
+    this.end({ by: 'exit', code: this.emitExit(code) })
+    throw processEndedError
   }
 
   signal(signal: string): void {
@@ -186,7 +213,7 @@ export class Guest implements JobOwner {
   }
 
   uncaught(error: unknown, origin = 'uncaughtException'): void {
-    if (this.isOver) return
+    if (this.hasExited) return
     if (error instanceof UsageError) {
       this.end({ by: 'refusal', error })
       return
@@ -194,9 +221,9 @@ export class Guest implements JobOwner {
     try {
       this.emitter?.emit('uncaughtExceptionMonitor', error, origin)
       if (!this.isExiting && this.emitter?.emit('uncaughtException', error, origin)) return
-      this.announceExit(1)
-    } catch (another) {
-      error = another
+      this.emitExit(1)
+    } catch (listenerError) {
+      error = listenerError
     }
     this.end({ by: 'error', error })
   }
@@ -206,37 +233,37 @@ export class Guest implements JobOwner {
     const error =
       reason instanceof Error
         ? reason
-        : coded(
-            'ERR_UNHANDLED_REJECTION',
-            `Nobody handled a promise that was rejected with ${String(reason)}.`,
-          )
+        : createCodedError('ERR_UNHANDLED_REJECTION', `Unhandled promise rejection: ${String(reason)}.`)
     this.uncaught(error, 'unhandledRejection')
   }
 
-  /** Ends the run, whatever the program catches. */
-  refuse(what: string, instead: string): never {
+  /** Ends the run with a usage error, even if the program catches the exception. */
+  abortUnsupported(feature: string, advice: string): never {
     const error = new UsageError(
-      `Expected the program of ${this.host.id} to use what can be simulated, got ${what}; ${instead}.`,
+      `Expected the program of ${this.host.id} to use what can be simulated, got ${feature}; ${advice}.`,
     )
     this.end({ by: 'refusal', error })
     throw error
   }
 
-  /** Says in the journal, once, that the program uses what is the same only on one version of Node. */
-  dependsOn(what: string): void {
-    if (this.dependencies.has(what)) return
-    this.dependencies.add(what)
-    this.host.world.print?.(this.host, `uses ${what}, which may differ on another version of Node`)
+  /**
+   * Records in the trace, once per feature, that the program's behaviour may depend on the Node.js
+   * version.
+   */
+  warnVersionDependent(feature: string): void {
+    if (this.reportedFeatures.has(feature)) return
+    this.reportedFeatures.add(feature)
+    this.host.environment.print?.(this.host, `uses ${feature}, which may differ on another version of Node`)
   }
 
-  /** How far the node's clock has run, some true time after this event began. */
+  /** Returns the node's monotonic clock reading `after` µs of simulation time into this event. */
   private elapsed(after: Micros): Micros {
-    const { clock, world } = this.host
-    return clock === null ? world.now + after : clock.steady(world.now + after)
+    const { clock, environment } = this.host
+    return clock === null ? environment.now + after : clock.readMonotonic(environment.now + after)
   }
 
-  /** The code to exit with, which listeners may change. */
-  private announceExit(code: number): number {
+  /** Emits `exit` and returns the exit code, which listeners may change. */
+  private emitExit(code: number): number {
     const { emitter, isExiting } = this
     this.isExiting = true
     if (emitter === null || isExiting) return code
@@ -245,43 +272,46 @@ export class Guest implements JobOwner {
     return emitter.exitCode
   }
 
-  private end(ending: Ending): void {
-    if ('error' in ending) revealPaths(this.launch.image, ending.error)
-    this.ending ??= ending
-    this.isOver = true
+  private end(exitReason: ExitReason): void {
+    if ('error' in exitReason) restoreRealPaths(this.launch.image, exitReason.error)
+    this.exitReason ??= exitReason
+    this.hasExited = true
   }
 
   private flush(): void {
-    const { unsent } = this
-    for (const each of unsent) each.flush()
-    while (unsent.length > 0) unsent.pop()
+    const { pendingFlushes } = this
+    for (const buffer of pendingFlushes) buffer.flush()
+    while (pendingFlushes.length > 0) pendingFlushes.pop()
   }
 
-  private arm(): void {
-    const { awaited, host } = this
-    const first = this.isOver ? undefined : this.agenda.first
-    if (first === undefined ? awaited === undefined : first.kind === awaited && first.at === this.awaitedAt)
+  private armTimer(): void {
+    const { armedKind, host } = this
+    const first = this.hasExited ? undefined : this.tasks.first
+    if (first === undefined ? armedKind === undefined : first.kind === armedKind && first.at === this.armedAt)
       return
-    this.awaited = first?.kind
-    this.awaitedAt = first?.at ?? 0
-    if (awaited !== undefined) host.ctx.cancel(awaited)
+    this.armedKind = first?.kind
+    this.armedAt = first?.at ?? 0
+    if (armedKind !== undefined) host.ctx.cancel(armedKind)
     if (first !== undefined) host.ctx.after(Math.max(0, first.at - this.origin - this.elapsed(0)), first.kind)
   }
 }
 
-/** What keeps a process alive while it is active, unless it is told not to by `unref()`. */
-export class Hold {
-  isWanted = true
+/**
+ * Keeps a process alive while a handle is active and has not been `unref()`ed, like a libuv
+ * handle's reference.
+ */
+export class HandleRef {
+  hasRef = true
   private isActive = false
-  private readonly owner = guest()
+  private readonly owner = currentProcess()
 
-  activate(isActive: boolean): void {
-    if (this.isWanted) this.owner.holds += Number(isActive) - Number(this.isActive)
+  setActive(isActive: boolean): void {
+    if (this.hasRef) this.owner.refCount += Number(isActive) - Number(this.isActive)
     this.isActive = isActive
   }
 
-  want(isWanted: boolean): void {
-    if (this.isActive) this.owner.holds += Number(isWanted) - Number(this.isWanted)
-    this.isWanted = isWanted
+  setRef(hasRef: boolean): void {
+    if (this.isActive) this.owner.refCount += Number(hasRef) - Number(this.hasRef)
+    this.hasRef = hasRef
   }
 }

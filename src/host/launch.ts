@@ -7,50 +7,76 @@ import { type Micros, ms } from '../kernel/time.ts'
 import type { NodeId } from '../node/context.ts'
 import type { Outlook } from '../node/definition.ts'
 import * as is from '../options/checks.ts'
-import { Image, prepare, type Source } from './loader/image.ts'
+import { ProjectImage, precompile, type SourceFile } from './loader/image.ts'
 
-/** How a real program is started, and what the scenario knows of it. */
+/** Options for starting a Node.js program on a node. */
 export interface ProgramOptions<State extends object = Record<string, unknown>> {
-  /** Its arguments, or those of each node. */
+  /** Command-line arguments, or a function from the node's ID to them. */
   readonly args?: readonly string[] | ((self: NodeId) => readonly string[])
-  /** Its environment, or that of each node. Nothing of this machine's is passed on; `HOSTNAME` is the node's name. */
+  /**
+   * Environment variables, or a function from the node's ID to them. The real environment is not
+   * inherited. `HOSTNAME` is the node's ID.
+   */
   readonly env?: Readonly<Record<string, string>> | ((self: NodeId) => Readonly<Record<string, string>>)
-  /** What is on its disk at first, by path. It starts in `/data`, which is empty otherwise. */
+  /**
+   * Initial files on the node's disk, by path. The working directory is `/data`, which is otherwise
+   * empty.
+   */
   readonly files?: Readonly<Record<string, string | Uint8Array>>
-  /** All that it reads from standard input; nothing unless told. */
+  /**
+   * The entire content of standard input.
+   * @defaultValue empty
+   */
   readonly stdin?: string
-  /** What properties see of it until it exposes something else, and again after a crash. */
+  /** The state that properties see until the program calls `expose`, and again after a crash. */
   readonly state?: State
-  /** The kind of its nodes, by which properties find them; the name of the file unless told. */
+  /**
+   * The node kind by which properties select these nodes.
+   * @defaultValue the file name without its extension
+   */
   readonly kind?: string
-  /** A client of the system under test, not a part of it: fault generators leave it alone. */
+  /** Marks the program as a client of the system under test. Fault generators skip clients. */
   readonly client?: boolean
-  /** Draws what `operations()` of `lightcone/probe` gives it; shrinking takes these away one by one. */
-  readonly operations?: (random: Random, outlook: Outlook) => readonly unknown[]
-  /** Starts it again so long after it has ended, µs, as a supervisor does. Its failures then violate nothing. */
+  /**
+   * Generates the workload that `operations()` of `lightcone/probe` returns. The shrinker removes
+   * operations one by one.
+   */
+  readonly operations?: (random: Random, workload: Outlook) => readonly unknown[]
+  /**
+   * Restarts the program this many µs after it exits, like a supervisor. Its crashes then no longer
+   * fail the run.
+   */
   readonly restartAfter?: Micros
-  /** Signals that it is sent, each at a time of the run, µs. */
+  /** Signals to send to the program, each at a simulation time in µs. */
   readonly signals?: readonly { readonly at: Micros; readonly signal: string }[]
-  /** How long an fsync or an asynchronous call of `fs` takes where the scenario's `storage` does not say, µs; 1 to 5 ms unless told. */
+  /**
+   * Latency range of an fsync or asynchronous `fs` call in µs, unless the scenario's `storage` sets
+   * one.
+   * @defaultValue `[ms(1), ms(5)]`
+   */
   readonly diskLatency?: readonly [min: Micros, max: Micros]
-  /** How often what it sends over TCP is cut in two at any byte, such as `percent(10)`; never unless told. */
+  /**
+   * Probability that a TCP write is split in two at a random byte, such as `percent(10)`.
+   * @defaultValue 0
+   */
   readonly fragmentation?: number
 }
 
-/** All that it takes to start a program. */
-export interface Launch extends ProgramOptions<object> {
+/** A program's compiled code and resolved options. */
+export interface LaunchConfig extends ProgramOptions<object> {
   readonly kind: string
-  readonly image: Image
-  readonly entry: Source
+  readonly image: ProjectImage
+  readonly entry: SourceFile
   readonly diskLatency: readonly [min: Micros, max: Micros]
-  /** Takes the lines of standard output in place of the journal; standard input then stays open. */
+  /**
+   * Receives the lines of standard output instead of the trace. If set, standard input stays open.
+   */
   readonly onLine?: (line: string) => void
 }
 
-const isText = (value: unknown) => typeof value === 'string'
+const isString = (value: unknown) => typeof value === 'string'
 const isFunction = (value: unknown) => typeof value === 'function'
 
-/** Whether it names a signal that a process can be sent. */
 export function isSignal(name: unknown): boolean {
   return /^SIG(HUP|INT|QUIT|ABRT|KILL|USR1|USR2|PIPE|ALRM|TERM|CHLD|CONT|URG|WINCH)$/.test(String(name))
 }
@@ -58,7 +84,9 @@ export function isSignal(name: unknown): boolean {
 const checkOptions = is.options<ProgramOptions>({
   args: is.either(isFunction, is.anything, is.list(is.string())),
   env: is.either(isFunction, is.anything, is.record(is.string())),
-  files: is.record(is.satisfying('a string or bytes', (file) => isText(file) || file instanceof Uint8Array)),
+  files: is.record(
+    is.satisfying('a string or bytes', (file) => isString(file) || file instanceof Uint8Array),
+  ),
   stdin: is.string(),
   state: is.satisfying('plain data, such as { term: 0 }', is.isObject),
   kind: is.string(),
@@ -76,26 +104,27 @@ const checkOptions = is.options<ProgramOptions>({
 })
 
 /**
- * @param called the function that the user has called: a relative path counts from the file of that call
- * @throws UsageError for a file that is missing or does not compile, and for a wrong option.
+ * @param apiFunction the public function that the user called; a relative `file` is resolved
+ *   against its caller
+ * @throws UsageError if the file is missing or does not compile, or an option is invalid.
  */
-export function launchOf(
+export function createLaunchConfig(
   file: string | URL,
   options: ProgramOptions<object>,
-  called: (...given: never[]) => unknown,
-): Launch {
+  apiFunction: (...args: never[]) => unknown,
+): LaunchConfig {
   if (typeof file !== 'string' && !(file instanceof URL))
     throw new UsageError(`Expected the file of a program, such as './server.ts', got ${typeof file}.`)
   checkOptions(options, `the program ${file}`)
-  const given = resolve(folderOfCaller(called), asPath(String(file)))
-  if (!statSync(given, { throwIfNoEntry: false })?.isFile())
+  const resolvedPath = resolve(getCallerFolder(apiFunction), asPath(String(file)))
+  if (!statSync(resolvedPath, { throwIfNoEntry: false })?.isFile())
     throw new UsageError(
-      `Expected the program ${file} at ${given}, got no such file; write its path from the file that names it, with its ending.`,
+      `Expected the program ${file} at ${resolvedPath}, got no such file; give its path relative to the calling file, with its extension.`,
     )
-  const path = realpathSync(given)
-  const image = Image.around(path)
+  const path = realpathSync(resolvedPath)
+  const image = ProjectImage.forFile(path)
   const entry = image.source(path)
-  prepare(entry)
+  precompile(entry)
   const { kind = basename(path).replace(/\.\w+$/, ''), diskLatency = [ms(1), ms(5)] } = options
   return { ...options, kind, diskLatency, image, entry }
 }
@@ -104,13 +133,13 @@ function asPath(file: string): string {
   return file.startsWith('file:') ? fileURLToPath(file) : file
 }
 
-function folderOfCaller(called: (...given: never[]) => unknown): string {
+function getCallerFolder(apiFunction: (...args: never[]) => unknown): string {
   const { prepareStackTrace, stackTraceLimit } = Error
   const caller: { stack?: string } = {}
   try {
     Error.stackTraceLimit = 1
     Error.prepareStackTrace = (_, [site]) => site?.getFileName()
-    Error.captureStackTrace(caller, called)
+    Error.captureStackTrace(caller, apiFunction)
     const path = asPath(caller.stack ?? '')
     return isAbsolute(path) ? dirname(path) : process.cwd()
   } finally {

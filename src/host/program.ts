@@ -1,29 +1,31 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { NodeSpec } from '../node/definition.ts'
-import { isSignal, launchOf, type ProgramOptions } from './launch.ts'
-import { realNode } from './real-node.ts'
+import { createLaunchConfig, isSignal, type ProgramOptions } from './launch.ts'
+import { createProgramNode } from './real-node.ts'
 
 /**
- * A node that runs a Node program as it is, on virtual time and over the simulated network and disk. Properties take it as
- * their kind of node, and see what the program exposes through `lightcone/probe`.
- * @param file TypeScript or JavaScript; a relative path counts from the file that calls this
- * @throws UsageError for a file that is missing or does not compile, and for a wrong option.
+ * Defines a node that runs an unmodified Node.js program on virtual time, over the simulated
+ * network and disk. Pass the result to properties as a node kind; they see the state that the
+ * program exposes through `lightcone/probe`.
+ * @param file a TypeScript or JavaScript file, relative to the calling file
+ * @throws UsageError if the file is missing or does not compile, or an option is invalid.
  */
 export function program<State extends object = Record<string, unknown>>(
   file: string | URL,
   options: ProgramOptions<State> = {},
 ): NodeSpec<State> {
-  return realNode(launchOf(file, options, program))
+  return createProgramNode(createLaunchConfig(file, options, program))
 }
 
-/** A signal for the process of a real program. */
+/** A message that delivers a POSIX signal to a Node.js program. */
 export interface Signal {
   readonly type: 'SIGNAL'
   readonly signal: string
 }
 
 /**
- * The message by which another node signals a program: `ctx.send('n1', signal('SIGTERM'))`.
+ * Creates the message with which another node signals a program:
+ * `ctx.send('n1', signal('SIGTERM'))`.
  * @throws UsageError for an unknown signal.
  */
 export function signal(name: string): Signal {

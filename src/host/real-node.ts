@@ -2,59 +2,62 @@ import { deserialize, serialize } from '../data/serialize.ts'
 import type { AnyMessage } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../node/definition.ts'
-import type { Host } from '../node/host.ts'
-import type { HostContext } from '../node/host-context.ts'
-import { restorers } from '../simulation/ambient-guard.ts'
-import { modulesOf } from './builtins/catalogue.ts'
-import { outputOf } from './builtins/standard-streams.ts'
-import { immediatesOf } from './builtins/timers.ts'
+import type { NodeInstance } from '../node/host.ts'
+import type { InstanceContext } from '../node/host-context.ts'
+import { restoreHooks } from '../simulation/ambient-guard.ts'
+import { getModules } from './builtins/catalogue.ts'
+import { getOutput } from './builtins/standard-streams.ts'
+import { getImmediates } from './builtins/timers.ts'
 import { Volume } from './files/volume.ts'
-import { Guest } from './guest.ts'
-import type { Launch } from './launch.ts'
+import { EmulatedProcess } from './guest.ts'
+import type { LaunchConfig } from './launch.ts'
 import { hashProgram } from './loader/program-hash.ts'
 import { taskKinds } from './loop/agenda.ts'
-import { reportsOf } from './reports.ts'
+import { getProbeReports } from './reports.ts'
 import { type Packet, packetSizes, packetTypes } from './sockets/packets.ts'
-import { portsOf } from './sockets/ports.ts'
+import { getPorts } from './sockets/ports.ts'
 
 /** Real programs run only in the simulator, where the node behind a context is a `Host`. */
-type RealContext = HostContext & { readonly host: Host }
+type RealContext = InstanceContext & { readonly instance: NodeInstance }
 
-type Handler<Given extends unknown[]> = (state: unknown, ...given: Given) => void
+type Handler<Args extends unknown[]> = (state: unknown, ...args: Args) => void
 
-/** What a program is told besides packets and signals, within its process. */
-export interface Adapter {
+/** Hooks that run inside the process and deliver messages other than packets and signals. */
+export interface MessageAdapter {
   started(): void
   received(message: AnyMessage): void
 }
 
-/** The latest process of each node. */
-const guests = new WeakMap<Host, Guest>()
+/** Each node's most recent process. */
+const processes = new WeakMap<NodeInstance, EmulatedProcess>()
 
-/** Whether the event under way is kept from the program, as `explain` tries whether it is needed. */
-let isUnheard = false
+/**
+ * True while the current event is withheld from the program, so that `explain` can test whether the
+ * failure needs it.
+ */
+let isSuppressed = false
 
-restorers.push(() => (isUnheard = false))
+restoreHooks.push(() => (isSuppressed = false))
 
-function unheard<Result>(handle: () => Result): Result {
-  isUnheard = true
+function runSuppressed<Result>(handle: () => Result): Result {
+  isSuppressed = true
   try {
     return handle()
   } finally {
-    isUnheard = false
+    isSuppressed = false
   }
 }
 
-/** The node that starts a program, passes on to it what happens, and sees to its end. */
-export function realNode<State>(launch: Launch, adapter?: Adapter): NodeSpec<State> {
+/** Creates the node that starts a program, forwards events to it and handles its exit. */
+export function createProgramNode<State>(launch: LaunchConfig, adapter?: MessageAdapter): NodeSpec<State> {
   const { kind, client = false, operations, signals = [] } = launch
   const initial = serialize(launch.state ?? {}, { prefersToJson: true })
 
-  function start(state: unknown, { host }: RealContext): void {
-    if (isUnheard) return
-    guests.set(host, new Guest(host, launch))
-    turn(state, host, ({ jobs }) => {
-      const load = () => modulesOf().load(launch.entry)
+  function start(state: unknown, { instance }: RealContext): void {
+    if (isSuppressed) return
+    processes.set(instance, new EmulatedProcess(instance, launch))
+    runEventLoopTurn(state, instance, ({ jobs }) => {
+      const load = () => getModules().load(launch.entry)
       // Node runs an ES module as a microtask, so that its promises come before its ticks.
       jobs.run(launch.entry.compiled.isModule ? () => jobs.microtasks.push(load, undefined) : load)
       if (adapter !== undefined) jobs.run(adapter.started)
@@ -62,41 +65,41 @@ export function realNode<State>(launch: Launch, adapter?: Adapter): NodeSpec<Sta
   }
 
   function boot(state: unknown, ctx: RealContext): void {
-    const { disk, world } = ctx.host
-    disk.mounted ??= new Volume(ctx.host, launch)
+    const { disk, environment } = ctx.instance
+    disk.mounted ??= new Volume(ctx.instance, launch)
     for (const [index, { at }] of signals.entries())
-      if (at >= world.now) ctx.after(at - world.now, 'signal', `${index}`)
+      if (at >= environment.now) ctx.after(at - environment.now, 'signal', `${index}`)
     start(state, ctx)
   }
 
   const timeout = new Map<string, Handler<[RealContext, string]>>()
   for (const name of taskKinds)
-    timeout.set(name, (state, { host }) => {
-      turn(state, host, wake)
+    timeout.set(name, (state, { instance }) => {
+      runEventLoopTurn(state, instance, runDueTasks)
     })
   timeout.set('restart', start)
-  timeout.set('signal', (state, ctx, index) => signalled(state, signals[Number(index)]!, ctx))
+  timeout.set('signal', (state, ctx, index) => handleSignal(state, signals[Number(index)]!, ctx))
 
   const on = new Map<string, Handler<[never, RealContext]>>(packetTypes.map((type) => [type, received]))
-  on.set('SIGNAL', signalled)
+  on.set('SIGNAL', handleSignal)
   if (adapter !== undefined) {
-    const known = new Map(on)
-    const other: Handler<[AnyMessage, RealContext]> = (state, message, { host }) => {
-      turn(state, host, ({ jobs }) => jobs.run(() => adapter.received(message)))
+    const builtInHandlers = new Map(on)
+    const forwardToAdapter: Handler<[AnyMessage, RealContext]> = (state, message, { instance }) => {
+      runEventLoopTurn(state, instance, ({ jobs }) => jobs.run(() => adapter.received(message)))
     }
-    on.get = (type) => known.get(type) ?? other
+    on.get = (type) => builtInHandlers.get(type) ?? forwardToAdapter
   }
 
-  const plain = defineNode<object, Packet>(kind, {
+  const base = defineNode<object, Packet>(kind, {
     initial: () => deserialize(initial) as Record<string, unknown>,
     client,
     sizes: packetSizes,
-    ...(operations && { operations: (_, random, outlook) => operations(random, outlook) }),
+    ...(operations && { operations: (_, random, workload) => operations(random, workload) }),
   })
   const definition = {
-    ...plain.definition,
+    ...base.definition,
     isReal: true,
-    unheard,
+    unheard: runSuppressed,
     steady: () => true,
     boot,
     on,
@@ -106,66 +109,82 @@ export function realNode<State>(launch: Launch, adapter?: Adapter): NodeSpec<Sta
   return { kind, definition: definition as unknown as NodeDefinition, options: {} }
 }
 
-function wake(guest: Guest): void {
-  guest.wake(isUnheard)
+function runDueTasks(proc: EmulatedProcess): void {
+  proc.runDueTasks(isSuppressed)
 }
 
-function signalled(state: unknown, { signal }: { readonly signal: string }, { host }: RealContext): void {
-  turn(state, host, (guest) => guest.jobs.run(() => guest.signal(signal)))
+function handleSignal(
+  state: unknown,
+  { signal }: { readonly signal: string },
+  { instance }: RealContext,
+): void {
+  runEventLoopTurn(state, instance, (proc) => proc.jobs.run(() => proc.signal(signal)))
 }
 
 function received(state: unknown, packet: Packet, ctx: RealContext): void {
-  const isHeard = turn(state, ctx.host, (guest) => portsOf(guest).receive(packet, ctx.from, ctx.connection))
-  if (!isHeard && packet.type === 'SYN' && ctx.connection !== '') ctx.close(ctx.connection)
+  const wasDelivered = runEventLoopTurn(state, ctx.instance, (proc) =>
+    getPorts(proc).receive(packet, ctx.from, ctx.connection),
+  )
+  if (!wasDelivered && packet.type === 'SYN' && ctx.connection !== '') ctx.close(ctx.connection)
 }
 
-/** One round of a process's event loop; false when the process has ended before. */
-function turn(state: unknown, host: Host, body: (guest: Guest) => void): boolean {
-  const guest = guests.get(host)!
-  const reports = reportsOf(guest)
-  reports.begin(state as Record<string, unknown>)
-  if (guest.isOver) return false
-  guest.turn(() => {
-    if (!isUnheard || body === wake) body(guest)
-    immediatesOf(guest).run()
-    reports.look()
-    if (guest.holds === 0) runOut(guest)
+/**
+ * Runs one iteration of a process's event loop. Returns false if the process has already exited.
+ */
+function runEventLoopTurn(
+  state: unknown,
+  host: NodeInstance,
+  body: (proc: EmulatedProcess) => void,
+): boolean {
+  const proc = processes.get(host)!
+  const reports = getProbeReports(proc)
+  reports.beginTurn(state as Record<string, unknown>)
+  if (proc.hasExited) return false
+  proc.runTurn(() => {
+    if (!isSuppressed || body === runDueTasks) body(proc)
+    getImmediates(proc).run()
+    reports.refreshViews()
+    if (proc.refCount === 0) exitIfIdle(proc)
   })
-  if (guest.isOver) bury(guest)
-  reports.end()
+  if (proc.hasExited) cleanUpAfterExit(proc)
+  reports.endTurn()
   return true
 }
 
-/** Nothing keeps a process alive. */
-function runOut(guest: Guest): void {
-  const { jobs, emitter } = guest
+/** Emits `beforeExit`, then exits unless a listener has scheduled more work. */
+function exitIfIdle(proc: EmulatedProcess): void {
+  const { jobs, emitter } = proc
   jobs.run(() => emitter?.emit('beforeExit', emitter.exitCode ?? 0))
-  immediatesOf(guest).run()
-  if (guest.holds === 0) jobs.run(() => guest.exit(emitter?.exitCode ?? (modulesOf().isUnsettled ? 13 : 0)))
+  getImmediates(proc).run()
+  if (proc.refCount === 0)
+    jobs.run(() => proc.exit(emitter?.exitCode ?? (getModules().hasUnsettledAwait ? 13 : 0)))
 }
 
-/** Does what the operating system does when a process ends. @throws why it has failed, unless it has a supervisor. */
-function bury(guest: Guest): void {
-  const { host, launch } = guest
-  const ending = guest.ending!
-  const output = outputOf(guest)
+/**
+ * Closes an exited process's output and ports, as the operating system would.
+ * @throws the cause of a failure, unless the program is supervised (`restartAfter`).
+ */
+function cleanUpAfterExit(proc: EmulatedProcess): void {
+  const { host, launch } = proc
+  const exitReason = proc.exitReason!
+  const output = getOutput(proc)
   output.close()
-  portsOf(guest).close()
+  getPorts(proc).close()
   const isSupervised = launch.restartAfter !== undefined
-  if (ending.by === 'refusal' || (ending.by === 'error' && !isSupervised)) throw ending.error
-  if (ending.by === 'error') output.write(2, `${String(ending.error)}\n`)
-  const code = ending.by === 'exit' ? ending.code : 1
-  host.ctx.note(ending.by === 'signal' ? `is killed by ${ending.signal}` : `exits with ${code}`)
+  if (exitReason.by === 'refusal' || (exitReason.by === 'error' && !isSupervised)) throw exitReason.error
+  if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
+  const code = exitReason.by === 'exit' ? exitReason.code : 1
+  host.ctx.note(exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`)
   if (isSupervised) {
-    reportsOf(guest).forget()
+    getProbeReports(proc).resetState()
     host.ctx.after(launch.restartAfter, 'restart')
-  } else if (ending.by === 'signal') reportsOf(guest).forget()
+  } else if (exitReason.by === 'signal') getProbeReports(proc).resetState()
   else if (code !== 0) {
-    const why =
-      code === 13 && modulesOf(guest).isUnsettled
-        ? 'it awaits what nothing is left to bring about'
-        : output.complaint
-    throw Object.assign(new Error(`the program exited with ${code}${why === '' ? '' : `: ${why}`}`), {
+    const reason =
+      code === 13 && getModules(proc).hasUnsettledAwait
+        ? 'it awaits a promise that can never settle'
+        : output.lastErrorLine
+    throw Object.assign(new Error(`the program exited with ${code}${reason === '' ? '' : `: ${reason}`}`), {
       stack: undefined,
     })
   }

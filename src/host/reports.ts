@@ -1,93 +1,99 @@
 import { deserialize, serialize } from '../data/serialize.ts'
 import type * as Probe from '../entries/probe.ts'
-import { type Guest, guest, perProcess } from './guest.ts'
+import { currentProcess, type EmulatedProcess, perProcess } from './guest.ts'
 
 /**
- * What a process tells properties. What it says behind a synchronous call counts only once that call has had its time: a
- * crash meanwhile undoes an fsync, and so must undo the claim that it is done.
+ * Applies a process's `lightcone/probe` calls to its node. A call made after a blocking call is
+ * deferred until that time has passed: a crash in between undoes an fsync, so it must also undo the
+ * report that the fsync finished.
  */
-class Reports {
+class ProbeReports {
   readonly views: (() => object)[] = []
-  private readonly owner: Guest
-  private readonly waiting: (() => void)[] = []
-  /** The text of each field as it was exposed last. */
-  private readonly shown = new Map<string, string>()
+  private readonly owner: EmulatedProcess
+  private readonly deferred: (() => void)[] = []
+  /** The last exposed value of each field, serialized. */
+  private readonly lastExposed = new Map<string, string>()
   private state: Record<string, unknown> = {}
 
-  constructor(owner: Guest) {
+  constructor(owner: EmulatedProcess) {
     this.owner = owner
   }
 
-  begin(state: Record<string, unknown>): void {
+  beginTurn(state: Record<string, unknown>): void {
     this.state = state
-    if (this.waiting.length > 0) for (const report of this.waiting.splice(0)) report()
+    if (this.deferred.length > 0) for (const report of this.deferred.splice(0)) report()
   }
 
-  look(): void {
+  refreshViews(): void {
     for (const view of this.views) this.owner.jobs.run(() => this.expose(view()))
   }
 
-  end(): void {
-    if (this.waiting.length > 0) this.owner.host.ctx.after(0, 'disk', 'reports')
+  endTurn(): void {
+    if (this.deferred.length > 0) this.owner.host.ctx.after(0, 'disk', 'reports')
   }
 
-  tell(report: () => void): void {
-    if (this.owner.blocked > 0) this.waiting.push(report)
+  submit(report: () => void): void {
+    if (this.owner.blockedTime > 0) this.deferred.push(report)
     else report()
   }
 
   expose(fields: object): void {
     for (const [name, value] of Object.entries(fields)) {
-      const text = textOf(typeof value === 'function' || typeof value === 'symbol' ? null : (value ?? null))
-      if (this.shown.get(name) === text) continue
-      this.shown.set(name, text)
-      this.tell(() => {
+      const text = serializeExposed(
+        typeof value === 'function' || typeof value === 'symbol' ? null : (value ?? null),
+      )
+      if (this.lastExposed.get(name) === text) continue
+      this.lastExposed.set(name, text)
+      this.submit(() => {
         this.state[name] = deserialize(text)
       })
     }
   }
 
-  /** What a process knew has gone with it. */
-  forget(): void {
-    this.tell(() => {
-      for (const name of this.shown.keys()) delete this.state[name]
-      Object.assign(this.state, copied(this.owner.launch.state))
+  /** Restores the initial state after the process has exited. */
+  resetState(): void {
+    this.submit(() => {
+      for (const name of this.lastExposed.keys()) delete this.state[name]
+      Object.assign(this.state, toPlainData(this.owner.launch.state))
     })
   }
 }
 
-export const reportsOf = perProcess((owner) => new Reports(owner))
+export const getProbeReports = perProcess((owner) => new ProbeReports(owner))
 
-function copied(value: unknown): unknown {
+function toPlainData(value: unknown): unknown {
   if (value instanceof Error) return value.message
-  return typeof value === 'object' ? deserialize(textOf(value)) : value
+  return typeof value === 'object' ? deserialize(serializeExposed(value)) : value
 }
 
-/** Properties see data only: whatever has a `toJSON`, a date too, as that returns it. */
-function textOf(value: unknown): string {
+/**
+ * Properties see plain data only. Values with a `toJSON` method, including dates, are converted by
+ * it.
+ */
+function serializeExposed(value: unknown): string {
   return serialize(value, { prefersToJson: true })
 }
 
-/** `lightcone/probe` within the simulator. */
+/** The implementation of `lightcone/probe` inside the simulator. */
 export const probe: typeof Probe = {
   isSimulated: true,
   invoke(input) {
-    const { ctx } = guest().host
-    const operation = ctx.invoke(copied(input))
-    const ending = (verb: 'complete' | 'fail') => (value: unknown) => {
-      const copy = copied(value)
-      reportsOf().tell(() => ctx[verb](operation, copy))
+    const { ctx } = currentProcess().host
+    const operation = ctx.invoke(toPlainData(input))
+    const createFinisher = (method: 'complete' | 'fail') => (value: unknown) => {
+      const copy = toPlainData(value)
+      getProbeReports().submit(() => ctx[method](operation, copy))
     }
-    return { complete: ending('complete'), fail: ending('fail') }
+    return { complete: createFinisher('complete'), fail: createFinisher('fail') }
   },
   expose(fields) {
-    if (typeof fields === 'function') reportsOf().views.push(fields as () => object)
-    else reportsOf().expose(fields)
+    if (typeof fields === 'function') getProbeReports().views.push(fields as () => object)
+    else getProbeReports().expose(fields)
   },
   note(label) {
-    const { ctx } = guest().host
-    reportsOf().tell(() => ctx.note(label))
+    const { ctx } = currentProcess().host
+    getProbeReports().submit(() => ctx.note(label))
   },
-  measure: (name, value, unit) => guest().host.ctx.measure(name, value, unit),
-  operations: <Operation>() => copied(guest().host.ctx.operations) as Operation[],
+  measure: (name, value, unit) => currentProcess().host.ctx.measure(name, value, unit),
+  operations: <Operation>() => toPlainData(currentProcess().host.ctx.operations) as Operation[],
 }

@@ -1,5 +1,5 @@
-/** Linux's numbers and libuv's words. */
-const known = {
+/** Linux errno values and libuv's messages. */
+const SYSTEM_ERRORS = {
   EPERM: [1, 'operation not permitted'],
   ENOENT: [2, 'no such file or directory'],
   ESRCH: [3, 'no such process'],
@@ -24,47 +24,61 @@ const known = {
   ENOTFOUND: [3008, 'unknown node or service'],
 } as const
 
-export type ErrorCode = keyof typeof known
+export type ErrorCode = keyof typeof SYSTEM_ERRORS
 
-/** An error with a `code`, as Node's have. */
-export function coded(code: string, message: string, Class: new (message: string) => Error = Error): Error {
+/** Creates an error with a `code`, like Node.js's errors. */
+export function createCodedError(
+  code: string,
+  message: string,
+  Class: new (message: string) => Error = Error,
+): Error {
   return Object.assign(new Class(message), { code })
 }
 
-/** The same for what no call of the program throws: its stack would be empty, and take longer to make than several events. */
-export function stackless(code: string, message: string): Error {
+/**
+ * Like {@link createCodedError}, for asynchronous errors. Their stack would have no program frames,
+ * and capturing it costs more than several events.
+ */
+export function createStacklessError(code: string, message: string): Error {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = undefined as never
-  const error = coded(code, message)
+  const error = createCodedError(code, message)
   Error.stackTraceLimit = stackTraceLimit
   error.stack = `Error: ${message}`
   return error
 }
 
 export function fileError(code: ErrorCode, syscall: string, path?: string): Error {
-  const [number, words] = known[code]
-  const message = `${code}: ${words}, ${syscall}${path === undefined ? '' : ` '${path}'`}`
-  return Object.assign(coded(code, message), { errno: -number, syscall }, path === undefined ? {} : { path })
+  const [number, description] = SYSTEM_ERRORS[code]
+  const message = `${code}: ${description}, ${syscall}${path === undefined ? '' : ` '${path}'`}`
+  return Object.assign(
+    createCodedError(code, message),
+    { errno: -number, syscall },
+    path === undefined ? {} : { path },
+  )
 }
 
 export function socketError(
   code: ErrorCode,
   syscall: string,
-  where: Record<string, string | number> = {},
+  details: Record<string, string | number> = {},
 ): Error {
-  const message = `${syscall} ${code} ${Object.values(where).join(':')}`.trim()
-  const error = stackless(code, message)
-  return Object.assign(error, { errno: -known[code][0], syscall }, where)
+  const message = `${syscall} ${code} ${Object.values(details).join(':')}`.trim()
+  const error = createStacklessError(code, message)
+  return Object.assign(error, { errno: -SYSTEM_ERRORS[code][0], syscall }, details)
 }
 
 export function abortError({ reason }: AbortSignal): Error {
-  return Object.assign(coded('ABORT_ERR', 'The operation was aborted'), { name: 'AbortError', cause: reason })
+  return Object.assign(createCodedError('ABORT_ERR', 'The operation was aborted'), {
+    name: 'AbortError',
+    cause: reason,
+  })
 }
 
-export function wrongType(name: string, expected: string, got: unknown): Error {
-  return coded(
+export function invalidArgTypeError(name: string, expected: string, actual: unknown): Error {
+  return createCodedError(
     'ERR_INVALID_ARG_TYPE',
-    `The "${name}" argument must be of type ${expected}. Received ${typeof got}`,
+    `The "${name}" argument must be of type ${expected}. Received ${typeof actual}`,
     TypeError,
   )
 }

@@ -1,11 +1,11 @@
-// Tells a watchdog in another thread whose code this thread is running. Only time spent in users'
-// code can be a loop that never ends; compiling, shrinking or writing a page may take any time.
-// Nothing in a run reads these values.
+// Publishes this thread's current activity to a watchdog thread. Only user code can loop forever;
+// compiling, shrinking or writing a report may legitimately take long. Simulations never read these
+// values.
 
 /** What a thread is doing. */
 export const activities = {
   /** lightcone's own work, which the watchdog ignores. */
-  own: 0,
+  internal: 0,
   /** Handling events: handlers, and the properties that are checked after each one. */
   events: 1,
   /** Drawing the faults and operations of a run. */
@@ -28,7 +28,7 @@ export function publishActivity(target: Int32Array): void {
 }
 
 /** Runs `body` as the given activity, and then returns to the previous one. */
-export function during<Result>(activity: Activity, body: () => Result): Result {
+export function runAsActivity<Result>(activity: Activity, body: () => Result): Result {
   const previous = published[activityAt]!
   published[activityAt] = activity
   reportProgress()
@@ -40,7 +40,7 @@ export function during<Result>(activity: Activity, body: () => Result): Result {
   }
 }
 
-/** Shows that a long computation is advancing, where it calls users' code but handles no events. */
+/** Signals progress during a long computation that calls user code but handles no events. */
 export function reportProgress(): void {
   published[progressAt]!++
 }

@@ -1,4 +1,4 @@
-/** So many bytes; where something is said of a second, so many a second. */
+/** A size in bytes, or a rate in bytes per second. */
 export type Bytes = number
 
 /** `n` thousand bytes. */
@@ -7,5 +7,5 @@ export const kilobytes = (n: number): Bytes => n * 1_000
 export const megabytes = (n: number): Bytes => n * 1_000_000
 /** `n` million bits, in bytes. */
 export const megabits = (n: number): Bytes => n * 125_000
-/** A thousand million bits, `n` times, in bytes: `card: gigabits(10)`. */
+/** `n` billion bits, in bytes: `card: gigabits(10)`. */
 export const gigabits = (n: number): Bytes => n * 125_000_000

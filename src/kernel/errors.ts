@@ -22,10 +22,7 @@ export class UsageError extends Error {
   }
 }
 
-/**
- * Holds a truth the engine relies on. A failure is a bug of lightcone, never of its user.
- * @throws Error with the given sentence.
- */
-export function assert(condition: unknown, sentence: string): asserts condition {
-  if (!condition) throw new Error(`A bug in lightcone: ${sentence}`)
+/** Asserts an internal invariant. A failure is a bug in lightcone, never a user error. */
+export function assert(condition: unknown, message: string): asserts condition {
+  if (!condition) throw new Error(`A bug in lightcone: ${message}`)
 }

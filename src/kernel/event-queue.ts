@@ -1,185 +1,191 @@
 import { listCapacity, SortedList } from './sorted-list.ts'
 import type { Micros } from './time.ts'
 
-/** Words of an entry: two that the queue keeps its order in, and those of whoever has it. */
+/** 32-bit words per entry: a two-word header, then the caller's payload. */
 const entryWords = 7
-/** The first of an entry's words that are not the queue's own. */
-export const ownWords = 2
+/** Offset of an entry's payload. */
+export const headerWords = 2
 
 const digitBits = 8
 const digitMask = 255
-/** 2³⁰ µs, 17.9 virtual minutes: how far ahead of its base the wheel can reach. */
+/** The wheel's range beyond its base: 2³⁰ µs, about 17.9 virtual minutes. */
 const horizon = 1_073_741_824
-/** The buckets, 256 for each of four levels, are 32 groups of 32; a level is eight of them. */
+/** The 4 levels of 256 buckets form 32 groups of 32 buckets, so each level has 8 groups. */
 const groupBits = 5
 const levelBits = 3
-/** Where the buckets begin, behind a word for each group. */
+/** Offset of the first bucket, after one bitmask word per group. */
 const firstBucket = 32
-/** Where the entries begin, behind two words for each bucket. */
+/** Offset of the first entry, after two words per bucket. */
 const firstEntry = firstBucket + 2 * 32 * 32
-/** Groups and buckets without entries. */
+/** The initial layout: zero masks, and each bucket's tail pointing to the bucket itself. */
 const emptyWheel = new Int32Array(firstEntry).map((_, word) =>
   (word & 1) === 1 && word > firstBucket ? word - 1 : 0,
 )
-/** So many entries of a bucket are looked through where they are; more are spread over the buckets below. */
-const few = 4
+/** Buckets up to this size are scanned in place. Larger ones cascade to lower levels. */
+const scanLimit = 4
 
 /**
- * The pending events, popped in the order of (time, sequence of their push): a sorted list as long as there have only
- * been few at a time, and then a wheel, which takes constant time.
+ * A priority queue of pending events, ordered by time and then by insertion. It starts as a sorted
+ * list, and switches permanently to a timing wheel when the list is full.
  *
- * A hierarchical timing wheel (Varghese & Lauck, SOSP 1987, scheme 7): an entry waits on the level of the highest
- * base-256 digit in which its time differs from the cursor, in that digit's bucket; when the cursor enters the bucket,
- * its entries move to the levels below. Each bucket is a list in the order of arrival, and whatever is put straight
- * into a lower level was pushed later, so ties keep their order without a number to compare; pushing and popping
- * take constant time, whatever the number of entries. Those beyond the wheel's horizon wait in an unordered list.
+ * The wheel is hierarchical (Varghese & Lauck, SOSP 1987, scheme 7), with constant-time push and
+ * pop. An entry is stored at the level of the highest base-256 digit in which its time differs from
+ * the cursor, in that digit's bucket. When the cursor enters a bucket, its entries cascade to lower
+ * levels. Buckets are FIFO lists, and an entry inserted directly into a lower level was always
+ * pushed later than those that cascaded there, so ties keep their order without sequence numbers.
+ * Entries beyond the horizon wait in an unordered overflow list.
  *
- * An entry is a few words in the queue's one column, known by where it begins there: opened, pushed, popped (and pushed
- * again, if need be) and at last closed, so that nothing is allocated for an event.
+ * An entry is a fixed-size slot in one `Int32Array`, identified by its offset. It is allocated,
+ * pushed and popped (possibly repeatedly), then released, so events create no garbage.
  */
 export class EventQueue {
   /** The time of the entry that was popped last, µs. */
   time: Micros = 0
   /**
-   * Which buckets of each group have entries, a bit each; two words for each bucket; and then the entries. Buckets and
-   * entries both begin with the place of the bucket's next entry; then comes that of the bucket's last entry (its own
-   * when it is empty), or the entry's time, relative to the base. What follows in an entry is its owner's. Another column
-   * takes the place of this one when it is full, as the first is from the start: a field that changes only in some late run
-   * has engines throw away all code that read it.
+   * The storage: a bitmask of non-empty buckets per group, then the buckets as `[head, tail]`, then
+   * the entries as `[next, time − base, ...payload]`. An empty bucket's tail is the bucket's own
+   * offset.
+   *
+   * The array is replaced when full. It starts full on purpose: if the field first changed in a
+   * late run, V8 would deoptimize all code that reads it.
    */
   words = emptyWheel
-  /** The entries, as long as there have only been few at a time; then `null`, and they are on the wheel. */
+  /** Holds the entries until the switch to the wheel; then `null`. */
   private list: SortedList | null = new SortedList()
-  /** The closed entries, chained by their first words; 0 when there are none. */
-  private closed = 0
-  /** Where the first entry begins that was never opened. */
-  private unused = firstEntry
-  /** Which groups of buckets have entries, a bit each, the lowest level first. */
-  private groups = 0
+  /** Head of the list of released entries, linked by their first words; 0 if empty. */
+  private freeList = 0
+  /** Offset of the first entry that was never allocated. */
+  private nextUnused = firstEntry
+  /** Bitmask of non-empty groups, lowest level first. */
+  private groupMask = 0
   private base: Micros = 0
-  /** How far ahead of its base the wheel takes entries: not at all as long as they are in the list. */
-  private reach = 0
-  /** The instant, relative to the base, that the buckets are laid out from; no entry is earlier. */
+  /** How far beyond `base` the wheel accepts entries; 0 while the list is in use. */
+  private wheelRange = 0
+  /** The time, relative to `base`, from which buckets are indexed. No entry is earlier. */
   private cursor = 0
-  private readonly farTimes: Micros[] = []
-  private readonly farEntries: number[] = []
+  private readonly overflowTimes: Micros[] = []
+  private readonly overflowEntries: number[] = []
 
   /** How many entries are pending; for inspection, not for the hot path. */
   get size(): number {
-    return this.pending().length
+    return this.listPending().length
   }
 
-  /** An entry that is not pending yet. */
-  open(): number {
-    const entry = this.closed
-    if (entry === 0) return this.openNew()
-    this.closed = this.words[entry]!
+  /** Allocates an entry, which can then be filled and pushed. */
+  allocate(): number {
+    const entry = this.freeList
+    if (entry === 0) return this.allocateNew()
+    this.freeList = this.words[entry]!
     return entry
   }
 
-  /** Gives back an entry that is not pending. */
-  close(entry: number): void {
-    this.words[entry] = this.closed
-    this.closed = entry
+  /** Frees an entry. It must not be pending. */
+  release(entry: number): void {
+    this.words[entry] = this.freeList
+    this.freeList = entry
   }
 
-  /** Counts entries from 1. */
-  number(entry: number): number {
-    // Cut at once, so that engines multiply instead of dividing.
+  /** Converts an entry's offset to a 1-based index. */
+  entryNumber(entry: number): number {
+    // Truncate immediately, so that V8 compiles the division to a multiplication.
     return (((entry - firstEntry) / entryWords) | 0) + 1
   }
 
-  /** All entries that have been opened, closed ones too. */
-  opened(): number[] {
-    return this.openedWith(0, 0, 0)
+  /** Lists all entries ever allocated, including released ones. */
+  listAllocated(): number[] {
+    return this.findAllocated(0, 0, 0)
   }
 
-  /** Those of them in which some bits of a word are as given; for rare use, but in long lists. */
-  openedWith(word: number, mask: number, bits: number): number[] {
-    const { words, unused } = this
+  /**
+   * Lists the entries ever allocated whose word at index `word` equals `bits` under `mask`. Takes
+   * linear time.
+   */
+  findAllocated(word: number, mask: number, bits: number): number[] {
+    const { words, nextUnused } = this
     const found: number[] = []
-    for (let entry = firstEntry; entry < unused; entry += entryWords)
+    for (let entry = firstEntry; entry < nextUnused; entry += entryWords)
       if ((words[entry + word]! & mask) === bits) found.push(entry)
     return found
   }
 
-  /** Adds an open entry at a time not before the last popped one. */
+  /** Enqueues an allocated entry. `time` must not precede the last popped time. */
   push(time: Micros, entry: number): void {
     const offset = time - this.base
-    if (offset >= this.cursor && offset < this.reach) {
+    if (offset >= this.cursor && offset < this.wheelRange) {
       this.words[entry + 1] = offset
       this.insert(entry, entry, offset)
-    } else this.pushOutOfSight(time, entry)
+    } else this.pushSlowPath(time, entry)
   }
 
-  /** Takes the next entry that is due by `limit`, µs; −1 when none is. Its time is `time` then. */
+  /** Dequeues the next entry due by `limit` µs and sets `time`. Returns −1 if there is none. */
   pop(limit: Micros = Number.POSITIVE_INFINITY): number {
-    const { list, words, groups } = this
+    const { list, words, groupMask } = this
     if (list !== null) {
       const time = list.nextTime()
       const entry = time > limit ? -1 : list.pop()
       if (entry >= 0) this.time = time
       return entry
     }
-    if (groups === 0) {
-      if (this.farTimes.length === 0) return -1
+    if (groupMask === 0) {
+      if (this.overflowTimes.length === 0) return -1
       this.rebase(Number.POSITIVE_INFINITY)
       return this.pop(limit)
     }
-    const group = 31 - Math.clz32(groups & -groups)
-    const digits = words[group]!
-    const number = (group << groupBits) + 31 - Math.clz32(digits & -digits)
-    const bucket = firstBucket + (number << 1)
+    const group = 31 - Math.clz32(groupMask & -groupMask)
+    const bucketMask = words[group]!
+    const bucketIndex = (group << groupBits) + 31 - Math.clz32(bucketMask & -bucketMask)
+    const bucket = firstBucket + (bucketIndex << 1)
     const last = words[bucket + 1]!
-    let taken = words[bucket]!
-    let earliest = words[taken + 1]!
-    let before = bucket
-    // On the lowest level all are due at the same time.
+    let selected = words[bucket]!
+    let earliest = words[selected + 1]!
+    let previous = bucket
+    // All entries of a lowest-level bucket have the same time, so only higher levels need a scan.
     if (group >> levelBits > 0)
-      for (let seen = 1, at = taken; at !== last; seen++) {
-        if (seen === few) {
-          this.spread(bucket, group)
+      for (let seen = 1, current = selected; current !== last; seen++) {
+        if (seen === scanLimit) {
+          this.cascade(bucket, group)
           return this.pop(limit)
         }
-        const following = words[at]!
-        const offset = words[following + 1]!
+        const next = words[current]!
+        const offset = words[next + 1]!
         if (offset < earliest) {
           earliest = offset
-          before = at
-          taken = following
+          previous = current
+          selected = next
         }
-        at = following
+        current = next
       }
     const time = this.base + earliest
     if (time > limit) return -1
-    if (taken !== last) words[before] = words[taken]!
+    if (selected !== last) words[previous] = words[selected]!
     else {
-      words[bucket + 1] = before
-      if (before === bucket) this.empty(group)
+      words[bucket + 1] = previous
+      if (previous === bucket) this.markFirstBucketEmpty(group)
     }
     this.time = time
-    return taken
+    return selected
   }
 
   /** The pending entries in the order in which they would be popped; for inspection, not for the hot path. */
-  pending(): { time: Micros; entry: number }[] {
-    if (this.list !== null) return this.list.pending()
-    const { words, farTimes, farEntries } = this
+  listPending(): { time: Micros; entry: number }[] {
+    if (this.list !== null) return this.list.listPending()
+    const { words, overflowTimes, overflowEntries } = this
     const pending: { time: Micros; entry: number }[] = []
     for (let bucket = firstBucket; bucket < firstEntry; bucket += 2)
-      for (let at = bucket; at !== words[bucket + 1]; ) {
-        at = words[at]!
-        pending.push({ time: this.base + words[at + 1]!, entry: at })
+      for (let current = bucket; current !== words[bucket + 1]; ) {
+        current = words[current]!
+        pending.push({ time: this.base + words[current + 1]!, entry: current })
       }
-    for (const [index, time] of farTimes.entries()) pending.push({ time, entry: farEntries[index]! })
-    // Sorting is stable, so that those of one time stay in the order of their push.
+    for (const [index, time] of overflowTimes.entries())
+      pending.push({ time, entry: overflowEntries[index]! })
+    // The sort is stable, so ties stay in insertion order.
     return pending.sort((a, b) => a.time - b.time)
   }
 
-  private openNew(): number {
-    const entry = this.unused
-    this.unused = entry + entryWords
-    if (this.unused > this.words.length) {
+  private allocateNew(): number {
+    const entry = this.nextUnused
+    this.nextUnused = entry + entryWords
+    if (this.nextUnused > this.words.length) {
       const words = new Int32Array(firstEntry + Math.max(2 * (entry - firstEntry), 64 * entryWords))
       words.set(this.words)
       this.words = words
@@ -187,83 +193,89 @@ export class EventQueue {
     return entry
   }
 
-  /** Puts a chain of entries of one time last into its bucket. */
+  /** Appends a linked chain of same-time entries to their bucket. */
   private insert(first: number, last: number, offset: number): void {
     const { words } = this
     // ⌊the highest bit that differs / 8⌋
     const level = (31 - Math.clz32((offset ^ this.cursor) | 1)) >> 3
-    const number = (level << digitBits) | ((offset >> (level << 3)) & digitMask)
-    const bucket = firstBucket + (number << 1)
+    const bucketIndex = (level << digitBits) | ((offset >> (level << 3)) & digitMask)
+    const bucket = firstBucket + (bucketIndex << 1)
     words[words[bucket + 1]!] = first
     words[bucket + 1] = last
-    const group = number >> groupBits
-    // The lowest five bits say how far to shift.
-    words[group]! |= 1 << number
-    this.groups |= 1 << group
+    const group = bucketIndex >> groupBits
+    // JavaScript takes shift counts modulo 32.
+    words[group]! |= 1 << bucketIndex
+    this.groupMask |= 1 << group
   }
 
-  /** The first bucket that had entries, in a group, has none any more. */
-  private empty(group: number): void {
+  /**
+   * Clears the lowest set bit of the group's mask, and the group's own bit if the group is now
+   * empty.
+   */
+  private markFirstBucketEmpty(group: number): void {
     const { words } = this
-    const digits = words[group]!
-    const rest = digits & (digits - 1)
+    const bucketMask = words[group]!
+    const rest = bucketMask & (bucketMask - 1)
     words[group] = rest
-    if (rest === 0) this.groups &= this.groups - 1
+    if (rest === 0) this.groupMask &= this.groupMask - 1
   }
 
-  /** Enters the first bucket that has entries: they move to the levels below. */
-  private spread(bucket: number, group: number): void {
+  /** Advances the cursor to the first non-empty bucket, and moves its entries to lower levels. */
+  private cascade(bucket: number, group: number): void {
     const { words } = this
     const last = words[bucket + 1]!
-    let at = words[bucket]!
+    let current = words[bucket]!
     const shift = (group >> levelBits) * digitBits
-    this.cursor = (words[at + 1]! >> shift) << shift
+    this.cursor = (words[current + 1]! >> shift) << shift
     words[bucket + 1] = bucket
-    this.empty(group)
+    this.markFirstBucketEmpty(group)
     for (;;) {
-      const first = at
-      const offset = words[at + 1]!
-      let following = words[at]!
-      while (at !== last && words[following + 1] === offset) {
-        at = following
-        following = words[at]!
+      const first = current
+      const offset = words[current + 1]!
+      let next = words[current]!
+      while (current !== last && words[next + 1] === offset) {
+        current = next
+        next = words[current]!
       }
-      this.insert(first, at, offset)
-      if (at === last) return
-      at = following
+      this.insert(first, current, offset)
+      if (current === last) return
+      current = next
     }
   }
 
-  /** Adds what the wheel does not take: few entries, those that are far ahead, and those before the cursor. */
-  private pushOutOfSight(time: Micros, entry: number): void {
+  /** Handles pushes in list mode, beyond the horizon or before the cursor. */
+  private pushSlowPath(time: Micros, entry: number): void {
     const { list } = this
     if (list !== null && list.size < listCapacity) list.push(time, entry)
     else if (list !== null) {
-      this.beWheel(list)
+      this.switchToWheel(list)
       this.push(time, entry)
     } else if (time - this.base >= horizon) {
-      this.farTimes.push(time)
-      this.farEntries.push(entry)
+      this.overflowTimes.push(time)
+      this.overflowEntries.push(entry)
     } else {
       this.rebase(time)
       this.push(time, entry)
     }
   }
 
-  private beWheel(list: SortedList): void {
+  private switchToWheel(list: SortedList): void {
     this.list = null
-    this.reach = horizon
+    this.wheelRange = horizon
     for (let time = list.nextTime(); list.size > 0; time = list.nextTime()) this.push(time, list.pop())
   }
 
-  /** Lays the wheel out anew, from the earliest time on (`atMost` included), and lets in what has come within the horizon. */
-  private rebase(atMost: Micros): void {
-    const pending = this.pending()
+  /**
+   * Rebuilds the wheel from the earliest pending time or `baseMax`, whichever is less, and moves in
+   * the overflow entries that now fit.
+   */
+  private rebase(baseMax: Micros): void {
+    const pending = this.listPending()
     this.words.set(emptyWheel)
-    this.groups = 0
-    this.farTimes.length = 0
-    this.farEntries.length = 0
-    this.base = Math.min(atMost, pending[0]?.time ?? atMost)
+    this.groupMask = 0
+    this.overflowTimes.length = 0
+    this.overflowEntries.length = 0
+    this.base = Math.min(baseMax, pending[0]?.time ?? baseMax)
     this.cursor = 0
     for (const { time, entry } of pending) this.push(time, entry)
   }

@@ -1,8 +1,8 @@
 const ln2 = 0.6931471805599453
 
 /**
- * e to the power of x in plain arithmetic, the same to the bit in every engine (`Math.exp` is not); relative error
- * below 1e-13 for |x| ≤ 100.
+ * Computes eˣ with basic arithmetic, so that, unlike `Math.exp`, it is bit-identical in every
+ * JavaScript engine. The relative error is below 1e-13 for |x| ≤ 100.
  */
 export function exp(x: number): number {
   const doublings = Math.round(x / ln2)

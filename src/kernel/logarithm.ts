@@ -42,7 +42,7 @@ export function ln(x: number): number {
   return exponent * LN2_HIGH + (exponent * LN2_LOW + 2 * s * tail + 2 * s)
 }
 
-/** A value of the exponential distribution with the mean 1, out of 32 random bits. */
-export function exponentialOf(bits: number): number {
+/** Converts 32 random bits to a sample of the exponential distribution with mean 1. */
+export function sampleExponential(bits: number): number {
   return -ln((bits + 0.5) / 4_294_967_296)
 }

@@ -1,9 +1,13 @@
 /**
- * What `items.map(of)` makes, for lists that last. Once V8 compiles a `map`, its result is laid out as a list that may
- * have gaps, which one from before is not; all code that has met the other kind is then thrown away.
+ * Like `items.map(transform)`, but always returns a packed array. V8's optimized `map` returns
+ * holey arrays and its unoptimized one does not; mixing the two in long-lived arrays deoptimizes
+ * their readers.
  */
-export function mapped<Item, Made>(items: readonly Item[], of: (item: Item, index: number) => Made): Made[] {
-  const made: Made[] = []
-  for (let index = 0; index < items.length; index++) made.push(of(items[index]!, index))
-  return made
+export function mapPacked<Item, Result>(
+  items: readonly Item[],
+  transform: (item: Item, index: number) => Result,
+): Result[] {
+  const results: Result[] = []
+  for (let index = 0; index < items.length; index++) results.push(transform(items[index]!, index))
+  return results
 }

@@ -1,7 +1,7 @@
-// Constants, and not functions, are known to engines wherever they are used.
+// Declared as constants rather than functions, so that V8 can inline them without a check.
 const imul = Math.imul
 
-/** A bijection of 32-bit integers that leaves none of their structure (the finisher of MurmurHash3, Appleby). */
+/** MurmurHash3's finalizer (Appleby): a bijection on 32-bit integers with full avalanche. */
 export const mix = (word: number): number => {
   word = imul(word ^ (word >>> 16), 0x85ebca6b)
   word = imul(word ^ (word >>> 13), 0xc2b2ae35)

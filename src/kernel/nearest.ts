@@ -1,30 +1,33 @@
 /**
- * The candidate that was most likely meant by a mistyped word: the only one at the least distance, and no more than
- * a third of the letters wrong; `null` when there is none, or when several are as near.
+ * Returns the candidate closest to a mistyped word by edit distance; `null` if there is a tie, or
+ * if more than a third of the letters differ.
  */
-export function nearest(word: string, candidates: readonly string[]): string | null {
+export function findNearest(word: string, candidates: readonly string[]): string | null {
   let found: string | null = null
-  let least = Number.POSITIVE_INFINITY
+  let distanceMin = Number.POSITIVE_INFINITY
   for (const candidate of candidates) {
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase())
-    if (distance === least) found = null
-    if (distance >= least) continue
-    least = distance
+    if (distance === distanceMin) found = null
+    if (distance >= distanceMin) continue
+    distanceMin = distance
     found = candidate
   }
   const letters = Math.max(word.length, found?.length ?? 0)
-  return least <= Math.max(1, Math.floor(letters / 3)) ? found : null
-}
-
-/** ` Did you mean 'n3'?`, or nothing, to end a sentence about a name that does not exist. */
-export function didYouMean(word: string, candidates: readonly string[]): string {
-  const meant = nearest(word, candidates)
-  return meant === null ? '' : ` Did you mean '${meant}'?`
+  return distanceMin <= Math.max(1, Math.floor(letters / 3)) ? found : null
 }
 
 /**
- * How many letters to insert, delete, replace or swap with their neighbour turn one word into the other: optimal
- * string alignment, the restricted Damerau–Levenshtein distance.
+ * Returns a suggestion such as ` Did you mean 'n3'?` to append to an error message, or an empty
+ * string.
+ */
+export function didYouMean(word: string, candidates: readonly string[]): string {
+  const suggestion = findNearest(word, candidates)
+  return suggestion === null ? '' : ` Did you mean '${suggestion}'?`
+}
+
+/**
+ * The restricted Damerau–Levenshtein (optimal string alignment) distance: the number of insertions,
+ * deletions, substitutions and adjacent swaps.
  */
 export function editDistance(from: string, to: string): number {
   let beforeLast: number[] = []

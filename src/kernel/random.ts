@@ -3,22 +3,25 @@ import { UsageError } from './errors.ts'
 import { mix } from './mix.ts'
 
 /**
- * A stream of random draws that is a pure function of its label.
+ * A deterministic random stream, seeded by a string label.
  *
- * The generator is seedrandom's `alea`: plain double arithmetic, the same in every JavaScript engine. Each place
- * that draws has a stream of its own (`<seed>/node/n1`, `<seed>/plan`, …), so that one draw more in one place moves
- * nothing elsewhere; shrinking and replay rest on that. Links, of which there may be a million, have counter-based
- * streams under keys drawn from here (see `LinkDraws`).
+ * The generator is seedrandom's `alea`, whose double arithmetic is identical in every JavaScript
+ * engine. Each consumer has its own stream (`<seed>/node/n1`, `<seed>/plan`, …), so an extra draw
+ * in one does not shift the others; shrinking and replay depend on this. Links, which may number a
+ * million, use counter-based streams instead (see `LinkDraws`).
  */
 export class Random {
-  // Alea's state, whose fractions are multiples of 2⁻³²: kept as those multiples, signed words, so that it takes no doubles.
-  // They begin as 0, as engines never unbox the numbers of a field that began as `undefined`.
+  // Alea's state, with each fraction stored as a signed 32-bit multiple of 2⁻³² to avoid doubles.
+  // The fields start as 0 because V8 never unboxes a field that started as `undefined`.
   private carry = 0
   private oldest = 0
   private middle = 0
   private latest = 0
 
-  /** @throws UsageError when the label is empty: a stream is never seeded by the clock or by entropy. */
+  /**
+   * @throws UsageError if the label is empty. Streams are never seeded from the clock or from
+   *   entropy.
+   */
   constructor(label: string) {
     if (typeof label !== 'string' || label === '')
       throw new UsageError('Expected a non-empty string to seed a random stream.')
@@ -29,7 +32,7 @@ export class Random {
     this.latest = (s2 * 4_294_967_296) | 0
   }
 
-  /** 32 random bits as a signed word, in [−2³¹, 2³¹): what all other draws are made of, and the cheapest. */
+  /** Returns 32 random bits as a signed integer in [−2³¹, 2³¹). This is the cheapest draw. */
   word(): number {
     // Below 2⁵³, and so exact.
     const next = 2_091_639 * (this.oldest >>> 0) + this.carry
@@ -41,45 +44,51 @@ export class Random {
     return latest
   }
 
-  /** A whole number in [0, 2³²). */
+  /** Returns an integer in [0, 2³²). */
   bits(): number {
     return this.word() >>> 0
   }
 
   /** A number in [0, 1), a multiple of 2⁻³². */
-  private draw(): number {
+  private nextFraction(): number {
     return (this.word() >>> 0) * 2.3283064365386963e-10
   }
 
-  /** A whole number in [min, max], both included. */
+  /**
+   * Returns an integer in [min, max].
+   * @throws UsageError unless both are integers and min ≤ max.
+   */
   int(min: number, max: number): number {
     const span = max - min + 1
-    if (!(span >= 1) || !Number.isSafeInteger(span) || !Number.isSafeInteger(min)) failToDraw(min, max)
-    const fraction = span <= 4_294_967_296 ? this.draw() : this.fineDraw()
+    if (!(span >= 1) || !Number.isSafeInteger(span) || !Number.isSafeInteger(min)) throwInvalidRange(min, max)
+    const fraction = span <= 4_294_967_296 ? this.nextFraction() : this.nextFraction53()
     return min + Math.floor(fraction * span)
   }
 
-  /** The same beyond 32 bits, where a second draw fills the low part. */
-  private fineDraw(): number {
-    return this.draw() + Math.floor(this.draw() * 2_097_152) * 1.1102230246251565e-16
+  /** Returns a number in [0, 1) with 53 random bits, using two draws. */
+  private nextFraction53(): number {
+    return this.nextFraction() + Math.floor(this.nextFraction() * 2_097_152) * 1.1102230246251565e-16
   }
 
-  /** True `parts` times out of `outOf` (a million unless told). */
+  /** Returns true with probability `parts / outOf`. `outOf` defaults to one million. */
   chance(parts: number, outOf = 1_000_000): boolean {
-    return this.draw() * outOf < parts
+    return this.nextFraction() * outOf < parts
   }
 
-  /** One of the items, each as likely. @throws UsageError when there are none. */
+  /**
+   * Returns a uniformly chosen item.
+   * @throws UsageError if `items` is empty.
+   */
   pick<T>(items: readonly T[]): T {
     if (items.length === 0) throw new UsageError('Expected random.pick to get at least one item, got none.')
-    return items[Math.floor(this.draw() * items.length)]!
+    return items[Math.floor(this.nextFraction() * items.length)]!
   }
 
   /** The items in a random order, in a new array. */
   shuffle<T>(items: readonly T[]): T[] {
     const shuffled = [...items]
     for (let i = shuffled.length - 1; i > 0; i--) {
-      const j = Math.floor(this.draw() * (i + 1))
+      const j = Math.floor(this.nextFraction() * (i + 1))
       const item = shuffled[i]!
       shuffled[i] = shuffled[j]!
       shuffled[j] = item
@@ -93,18 +102,18 @@ export class Random {
   }
 }
 
-// Out of line, lest `int` be too long to be inlined.
-function failToDraw(min: number, max: number): never {
+// A separate function, to keep `int` small enough for V8 to inline.
+function throwInvalidRange(min: number, max: number): never {
   throw new UsageError(
     `Expected random.int(min, max) with whole numbers and min ≤ max, got (${min}, ${max}).`,
   )
 }
 
 /**
- * A second, third, … independent draw out of one, told apart by the `number` of their purpose (a small one): words of 32 bits,
- * signed, as those are what engines keep out of the heap.
+ * Derives an independent draw from `bits` for each small `index`. The result is a signed 32-bit
+ * integer, which V8 does not box.
  */
-export const spread = (bits: number, number: number): number => mix(bits ^ purpose(number))
+export const deriveDraw = (bits: number, index: number): number => mix(bits ^ drawSalt(index))
 
-/** What tells the draws of one purpose from those of others: a draw is mixed with it. */
-export const purpose = (number: number): number => Math.imul(number, 0x9e3779b1)
+/** Returns the salt that is mixed into a draw to derive its `index`th independent variant. */
+export const drawSalt = (index: number): number => Math.imul(index, 0x9e3779b1)

@@ -1,14 +1,20 @@
 import type { Micros } from './time.ts'
 
-/** How many entries it takes: in a longer list, pushes have to pass by what waits for long, such as a run's faults. */
+/**
+ * Maximum number of entries. In longer lists, inserts would be slowed by far-future entries such as
+ * scheduled faults.
+ */
 export const listCapacity = 12
-/** Room for as many, and for pops before the entries are moved back to the beginning. */
-const room = 64
+/** The buffers are larger than the capacity, so that compaction is rare. */
+const bufferSize = 64
 
-/** A list of few entries in the order of (time, push): who pushes looks through it from its end. */
+/**
+ * A small priority queue ordered by time and then by insertion. It uses insertion sort from the
+ * back.
+ */
 export class SortedList {
-  private readonly times = new Float64Array(room)
-  private readonly entries = new Int32Array(room)
+  private readonly times = new Float64Array(bufferSize)
+  private readonly entries = new Int32Array(bufferSize)
   private head = 0
   private end = 0
 
@@ -17,16 +23,16 @@ export class SortedList {
   }
 
   push(time: Micros, entry: number): void {
-    if (this.end === room) this.moveBack()
+    if (this.end === bufferSize) this.compact()
     const { times, entries, head } = this
-    let at = this.end
-    this.end = at + 1
-    for (; at > head && times[at - 1]! > time; at--) {
-      times[at] = times[at - 1]!
-      entries[at] = entries[at - 1]!
+    let index = this.end
+    this.end = index + 1
+    for (; index > head && times[index - 1]! > time; index--) {
+      times[index] = times[index - 1]!
+      entries[index] = entries[index - 1]!
     }
-    times[at] = time
-    entries[at] = entry
+    times[index] = time
+    entries[index] = entry
   }
 
   /** The time of the first entry, µs; `Infinity` when there is none. */
@@ -34,11 +40,12 @@ export class SortedList {
     const { head } = this
     if (head === this.end) return Number.POSITIVE_INFINITY
     const time = this.times[head]!
-    // As a word where it is one: what comes out of a column of doubles engines keep on the heap, and so all that comes of it.
+    // Return an int32 where possible: V8 boxes values read from a Float64Array, and values derived
+    // from them.
     return (time | 0) === time ? time | 0 : time
   }
 
-  /** Takes the first entry and returns it; −1 when there is none. */
+  /** Removes and returns the first entry; −1 if the list is empty. */
   pop(): number {
     const { head } = this
     if (head === this.end) return -1
@@ -46,16 +53,15 @@ export class SortedList {
     return this.entries[head]!
   }
 
-  /** The entries in their order. */
-  pending(): { time: Micros; entry: number }[] {
+  listPending(): { time: Micros; entry: number }[] {
     const { times, entries, head } = this
-    return Array.from({ length: this.size }, (_, at) => ({
-      time: times[head + at]!,
-      entry: entries[head + at]!,
+    return Array.from({ length: this.size }, (_, index) => ({
+      time: times[head + index]!,
+      entry: entries[head + index]!,
     }))
   }
 
-  private moveBack(): void {
+  private compact(): void {
     this.times.copyWithin(0, this.head, this.end)
     this.entries.copyWithin(0, this.head, this.end)
     this.end -= this.head

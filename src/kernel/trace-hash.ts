@@ -4,22 +4,22 @@ import { hashText } from './text-hash.ts'
 const imul = Math.imul
 
 /**
- * A running 64-bit hash over the events of a run, always on: two runs with the same digest went the same way.
+ * A running 64-bit hash of a run's events. Equal digests indicate identical runs.
  *
- * Two 32-bit lanes with the multiply–rotate rounds of MurmurHash3 (Appleby); not cryptographic, and not meant to
- * withstand an adversary, only accidents.
+ * It uses two 32-bit lanes with MurmurHash3's multiply-rotate rounds (Appleby), and is not
+ * cryptographic.
  */
 export class TraceHash {
   private high = 0x2f0b4c47
   private low = 0x6a09e667
   private count = 0
 
-  /** Takes in the header of one event: its time in µs and three 32-bit words. */
+  /** Adds one event: its time in µs and three 32-bit words. */
   add(time: number, a: number, b: number, c: number): void {
-    // Most runs end within the first 71 minutes. Words are cut to words, lest engines ask what numbers they are.
-    const late = time < 4_294_967_296 ? 0 : (time / 4_294_967_296) | 0
+    // Most runs end before 2³² µs (71 minutes). The `| 0` casts let V8 skip number type checks.
+    const timeHigh = time < 4_294_967_296 ? 0 : (time / 4_294_967_296) | 0
     let high = this.high ^ imul(time | 0, 0xcc9e2d51)
-    let low = this.low ^ imul((a + late) | 0, 0x1b873593)
+    let low = this.low ^ imul((a + timeHigh) | 0, 0x1b873593)
     high = imul((high << 13) | (high >>> 19), 5) + imul(b | 0, 0x85ebca6b)
     low = imul((low << 15) | (low >>> 17), 5) + imul(c | 0, 0xc2b2ae35)
     this.high = (high ^ (low >>> 7)) | 0
@@ -27,13 +27,12 @@ export class TraceHash {
     this.count++
   }
 
-  /** Takes in a text, such as a node's name. */
   addText(text: string): void {
     const hash = hashText(text)
     this.add(text.length, hash, hash ^ 0x5bd1e995, 0)
   }
 
-  /** Takes in the 32-bit hash of a message or a state. */
+  /** Adds the 32-bit hash of a message or a state. */
   addValueHash(hash: number): void {
     this.add(0, hash, mix(hash), 1)
   }
@@ -47,8 +46,8 @@ export class TraceHash {
 }
 
 /**
- * One digest of many runs, whatever the order in which they are added: each (key, digest) pair is mixed, and the
- * mixtures are summed. Partial sums of disjoint sets merge by {@link DigestSum.merge}.
+ * An order-independent digest of many runs: the sum of the hashes of their (key, digest) pairs.
+ * Sums of disjoint sets can be combined with {@link DigestSum.merge}.
  */
 export class DigestSum {
   private high = 0

@@ -2,27 +2,27 @@ import type { Micros } from '../kernel/time.ts'
 import type { Chart, Curve } from './chart.ts'
 import type { Measures, Series } from './series.ts'
 
-/** Into so many stretches a run is cut. */
-const stretches = 100
-/** Of so many nodes at most each has a curve of its own. */
-const mostNodes = 6
+/** Number of time buckets per run. */
+const bucketCount = 100
+/** With up to this many nodes, each gets its own curve. */
+const nodeCurvesMax = 6
 
-/** How all that was measured went over the time of a run, a chart each. */
-export function chartsOverTime(measures: Measures, endedAt: Micros): Chart[] {
+/** Creates one time-series chart per metric. */
+export function createTimeCharts(measures: Measures, endedAt: Micros): Chart[] {
   return Object.values(measures).map((series) => ({
     title: series.name,
     x: { label: 'time', unit: 'µs' },
     y: { label: series.name, unit: series.unit },
-    curves: curvesOf(series, Math.max(1, Math.ceil(endedAt / stretches))),
+    curves: createCurves(series, Math.max(1, Math.ceil(endedAt / bucketCount))),
   }))
 }
 
-/** Which share of the values is no greater than so much, a chart each. */
-export function chartsOfDistributions(measures: Measures): Chart[] {
+/** Creates one cumulative distribution chart per metric. */
+export function createCdfCharts(measures: Measures): Chart[] {
   return Object.values(measures)
     .filter(({ count }) => count > 0)
     .map((series) => ({
-      title: `${series.name}: how many per cent take no more`,
+      title: `${series.name}: cumulative distribution`,
       x: { label: series.name, unit: series.unit },
       y: { label: 'share', unit: '%' },
       curves: [
@@ -36,25 +36,30 @@ export function chartsOfDistributions(measures: Measures): Chart[] {
 
 const percents = Array.from({ length: 101 }, (_, percent) => percent)
 
-/** Of a few nodes the mean of each; and else what half of the values, and 99 of 100, don't exceed. */
-function curvesOf(series: Series, stretch: Micros): Curve[] {
-  const places = new Set(series.places)
-  if (places.size > 1 && places.size <= mostNodes)
-    return [...places]
+/** Plots each node's mean if there are few nodes, and otherwise the median and 99th percentile. */
+function createCurves(series: Series, bucketWidth: Micros): Curve[] {
+  const nodeIndexes = new Set(series.places)
+  if (nodeIndexes.size > 1 && nodeIndexes.size <= nodeCurvesMax)
+    return [...nodeIndexes]
       .sort((a, b) => a - b)
-      .map((place) => series.nodes[place]!)
-      .map((node) => curve(node, series.at(node), stretch, (part) => part.mean))
+      .map((index) => series.nodes[index]!)
+      .map((node) => createCurve(node, series.at(node), bucketWidth, (bucket) => bucket.mean))
   return [
-    curve('median', series, stretch, (part) => part.percentile(50)),
-    curve('99th percentile', series, stretch, (part) => part.percentile(99)),
+    createCurve('median', series, bucketWidth, (bucket) => bucket.percentile(50)),
+    createCurve('99th percentile', series, bucketWidth, (bucket) => bucket.percentile(99)),
   ]
 }
 
-function curve(name: string, series: Series, stretch: Micros, figure: (part: Series) => number): Curve {
+function createCurve(
+  name: string,
+  series: Series,
+  bucketWidth: Micros,
+  statistic: (bucket: Series) => number,
+): Curve {
   const points = []
-  for (let from = 0; from < stretches * stretch; from += stretch) {
-    const part = series.between(from, from + stretch)
-    if (part.count > 0) points.push({ x: from + stretch / 2, y: figure(part) })
+  for (let from = 0; from < bucketCount * bucketWidth; from += bucketWidth) {
+    const bucket = series.between(from, from + bucketWidth)
+    if (bucket.count > 0) points.push({ x: from + bucketWidth / 2, y: statistic(bucket) })
   }
   return { name, points }
 }

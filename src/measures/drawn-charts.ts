@@ -1,31 +1,31 @@
 import type { Micros } from '../kernel/time.ts'
-import { type Chart, chartsSvg, edgesOf } from './chart.ts'
-import { chartsOfDistributions, chartsOverTime } from './charts-of-run.ts'
-import { type Measures, settled } from './series.ts'
+import { type Chart, getEdgeValues, renderChartsSvg } from './chart.ts'
+import { createCdfCharts, createTimeCharts } from './charts-of-run.ts'
+import { dropWarmUp, type Measures } from './series.ts'
 
-/** A chart as a picture. */
-export interface DrawnChart {
+/** A chart rendered as SVG. */
+export interface RenderedChart {
   readonly title: string
   readonly svg: string
-  /** What would stand on the x axis at the left and at the right edge. */
+  /** The x values at the left and right edges of the image. */
   readonly edges: readonly [from: number, to: number]
 }
 
-/** What was measured in a run, drawn; plain data. */
+/** The rendered metric charts of a run, as plain data. */
 export interface Charts {
-  readonly overTime: readonly DrawnChart[]
-  readonly distributions: readonly DrawnChart[]
+  readonly overTime: readonly RenderedChart[]
+  readonly distributions: readonly RenderedChart[]
 }
 
-/** Draws what was measured; `null` when nothing was. */
-export function drawnCharts(measures: Measures, endedAt: Micros, warmUp?: Micros): Charts | null {
+/** Renders a run's metrics; `null` if there are none. */
+export function renderMetricCharts(measures: Measures, endedAt: Micros, warmUp?: Micros): Charts | null {
   if (Object.keys(measures).length === 0) return null
   return {
-    overTime: chartsOverTime(measures, endedAt).map(drawn),
-    distributions: chartsOfDistributions(settled(measures, warmUp)).map(drawn),
+    overTime: createTimeCharts(measures, endedAt).map(toRenderedChart),
+    distributions: createCdfCharts(dropWarmUp(measures, warmUp)).map(toRenderedChart),
   }
 }
 
-function drawn(chart: Chart): DrawnChart {
-  return { title: chart.title, svg: chartsSvg([chart]), edges: edgesOf(chart) }
+function toRenderedChart(chart: Chart): RenderedChart {
+  return { title: chart.title, svg: renderChartsSvg([chart]), edges: getEdgeValues(chart) }
 }

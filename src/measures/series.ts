@@ -1,7 +1,7 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 
-/** A distribution in a few numbers; plain data. */
+/** Summary statistics of a metric. */
 export interface Summary {
   readonly count: number
   readonly mean: number
@@ -12,15 +12,15 @@ export interface Summary {
   readonly max: number
 }
 
-/** What was measured under one name, in the order of time: twenty bytes a value. */
+/** The time series of one metric. Each sample takes 20 bytes. */
 export class Series {
   readonly name: string
-  /** `µs` for times, and else whatever is to be shown behind the values. */
+  /** The display unit; `µs` for durations. */
   readonly unit: string
   /** When each value was measured, µs. */
   readonly times: Float64Array
   readonly values: Float64Array
-  /** At which node, by its index in {@link nodes}. */
+  /** The node of each sample, as an index into {@link nodes}. */
   readonly places: Int32Array
   readonly nodes: readonly string[]
   private sorted: Float64Array | null = null
@@ -50,13 +50,16 @@ export class Series {
     return sum / this.count
   }
 
-  /** The least value that so many of a hundred don't exceed: `percentile(99)`. */
+  /**
+   * Returns a nearest-rank percentile, such as `percentile(99)`.
+   * @throws UsageError if `percent` is outside 0 to 100, or the series is empty.
+   */
   percentile(percent: number): number {
     if (!(percent >= 0 && percent <= 100))
       throw new UsageError(`Expected a percentile from 0 to 100, such as 99, got ${String(percent)}.`)
     this.requireValues('a percentile')
     this.sorted ??= this.values.slice().sort()
-    // In whole millionths, as 99.9 % of 1,000 is a little more than 999 in binary.
+    // Round first, because 99.9 % of 1,000 is slightly more than 999 in floating point.
     const rank = Math.ceil(Math.round(percent * this.count * 10_000) / 1_000_000)
     return this.sorted[Math.max(0, rank - 1)]!
   }
@@ -66,9 +69,9 @@ export class Series {
     return { count: this.count, mean: this.mean, min: min!, median: median!, p90: p90!, p99: p99!, max: max! }
   }
 
-  /** What was measured from a time on, µs, and before another: what comes before the system is in its stride says little. */
+  /** Returns the samples in the time range [from, to), in µs. Use it to skip a warm-up period. */
   between(from: Micros, to: Micros = Number.POSITIVE_INFINITY): Series {
-    const [first, last] = [this.firstFrom(from), this.firstFrom(to)]
+    const [first, last] = [this.lowerBound(from), this.lowerBound(to)]
     if (first === 0 && last === this.count) return this
     const { times, values, places } = this
     return new Series(
@@ -79,24 +82,27 @@ export class Series {
     )
   }
 
-  /** What was measured at one node. @throws UsageError for an unknown one. */
+  /**
+   * Returns the samples of one node.
+   * @throws UsageError for an unknown node.
+   */
   at(node: string): Series {
-    const place = this.nodes.indexOf(node)
-    if (place < 0)
+    const nodeIndex = this.nodes.indexOf(node)
+    if (nodeIndex < 0)
       throw new UsageError(
         `Expected '${this.name}' at a node (${this.nodes.join(', ')}), got ${JSON.stringify(node)}.`,
       )
-    const isThere = (_: number, index: number) => this.places[index] === place
+    const isAtNode = (_: number, index: number) => this.places[index] === nodeIndex
     return new Series(
       this,
-      this.times.filter(isThere),
-      this.values.filter(isThere),
-      this.places.filter(isThere),
+      this.times.filter(isAtNode),
+      this.values.filter(isAtNode),
+      this.places.filter(isAtNode),
     )
   }
 
-  /** The index of the first value that was not measured before a time. */
-  private firstFrom(time: Micros): number {
+  /** Returns the index of the first sample at or after `time`. */
+  private lowerBound(time: Micros): number {
     let [low, high] = [0, this.count]
     while (low < high) {
       const middle = (low + high) >> 1
@@ -106,19 +112,19 @@ export class Series {
     return low
   }
 
-  private requireValues(what: string): void {
+  private requireValues(statistic: string): void {
     if (this.count === 0)
       throw new UsageError(
-        `Expected ${what} of '${this.name}' to be asked of at least one value, got none; was it measured by then, and there?`,
+        `Expected ${statistic} of '${this.name}' to have at least one value, got none; was it measured in that time range and at that node?`,
       )
   }
 }
 
-/** What was measured in a run, by name. */
+/** The metrics of a run, by name. */
 export type Measures = Readonly<Record<string, Series>>
 
-/** The measures without those of the warm-up, µs. */
-export function settled(measures: Measures, warmUp: Micros = 0): Measures {
+/** Drops the samples of the first `warmUp` µs. */
+export function dropWarmUp(measures: Measures, warmUp: Micros = 0): Measures {
   if (warmUp === 0) return measures
   return Object.fromEntries(Object.entries(measures).map(([name, series]) => [name, series.between(warmUp)]))
 }

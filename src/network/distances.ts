@@ -1,31 +1,33 @@
 import type { Latency } from './latency.ts'
-import { type Location, latencyBetween, regionOf, type Topology } from './topology.ts'
+import { getNodeRegion, type Location, latencyBetween, type Topology } from './topology.ts'
 
-/** How far two nodes are from each other, under a name that all pairs of that distance share. */
+/**
+ * The latency between two nodes. All pairs with the same rack or region relation share a `name`.
+ */
 export interface Distance {
   readonly name: string
   readonly latency: Latency
 }
 
-/** How far the nodes of a run are from each other, by where they stand. */
+/** Derives the latency between nodes from their locations and the topology. */
 export class Distances {
   /** Whether some machine has several nodes. */
-  readonly hasNeighbours: boolean
+  readonly hasColocatedNodes: boolean
   private readonly nodes: readonly string[]
   private readonly topology: Topology | null
-  /** `null` when no machines are told. */
+  /** `null` if the scenario declares no machines. */
   private readonly locations: readonly Location[] | null
 
   constructor(nodes: readonly string[], topology: Topology | null, locations: readonly Location[] | null) {
     this.nodes = nodes
     this.topology = topology
     this.locations = locations
-    this.hasNeighbours =
+    this.hasColocatedNodes =
       locations !== null && new Set(locations.map(({ machine }) => machine)).size < nodes.length
   }
 
-  /** Whether both run on one machine: there is no network between them. */
-  areNeighbours(from: number, to: number): boolean {
+  /** Whether both nodes run on one machine, so that their messages bypass the network. */
+  areColocated(from: number, to: number): boolean {
     const { locations } = this
     return locations !== null && locations[from]!.machine === locations[to]!.machine
   }
@@ -37,11 +39,11 @@ export class Distances {
     const rack = locations?.[from]?.rack ?? null
     if (topology.rack && rack !== null && rack === locations![to]!.rack)
       return { name: 'rack', latency: topology.rack }
-    const [here, there] = [this.region(topology, from), this.region(topology, to)]
-    return { name: `${here}>${there}`, latency: latencyBetween(topology, here, there) }
+    const [fromRegion, toRegion] = [this.getRegion(topology, from), this.getRegion(topology, to)]
+    return { name: `${fromRegion}>${toRegion}`, latency: latencyBetween(topology, fromRegion, toRegion) }
   }
 
-  private region(topology: Topology, node: number): string {
-    return this.locations?.[node]?.site ?? regionOf(topology, this.nodes[node]!, node)
+  private getRegion(topology: Topology, node: number): string {
+    return this.locations?.[node]?.site ?? getNodeRegion(topology, this.nodes[node]!, node)
   }
 }

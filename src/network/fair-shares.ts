@@ -1,62 +1,65 @@
-/** What bytes go through one way: a network card, or the uplink of a rack. */
+/** One direction of a shared link: a network interface or a rack's uplink. */
 export class Pipe {
-  /** Bytes a µs. */
+  /** Bytes per µs. */
   readonly capacity: number
-  /** While shares are found: who goes through it, how many of them have no share yet, and what is left for these. */
+  /** Scratch state of `assignFairRates`, as are the next two fields. */
   flows: Flow[] = []
-  waiting = 0
-  free = 0
+  unassignedCount = 0
+  freeCapacity = 0
 
   constructor(bytesPerSecond: number) {
     this.capacity = bytesPerSecond / 1_000_000
   }
 }
 
-/** Bytes that go through several pipes at once. */
+/** A transfer that passes through one or more pipes. */
 export interface Flow {
-  /** One at least. */
+  /** Never empty. */
   readonly pipes: readonly Pipe[]
-  /** Bytes a µs. */
+  /** Bytes per µs. */
   rate: number
 }
 
 /**
- * Finds the rates of flows that share pipes: max-min fair, by progressive filling. Each pipe is shared out evenly, and
- * what a flow can't use, as another pipe holds it up, the others get.
+ * Assigns max-min fair rates by progressive filling. Each pipe's capacity is split evenly, and any
+ * share that a flow cannot use because of another bottleneck goes to the other flows.
  */
-export function shareFairly(flows: Iterable<Flow>): void {
+export function assignFairRates(flows: Iterable<Flow>): void {
   const pipes: Pipe[] = []
   for (const flow of flows) {
     flow.rate = 0
     for (const pipe of flow.pipes) {
       if (pipe.flows.length === 0) pipes.push(pipe)
-      pipe.free = pipe.capacity
-      pipe.waiting = pipe.flows.push(flow)
+      pipe.freeCapacity = pipe.capacity
+      pipe.unassignedCount = pipe.flows.push(flow)
     }
   }
-  for (let pipe = tightest(pipes); pipe !== null; pipe = tightest(pipes)) {
-    const share = pipe.free / pipe.waiting
-    for (const flow of pipe.flows) if (flow.rate === 0) settle(flow, share)
+  for (let pipe = findBottleneck(pipes); pipe !== null; pipe = findBottleneck(pipes)) {
+    const share = pipe.freeCapacity / pipe.unassignedCount
+    for (const flow of pipe.flows) if (flow.rate === 0) assignRate(flow, share)
   }
   for (const pipe of pipes) pipe.flows = []
 }
 
-/** The pipe that has least for each flow without a share; `null` when all have theirs. */
-function tightest(pipes: readonly Pipe[]): Pipe | null {
+/**
+ * Returns the pipe with the least free capacity per unassigned flow; `null` once all flows have a
+ * rate.
+ */
+function findBottleneck(pipes: readonly Pipe[]): Pipe | null {
   let found: Pipe | null = null
-  let least = Number.POSITIVE_INFINITY
+  let shareMin = Number.POSITIVE_INFINITY
   for (const pipe of pipes) {
-    if (pipe.waiting === 0 || pipe.free / pipe.waiting >= least) continue
+    if (pipe.unassignedCount === 0 || pipe.freeCapacity / pipe.unassignedCount >= shareMin) continue
     found = pipe
-    least = pipe.free / pipe.waiting
+    shareMin = pipe.freeCapacity / pipe.unassignedCount
   }
   return found
 }
 
-function settle(flow: Flow, share: number): void {
+function assignRate(flow: Flow, share: number): void {
   flow.rate = share
   for (const pipe of flow.pipes) {
-    pipe.free -= share
-    pipe.waiting--
+    pipe.freeCapacity -= share
+    pipe.unassignedCount--
   }
 }

@@ -1,13 +1,13 @@
 import { exp } from '../kernel/exponential.ts'
-import { exponentialOf } from '../kernel/logarithm.ts'
+import { sampleExponential } from '../kernel/logarithm.ts'
 import { normalQuantile } from '../kernel/normal-quantile.ts'
 import type { PerMillion } from '../kernel/probability.ts'
-import { spread } from '../kernel/random.ts'
+import { deriveDraw } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 import { invalidValue, locate } from '../options/messages.ts'
 
-/** How long a message takes from one node to another: a distribution, as plain data. */
+/** A distribution of one-way message latency, as plain data. */
 export type Latency =
   | { readonly type: 'constant'; readonly latency: Micros }
   | { readonly type: 'uniform'; readonly min: Micros; readonly max: Micros }
@@ -34,26 +34,49 @@ const checkFields = is.variants<Latency, 'type'>('type', {
   bimodal: is.options({ type, usual: checkLatency, tail: checkLatency, rarely }, ['usual', 'tail', 'rarely']),
 })
 
-/** Every message takes just as long. */
+/**
+ * A fixed latency in µs.
+ * @example
+ * network: { latency: constant(ms(2)) }
+ */
 export const constant = (latency: Micros): Latency => checkLatency({ type: 'constant', latency }, 'constant')
 
-/** Anything from `min` to `max`, each µs as likely. */
+/**
+ * A latency drawn uniformly from `min` to `max` µs, inclusive.
+ * @example
+ * network: { latency: uniform(ms(1), ms(5)) }
+ */
 export const uniform = (min: Micros, max: Micros): Latency =>
   checkLatency({ type: 'uniform', min, max }, 'uniform')
 
-/** At least `min` (0 by default) plus an exponential wait. `mean` is the mean of the sum. */
+/**
+ * A latency of `min` (0 by default) plus an exponential delay. `mean` is the mean of the total.
+ * Both are in µs.
+ * @example
+ * network: { latency: exponential({ min: ms(1), mean: ms(5) }) }
+ */
 export function exponential(options: { min?: Micros; mean: Micros }): Latency {
   const fields = is.settings({ min: is.time(0, 0), mean: time })(options, 'exponential()')
   return checkLatency({ type: 'exponential', ...fields }, 'exponential')
 }
 
-/** Half of the messages arrive within `median`. `sigma` is the deviation of the logarithm, 0.5 by default. */
+/**
+ * A log-normal latency. `median` is in µs, and `sigma` is the standard deviation of the logarithm
+ * (0.5 by default).
+ * @example
+ * network: { latency: logNormal({ median: ms(10), sigma: 0.8 }) }
+ */
 export function logNormal(options: { median: Micros; sigma?: number }): Latency {
   is.options({ median: time, sigma }, ['median'])(options, 'logNormal()')
   return checkLatency({ type: 'logNormal', median: options.median, sigma: options.sigma ?? 0.5 }, 'logNormal')
 }
 
-/** Usually one distribution, and rarely a long tail. */
+/**
+ * A mixture that draws from `tail` with probability `rarely` (parts per million), and otherwise
+ * from `usual`.
+ * @example
+ * bimodal({ usual: constant(ms(1)), tail: uniform(ms(50), ms(500)), rarely: percent(1) })
+ */
 export function bimodal(options: { usual: Latency; tail: Latency; rarely: PerMillion }): Latency {
   const fields = is.settings({ usual: checkLatency, tail: checkLatency, rarely })(options, 'bimodal()')
   return { type: 'bimodal', ...fields }
@@ -62,12 +85,12 @@ export function bimodal(options: { usual: Latency; tail: Latency; rarely: PerMil
 /** Turns 32 random bits into a latency in µs. */
 export type LatencySampler = (bits: number) => Micros
 
-/** The sampler of a distribution; a pure function of the bits it is given. */
-export function latencySampler(latency: Latency): LatencySampler {
-  return samplerAt(latency, 0)
+/** Creates a sampler, which is a pure function of its random bits. */
+export function createLatencySampler(latency: Latency): LatencySampler {
+  return createNestedSampler(latency, 0)
 }
 
-function samplerAt(latency: Latency, depth: number): LatencySampler {
+function createNestedSampler(latency: Latency, depth: number): LatencySampler {
   switch (latency.type) {
     case 'constant':
       return () => latency.latency
@@ -79,20 +102,23 @@ function samplerAt(latency: Latency, depth: number): LatencySampler {
     case 'exponential': {
       const { min } = latency
       const mean = latency.mean - min
-      return (bits) => min + Math.round(mean * exponentialOf(bits))
+      return (bits) => min + Math.round(mean * sampleExponential(bits))
     }
     case 'logNormal': {
       const { median, sigma } = latency
       return (bits) => Math.round(median * exp(sigma * normalQuantile((bits + 0.5) / 4_294_967_296)))
     }
     case 'bimodal': {
-      const usual = samplerAt(latency.usual, depth + 1)
-      const tail = samplerAt(latency.tail, depth + 1)
+      const usual = createNestedSampler(latency.usual, depth + 1)
+      const tail = createNestedSampler(latency.tail, depth + 1)
       const threshold = latency.rarely * 4294.967296
-      // Purposes of its own at each depth, as a mixture within a mixture may be handed the same bits.
-      const which = 11 + 2 * depth
+      // Use different derived draws at each depth, because a nested mixture may receive the same
+      // bits.
+      const drawIndex = 11 + 2 * depth
       return (bits) =>
-        spread(bits, which) >>> 0 < threshold ? tail(spread(bits, which + 1) >>> 0) : usual(bits)
+        deriveDraw(bits, drawIndex) >>> 0 < threshold
+          ? tail(deriveDraw(bits, drawIndex + 1) >>> 0)
+          : usual(bits)
     }
     default:
       return latency satisfies never
@@ -107,7 +133,7 @@ export function checkLatency(given: unknown, where: string): Latency {
     throw invalidValue(locate(where, 'max'), `at least min (${latency.min} µs)`, latency.max)
   if (latency.type === 'exponential' && latency.mean < latency.min)
     throw invalidValue(locate(where, 'mean'), `at least min (${latency.min} µs)`, latency.mean)
-  if (latency.type === 'logNormal' && !Number.isSafeInteger(latencySampler(latency)(4_294_967_295)))
+  if (latency.type === 'logNormal' && !Number.isSafeInteger(createLatencySampler(latency)(4_294_967_295)))
     throw invalidValue(
       locate(where, 'sigma'),
       'smaller, as the longest latencies would be centuries with that median',

@@ -1,99 +1,124 @@
 import type { Bytes } from '../kernel/bytes.ts'
 import { mix } from '../kernel/mix.ts'
 import type { PerMillion } from '../kernel/probability.ts'
-import { purpose } from '../kernel/random.ts'
+import { drawSalt } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
-import { type Latency, type LatencySampler, latencySampler } from './latency.ts'
+import { createLatencySampler, type Latency, type LatencySampler } from './latency.ts'
 
-/** How one direction of a link behaves; plain data. */
+/** The behaviour of one direction of a link, as plain data. */
 export interface LinkOptions {
+  /**
+   * One-way latency.
+   * @defaultValue `uniform(us(500), ms(5))`
+   */
   readonly latency: Latency
-  /** Messages that vanish, in millionths. */
+  /**
+   * Probability of loss, in parts per million.
+   * @defaultValue 0
+   */
   readonly loss: PerMillion
-  /** Messages that arrive twice, each copy with a latency of its own, in millionths. */
+  /**
+   * Probability of duplication, in parts per million. Each copy has its own latency.
+   * @defaultValue 0
+   */
   readonly duplication: PerMillion
-  /** Messages damaged on the way, in millionths. */
+  /**
+   * Probability of corruption, in parts per million.
+   * @defaultValue 0
+   */
   readonly corruption: PerMillion
-  /** `detected`: a checksum gives the damage away; `silent`: one field of the payload differs and nobody is told. */
+  /**
+   * `detected`: a checksum reveals the corruption. `silent`: one payload field changes unnoticed.
+   * @defaultValue `'detected'`
+   */
   readonly corruptionIs: 'detected' | 'silent'
-  /** `free`: each message takes its own time and may overtake; `fifo`: in the order sent, as over TCP. */
+  /**
+   * `free`: messages may overtake each other. `fifo`: they arrive in order, as over TCP.
+   * @defaultValue `'free'`
+   */
   readonly order: 'free' | 'fifo'
-  /** Bytes a second, with an unbounded queue before the link; `null` for no limit. */
+  /**
+   * Bytes per second, with an unbounded send queue; `null` for no limit.
+   * @defaultValue null
+   */
   readonly bandwidth: Bytes | null
 }
 
-// What the one draw of a message is spread into; the latency takes the draw itself.
-const lossDraw = purpose(1)
-const duplicationDraw = purpose(2)
-const secondLatencyDraw = purpose(3)
-const corruptionDraw = purpose(4)
-/** The lowest signed word. */
-const lowest = -2_147_483_648
+// Salts that derive independent decisions from a message's single draw. The latency uses the draw
+// itself.
+const lossSalt = drawSalt(1)
+const duplicationSalt = drawSalt(2)
+const secondLatencySalt = drawSalt(3)
+const corruptionSalt = drawSalt(4)
+const int32Min = -2_147_483_648
 
-/** What the options of a link make of a message's draw; it never changes, and links with the same options share it. */
+/**
+ * Turns a message's random draw into its latency, loss, duplication and corruption. Immutable, and
+ * shared by links with equal options.
+ */
 export class LinkBehaviour {
   readonly isFifo: boolean
-  /** Bytes a second; `null` for no limit. */
+  /** Bytes per second; `null` for no limit. */
   readonly bandwidth: number | null
   readonly corruptionIsSilent: boolean
-  /** Nothing is left to chance: a message takes `latencyMin`. */
-  readonly isCertain: boolean
-  /** Of a uniform latency, which needs no sampler. */
+  /** Whether every message takes exactly `latencyMin`, with no faults or queueing. */
+  readonly isDeterministic: boolean
+  /** The lower bound of a uniform or constant latency, which is computed without a sampler. */
   readonly latencyMin: Micros
   private readonly latencyScale: number
   private readonly sample: LatencySampler | null
-  /** No message has to wait for another. */
-  private readonly isPlain: boolean
-  // Draws below these befall a message.
+  /** Whether the link has neither FIFO order nor a bandwidth limit. */
+  private readonly isUnqueued: boolean
+  // A fault occurs if its derived draw is below the bound.
   private readonly lossBound: number
   private readonly duplicationBound: number
   private readonly corruptionBound: number
 
   constructor(options: LinkOptions) {
-    const range = rangeOf(options.latency)
-    this.sample = range === null ? latencySampler(options.latency) : null
+    const range = getUniformRange(options.latency)
+    this.sample = range === null ? createLatencySampler(options.latency) : null
     this.latencyMin = range?.min ?? 0
     this.latencyScale = range === null ? 0 : (range.max - range.min + 1) / 4_294_967_296
-    this.lossBound = boundOf(options.loss)
-    this.duplicationBound = boundOf(options.duplication)
-    this.corruptionBound = boundOf(options.corruption)
-    const isChancy = options.loss > 0 || options.duplication > 0 || options.corruption > 0
+    this.lossBound = toBound(options.loss)
+    this.duplicationBound = toBound(options.duplication)
+    this.corruptionBound = toBound(options.corruption)
+    const hasRandomFaults = options.loss > 0 || options.duplication > 0 || options.corruption > 0
     this.isFifo = options.order === 'fifo'
     this.bandwidth = options.bandwidth
-    this.isPlain = !this.isFifo && this.bandwidth === null
-    this.isCertain = this.isPlain && !isChancy && range !== null && range.min === range.max
+    this.isUnqueued = !this.isFifo && this.bandwidth === null
+    this.isDeterministic = this.isUnqueued && !hasRandomFaults && range !== null && range.min === range.max
     this.corruptionIsSilent = options.corruptionIs === 'silent'
   }
 
   /**
-   * How long the message of a draw takes, µs, when that is all there is to say of it; −1 when something else befalls
-   * it, or it may have to wait for others.
+   * Returns the latency in µs, or −1 if the message is lost, duplicated, corrupted or subject to
+   * queueing.
    */
-  plainLatency(draw: number): Micros {
+  fastPathLatency(draw: number): Micros {
     const { lossBound, duplicationBound } = this
     if (
-      this.isPlain === false ||
-      (lossBound !== lowest && (mix(draw ^ lossDraw) ^ lowest) < lossBound) ||
-      (duplicationBound !== lowest && (mix(draw ^ duplicationDraw) ^ lowest) < duplicationBound) ||
-      (this.corruptionBound !== lowest && this.corrupts(draw))
+      this.isUnqueued === false ||
+      (lossBound !== int32Min && (mix(draw ^ lossSalt) ^ int32Min) < lossBound) ||
+      (duplicationBound !== int32Min && (mix(draw ^ duplicationSalt) ^ int32Min) < duplicationBound) ||
+      (this.corruptionBound !== int32Min && this.corrupts(draw))
     )
       return -1
     return this.latency(draw)
   }
 
   loses(draw: number): boolean {
-    return happens(draw, lossDraw, this.lossBound)
+    return isBelowBound(draw, lossSalt, this.lossBound)
   }
 
   duplicates(draw: number): boolean {
-    return happens(draw, duplicationDraw, this.duplicationBound)
+    return isBelowBound(draw, duplicationSalt, this.duplicationBound)
   }
 
   corrupts(draw: number): boolean {
-    return happens(draw, corruptionDraw, this.corruptionBound)
+    return isBelowBound(draw, corruptionSalt, this.corruptionBound)
   }
 
-  /** How long the message of a draw is under way, µs. */
+  /** Returns the latency in µs for a draw. */
   latency(draw: number): Micros {
     const bits = draw >>> 0
     return this.sample === null ? this.latencyMin + Math.floor(bits * this.latencyScale) : this.sample(bits)
@@ -101,24 +126,24 @@ export class LinkBehaviour {
 }
 
 /**
- * Below which draws something befalls a message that does so `parts` times in a million, draws counted from the lowest
- * signed word: signed words are what engines keep out of the heap.
+ * Converts a probability to a bound on signed 32-bit draws. Draws are signed because V8 does not
+ * box those.
  */
-function boundOf(parts: PerMillion): number {
-  return Math.ceil(parts * 4294.967296) + lowest
+function toBound(probability: PerMillion): number {
+  return Math.ceil(probability * 4294.967296) + int32Min
 }
 
-/** Whether what is drawn of a message's draw for some purpose is below a bound; nothing is, if that is the lowest. */
-const happens = (draw: number, what: number, bound: number): boolean =>
-  bound > lowest && (mix(draw ^ what) ^ lowest) < bound
+/** Whether the draw derived with `salt` is below `bound`. */
+const isBelowBound = (draw: number, salt: number, bound: number): boolean =>
+  bound > int32Min && (mix(draw ^ salt) ^ int32Min) < bound
 
 /** The draw that decides how long the second copy of a duplicated message takes. */
 export function secondDraw(draw: number): number {
-  return mix(draw ^ secondLatencyDraw)
+  return mix(draw ^ secondLatencySalt)
 }
 
-/** Between which bounds each latency is as likely as the other; `null` when it isn't so. */
-function rangeOf(latency: Latency): { min: Micros; max: Micros } | null {
+/** Returns the bounds of a uniform or constant distribution; otherwise `null`. */
+function getUniformRange(latency: Latency): { min: Micros; max: Micros } | null {
   if (latency.type === 'uniform') return latency
   return latency.type === 'constant' ? { min: latency.latency, max: latency.latency } : null
 }

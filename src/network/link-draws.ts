@@ -1,58 +1,59 @@
 import { mix } from '../kernel/mix.ts'
-import { purpose, Random } from '../kernel/random.ts'
+import { drawSalt, Random } from '../kernel/random.ts'
 
-/** Words of a node: two for the links that it sends on, two for those that it hears on. */
-const stride = 4
+/** Each node has two key words as a sender and two as a receiver. */
+const keysPerNode = 4
 
 /**
- * The one draw that each message takes of its link's own stream, whichever features are on; all that is decided about
- * the message is spread out of it. So the k-th message of a link meets the same fate when loss is switched off, a
- * fault removed, or another link used more: the ground on which shrinking stands.
+ * Per-link random streams. Each message takes exactly one draw, whichever features are enabled, and
+ * all decisions about it derive from that draw. The k-th message of a link therefore gets the same
+ * draw when loss is disabled, a fault is removed or another link's traffic changes. Shrinking
+ * depends on this.
  *
- * The streams are counter-based (Salmon, Moraes, Dror & Shaw, "Parallel random numbers: as easy as 1, 2, 3", SC 2011):
- * a draw is a function of k and of the keys of both ends, so that of a link, of which there may be a million, there is
- * but a count.
+ * The streams are counter-based (Salmon, Moraes, Dror & Shaw, "Parallel random numbers: as easy as
+ * 1, 2, 3", SC 2011): a draw is a function of k and the keys of both endpoints, so each of up to a
+ * million links needs only a counter.
  */
 export class LinkDraws {
   /** How many draws each link has taken, by `from · nodes + to`. */
   private readonly counts: Int32Array
   /** The keys of each node, drawn from a stream labelled with its name. */
   private readonly keys: Int32Array
-  private readonly width: number
+  private readonly nodeCount: number
   private readonly nodes: readonly string[]
 
-  /** @param label what the labels of the nodes' streams begin with */
+  /** @param label The prefix of the labels of the nodes' key streams. */
   constructor(nodes: readonly string[], label: string) {
-    this.width = nodes.length
+    this.nodeCount = nodes.length
     this.counts = new Int32Array(nodes.length * nodes.length)
-    this.keys = new Int32Array(nodes.length * stride)
+    this.keys = new Int32Array(nodes.length * keysPerNode)
     this.nodes = nodes
-    this.drawFrom(label)
+    this.reseed(label)
   }
 
-  /** Draws other streams from now on. */
-  drawFrom(label: string): void {
+  /** Replaces all keys, keeping the counters. */
+  reseed(label: string): void {
     for (const [index, node] of this.nodes.entries()) {
       const random = new Random(`${label}/links/${node}`)
-      for (let word = 0; word < stride; word++) this.keys[index * stride + word] = random.word()
+      for (let word = 0; word < keysPerNode; word++) this.keys[index * keysPerNode + word] = random.word()
     }
   }
 
-  /** Leaves out the next draw of a link. */
+  /** Skips the next draw of a link. */
   skip(from: number, to: number): void {
-    this.counts[from * this.width + to]!++
+    this.counts[from * this.nodeCount + to]!++
   }
 
-  /** The next draw of a link, a signed word. */
+  /** Returns the next draw of a link, as a signed 32-bit integer. */
   draw(from: number, to: number): number {
     const { keys, counts } = this
-    const link = from * this.width + to
+    const link = from * this.nodeCount + to
     const count = counts[link]!
     counts[link] = count + 1
-    const sender = from * stride
-    const receiver = to * stride + 2
-    const draw = mix((keys[sender]! + keys[receiver]!) ^ purpose(count))
-    // Cut to a word: beyond it the sum would be a number on the heap.
-    return mix(draw ^ purpose((keys[sender + 1]! + keys[receiver + 1]!) | 0))
+    const sender = from * keysPerNode
+    const receiver = to * keysPerNode + 2
+    const draw = mix((keys[sender]! + keys[receiver]!) ^ drawSalt(count))
+    // Truncate to 32 bits, or V8 would box the sum.
+    return mix(draw ^ drawSalt((keys[sender + 1]! + keys[receiver + 1]!) | 0))
   }
 }

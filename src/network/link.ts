@@ -5,7 +5,7 @@ import * as is from '../options/checks.ts'
 import { checkLatency, uniform } from './latency.ts'
 import { type LinkBehaviour, type LinkOptions, secondDraw } from './link-behaviour.ts'
 
-/** A quiet local network. */
+/** A fault-free local network. */
 export const defaultLink: LinkOptions = {
   latency: uniform(500, 5_000),
   loss: 0,
@@ -16,13 +16,19 @@ export const defaultLink: LinkOptions = {
   bandwidth: null,
 }
 
-/** What one direction between two nodes remembers: for order, when the last message arrives; for bandwidth, when it is free. */
+/**
+ * The queueing state of one link direction: its latest arrival time (for FIFO order) and when it is
+ * next idle (for bandwidth).
+ */
 export class Link {
   private lastArrival: Micros = 0
   private freeAt: Micros = 0
 
-  /** When a message sent now arrives, µs of virtual time; its size matters where bandwidth is limited. */
-  arrival(behaviour: LinkBehaviour, now: Micros, draw: number, size: Bytes): Micros {
+  /**
+   * Queues a message and returns its arrival time in µs. `size` matters only if bandwidth is
+   * limited.
+   */
+  computeArrival(behaviour: LinkBehaviour, now: Micros, draw: number, size: Bytes): Micros {
     let departure = now
     if (behaviour.bandwidth !== null) {
       const start = this.freeAt > now ? this.freeAt : now
@@ -37,13 +43,13 @@ export class Link {
     return arrival
   }
 
-  /** When the second copy of a duplicated message arrives. */
-  secondArrival(behaviour: LinkBehaviour, now: Micros, draw: number, size: Bytes): Micros {
-    return this.arrival(behaviour, now, secondDraw(draw), size)
+  /** Queues the second copy of a duplicated message and returns its arrival time. */
+  computeDuplicateArrival(behaviour: LinkBehaviour, now: Micros, draw: number, size: Bytes): Micros {
+    return this.computeArrival(behaviour, now, secondDraw(draw), size)
   }
 }
 
-/** The size of a message on the wire, in bytes: its JSON, as UTF-16 units. */
+/** The default wire size of a message: the length of its JSON in UTF-16 code units. */
 export function sizeInJson(message: unknown): Bytes {
   return measureJson(message)
 }

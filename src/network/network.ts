@@ -3,7 +3,7 @@ import { us } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 import { withoutUndefined } from '../options/defaults.ts'
 import { invalid } from '../options/messages.ts'
-import { type ConnectionTimeouts, checkTimeouts, usualTimeouts } from './connection-timeouts.ts'
+import { type ConnectionTimeouts, checkTimeouts, defaultTimeouts } from './connection-timeouts.ts'
 import { type Distance, Distances } from './distances.ts'
 import { constant } from './latency.ts'
 import { checkLink, defaultLink, Link, linkShape } from './link.ts'
@@ -12,22 +12,26 @@ import { LinkDraws } from './link-draws.ts'
 import { cutPairs, type PartitionShape } from './partition.ts'
 import { type Location, type Topology, validateTopology } from './topology.ts'
 
-/** How the network of a scenario behaves; plain data, all of it optional. */
+/** The network of a scenario, as plain data. All fields are optional. */
 export interface NetworkOptions extends Partial<LinkOptions> {
-  /** Latencies by where the nodes stand; `latency` is then left out. */
+  /** Latencies by node location. Mutually exclusive with `latency`. */
   readonly topology?: Topology
-  /** What differs on single links, by `from>to`, such as `{ 'n1>n2': { loss: percent(50) } }`. */
+  /** Per-link overrides, keyed by `from>to`, such as `{ 'n1>n2': { loss: percent(50) } }`. */
   readonly links?: Readonly<Record<string, Partial<LinkOptions>>>
-  /** What a partition does to messages under way when it starts: they are `lost` (the default), or it `passes` them. */
+  /**
+   * Whether a new partition drops messages already in flight (`lost`) or lets them through
+   * (`passes`).
+   * @defaultValue `'lost'`
+   */
   readonly inFlight?: 'lost' | 'passes'
-  /** After how long connections find out that they are broken. */
+  /** Timeouts for detecting broken connections. */
   readonly connections?: Partial<ConnectionTimeouts>
 }
 
-/** A node's messages to itself: no network in between, but time passes. */
+/** A node's messages to itself bypass the network, but still take time. */
 const loopback = new LinkBehaviour({ ...defaultLink, latency: constant(us(1)) })
 
-/** Between nodes of one machine nothing is lost, cut or held. */
+/** Messages within one machine are never lost, partitioned or clogged. */
 const sameMachine = new LinkBehaviour({ ...defaultLink, latency: constant(us(5)) })
 
 interface Degradation {
@@ -36,34 +40,43 @@ interface Degradation {
   readonly change: Partial<LinkOptions>
 }
 
-/** The links of a run, what each makes of its messages, and what cuts, holds or degrades them now. */
+/**
+ * The network state of a run: each link's behaviour, and the active partitions, clogs and
+ * degradations.
+ */
 export class Network {
-  /** Nothing is cut, and all links do the usual. */
+  /** Whether no link is cut and all links have the default behaviour. */
   isUniform = false
   readonly draws: LinkDraws
-  /** By `from · nodes + to`; `null` as long as none has anything to remember. */
+  /** Indexed by `from · nodeCount + to`; `null` until some link needs queueing state. */
   private links: (Link | null)[] | null = null
   private readonly indexes = new Map<string, number>()
   private readonly partitions = new Map<number, PartitionShape>()
   private readonly clogs = new Map<number, readonly [from: number, to: number][]>()
   private readonly degradations = new Map<number, Degradation>()
-  /** By `from · nodes + to`; `null` while nothing is cut, so that the hot path has one test. */
+  /**
+   * Indexed by `from · nodeCount + to`; `null` while nothing is cut, so that the hot path needs
+   * only one test.
+   */
   private blocked: Uint8Array | null = null
   private clogged: Uint8Array | null = null
   private readonly nodes: readonly string[]
-  private readonly width: number
+  private readonly nodeCount: number
   private readonly options: NetworkOptions
-  /** What links do of which nothing else is said. */
-  readonly usual: LinkBehaviour
-  /** What each link does, by `from · nodes + to`, as it is asked for; `null` while all do the usual. */
-  private single: (LinkBehaviour | null)[] | null = null
-  /** What links do while nothing degrades them, by the names of their distances. */
+  /** The behaviour of links without overrides. */
+  readonly defaultBehaviour: LinkBehaviour
+  /**
+   * Lazily filled per-link behaviours, indexed by `from · nodeCount + to`; `null` while all links
+   * have the default.
+   */
+  private linkBehaviours: (LinkBehaviour | null)[] | null = null
+  /** Undegraded behaviours, by distance name. */
   private readonly byDistance = new Map<string, LinkBehaviour>()
   private readonly distances: Distances
 
   /**
-   * @param label what the labels of the streams begin with
-   * @param locations where each node stands, if the scenario tells machines
+   * @param label The prefix of the random stream labels.
+   * @param locations Each node's location, if the scenario declares machines.
    */
   constructor(
     nodes: readonly string[],
@@ -74,61 +87,60 @@ export class Network {
     this.nodes = nodes
     this.distances = new Distances(nodes, options.topology ?? null, locations)
     this.options = options
-    this.width = nodes.length
+    this.nodeCount = nodes.length
     this.draws = new LinkDraws(nodes, label)
     for (const [index, node] of nodes.entries()) this.indexes.set(node, index)
-    this.usual = new LinkBehaviour(this.optionsOver(null))
+    this.defaultBehaviour = new LinkBehaviour(this.getBaseOptions(null))
     this.reconfigure()
   }
 
-  /** Has the links draw other streams from now on. */
-  drawFrom(label: string): void {
-    this.draws.drawFrom(label)
+  /** Switches all links to new random streams. */
+  reseed(label: string): void {
+    this.draws.reseed(label)
   }
 
-  /** The draw that decides over the next message of a link, a signed word. */
+  /** Returns the random draw for a link's next message, as a signed 32-bit integer. */
   draw(from: number, to: number): number {
     return this.draws.draw(from, to)
   }
 
-  /** What a link makes of a draw, as things are now. */
-  behaviour(from: number, to: number): LinkBehaviour {
-    if (this.single !== null) return this.single[from * this.width + to] ?? this.findBehaviour(from, to)
-    return from === to ? loopback : this.usual
+  /** Returns a link's current behaviour, including degradations. */
+  getBehaviour(from: number, to: number): LinkBehaviour {
+    if (this.linkBehaviours !== null)
+      return this.linkBehaviours[from * this.nodeCount + to] ?? this.cacheBehaviour(from, to)
+    return from === to ? loopback : this.defaultBehaviour
   }
 
-  link(from: number, to: number): Link {
-    this.links ??= new Array<Link | null>(this.width * this.width).fill(null)
-    const at = from * this.width + to
-    const link = this.links[at] ?? new Link()
-    this.links[at] = link
+  getLink(from: number, to: number): Link {
+    this.links ??= new Array<Link | null>(this.nodeCount * this.nodeCount).fill(null)
+    const linkIndex = from * this.nodeCount + to
+    const link = this.links[linkIndex] ?? new Link()
+    this.links[linkIndex] = link
     return link
   }
 
-  /** Whether messages from a node to another leave its machine. */
-  crosses(from: number, to: number): boolean {
-    return from !== to && !this.distances.areNeighbours(from, to)
+  crossesMachines(from: number, to: number): boolean {
+    return from !== to && !this.distances.areColocated(from, to)
   }
 
   isBlocked(from: number, to: number): boolean {
-    return this.blocked !== null && this.blocked[from * this.width + to] === 1
+    return this.blocked !== null && this.blocked[from * this.nodeCount + to] === 1
   }
 
   isClogged(from: number, to: number): boolean {
-    return this.clogged !== null && this.clogged[from * this.width + to] === 1
+    return this.clogged !== null && this.clogged[from * this.nodeCount + to] === 1
   }
 
   get hasClogs(): boolean {
     return this.clogged !== null
   }
 
-  get isWhole(): boolean {
+  get isHealthy(): boolean {
     return this.blocked === null && this.clogged === null && this.degradations.size === 0
   }
 
-  /** After how long connections find out that they are broken. */
   get timeouts(): ConnectionTimeouts {
-    return { ...usualTimeouts, ...withoutUndefined(this.options.connections) }
+    return { ...defaultTimeouts, ...withoutUndefined(this.options.connections) }
   }
 
   /** Messages in flight are lost when a partition starts. */
@@ -138,15 +150,15 @@ export class Network {
 
   partition(id: number, shape: PartitionShape): void {
     this.partitions.set(id, shape)
-    this.recut()
+    this.rebuildBlocked()
   }
 
   clog(id: number, from: readonly string[], to: readonly string[]): void {
     const pairs = from.flatMap((a) =>
-      to.filter((b) => b !== a).map((b): [number, number] => [this.index(a), this.index(b)]),
+      to.filter((b) => b !== a).map((b): [number, number] => [this.getIndex(a), this.getIndex(b)]),
     )
     this.clogs.set(id, pairs)
-    this.reclog()
+    this.rebuildClogged()
   }
 
   degrade(
@@ -155,19 +167,21 @@ export class Network {
     to: readonly string[] | null,
     change: Partial<LinkOptions>,
   ): void {
-    const indexes = (ids: readonly string[] | null) => ids && new Set(ids.map((node) => this.index(node)))
+    const indexes = (ids: readonly string[] | null) => ids && new Set(ids.map((node) => this.getIndex(node)))
     this.degradations.set(id, { from: indexes(from), to: indexes(to), change })
     this.reconfigure()
   }
 
-  /** Ends the partition, clog or degradation of that id; false if it had ended. */
+  /**
+   * Ends the partition, clog or degradation with this id. Returns false if it had already ended.
+   */
   end(id: number): boolean {
     if (this.partitions.delete(id)) {
-      this.recut()
+      this.rebuildBlocked()
       return true
     }
     if (this.clogs.delete(id)) {
-      this.reclog()
+      this.rebuildClogged()
       return true
     }
     if (this.degradations.delete(id)) {
@@ -177,18 +191,18 @@ export class Network {
     return false
   }
 
-  /** Ends all partitions and clogs, and degradations too if asked. */
-  heal(degradationsToo: boolean): void {
+  /** Ends all partitions and clogs, and optionally all degradations. */
+  heal(includeDegradations: boolean): void {
     this.partitions.clear()
-    this.recut()
+    this.rebuildBlocked()
     this.clogs.clear()
-    this.reclog()
-    if (!degradationsToo) return
+    this.rebuildClogged()
+    if (!includeDegradations) return
     this.degradations.clear()
     this.reconfigure()
   }
 
-  private index(node: string): number {
+  private getIndex(node: string): number {
     const index = this.indexes.get(node)
     if (index === undefined)
       throw new UsageError(
@@ -197,84 +211,85 @@ export class Network {
     return index
   }
 
-  private recut(): void {
+  private rebuildBlocked(): void {
     this.blocked = this.partitions.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
-    this.isUniform = this.blocked === null && this.single === null
+    this.isUniform = this.blocked === null && this.linkBehaviours === null
     for (const shape of this.partitions.values())
       for (const [a, b] of cutPairs(shape, this.nodes)) {
-        const [from, to] = [this.index(a), this.index(b)]
-        if (!this.distances.areNeighbours(from, to)) this.blocked![from * this.nodes.length + to] = 1
+        const [from, to] = [this.getIndex(a), this.getIndex(b)]
+        if (!this.distances.areColocated(from, to)) this.blocked![from * this.nodes.length + to] = 1
       }
   }
 
-  private reclog(): void {
+  private rebuildClogged(): void {
     this.clogged = this.clogs.size === 0 ? null : new Uint8Array(this.nodes.length * this.nodes.length)
     for (const pairs of this.clogs.values())
       for (const [from, to] of pairs)
-        if (!this.distances.areNeighbours(from, to)) this.clogged![from * this.nodes.length + to] = 1
+        if (!this.distances.areColocated(from, to)) this.clogged![from * this.nodes.length + to] = 1
   }
 
   private reconfigure(): void {
-    this.single = this.noneYet()
-    this.isUniform = this.blocked === null && this.single === null
+    this.linkBehaviours = this.createBehaviourTable()
+    this.isUniform = this.blocked === null && this.linkBehaviours === null
   }
 
-  /** Room for what single links do, if they are not all the same. */
-  private noneYet(): (LinkBehaviour | null)[] | null {
+  /** Returns an empty per-link table, or `null` if all links behave the same. */
+  private createBehaviourTable(): (LinkBehaviour | null)[] | null {
     const { topology, links } = this.options
-    if (!topology && !links && !this.distances.hasNeighbours && this.degradations.size === 0) return null
-    return new Array<LinkBehaviour | null>(this.width * this.width).fill(null)
+    if (!topology && !links && !this.distances.hasColocatedNodes && this.degradations.size === 0) return null
+    return new Array<LinkBehaviour | null>(this.nodeCount * this.nodeCount).fill(null)
   }
 
-  private findBehaviour(from: number, to: number): LinkBehaviour {
-    const behaviour = this.behaviourBetween(from, to)
-    this.single![from * this.width + to] = behaviour
+  private cacheBehaviour(from: number, to: number): LinkBehaviour {
+    const behaviour = this.computeBehaviour(from, to)
+    this.linkBehaviours![from * this.nodeCount + to] = behaviour
     return behaviour
   }
 
-  private behaviourBetween(from: number, to: number): LinkBehaviour {
+  private computeBehaviour(from: number, to: number): LinkBehaviour {
     if (from === to) return loopback
     const { distances } = this
-    if (distances.areNeighbours(from, to)) return sameMachine
-    const own = this.options.links?.[`${this.nodes[from]}>${this.nodes[to]}`]
+    if (distances.areColocated(from, to)) return sameMachine
+    const overrides = this.options.links?.[`${this.nodes[from]}>${this.nodes[to]}`]
     const distance = distances.between(from, to)
     const degradations = [...this.degradations.values()].filter(
-      ({ from: froms, to: tos }) => (froms === null || froms.has(from)) && (tos === null || tos.has(to)),
+      ({ from: senders, to: receivers }) =>
+        (senders === null || senders.has(from)) && (receivers === null || receivers.has(to)),
     )
-    if (own || degradations.length > 0)
+    if (overrides || degradations.length > 0)
       return new LinkBehaviour(
         Object.assign(
-          this.optionsOver(distance),
-          ...[own, ...degradations.map(({ change }) => change)].map(withoutUndefined),
+          this.getBaseOptions(distance),
+          ...[overrides, ...degradations.map(({ change }) => change)].map(withoutUndefined),
         ),
       )
-    return distance === null ? this.usual : this.behaviourOver(distance)
+    return distance === null ? this.defaultBehaviour : this.getDistanceBehaviour(distance)
   }
 
-  private behaviourOver(distance: Distance): LinkBehaviour {
+  private getDistanceBehaviour(distance: Distance): LinkBehaviour {
     let behaviour = this.byDistance.get(distance.name)
     if (behaviour === undefined) {
-      behaviour = new LinkBehaviour(this.optionsOver(distance))
+      behaviour = new LinkBehaviour(this.getBaseOptions(distance))
       this.byDistance.set(distance.name, behaviour)
     }
     return behaviour
   }
 
-  /** What links over a distance do, unless something is said of a single one. */
-  private optionsOver(distance: Distance | null): LinkOptions {
+  /** Returns the link options for a distance, before per-link overrides. */
+  private getBaseOptions(distance: Distance | null): LinkOptions {
     const {
       topology: _topology,
       links: _links,
       inFlight: _inFlight,
       connections: _connections,
-      ...everywhere
+      ...sharedOptions
     } = this.options
-    const options = { ...defaultLink, ...withoutUndefined(everywhere) }
+    const options = { ...defaultLink, ...withoutUndefined(sharedOptions) }
     return distance === null ? options : { ...options, latency: distance.latency }
   }
 }
 
-/** @throws UsageError when an option makes no sense or names a link that does not exist. */
+/** @throws UsageError if an option is invalid or names an unknown link. */
 export function validateNetwork(options: NetworkOptions, nodes: readonly string[]): void {
   is.options<NetworkOptions>({
     ...linkShape,

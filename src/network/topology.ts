@@ -3,23 +3,30 @@ import * as is from '../options/checks.ts'
 import { invalid } from '../options/messages.ts'
 import { checkLatency, type Latency, logNormal, uniform } from './latency.ts'
 
-/** Where a node stands. */
+/** A node's machine, rack and site. */
 export interface Location {
   readonly machine: string
-  /** `null` where the scenario tells none, as with the site. */
+  /** `null` if the scenario declares none. */
   readonly rack: string | null
-  /** The site of its machine, which is a region of the network's topology if there is one. */
+  /**
+   * The machine's site, which is a region of the network topology if there is one; otherwise `null`
+   * unless declared.
+   */
   readonly site: string | null
 }
 
-/** Where the nodes stand and how far the places are from each other; plain data. */
+/** Regions, the latencies between them and the placement of nodes, as plain data. */
 export interface Topology {
   /** The sites. */
   readonly regions: readonly string[]
-  /** Nodes placed by name; the others are dealt out over the regions in the order of their declaration. */
+  /** Region by node id. Other nodes are assigned round-robin in declaration order. */
   readonly placement: Readonly<Record<string, string>>
+  /** Latency within a region. */
   readonly within: Latency
-  /** Between machines of one rack; as `within` a region unless told. */
+  /**
+   * Latency within a rack.
+   * @defaultValue `within`
+   */
   readonly rack?: Latency
   /** One latency for each unordered pair, under `a~b` in the order of `regions`. */
   readonly between: Readonly<Record<string, Latency>>
@@ -66,7 +73,7 @@ export function worldWide(placement: Placement = {}): Topology {
 }
 
 /** The region of the node declared at `index`. */
-export function regionOf(topology: Topology, node: string, index: number): string {
+export function getNodeRegion(topology: Topology, node: string, index: number): string {
   return topology.placement[node] ?? topology.regions[index % topology.regions.length]!
 }
 
@@ -76,7 +83,7 @@ export function latencyBetween(topology: Topology, a: string, b: string): Latenc
   return topology.between[`${a}~${b}`] ?? topology.between[`${b}~${a}`] ?? topology.within
 }
 
-/** @throws UsageError when a latency is missing, or a node or a region does not exist. */
+/** @throws UsageError if a latency is missing, or a node or region is unknown. */
 export function validateTopology(topology: Topology, nodes: readonly string[]): void {
   is.options<Topology>(
     {

@@ -48,11 +48,11 @@ export function checkMeasurement(self: NodeId, name: string, value: number): voi
 }
 
 /**
- * Checks a broadcast to the peers of a node that has none. That is fine in a cluster of one, where
- * a peer would handle the message or nobody would, and where peers may be added later.
+ * Checks a broadcast from a node without peers. This is allowed in a one-node cluster if the node's
+ * own kind handles the message or no kind does, and wherever peers may be added later.
  *
  * @param specs All nodes that the scenario declares.
- * @throws UsageError if the message must have been meant for nodes of another kind.
+ * @throws UsageError if the message was evidently meant for another node kind.
  */
 export function checkEmptyBroadcast(
   self: NodeId,

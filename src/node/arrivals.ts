@@ -1,37 +1,48 @@
-import { exponentialOf } from '../kernel/logarithm.ts'
+import { sampleExponential } from '../kernel/logarithm.ts'
 import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 import { invalid } from '../options/messages.ts'
 
 /**
- * When requests come, whether or not earlier ones have been answered; plain data. Rates are a second, and may change in
- * the course of a period, from point to point in straight lines.
+ * An open-loop arrival process, as plain data: requests arrive whether or not earlier ones have
+ * completed. Rates are per second. A `varying` rate is periodic, and linear between its points.
  */
 export type Arrivals =
   | { readonly type: 'even'; readonly rate: number }
   | { readonly type: 'poisson'; readonly rate: number }
   | { readonly type: 'varying'; readonly period: Micros; readonly points: readonly RatePoint[] }
 
-/** How many arrivals a second there are from then on; two at one time are a jump. */
+/**
+ * The arrival rate per second at a time within the period. Two points at the same time form a step.
+ */
 export interface RatePoint {
   readonly at: Micros
   readonly rate: number
 }
 
-/** As independent people come: so many a second in the mean, and none knows of the others. */
+/**
+ * A Poisson process with a mean of `rate` arrivals per second.
+ * @throws UsageError unless 0 < `rate` ≤ 1,000,000.
+ */
 export const poisson = (rate: number): Arrivals => ({
   type: 'poisson',
-  rate: validRate(rate, 'poisson(rate)', 1),
+  rate: checkRate(rate, 'poisson(rate)', 1),
 })
 
-/** So many a second, one after the other at equal distances. */
+/**
+ * Evenly spaced arrivals, `rate` per second.
+ * @throws UsageError unless 0 < `rate` ≤ 1,000,000.
+ */
 export const evenly = (rate: number): Arrivals => ({
   type: 'even',
-  rate: validRate(rate, 'evenly(rate)', 1),
+  rate: checkRate(rate, 'evenly(rate)', 1),
 })
 
-/** Every so often, for a while, `rate` arrivals a second; `between` them fewer, or none. All as independent people come. */
+/**
+ * Poisson arrivals at `rate` per second for the first `lasting` µs of each period of `every` µs,
+ * and at the rate `between` (0 by default) otherwise.
+ */
 export function bursts(options: {
   readonly rate: number
   readonly between?: number
@@ -43,8 +54,8 @@ export function bursts(options: {
     ['rate', 'lasting', 'every'],
   )(options, 'bursts()')
   const { rate, between = 0, lasting, every } = options
-  validRate(rate, 'rate of bursts({ … })', 1)
-  validRate(between, 'between of bursts({ … })', 0)
+  checkRate(rate, 'rate of bursts({ … })', 1)
+  checkRate(between, 'between of bursts({ … })', 0)
   if (lasting >= every)
     throw invalid(
       `Expected bursts({ lasting, every }) with times in whole µs, lasting shorter than every (write ms(200), seconds(1)), got ${lasting} and ${every}.`,
@@ -59,13 +70,13 @@ export function bursts(options: {
 }
 
 /**
- * A day's curve, again and again: rates at equal distances, such as 24 for the hours, and straight lines between them. The day
- * may be as short as the run needs it.
+ * Poisson arrivals that follow a daily curve: `rates` are evenly spaced over `day` µs (for example,
+ * 24 hourly rates) and linearly interpolated. The day may be shortened to fit the run.
  */
 export function daily(rates: readonly number[], day: Micros): Arrivals {
   is.list(is.number(undefined, 0))(rates, 'rates of daily(rates, day)')
-  for (const rate of rates) validRate(rate, 'rates of daily(rates, day)', 0)
-  if (!isTime(day) || day < rates.length || !rates.some((rate) => rate > 0))
+  for (const rate of rates) checkRate(rate, 'rates of daily(rates, day)', 0)
+  if (!isPositiveTime(day) || day < rates.length || !rates.some((rate) => rate > 0))
     throw invalid(
       `Expected daily(rates, day) with rates of which one is above 0, and a day in whole µs (write minutes(1)), got ${JSON.stringify(rates)} and ${day}.`,
     )
@@ -84,59 +95,72 @@ export const checkArrivals = (fallback?: Arrivals) =>
     fallback,
   )
 
-/** When the next one comes after one at `last`, µs; a pure function of these and the draws. */
+/** Draws the time of the arrival after the one at `last`, in µs. */
 export function nextArrival(arrivals: Arrivals, last: Micros, random: Random): Micros {
   switch (arrivals.type) {
     case 'even':
-      return nextOfEven(arrivals.rate, last)
+      return nextEvenArrival(arrivals.rate, last)
     case 'poisson':
-      return last + Math.round((exponentialOf(random.bits()) * 1_000_000) / arrivals.rate)
+      return last + Math.round((sampleExponential(random.bits()) * 1_000_000) / arrivals.rate)
     case 'varying':
-      return nextOfVarying(arrivals.points, arrivals.period, last, exponentialOf(random.bits()) * 1_000_000)
+      return nextVaryingArrival(
+        arrivals.points,
+        arrivals.period,
+        last,
+        sampleExponential(random.bits()) * 1_000_000,
+      )
     default:
       return arrivals satisfies never
   }
 }
 
-/** Counted from 0, so that what is rounded of one distance is made up for by the next. */
-function nextOfEven(rate: number, last: Micros): Micros {
-  for (let number = Math.floor(((last + 0.5) * rate) / 1_000_000) + 1; ; number++) {
-    const at = Math.round((number * 1_000_000) / rate)
+/** Computed from time 0, so that rounding errors do not accumulate. */
+function nextEvenArrival(rate: number, last: Micros): Micros {
+  for (let count = Math.floor(((last + 0.5) * rate) / 1_000_000) + 1; ; count++) {
+    const at = Math.round((count * 1_000_000) / rate)
     if (at > last) return at
   }
 }
 
-/** Goes on until the area below the curve of rates is `wanted`, in arrivals a second × µs. */
-function nextOfVarying(points: readonly RatePoint[], period: Micros, last: Micros, wanted: number): Micros {
-  let begin = last - (last % period)
-  let left = wanted
-  const whole = areaOf(points)
-  for (let from = last - begin; ; from = 0) {
-    if (from === 0 && left > whole) {
-      const periods = Math.floor(left / whole)
-      begin += periods * period
-      left -= periods * whole
+/**
+ * Inverse transform sampling: finds the time at which the integral of the rate reaches
+ * `targetArea`, in arrivals per second × µs.
+ */
+function nextVaryingArrival(
+  points: readonly RatePoint[],
+  period: Micros,
+  last: Micros,
+  targetArea: number,
+): Micros {
+  let periodStart = last - (last % period)
+  let remaining = targetArea
+  const periodArea = integrateRate(points)
+  for (let from = last - periodStart; ; from = 0) {
+    if (from === 0 && remaining > periodArea) {
+      const periods = Math.floor(remaining / periodArea)
+      periodStart += periods * period
+      remaining -= periods * periodArea
     }
     for (let index = 1; index < points.length; index++) {
       const [a, b] = [points[index - 1]!, points[index]!]
-      // At a jump no time passes.
+      // A step has zero width.
       if (b.at <= from || b.at === a.at) continue
       const slope = (b.rate - a.rate) / (b.at - a.at)
       const start = Math.max(a.at, from)
       const rate = a.rate + slope * (start - a.at)
       const area = ((rate + b.rate) / 2) * (b.at - start)
-      // Where nobody comes any more, rounding may have left a trace of the area.
-      if (left < area) {
-        const after = (2 * left) / (rate + Math.sqrt(Math.max(0, rate * rate + 2 * slope * left)))
-        return begin + Math.min(b.at, Math.round(start + after))
+      // Rounding can make the discriminant slightly negative where the rate falls to zero.
+      if (remaining < area) {
+        const after = (2 * remaining) / (rate + Math.sqrt(Math.max(0, rate * rate + 2 * slope * remaining)))
+        return periodStart + Math.min(b.at, Math.round(start + after))
       }
-      left -= area
+      remaining -= area
     }
-    begin += period
+    periodStart += period
   }
 }
 
-function areaOf(points: readonly RatePoint[]): number {
+function integrateRate(points: readonly RatePoint[]): number {
   let area = 0
   for (let index = 1; index < points.length; index++) {
     const [a, b] = [points[index - 1]!, points[index]!]
@@ -145,15 +169,15 @@ function areaOf(points: readonly RatePoint[]): number {
   return area
 }
 
-/** @param least 0 where there may be none for a while */
-function validRate(rate: number, where: string, least: 0 | 1): number {
-  if (!(typeof rate === 'number' && rate >= 0 && rate <= 1_000_000) || (least > 0 && rate === 0))
+/** @param min 0 if a zero rate is allowed. */
+function checkRate(rate: number, where: string, min: 0 | 1): number {
+  if (!(typeof rate === 'number' && rate >= 0 && rate <= 1_000_000) || (min > 0 && rate === 0))
     throw invalid(
-      `Expected ${where} to be a number of arrivals a second, ${least > 0 ? 'above 0' : '0 or more'} and at most a million, got ${String(rate)}.`,
+      `Expected ${where} to be a number of arrivals a second, ${min > 0 ? 'above 0' : '0 or more'} and at most a million, got ${String(rate)}.`,
     )
   return rate
 }
 
-function isTime(time: Micros): boolean {
+function isPositiveTime(time: Micros): boolean {
   return Number.isSafeInteger(time) && time > 0
 }

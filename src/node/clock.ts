@@ -2,20 +2,26 @@ import { hashText } from '../kernel/text-hash.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 
-/** How a node's clock is off at the start; plain data. */
+/** A node's initial clock error, as plain data. */
 export interface ClockOptions {
-  /** How far ahead it is, µs; negative when behind. */
+  /**
+   * How far the clock is ahead, in µs; negative if behind.
+   * @defaultValue 0
+   */
   readonly offset?: Micros
-  /** How much too fast it runs, in millionths; negative when too slow. */
+  /**
+   * How fast the clock runs, in parts per million; negative if slow.
+   * @defaultValue 0
+   */
   readonly drift?: number
 }
 
-/** A clock that drifts no further, in millionths, neither stands still nor runs backwards. */
-const driftLimit = 999_999
+/** In parts per million. Within this limit, a clock never stops or runs backwards. */
+const driftMax = 999_999
 
 export const checkDrift = is.satisfying<number>(
-  `whole millionths from -${driftLimit} to ${driftLimit} (200 is 0.2 ms a second too fast)`,
-  (drift) => Number.isInteger(drift) && Math.abs(drift) <= driftLimit,
+  `whole millionths from -${driftMax} to ${driftMax} (200 is 0.2 ms a second too fast)`,
+  (drift) => Number.isInteger(drift) && Math.abs(drift) <= driftMax,
 )
 
 export const checkClock = is.options<ClockOptions>({
@@ -27,58 +33,60 @@ export const checkClock = is.options<ClockOptions>({
 })
 
 /**
- * What a machine's steady clock shows when the run starts: up to some minutes, so that comparing
- * the steady clocks of two machines soon fails.
+ * Returns a machine's monotonic clock reading at the start of a run. It varies by minutes between
+ * machines, so that comparing their monotonic clocks fails quickly.
  */
-export function steadyOrigin(machine: string): Micros {
+export function monotonicOrigin(machine: string): Micros {
   return hashText(machine) >>> 4
 }
 
 /**
- * The clock of a machine: it may be off, run too fast or too slow, and jump; what it says without its jumps is the
- * steady one. Everything a node knows of time, its timers included, goes by it; integer arithmetic throughout.
+ * A machine's clock, which may be offset, drift and jump. The monotonic clock is the same without
+ * offset and jumps. A node's time readings and timers all use it. All arithmetic is on integers.
  */
 export class NodeClock {
   private originTrue: Micros = 0
   private originLocal: Micros
-  /** By how much it was set forward in all. */
-  private ahead: Micros
-  /** Millionths too fast (or too slow, when negative). */
+  /** The initial offset plus all jumps. */
+  private totalOffset: Micros
+  /** In parts per million; negative if slow. */
   drift: number
 
   constructor(options: ClockOptions) {
     this.originLocal = options.offset ?? 0
-    this.ahead = this.originLocal
+    this.totalOffset = this.originLocal
     this.drift = options.drift ?? 0
   }
 
-  /** What the clock shows at a true time, µs. */
+  /** Converts true time to local time, in µs. */
   read(trueTime: Micros): Micros {
     const elapsed = trueTime - this.originTrue
-    // In whole seconds and the rest, so that no product leaves the exact integers.
-    const whole = Math.floor(elapsed / 1_000_000)
-    const rest = elapsed - whole * 1_000_000
-    return this.originLocal + elapsed + whole * this.drift + Math.floor((rest * this.drift) / 1_000_000)
+    // Split off whole seconds so that the products stay safe integers.
+    const wholeSeconds = Math.floor(elapsed / 1_000_000)
+    const rest = elapsed - wholeSeconds * 1_000_000
+    return (
+      this.originLocal + elapsed + wholeSeconds * this.drift + Math.floor((rest * this.drift) / 1_000_000)
+    )
   }
 
   /** The first true time, not before `now`, at which the clock shows `local` or more. */
-  whenShows(local: Micros, now: Micros): Micros {
-    const toGo = local - this.originLocal
-    let at = this.originTrue + Math.floor((toGo * 1_000_000) / (1_000_000 + this.drift))
-    // Rounded down, the quotient is never too late, and a step or two too early at most.
+  toTrueTime(local: Micros, now: Micros): Micros {
+    const localElapsed = local - this.originLocal
+    let at = this.originTrue + Math.floor((localElapsed * 1_000_000) / (1_000_000 + this.drift))
+    // The rounded-down quotient is never too late, and at most two steps too early.
     if (at < now) at = now
     while (this.read(at) < local) at++
     return at
   }
 
-  /** What it would show had it begun at 0 and never jumped. */
-  steady(trueTime: Micros): Micros {
-    return this.read(trueTime) - this.ahead
+  /** Returns the local time without the initial offset and jumps. */
+  readMonotonic(trueTime: Micros): Micros {
+    return this.read(trueTime) - this.totalOffset
   }
 
   jump(by: Micros): void {
     this.originLocal += by
-    this.ahead += by
+    this.totalOffset += by
   }
 
   setDrift(drift: number, now: Micros): void {

@@ -4,7 +4,7 @@ import type { NodeFactory } from './definition.ts'
  * Wraps a node factory so that it validates its options and turns them into settings, once, when
  * the node is declared.
  */
-export function configured<State, Options, Settings>(
+export function withParsedOptions<State, Options, Settings>(
   node: NodeFactory<State, Settings>,
   parseOptions: (options: Options) => Settings,
 ): NodeFactory<State, Options> {

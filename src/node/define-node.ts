@@ -1,16 +1,27 @@
 import * as is from '../options/checks.ts'
 import type { AnyMessage } from './context.ts'
 import type { NodeDefinition, NodeFactory, NodeSpec } from './definition.ts'
-import type { CommonParts, NodeParts, ProgramParts } from './definition-fields.ts'
-import { holding } from './parts/holding.ts'
-import { kindsOf } from './parts/part.ts'
+import type { CommonSpec, NodeParts, ProgramParts } from './definition-fields.ts'
+import { composeDefinition } from './parts/holding.ts'
+import { getPartKinds } from './parts/part.ts'
 import type { PartKind } from './parts/part-kind.ts'
 import { checkNodeSpec, validateNodeParts, validateProgramParts } from './validate-definition.ts'
 import { checkPool } from './work.ts'
 
 /**
- * Defines a kind of node by its handlers.
+ * Defines a node kind by its event handlers.
  * @throws UsageError for an unknown key, a missing `initial`, or a handler that is not a function.
+ * @example
+ * type Message = { type: 'ping' } | { type: 'pong' }
+ * const server = defineNode<{ pings: number }, Message>('server', {
+ *   initial: () => ({ pings: 0 }),
+ *   on: {
+ *     ping(state, _message, ctx) {
+ *       state.pings += 1
+ *       ctx.reply({ type: 'pong' })
+ *     },
+ *   },
+ * })
  */
 export function defineNode<
   State extends object,
@@ -31,12 +42,20 @@ export function defineNode<
     corrupted: parts.corrupted ?? null,
     run: null,
   }
-  return factory(kind, parts, behaviour, kindsOf(kind, parts.parts))
+  return createFactory(kind, parts, behaviour, getPartKinds(kind, parts.parts))
 }
 
 /**
- * Defines a kind of node as a generator over the context.
- * @throws UsageError for an unknown key, or when `initial` or `run` is missing or not a function.
+ * Defines a node kind as a generator function, for sequential code such as clients.
+ * @throws UsageError for an unknown key, or if `initial` or `run` is missing or not a function.
+ * @example
+ * const client = defineProgram<{ replies: number }, Message>('client', {
+ *   initial: () => ({ replies: 0 }),
+ *   *run(state, ctx) {
+ *     const reply = yield* ctx.call('n1', { type: 'ping' }, ms(100))
+ *     if (reply !== null) state.replies += 1
+ *   },
+ * })
  */
 export function defineProgram<
   State extends object,
@@ -45,7 +64,7 @@ export function defineProgram<
 >(kind: string, parts: ProgramParts<State, Message, Options>): NodeFactory<State, Options> {
   validateProgramParts(kind, parts)
   const { steady = false } = parts
-  return factory(kind, parts, {
+  return createFactory(kind, parts, {
     steady: () => steady,
     sizes: new Map(Object.entries(parts.sizes ?? {})),
     boot: null,
@@ -57,16 +76,16 @@ export function defineProgram<
   })
 }
 
-function factory<State, Options>(
+function createFactory<State, Options>(
   kind: string,
-  parts: CommonParts<State, Options>,
+  parts: CommonSpec<State, Options>,
   behaviour: unknown,
-  held: readonly PartKind[] = [],
+  nestedKinds: readonly PartKind[] = [],
 ): NodeFactory<State, Options> {
   const { persistent = [], entries = [], logs = [], pool = {} } = parts
-  // Here the types of one protocol's state, messages and options are forgotten, so that the engine can hold nodes of
-  // all protocols; `NodeSpec<State>` remembers the state's for properties and conditions.
-  const own = {
+  // Erase the protocol's types so that the simulator can hold nodes of any protocol.
+  // `NodeSpec<State>` keeps the state's type for properties and conditions.
+  const baseDefinition = {
     kind,
     client: parts.client ?? false,
     initial: parts.initial,
@@ -83,19 +102,21 @@ function factory<State, Options>(
     holding: null,
     ...(behaviour as object),
   } as unknown as NodeDefinition
-  const definition = held.length === 0 ? own : holding(own, held)
+  const definition =
+    nestedKinds.length === 0 ? baseDefinition : composeDefinition(baseDefinition, nestedKinds)
   const checkOptions =
     parts.options && is.options(Object.fromEntries(parts.options.map((key) => [key, is.anything])))
-  const make = (options?: Options): NodeSpec<State> => {
+  const createSpec = (options?: Options): NodeSpec<State> => {
     checkOptions?.(options, `${kind}()`)
     return { kind, definition, options: options ?? {} }
   }
-  return Object.assign(make, { kind, definition }) as NodeFactory<State, Options>
+  return Object.assign(createSpec, { kind, definition }) as NodeFactory<State, Options>
 }
 
 /**
- * A node that is not there as the run begins: a fault brings it, `addNode('w1')`, or another node does, by `ctx.addNode`.
- * Many may be declared, `cluster(20, later(worker()), 'w')`, as those who never come cost nothing.
+ * Declares a node that is absent at the start, and is added by the fault `addNode('w1')` or by
+ * `ctx.addNode`. Nodes that are never added cost nothing, so many can be declared:
+ * `cluster(20, later(worker()), 'w')`.
  */
 export function later<State>(spec: NodeSpec<State>): NodeSpec<State> {
   checkNodeSpec(spec, 'the argument of later(…)')
@@ -109,7 +130,11 @@ type UpTo<N extends number, Counted extends unknown[] = [], Numbers = never> = n
     ? Numbers
     : UpTo<N, [...Counted, unknown], Numbers | [...Counted, unknown]['length']>
 
-/** `count` nodes of one kind, named n1, n2, …, or after another prefix. */
+/**
+ * Declares `count` identical nodes, named `prefix` plus 1, 2, …. The default prefix is `n`.
+ * @example
+ * nodes: { ...cluster(3, server()), ...cluster(2, client(), 'c') } // n1, n2, n3, c1, c2
+ */
 export function cluster<State, const Count extends number, const Prefix extends string = 'n'>(
   count: Count,
   spec: NodeSpec<State>,

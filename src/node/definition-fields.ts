@@ -5,58 +5,77 @@ import type { AnyPart } from './parts/part.ts'
 import type { Sizes } from './sizes.ts'
 import type { Pool } from './work.ts'
 
-export interface CommonParts<State, Options> {
+export interface CommonSpec<State, Options> {
   /**
-   * The names of the node's options. If they are listed, declaring a node with any other key is a
-   * `UsageError` that suggests the nearest. By default, options are not checked.
+   * The valid option names. If given, any other key is a `UsageError` that suggests the closest
+   * name. By default, options are not checked.
    */
   readonly options?: readonly (keyof Options & string)[]
   /** The state of a node that has never run. */
   readonly initial: (options: Options, self: NodeId) => State
-  /** The fields of the state that survive a crash; durable before the messages of the handler that wrote them leave. */
+  /**
+   * The state fields that survive a crash. They become durable before the messages of the handler
+   * that wrote them are sent.
+   */
   readonly persistent?:
     | readonly (keyof State & string)[]
     | ((options: Options) => readonly (keyof State & string)[])
   /**
-   * Those of the persistent fields that are lists, or records, of entries that are put and taken away as a whole and never
-   * changed, such as a log's. Where writing takes time they are frozen, and known by being the same objects; what is in
-   * other persistent fields is compared after each handler.
+   * Persistent arrays or records whose entries are added and removed but never mutated, such as a
+   * log. When durability is simulated, these entries are frozen and compared by identity, whereas
+   * other persistent fields are compared deeply after each handler.
    */
   readonly entries?: readonly (keyof State & string)[]
   /**
-   * As `entries`, for lists and records that grow long, also deeper in a persistent field: `['log', 'topics.*.records']`.
-   * Where writing takes time or can fail, handlers get a long one as a proxy, so that an event costs as much as it writes.
-   * Copy it by `slice()` or `{ ...log }`: `structuredClone` refuses proxies.
+   * Like `entries`, for arrays and records that grow long. Paths may be nested:
+   * `['log', 'topics.*.records']`. When durability is simulated, handlers see a long one through a
+   * proxy, so an event's cost is proportional to what it writes. Copy it with `slice()` or
+   * `{ ...log }`, because `structuredClone` rejects proxies.
    */
   readonly logs?: readonly ((keyof State & string) | `${keyof State & string}.${string}`)[]
-  /** For a node that begins with data on its disk: takes that out of the initial state, when the disk is lost. */
+  /**
+   * For a node whose initial state includes on-disk data: removes that data from the initial state
+   * after a disk wipe.
+   */
   readonly wiped?: (state: State) => void
-  /** How much of its work (`ctx.work`) the node does at once, and how much may wait. */
+  /** The concurrency and queue limits for `ctx.work`. */
   readonly pool?: Pool | ((options: Options) => Pool)
-  /** A client of the system under test, not a part of it: fault generators leave it alone. */
+  /**
+   * Marks the node as a client of the system under test. Fault generators do not target clients.
+   * @defaultValue false
+   */
   readonly client?: boolean
   /**
-   * What pictures of a run show of the state: the field that says what the node is, such as `role`, and the one that
-   * says in which term, ballot or view it is that. Unless told, the usual names are looked for.
+   * The state fields that diagrams show: the node's role, and its term, ballot or view number. By
+   * default, conventional field names are detected.
    */
   readonly lane?: readonly [role: keyof State & string, epoch?: keyof State & string]
-  /** Draws what the node will do; a part of the plan, so that shrinking can take operations away one by one. */
-  readonly operations?: (options: Options, random: Random, outlook: Outlook) => readonly unknown[]
+  /**
+   * Generates the node's workload. It is stored in the plan, so that shrinking can remove
+   * individual operations.
+   */
+  readonly operations?: (options: Options, random: Random, context: Outlook) => readonly unknown[]
 }
 
-/** A node as a table of handlers: mutable recipes that change `state` in place and reach the world through `ctx`. */
+/**
+ * The argument of `defineNode`: handlers that mutate `state` in place and perform side effects
+ * through `ctx`.
+ */
 export interface NodeParts<
   State,
   Message extends AnyMessage,
   Options,
   Timeout extends string,
   Completion extends string,
-> extends CommonParts<State, Options> {
-  /** As how many bytes the messages count that it sends: `{ block: megabytes(64) }`; as their JSON unless told. */
+> extends CommonSpec<State, Options> {
+  /**
+   * Wire sizes in bytes by message type: `{ block: megabytes(64) }`.
+   * @defaultValue the length of the message's JSON
+   */
   readonly sizes?: Sizes<Message>
   /** Runs at the start and after every restart. */
   readonly boot?: (state: State, ctx: Context<Message, Options, Timeout, Completion>) => void
-  /** What to do with each type of message; one without a handler is ignored, and counted. */
+  /** Message handlers by type. Messages without a handler are ignored and counted. */
   readonly on?: {
     readonly [T in Message['type']]?: (
       state: State,
@@ -64,7 +83,7 @@ export interface NodeParts<
       ctx: Context<Message, Options, Timeout, Completion>,
     ) => void
   }
-  /** What to do when a timer runs out; `key` is the one it was set with, or ''. */
+  /** Timer handlers by name. `key` is the key the timer was set with, or `''`. */
   readonly timeout?: {
     readonly [T in Timeout]: (
       state: State,
@@ -72,9 +91,12 @@ export interface NodeParts<
       key: string,
     ) => void
   }
-  /** The timers that follow the clock that never jumps (`ctx.steadyNow`); the others follow `ctx.now`. */
+  /**
+   * The timers that follow the monotonic clock (`ctx.steadyNow`) instead of the wall clock
+   * (`ctx.now`).
+   */
   readonly steady?: readonly Timeout[]
-  /** What to do when an fsync ends. */
+  /** Handlers for fsync completions. */
   readonly disk?: {
     readonly [C in Completion]: (
       state: State,
@@ -82,22 +104,27 @@ export interface NodeParts<
       ctx: Context<Message, Options, Timeout, Completion>,
     ) => void
   }
-  /** Runs for a message whose damage was detected; without it such messages are dropped. */
+  /**
+   * Runs when a message with detected corruption arrives. Without this handler, such messages are
+   * dropped.
+   */
   readonly corrupted?: (state: State, ctx: Context<Message, Options, Timeout, Completion>) => void
-  /** The protocols that run in the node, as `part` and `parts` make them. */
+  /** Nested protocols, created with `part` or `parts`. */
   readonly parts?: readonly AnyPart[]
 }
 
 /**
- * A node as a generator that waits with `yield*`; a crash ends it where it stands, and a restart begins it anew. As the
- * power is gone, no `finally` of a crashed program runs.
+ * The argument of `defineProgram`: a generator that blocks with `yield*`. A crash abandons it
+ * without running `finally` blocks, like a power loss. A restart runs it from the beginning.
  */
-export interface ProgramParts<State, Message extends AnyMessage, Options>
-  extends CommonParts<State, Options> {
-  /** As how many bytes the messages count that it sends: `{ block: megabytes(64) }`; as their JSON unless told. */
+export interface ProgramParts<State, Message extends AnyMessage, Options> extends CommonSpec<State, Options> {
+  /** Wire sizes in bytes by message type: `{ block: megabytes(64) }`. Defaults to the length of the message's JSON. */
   readonly sizes?: Sizes<Message>
-  /** Whether its waits and their time-outs follow the clock that never jumps (`ctx.steadyNow`), and not `ctx.now`. */
+  /**
+   * Whether sleeps and timeouts follow the monotonic clock (`ctx.steadyNow`) instead of `ctx.now`.
+   * @defaultValue false
+   */
   readonly steady?: boolean
-  /** What the node does from a start to the next crash. */
+  /** The node's main routine, started at each boot. */
   readonly run: (state: State, ctx: ProgramContext<Message, Options>) => Generator<Suspension, void, unknown>
 }

@@ -1,19 +1,19 @@
 import type { Bytes } from '../kernel/bytes.ts'
 import * as is from '../options/checks.ts'
 
-/** What a machine has; plain data. */
+/** A machine's resources, as plain data. */
 export interface MachineHardware {
-  /** How much of its nodes' work (`ctx.work`) is done at once. */
+  /** Number of CPU cores, which limits the concurrent `ctx.work` of its nodes. */
   readonly cores?: number
-  /** How much goes through its network card in a second, each way. */
+  /** Network interface bandwidth in bytes per second, in each direction. */
   readonly card?: Bytes
-  /** How much its disk reads and writes in a second. */
+  /** Disk throughput in bytes per second. */
   readonly disk?: Bytes
 }
 
-/** What every machine and every rack has, unless a machine says otherwise; plain data. */
+/** The default resources of every machine and rack, as plain data. */
 export interface Hardware extends MachineHardware {
-  /** How much goes from a rack to all others in a second, and as much the other way. */
+  /** A rack's uplink bandwidth in bytes per second, in each direction. */
   readonly uplink?: Bytes
 }
 

@@ -1,11 +1,11 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
-import { latencySampler } from '../network/latency.ts'
+import { createLatencySampler } from '../network/latency.ts'
 import type { Location } from '../network/topology.ts'
 import { checkDelay } from './argument-checks.ts'
 import { type Arrivals, nextArrival } from './arrivals.ts'
-import { type Connecting, connectionName, disconnected } from './connection.ts'
+import { connectionName, disconnected, type RoutedConnect } from './connection.ts'
 import type {
   AnyMessage,
   Caller,
@@ -19,90 +19,99 @@ import type {
   Removal,
   Wait,
 } from './context.ts'
-import { HostDisk } from './host-disk.ts'
-import { waits } from './idle-waits.ts'
-import type { Kindred } from './parts/part-context.ts'
-import { isOfKind, type Place } from './place.ts'
+import { InstanceDisk } from './host-disk.ts'
+import { operationIndexes } from './idle-waits.ts'
+import type { SameKindCheck } from './parts/part-context.ts'
+import { type ClusterView, isOfKind } from './place.ts'
 import type { Cost, Load, SettledCost } from './work.ts'
-import { type RunningNode, takeOn, type World } from './world.ts'
+import { type NodeEnvironment, type RunningNode, submitWork } from './world.ts'
 
-/** The one context of a node, entered anew for each event. */
-export class HostContext implements Context, ProgramContext, Connecting, Kindred {
+/** The simulator's implementation of `ctx`. Each node has one, reused for every event. */
+export class InstanceContext implements Context, ProgramContext, RoutedConnect, SameKindCheck {
   readonly self: NodeId
-  /** Its {@link Place}, told by fields of its own, as a thousand nodes' places would be fetched one by one. */
+  /**
+   * The fields of its {@link ClusterView}, inlined to save a cache miss per node in large clusters.
+   */
   nodes: readonly NodeId[]
-  kind: readonly NodeId[]
+  sameKindNodes: readonly NodeId[]
+  /** This node's index in `sameKindNodes`. */
   at: number
-  /** All nodes of the run by their indexes, also those that it does not know of. */
-  private readonly all: readonly NodeId[]
+  /** All nodes of the run by index, including those that this node does not know. */
+  private readonly allNodes: readonly NodeId[]
   disk!: Disk
   options: unknown
   operations: readonly unknown[] = []
-  /** Set while a message that came over one is handled. */
+  /** Set while a message from a connection is being handled. */
   connection: Connection = ''
   private callId = 0
   /** The index of the node that the event came from. */
   private sender: number
-  /** The peers; `null` until they are asked for, as of a thousand nodes they are a thousand names each. */
-  private listed: readonly NodeId[] | null = null
-  /** Its draws; `null` until it draws. */
+  /** Built lazily, because the lists of all nodes together take quadratic memory. */
+  private cachedPeers: readonly NodeId[] | null = null
+  /** The node's random stream; `null` until first used. */
   stream: Random | null = null
-  host!: RunningNode
-  private world: World
+  instance!: RunningNode
+  private environment: NodeEnvironment
 
-  /** It serves no host yet. */
-  constructor(world: World, self: NodeId, index: number, place: Place, options: unknown) {
-    this.world = world
+  /** Call `attach` before use. */
+  constructor(
+    environment: NodeEnvironment,
+    self: NodeId,
+    index: number,
+    view: ClusterView,
+    options: unknown,
+  ) {
+    this.environment = environment
     this.self = self
     this.sender = index
-    this.all = world.nodes
-    this.nodes = place.nodes
-    this.kind = place.kind
-    this.at = place.at
+    this.allNodes = environment.nodes
+    this.nodes = view.nodes
+    this.sameKindNodes = view.sameKindNodes
+    this.at = view.at
     this.options = options
   }
 
-  /** Serves a host from now on. */
-  moveTo(host: RunningNode): void {
-    this.host = host
-    this.world = host.world
-    this.disk = new HostDisk(host)
+  attach(instance: RunningNode): void {
+    this.instance = instance
+    this.environment = instance.environment
+    this.disk = new InstanceDisk(instance)
   }
 
-  /** Knows of other nodes from now on. */
-  settle({ nodes, kind, at }: Place): void {
+  setClusterView({ nodes, sameKindNodes, at }: ClusterView): void {
     this.nodes = nodes
-    this.kind = kind
+    this.sameKindNodes = sameKindNodes
     this.at = at
-    this.listed = null
+    this.cachedPeers = null
   }
 
-  /** Begins an event: a message from the node of that index, or something of the node's own. */
-  enter(sender: number, call: number): void {
+  /**
+   * Sets the sender and call id of the next event. For local events, the sender is the node itself.
+   */
+  beginEvent(sender: number, call: number): void {
     this.sender = sender
     this.callId = call
   }
 
   get peers(): readonly NodeId[] {
-    return this.listed ?? this.listPeers()
+    return this.cachedPeers ?? this.listPeers()
   }
 
-  isKindred(node: NodeId): boolean {
-    return isOfKind(this.kind, node)
+  isSameKind(node: NodeId): boolean {
+    return isOfKind(this.sameKindNodes, node)
   }
 
   get from(): NodeId {
-    return this.all[this.sender]!
+    return this.allNodes[this.sender]!
   }
 
   get now(): Micros {
-    return this.host.localNow
+    return this.instance.localNow
   }
 
   get steadyNow(): Micros {
-    const { host, world } = this
-    const now = world.steadyNow(host)
-    host.program?.tape?.numbers.push(now)
+    const { instance, environment } = this
+    const now = environment.steadyNow(instance)
+    instance.generator?.tape?.numbers.push(now)
     return now
   }
 
@@ -111,14 +120,14 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
   }
 
   randomPeer(): NodeId {
-    const { kind, at } = this
-    if (kind.length < 2) failToPick(this.self)
-    const other = this.random.int(0, kind.length - 2)
-    return kind[other < at ? other : other + 1]!
+    const { sameKindNodes, at } = this
+    if (sameKindNodes.length < 2) throwNoPeers(this.self)
+    const other = this.random.int(0, sameKindNodes.length - 2)
+    return sameKindNodes[other < at ? other : other + 1]!
   }
 
   locate(node: NodeId): Location {
-    return this.world.locate(this.host, node)
+    return this.environment.locate(this.instance, node)
   }
 
   get caller(): Caller {
@@ -126,8 +135,8 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
   }
 
   send(to: NodeId, message: AnyMessage): void {
-    const { host, world } = this
-    world.send(host, world.address(host, to), message?.type, message, 0)
+    const { instance, environment } = this
+    environment.send(instance, environment.resolveAddress(instance, to), message?.type, message, 0)
   }
 
   reply(message: AnyMessage): void {
@@ -135,30 +144,31 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
       this.replyTo(this.caller, message)
       return
     }
-    this.world.send(this.host, this.sender, message?.type, message, 0 - this.callId)
+    this.environment.send(this.instance, this.sender, message?.type, message, 0 - this.callId)
   }
 
   replyTo(caller: Caller, message: AnyMessage): void {
-    const { host, world } = this
-    const to = world.address(host, caller.node)
-    world.send(host, to, message?.type, message, 0 - caller.call)
+    const { instance, environment } = this
+    const to = environment.resolveAddress(instance, caller.node)
+    environment.send(instance, to, message?.type, message, 0 - caller.call)
   }
 
   broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {
-    const { host, world } = this
+    const { instance, environment } = this
     const type = message?.type
-    if (to.length === 0 && to === this.listed) world.checkEmptyBroadcast(host, message)
-    for (const node of to) world.send(host, world.address(host, node), type, message, 0)
+    if (to.length === 0 && to === this.cachedPeers) environment.checkEmptyBroadcast(instance, message)
+    for (const node of to)
+      environment.send(instance, environment.resolveAddress(instance, node), type, message, 0)
   }
 
-  connect(to: NodeId, ending = disconnected, farEnding = disconnected): Connection {
-    const number = this.world.connect(this.host, to, ending, farEnding)
-    this.host.program?.tape?.numbers.push(number)
+  connect(to: NodeId, localNotice = disconnected, remoteNotice = disconnected): Connection {
+    const number = this.environment.connect(this.instance, to, localNotice, remoteNotice)
+    this.instance.generator?.tape?.numbers.push(number)
     return connectionName(this.self, to, number)
   }
 
   close(connection: Connection): void {
-    this.world.close(this.host, connection)
+    this.environment.close(this.instance, connection)
   }
 
   after(after: Delay | Arrivals, timeout: string, key = ''): void {
@@ -166,93 +176,100 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
       this.awaitArrival(after, timeout, key)
       return
     }
-    const { host, world } = this
-    const asked =
+    const { instance, environment } = this
+    const requested =
       typeof after === 'number' ? after : (this.stream ?? this.openStream()).int(after[0], after[1])
-    const { timerFates } = world
+    const { timerOverrides } = environment
     const delay =
-      timerFates === null ? asked : timerFates.next(this.self, timeout, key, asked, after, world.now)
+      timerOverrides === null
+        ? requested
+        : timerOverrides.next(this.self, timeout, key, requested, after, environment.now)
     checkDelay(delay, timeout)
-    const deadline = host.localNow + delay
-    const at = host.clock === null ? deadline : host.clock.whenShows(deadline, world.now)
-    const id = host.timers.id(timeout, key)
-    if (host.timers.set(id, deadline, at)) world.setTimer(host, at, id)
+    const deadline = instance.localNow + delay
+    const at = instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, environment.now)
+    const id = instance.timers.getId(timeout, key)
+    if (instance.timers.set(id, deadline, at)) environment.setTimer(instance, at, id)
   }
 
-  /** Counts from when the timer was due whose handler runs, if it is the same: arrivals don't wait for a node. */
+  /**
+   * If the same timer is currently firing, measures from its due time, so that a slow node does not
+   * lower the arrival rate.
+   */
   private awaitArrival(arrivals: Arrivals, timeout: string, key: string): void {
-    const { host, world } = this
-    const { localNow, timers, clock } = host
-    const { now } = world
-    const id = timers.id(timeout, key)
-    const late = timers.firing === id ? now - timers.firingSince : 0
-    const wait = nextArrival(arrivals, Math.max(0, localNow - late), this.random) - localNow
-    const asked = Math.max(0, wait)
-    const delay = world.timerFates?.next(this.self, timeout, key, asked, asked, now) ?? asked
-    const deadline = localNow + (delay === asked ? wait : delay)
+    const { instance, environment } = this
+    const { localNow, timers, clock } = instance
+    const { now } = environment
+    const id = timers.getId(timeout, key)
+    const lateness = timers.firing === id ? now - timers.firingDueAt : 0
+    const wait = nextArrival(arrivals, Math.max(0, localNow - lateness), this.random) - localNow
+    const requested = Math.max(0, wait)
+    const delay =
+      environment.timerOverrides?.next(this.self, timeout, key, requested, requested, now) ?? requested
+    const deadline = localNow + (delay === requested ? wait : delay)
     const at =
-      clock === null || deadline < localNow ? now + deadline - localNow : clock.whenShows(deadline, now)
-    if (timers.set(id, deadline, at)) world.setTimer(host, Math.max(at, now), id)
+      clock === null || deadline < localNow ? now + deadline - localNow : clock.toTrueTime(deadline, now)
+    if (timers.set(id, deadline, at)) environment.setTimer(instance, Math.max(at, now), id)
   }
 
   cancel(timeout: string, key = ''): void {
-    this.host.timers.cancel(timeout, key)
+    this.instance.timers.cancel(timeout, key)
   }
 
   get load(): Load {
-    const { host, world } = this
-    const load = world.workers.load(host)
-    host.program?.tape?.numbers.push(load.running, load.waiting)
+    const { instance, environment } = this
+    const load = environment.workers.load(instance)
+    instance.generator?.tape?.numbers.push(load.running, load.waiting)
     return load
   }
 
   cancelWork(isUnwanted: (message: AnyMessage) => boolean): number {
-    return this.world.workers.cancel(this.host, isUnwanted)
+    return this.environment.workers.cancel(this.instance, isUnwanted)
   }
 
   addNode(node: NodeId | NodeKind<unknown>, delay: Delay = 0): NodeId | null {
-    const { host, world } = this
+    const { instance, environment } = this
     const after = typeof delay === 'number' ? delay : this.random.int(delay[0], delay[1])
     validateWait(after, 'the delay of ctx.addNode(node, delay)')
-    const index = world.addNode(host, node, after)
-    host.program?.tape?.numbers.push(index)
-    return this.all[index] ?? null
+    const index = environment.addNode(instance, node, after)
+    instance.generator?.tape?.numbers.push(index)
+    return this.allNodes[index] ?? null
   }
 
   removeNode(node: NodeId, { keepsDisk = false }: Removal = {}): void {
-    this.world.removeNode(this.host, node, keepsDisk)
+    this.environment.removeNode(this.instance, node, keepsDisk)
   }
 
   note(label: string): void {
-    this.world.note(this.host, label)
+    this.environment.note(this.instance, label)
   }
 
   measure(name: string, value: number, unit = ''): void {
-    this.world.measure(this.host, name, value, unit)
+    this.environment.measure(this.instance, name, value, unit)
   }
 
   invoke(input: unknown): number {
-    const operation = this.world.invoke(this.host, input)
-    this.host.program?.tape?.numbers.push(operation)
+    const operation = this.environment.invoke(this.instance, input)
+    this.instance.generator?.tape?.numbers.push(operation)
     return operation
   }
 
   complete(operation: number, output?: unknown): void {
-    this.world.complete(this.host, operation, output)
+    this.environment.complete(this.instance, operation, output)
   }
 
   fail(operation: number, reason?: unknown): void {
-    this.world.fail(this.host, operation, reason)
+    this.environment.fail(this.instance, operation, reason)
   }
 
-  // A wait that is made without yield* never begins: so it is counted as it is made, and again as it begins.
+  // A wait created without `yield*` never starts. Creation and start are both tracked to detect
+  // this.
 
   sleep(delay: Micros | Arrivals): Wait<void> {
-    return this.sleeping(this.make(waits.sleep), delay)
+    return this.runSleep(this.trackWait(operationIndexes.sleep), delay)
   }
 
   call(to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
-    return this.calling(this.make(waits.call), to, message, timeout)
+    return this.runCall(this.trackWait(operationIndexes.call), to, message, timeout)
   }
 
   gather(
@@ -261,24 +278,24 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
     enough: number,
     timeout: Micros,
   ): Wait<{ from: NodeId; message: AnyMessage }[]> {
-    return this.gathering(this.make(waits.gather), to, message, enough, timeout)
+    return this.runGather(this.trackWait(operationIndexes.gather), to, message, enough, timeout)
   }
 
   receive(timeout?: Micros): Wait<{ from: NodeId; caller: Caller; message: AnyMessage } | null> {
-    return this.receiving(this.make(waits.receive), timeout)
+    return this.runReceive(this.trackWait(operationIndexes.receive), timeout)
   }
 
   fsync(file: string): Wait<boolean> {
-    return this.syncing(this.make(waits.fsync), file)
+    return this.runFsync(this.trackWait(operationIndexes.fsync), file)
   }
 
   work(cost: Cost): Wait<boolean>
   work(cost: Cost, message: AnyMessage): boolean
   work(cost: Cost, message?: AnyMessage): boolean | Wait<boolean> {
-    const { host, sender, callId, connection } = this
-    if (host.program !== null) return this.working(this.make(waits.work), cost)
-    return takeOn(host, {
-      cost: this.settled(cost),
+    const { instance, sender, callId, connection } = this
+    if (instance.generator !== null) return this.runWork(this.trackWait(operationIndexes.work), cost)
+    return submitWork(instance, {
+      cost: this.drawCost(cost),
       message: message!,
       from: sender,
       call: callId,
@@ -286,46 +303,51 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
     })
   }
 
-  private settled(cost: Cost): SettledCost {
-    return typeof cost === 'object' && 'type' in cost ? latencySampler(cost)(this.random.bits()) : cost
+  private drawCost(cost: Cost): SettledCost {
+    return typeof cost === 'object' && 'type' in cost ? createLatencySampler(cost)(this.random.bits()) : cost
   }
 
-  private *sleeping(wait: number, delay: Micros | Arrivals): Wait<void> {
-    this.begin(wait)
+  private *runSleep(waitId: number, delay: Micros | Arrivals): Wait<void> {
+    this.startWait(waitId)
     if (typeof delay === 'number') validateWait(delay, 'ctx.sleep(delay)')
     yield { type: 'sleep', delay }
   }
 
-  private *calling(wait: number, to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
-    this.begin(wait)
+  private *runCall(
+    waitId: number,
+    to: NodeId,
+    message: AnyMessage,
+    timeout: Micros,
+  ): Wait<AnyMessage | null> {
+    this.startWait(waitId)
     validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
     return (yield { type: 'answer', call: this.request(to, message), timeout }) as AnyMessage | null
   }
 
-  private *gathering(
-    wait: number,
+  private *runGather(
+    waitId: number,
     to: readonly NodeId[],
     message: AnyMessage,
     enough: number,
     timeout: Micros,
   ): Wait<{ from: NodeId; message: AnyMessage }[]> {
-    this.begin(wait)
+    this.startWait(waitId)
     validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
     if (!Number.isInteger(enough))
       throw new UsageError(`Expected enough of ctx.gather to be a number of answers, got ${enough}.`)
     const calls = new Set<number>()
     for (const node of to) calls.add(this.request(node, message))
-    // Of nodes that all have answered nothing more is to come.
+    // Never wait for more replies than there are requests.
     enough = Math.min(enough, calls.size)
     if (enough <= 0) return []
     return (yield { type: 'answers', calls, enough, timeout }) as { from: NodeId; message: AnyMessage }[]
   }
 
-  private *receiving(
-    wait: number,
+  private *runReceive(
+    waitId: number,
     timeout?: Micros,
   ): Wait<{ from: NodeId; caller: Caller; message: AnyMessage } | null> {
-    this.begin(wait)
+    this.startWait(waitId)
     if (timeout !== undefined) validateWait(timeout, 'ctx.receive(timeout)')
     return (yield { type: 'receive', timeout: timeout ?? null }) as {
       from: NodeId
@@ -334,54 +356,54 @@ export class HostContext implements Context, ProgramContext, Connecting, Kindred
     } | null
   }
 
-  private *syncing(wait: number, file: string): Wait<boolean> {
-    this.begin(wait)
+  private *runFsync(waitId: number, file: string): Wait<boolean> {
+    this.startWait(waitId)
     return (yield { type: 'fsync', file }) as boolean
   }
 
-  private *working(wait: number, cost: Cost): Wait<boolean> {
-    this.begin(wait)
-    const { host, sender } = this
-    const order = { cost: this.settled(cost), message: null, from: sender, call: 0, connection: '' }
-    const isTaken = takeOn(host, order)
-    host.program?.tape?.numbers.push(isTaken ? 1 : 0)
-    if (isTaken) yield { type: 'work' }
-    return isTaken
+  private *runWork(waitId: number, cost: Cost): Wait<boolean> {
+    this.startWait(waitId)
+    const { instance, sender } = this
+    const workItem = { cost: this.drawCost(cost), message: null, from: sender, call: 0, connection: '' }
+    const isAccepted = submitWork(instance, workItem)
+    instance.generator?.tape?.numbers.push(isAccepted ? 1 : 0)
+    if (isAccepted) yield { type: 'work' }
+    return isAccepted
   }
 
-  private make(verb: number): number {
-    return this.host.program === null ? -1 : this.host.program.waits.make(verb)
+  private trackWait(operationIndex: number): number {
+    return this.instance.generator === null ? -1 : this.instance.generator.waits.create(operationIndex)
   }
 
-  private begin(wait: number): void {
-    this.host.program?.waits.begin(wait)
+  private startWait(waitId: number): void {
+    this.instance.generator?.waits.start(waitId)
   }
 
   private listPeers(): readonly NodeId[] {
-    const { kind, at } = this
-    this.listed = [...kind.slice(0, at), ...kind.slice(at + 1)]
-    return this.listed
+    const { sameKindNodes, at } = this
+    this.cachedPeers = [...sameKindNodes.slice(0, at), ...sameKindNodes.slice(at + 1)]
+    return this.cachedPeers
   }
 
   private openStream(): Random {
-    this.stream = this.world.random(`node/${this.self}`)
+    this.stream = this.environment.random(`node/${this.self}`)
     return this.stream
   }
 
-  /** Sends a message that is to be answered; the number by which the answer will be known. */
+  /** Sends a request and returns its call id. */
   private request(to: NodeId, message: AnyMessage): number {
-    const { host, world } = this
-    const call = world.newCall()
-    host.program?.tape?.numbers.push(call)
-    world.send(host, world.address(host, to), message?.type, message, call)
+    const { instance, environment } = this
+    const call = environment.newCall()
+    instance.generator?.tape?.numbers.push(call)
+    environment.send(instance, environment.resolveAddress(instance, to), message?.type, message, call)
     return call
   }
 }
 
-// Here and elsewhere on the path of every event, what fails is told out of line: engines inline short functions.
-function failToPick(self: NodeId): never {
+// Errors on the hot path are thrown from separate functions, because V8 inlines only short ones.
+function throwNoPeers(self: NodeId): never {
   throw new UsageError(
-    `Expected ctx.randomPeer() at a node that has peers, got ${self}, the only one of its kind; ask for ctx.peers.length first.`,
+    `Expected ctx.randomPeer() at a node that has peers, got ${self}, the only one of its kind; check ctx.peers.length first.`,
   )
 }
 

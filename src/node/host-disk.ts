@@ -2,35 +2,35 @@ import type { Micros } from '../kernel/time.ts'
 import type { Disk } from './context.ts'
 import type { RunningNode } from './world.ts'
 
-/** A node's files as its handlers reach them: what they do takes the scenario's time. */
-export class HostDisk implements Disk {
-  private readonly host: RunningNode
+/** The implementation of `ctx.disk`, which adds the scenario's storage latencies. */
+export class InstanceDisk implements Disk {
+  private readonly instance: RunningNode
 
-  constructor(host: RunningNode) {
-    this.host = host
+  constructor(instance: RunningNode) {
+    this.instance = instance
   }
 
   append(file: string, bytes: Uint8Array): boolean {
-    this.use(this.host.world.storage.write)
-    return this.host.disk.append(file, bytes)
+    this.chargeLatency(this.instance.environment.storage.write)
+    return this.instance.disk.append(file, bytes)
   }
 
   write(file: string, offset: number, bytes: Uint8Array): boolean {
-    this.use(this.host.world.storage.write)
-    return this.host.disk.write(file, offset, bytes)
+    this.chargeLatency(this.instance.environment.storage.write)
+    return this.instance.disk.write(file, offset, bytes)
   }
 
   read(file: string): Uint8Array {
-    this.use(this.host.world.storage.read)
-    return this.host.disk.read(file)
+    this.chargeLatency(this.instance.environment.storage.read)
+    return this.instance.disk.read(file)
   }
 
   fsync(file: string, completion: string): void {
-    this.host.world.fsync(this.host, file, completion)
+    this.instance.environment.fsync(this.instance, file, completion)
   }
 
-  private use(latency: Micros): void {
-    this.host.occupy(latency)
-    this.host.program?.usesDisk()
+  private chargeLatency(latency: Micros): void {
+    this.instance.occupy(latency)
+    this.instance.generator?.markDiskUsed()
   }
 }

@@ -1,73 +1,83 @@
 import { UsageError } from '../kernel/errors.ts'
-import { placeIn } from '../kernel/stack-place.ts'
+import { findSourceLocation } from '../kernel/stack-place.ts'
 
-const verbs = ['sleep', 'call', 'gather', 'receive', 'fsync', 'work'] as const
-export type WaitingVerb = (typeof verbs)[number]
+const operationNames = ['sleep', 'call', 'gather', 'receive', 'fsync', 'work'] as const
+export type BlockingOperation = (typeof operationNames)[number]
 
-/** The place of each verb among {@link verbs}: the lowest bits of a wait's number. */
-const verbBits = 3
-const verbMask = 7
-export const waits = Object.fromEntries(verbs.map((verb, index) => [verb, index])) as Record<
-  WaitingVerb,
-  number
->
+/** The low bits of a wait id hold the index into {@link operationNames}. */
+const operationBits = 3
+const operationMask = 7
+export const operationIndexes = Object.fromEntries(
+  operationNames.map((operation, index) => [operation, index]),
+) as Record<BlockingOperation, number>
 
-/** A program that never ends may begin a wait later than it made it, but not after so many others. */
-const patience = 8
-/** A program that makes so many and begins none loops for ever. */
-const mostIdle = 10_000
+/** A wait may start later than it was created, but not after this many other waits. */
+const startDelayMax = 8
+/**
+ * A generator that creates this many waits without starting them is assumed to be in an infinite
+ * loop.
+ */
+const unstartedMax = 10_000
 
-/** The waits that a program has made and not begun: without `yield*` they do nothing, and nobody would notice. */
-export class IdleWaits {
+/**
+ * Detects a forgotten `yield*` by tracking waits that were created but never started, and so
+ * silently do nothing.
+ */
+export class UnstartedWaits {
   private readonly kind: string
-  private made = 0
-  private readonly idle: number[] = []
-  /** Errors that tell where they were made, if that is kept. */
-  private readonly places: Map<number, Error> | null
-  /** The first that is idle, and how many others have come and gone since it was. */
-  private first = -1
-  private passed = 0
+  private createdCount = 0
+  private readonly unstarted: number[] = []
+  /** The stack trace of each wait's creation, if enabled. */
+  private readonly creationStacks: Map<number, Error> | null
+  /** The id of the oldest unstarted wait. `oldestAge` counts the suspensions since. */
+  private oldest = -1
+  private oldestAge = 0
 
-  constructor(kind: string, isPlaced: boolean) {
+  constructor(kind: string, capturesStacks: boolean) {
     this.kind = kind
-    this.places = isPlaced ? new Map() : null
+    this.creationStacks = capturesStacks ? new Map() : null
   }
 
-  /** A wait has been made by that verb; the number by which it begins. */
-  make(verb: number): number {
-    const wait = (this.made++ << verbBits) | verb
-    this.places?.set(wait, new Error('made'))
-    if (this.idle.push(wait) > mostIdle) this.fail()
-    return wait
+  /** Registers a new wait, and returns the id to pass to `start`. */
+  create(operation: number): number {
+    const waitId = (this.createdCount++ << operationBits) | operation
+    this.creationStacks?.set(waitId, new Error('made'))
+    if (this.unstarted.push(waitId) > unstartedMax) this.fail()
+    return waitId
   }
 
-  begin(wait: number): void {
-    const { idle, places } = this
-    places?.delete(wait)
-    if (idle[idle.length - 1] === wait) idle.pop()
-    else idle.splice(idle.indexOf(wait), 1)
+  start(waitId: number): void {
+    const { unstarted, creationStacks } = this
+    creationStacks?.delete(waitId)
+    if (unstarted[unstarted.length - 1] === waitId) unstarted.pop()
+    else unstarted.splice(unstarted.indexOf(waitId), 1)
   }
 
-  /** The program waits again, or has ended. @throws UsageError when it forgot to wait before. */
+  /**
+   * Called when the generator suspends or ends.
+   * @throws UsageError if a `yield*` was forgotten.
+   */
   check(hasEnded: boolean): void {
-    if (this.idle.length > 0) this.look(hasEnded)
+    if (this.unstarted.length > 0) this.checkOldest(hasEnded)
   }
 
-  private look(hasEnded: boolean): void {
-    if (this.idle[0] !== this.first) {
-      this.first = this.idle[0]!
-      this.passed = 0
-    } else this.passed++
-    if (hasEnded || this.passed >= patience) this.fail()
+  private checkOldest(hasEnded: boolean): void {
+    if (this.unstarted[0] !== this.oldest) {
+      this.oldest = this.unstarted[0]!
+      this.oldestAge = 0
+    } else this.oldestAge++
+    if (hasEnded || this.oldestAge >= startDelayMax) this.fail()
   }
 
   private fail(): never {
-    const [wait] = this.idle
-    const verb = verbs[wait! & verbMask]
-    // Behind `make` here and two functions of the context stands who made it.
-    const place = placeIn(this.places?.get(wait!)?.stack?.split('\n').slice(4).join('\n'))
+    const [waitId] = this.unstarted
+    const operation = operationNames[waitId! & operationMask]
+    // Skip the message line, `create` and two context frames to reach the user's code.
+    const location = findSourceLocation(
+      this.creationStacks?.get(waitId!)?.stack?.split('\n').slice(4).join('\n'),
+    )
     throw new UsageError(
-      `Expected the program '${this.kind}' to wait with yield*, but a ctx.${verb}(…)${place === null ? '' : ` at ${place}`} was made without, which does nothing; write yield* ctx.${verb}(…).`,
+      `Expected the program '${this.kind}' to wait with yield*, but a ctx.${operation}(…)${location === null ? '' : ` at ${location}`} was called without it, which does nothing; write yield* ctx.${operation}(…).`,
     )
   }
 }

@@ -1,2 +1,5 @@
-/** The handler of messages that a node ignores on purpose: a search leaves them out, as it does those without one. */
+/**
+ * The handler for messages that a node ignores on purpose. The model checker skips them, as it does
+ * unhandled messages.
+ */
 export function ignore(): void {}

@@ -1,4 +1,4 @@
-import { type Location, regionOf, type Topology } from '../network/topology.ts'
+import { getNodeRegion, type Location, type Topology } from '../network/topology.ts'
 import * as is from '../options/checks.ts'
 import { invalid, locate } from '../options/messages.ts'
 import type { NodeId } from './context.ts'
@@ -6,27 +6,27 @@ import { type MachineHardware, machineHardwareShape } from './hardware.ts'
 
 /** A machine that nodes run on; plain data. */
 export interface MachineOptions<Id extends string = string> extends MachineHardware {
-  /** Who runs on it, and falls with it. */
+  /** The nodes that run on it, and fail with it. */
   readonly nodes: readonly Id[]
-  /** The rack that it stands in; all machines of a rack are at one site. */
+  /** Its rack. All machines of a rack must be at one site. */
   readonly rack?: string
   /** The site, region or data centre. */
   readonly site?: string
 }
 
 /**
- * A machine for each node, rack by rack: `machines: racks({ r1: ['n1', 'n2'], r2: ['n3', 'n4'] })`; those of several
- * sites are spread into one record.
+ * Declares one machine per node, grouped by rack: `machines: racks({ r1: ['n1', 'n2'], r2: ['n3',
+ * 'n4'] })`. For several sites, spread the results of several calls into one record.
  */
 export function racks<const Id extends string>(
   nodes: Readonly<Record<string, readonly Id[]>>,
   site?: string,
 ): Record<string, MachineOptions<Id>> {
   is.record(is.names([]))(nodes, 'racks(nodes)')
-  const where = site === undefined ? {} : { site }
+  const siteOption = site === undefined ? {} : { site }
   return Object.fromEntries(
-    Object.entries(nodes).flatMap(([rack, stand]) =>
-      stand.map((node) => [node, { nodes: [node], rack, ...where }]),
+    Object.entries(nodes).flatMap(([rack, rackNodes]) =>
+      rackNodes.map((node) => [node, { nodes: [node], rack, ...siteOption }]),
     ),
   )
 }
@@ -39,34 +39,37 @@ export interface Machine {
   readonly options: Omit<MachineOptions, 'nodes'>
 }
 
-/** The machine of each node, by the node's index: one of its own, named as it is, for whom no machine names. */
-export function machinesOf(
+/**
+ * Returns each node's machine, by node index. A node on no declared machine gets its own, with the
+ * node's name.
+ */
+export function assignMachines(
   nodes: readonly NodeId[],
   machines: Readonly<Record<string, MachineOptions>>,
 ): Machine[] {
   const found = new Map<NodeId, Machine>()
   const indexes = new Map(nodes.map((node, index) => [node, index]))
-  for (const [name, { nodes: named, ...options }] of Object.entries(machines)) {
-    // A plan may leave some out.
-    const there = named.flatMap((node) => indexes.get(node) ?? [])
-    const machine = Object.freeze({ name, nodes: Object.freeze(there), options: Object.freeze(options) })
-    for (const node of named) found.set(node, machine)
+  for (const [name, { nodes: declared, ...options }] of Object.entries(machines)) {
+    // A shrunk plan may omit some nodes.
+    const present = declared.flatMap((node) => indexes.get(node) ?? [])
+    const machine = Object.freeze({ name, nodes: Object.freeze(present), options: Object.freeze(options) })
+    for (const node of declared) found.set(node, machine)
   }
   return nodes.map((name, index) => found.get(name) ?? { name, nodes: [index], options: {} })
 }
 
-/** Where each node stands, by its index. */
-export function locationsOf(
+/** Returns each node's location, by node index. */
+export function resolveLocations(
   nodes: readonly NodeId[],
   machines: Readonly<Record<string, MachineOptions>>,
   topology: Topology | null,
 ): Location[] {
   const found = new Map<Machine, Location>()
-  const regions = regionsOfRacks(machines, topology)
-  return machinesOf(nodes, machines).map((machine) => {
-    const known = found.get(machine)
-    if (known !== undefined) return known
-    const { rack = null, site = regions.get(rack) ?? regionOfMachine(machine, nodes, topology) } =
+  const regions = assignRackRegions(machines, topology)
+  return assignMachines(nodes, machines).map((machine) => {
+    const cached = found.get(machine)
+    if (cached !== undefined) return cached
+    const { rack = null, site = regions.get(rack) ?? findMachineRegion(machine, nodes, topology) } =
       machine.options
     const location = Object.freeze({ machine: machine.name, rack, site })
     found.set(machine, location)
@@ -74,8 +77,11 @@ export function locationsOf(
   })
 }
 
-/** A rack is where the topology has any of its nodes; the others are dealt out, each as a whole. */
-function regionsOfRacks(
+/**
+ * A rack is in the region where the topology places any of its nodes. Other racks are assigned
+ * round-robin.
+ */
+function assignRackRegions(
   machines: Readonly<Record<string, MachineOptions>>,
   topology: Topology | null,
 ): Map<string | null, string> {
@@ -92,8 +98,8 @@ function regionsOfRacks(
   return regions
 }
 
-/** Where the topology has the nodes of a machine; of those that it deals out, the first one counts. */
-function regionOfMachine(
+/** Returns the region of the machine's explicitly placed node, or else of its first node. */
+function findMachineRegion(
   { nodes: indexes }: Machine,
   nodes: readonly NodeId[],
   topology: Topology | null,
@@ -101,10 +107,10 @@ function regionOfMachine(
   if (topology === null) return null
   const placed = indexes.find((index) => topology.placement[nodes[index]!] !== undefined)
   const index = placed ?? indexes[0]!
-  return regionOf(topology, nodes[index]!, index)
+  return getNodeRegion(topology, nodes[index]!, index)
 }
 
-/** @throws UsageError when machines make no sense, naming `where` they stand. */
+/** @throws UsageError naming `where`, if the machines are invalid or inconsistent. */
 export function validateMachines(
   machines: Readonly<Record<string, MachineOptions>>,
   nodes: readonly NodeId[],
@@ -115,26 +121,26 @@ export function validateMachines(
     ['nodes'],
   )
   is.record(checkMachine, checkName)(machines, where)
-  const machineOf = new Map<NodeId, string>()
-  const siteOf = new Map<string, string | undefined>()
+  const machineByNode = new Map<NodeId, string>()
+  const siteByRack = new Map<string, string | undefined>()
   for (const [name, machine] of Object.entries(machines)) {
-    const at = locate(where, name)
+    const path = locate(where, name)
     for (const node of machine.nodes) {
-      const other = machineOf.get(node)
+      const other = machineByNode.get(node)
       if (other !== undefined)
         throw invalid(`Expected '${node}' to run on one machine, got it on ${other} and on ${name}.`)
-      machineOf.set(node, name)
+      machineByNode.set(node, name)
     }
     const { rack, site } = machine
     if (rack === undefined) continue
-    if (siteOf.has(rack) && siteOf.get(rack) !== site)
+    if (siteByRack.has(rack) && siteByRack.get(rack) !== site)
       throw invalid(
-        `Expected the rack '${rack}' to be at one site, got ${siteOf.get(rack) ?? 'none'} and, for ${at}, ${site ?? 'none'}; give each site racks of its own, such as '${site ?? 'east'}-${rack}'.`,
+        `Expected the rack '${rack}' to be at one site, got ${siteByRack.get(rack) ?? 'none'} and, for ${path}, ${site ?? 'none'}; give each site racks of its own, such as '${site ?? 'east'}-${rack}'.`,
       )
-    siteOf.set(rack, site)
+    siteByRack.set(rack, site)
   }
   for (const name of Object.keys(machines))
-    if (nodes.includes(name) && machineOf.get(name) !== name)
+    if (nodes.includes(name) && machineByNode.get(name) !== name)
       throw invalid(
         `Expected no machine to be named as a node that runs elsewhere, got '${name}'; write 'machine-${name}'.`,
       )

@@ -1,8 +1,10 @@
-/** What is looked at of a node, as it was when it was looked at last. */
+/**
+ * A dirty tracker: remembers the observed parts of a node's state, and reports which have changed.
+ */
 export interface News {
   /**
-   * What of it is otherwise in this state, as bits that stand for parts of it; 0 if nothing is. Asked after each of the node's
-   * events; all is new the first time.
+   * Returns a bitmask of the parts that changed since the last call; 0 if none did. Called after
+   * each of the node's events. The first call reports every part as changed.
    */
   of(state: unknown): number
 }

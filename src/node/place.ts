@@ -1,37 +1,42 @@
 import type { NodeId } from './context.ts'
 
-/** Where a node stands among those that it knows of, which share their lists: a list of peers each would be quadratic. */
-export interface Place {
+/**
+ * A node's view of the cluster. The lists are shared between nodes, since per-node peer lists would
+ * take quadratic memory.
+ */
+export interface ClusterView {
   /** All nodes, in the order of their declaration. */
   readonly nodes: readonly NodeId[]
-  /** Those of its kind. */
-  readonly kind: readonly NodeId[]
-  /** The node's index in it. */
+  /** The nodes of its kind, including itself. */
+  readonly sameKindNodes: readonly NodeId[]
+  /** Its index in `sameKindNodes`. */
   readonly at: number
 }
 
-const members = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>()
+const memberSets = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>()
 
-/** Whether a node is among those of a kind, by their list. */
-export function isOfKind(kind: readonly NodeId[], node: NodeId): boolean {
-  let known = members.get(kind)
-  if (known === undefined) {
-    known = new Set(kind)
-    members.set(kind, known)
+/** Tests membership in a shared node list, using a cached set. */
+export function isOfKind(sameKindNodes: readonly NodeId[], node: NodeId): boolean {
+  let memberSet = memberSets.get(sameKindNodes)
+  if (memberSet === undefined) {
+    memberSet = new Set(sameKindNodes)
+    memberSets.set(sameKindNodes, memberSet)
   }
-  return known.has(node)
+  return memberSet.has(node)
 }
 
-/** The places of nodes, given the kind of each. */
-export function places(nodes: readonly NodeId[], kindOf: (node: NodeId) => string): Place[] {
+export function createClusterViews(
+  nodes: readonly NodeId[],
+  getKind: (node: NodeId) => string,
+): ClusterView[] {
   const kinds = new Map<string, NodeId[]>()
-  const found: Place[] = []
+  const views: ClusterView[] = []
   for (const node of nodes) {
-    const name = kindOf(node)
-    const kind = kinds.get(name) ?? []
-    found.push({ nodes, kind, at: kind.length })
-    kind.push(node)
-    kinds.set(name, kind)
+    const name = getKind(node)
+    const sameKindNodes = kinds.get(name) ?? []
+    views.push({ nodes, sameKindNodes, at: sameKindNodes.length })
+    sameKindNodes.push(node)
+    kinds.set(name, sameKindNodes)
   }
-  return found
+  return views
 }

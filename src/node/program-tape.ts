@@ -3,15 +3,15 @@ import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage, Connection, NodeId } from './context.ts'
 
-/** Something that happens to a program. */
-export type ProgramInput =
+/** An input to a generator node. */
+export type GeneratorInput =
   | { readonly type: 'start'; readonly now: Micros }
   | { readonly type: 'timeout'; readonly now: Micros }
   | { readonly type: 'worked'; readonly now: Micros }
   | { readonly type: 'chance'; readonly now: Micros; readonly seed: string }
   | {
       readonly type: 'deliver'
-      /** What the node's clock shows, µs. */
+      /** The node's local time in µs. */
       readonly now: Micros
       readonly from: NodeId
       readonly message: AnyMessage
@@ -20,19 +20,21 @@ export type ProgramInput =
     }
 
 /**
- * One life of a program, written down so that it can be lived again up to any point: a generator can't be copied, but
- * does the same whenever it is given the same.
+ * The recorded inputs of one incarnation of a generator node. Generators cannot be copied, but they
+ * are deterministic, so replaying the tape recreates one at any point.
  */
-export class ProgramTape {
-  /** What happened to it, in order. */
-  readonly inputs: ProgramInput[] = []
-  /** The numbers of its calls, connections and operations, in the order in which it was given them. */
+export class GeneratorTape {
+  readonly inputs: GeneratorInput[] = []
+  /**
+   * The numeric results that the context returned (call ids, connection numbers, operation ids and
+   * others), in order.
+   */
   readonly numbers: number[] = []
-  /** It has used its disk, of which nothing is written down: it can't be lived again. */
+  /** Disk access is not recorded, so a generator that has used its disk cannot be replayed. */
   usesDisk = false
-  /** What the node knew as it began. */
+  /** The node's state at boot. */
   readonly state: Readonly<Record<string, unknown>>
-  /** Its draws as they stood then; `null` when it had drawn nothing. */
+  /** The node's random stream at boot; `null` if it had not been used. */
   readonly stream: Random | null
 
   constructor(state: Readonly<Record<string, unknown>>, stream: Random | null) {

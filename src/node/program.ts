@@ -2,72 +2,73 @@ import { cloneGraph } from '../data/clone.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { AnyMessage, Caller, Connection, NodeId, Suspension } from './context.ts'
 import type { NodeDefinition } from './definition.ts'
-import { IdleWaits } from './idle-waits.ts'
-import { ProgramTape } from './program-tape.ts'
+import { UnstartedWaits } from './idle-waits.ts'
+import { GeneratorTape } from './program-tape.ts'
 import type { RunningNode } from './world.ts'
 
-const wakeUp = 'wake-up'
+const wakeUpTimer = 'wake-up'
 
-/** One life of a program: the generator, what it waits for, and the messages it has not received yet. */
-export class ProgramRun {
-  /** What happens to it, if the run is to be rewound. */
-  readonly tape: ProgramTape | null
-  readonly waits: IdleWaits
-  private host: RunningNode
+/** One incarnation of a generator node: the generator, its current suspension and its mailbox. */
+export class GeneratorRun {
+  /** The recorded inputs, if the run is rewindable. */
+  readonly tape: GeneratorTape | null
+  readonly waits: UnstartedWaits
+  private instance: RunningNode
   private body: Generator<Suspension, void, unknown> | null = null
-  private waitsFor: Suspension | null = null
-  private answers: { from: NodeId; message: AnyMessage }[] = []
+  private waitingFor: Suspension | null = null
+  private replies: { from: NodeId; message: AnyMessage }[] = []
   private readonly mailbox: { from: NodeId; caller: Caller; message: AnyMessage }[] = []
 
-  constructor(host: RunningNode) {
-    this.host = host
-    this.waits = new IdleWaits(host.spec.kind, host.world.placesWaits)
-    this.tape = host.world.rewindable ? new ProgramTape(host.state, host.ctx.stream) : null
+  constructor(instance: RunningNode) {
+    this.instance = instance
+    this.waits = new UnstartedWaits(instance.spec.kind, instance.environment.tracksWaitLocations)
+    this.tape = instance.environment.rewindable
+      ? new GeneratorTape(instance.state, instance.ctx.stream)
+      : null
   }
 
-  /** Runs at another host from now on. */
-  moveTo(host: RunningNode): void {
-    this.host = host
+  attach(instance: RunningNode): void {
+    this.instance = instance
   }
 
-  usesDisk(): void {
+  markDiskUsed(): void {
     if (this.tape !== null) this.tape.usesDisk = true
   }
 
   start(run: NonNullable<NodeDefinition['run']>): void {
-    this.tape?.inputs.push({ type: 'start', now: this.host.localNow })
-    this.body = run(this.host.state, this.host.ctx)
+    this.tape?.inputs.push({ type: 'start', now: this.instance.localNow })
+    this.body = run(this.instance.state, this.instance.ctx)
     if (typeof this.body?.next !== 'function')
       throw new UsageError(
-        `Expected run of the program '${this.host.spec.kind}' to be a generator function (function*), got one that returned ${String(this.body)}.`,
+        `Expected run of the program '${this.instance.spec.kind}' to be a generator function (function*), got one that returned ${String(this.body)}.`,
       )
     this.resume(undefined)
   }
 
-  /** False when nobody will ever take the message: an answer too late, or to a program that has ended. */
+  /** Returns false if the message is discarded: it is a late reply, or the generator has ended. */
   deliver(from: NodeId, message: AnyMessage, call: number, connection: Connection): boolean {
-    // A copy, as the program may change what it gets.
+    // Record a copy, because the generator may mutate the message.
     this.tape?.inputs.push({
       type: 'deliver',
-      now: this.host.localNow,
+      now: this.instance.localNow,
       from,
       message: cloneGraph(message).copy,
       call,
       connection,
     })
-    const waiting = this.waitsFor
-    // While a message is handled the program waits for something, unless it has ended.
+    const waiting = this.waitingFor
+    // A generator that is not suspended has ended.
     if (waiting === null) return false
     if (call < 0) {
-      // An answer after its time-out, or a duplicate of one, finds nobody waiting.
+      // A negative call id marks a reply. Late and duplicate replies are discarded.
       if (waiting.type === 'answer') {
         if (waiting.call !== -call) return false
         this.finish(message)
         return true
       }
       if (waiting.type !== 'answers' || !waiting.calls.delete(-call)) return false
-      this.answers.push({ from, message })
-      if (this.answers.length >= waiting.enough) this.finish(this.answers)
+      this.replies.push({ from, message })
+      if (this.replies.length >= waiting.enough) this.finish(this.replies)
       return true
     }
     this.mailbox.push({ from, caller: { node: connection === '' ? from : connection, call }, message })
@@ -75,14 +76,14 @@ export class ProgramRun {
     return true
   }
 
-  timeout(): void {
-    this.tape?.inputs.push({ type: 'timeout', now: this.host.localNow })
-    switch (this.waitsFor?.type) {
+  fireTimer(): void {
+    this.tape?.inputs.push({ type: 'timeout', now: this.instance.localNow })
+    switch (this.waitingFor?.type) {
       case 'sleep':
         this.finish(undefined)
         break
       case 'answers':
-        this.finish(this.answers)
+        this.finish(this.replies)
         break
       case 'answer':
       case 'receive':
@@ -92,18 +93,18 @@ export class ProgramRun {
     }
   }
 
-  worked(): void {
-    this.tape?.inputs.push({ type: 'worked', now: this.host.localNow })
-    if (this.waitsFor?.type === 'work') this.finish(undefined)
+  completeWork(): void {
+    this.tape?.inputs.push({ type: 'worked', now: this.instance.localNow })
+    if (this.waitingFor?.type === 'work') this.finish(undefined)
   }
 
-  synced(ok: boolean): void {
-    if (this.waitsFor?.type === 'fsync') this.finish(ok)
+  completeFsync(ok: boolean): void {
+    if (this.waitingFor?.type === 'fsync') this.finish(ok)
   }
 
   private finish(result: unknown): void {
-    this.waitsFor = null
-    this.host.ctx.cancel(wakeUp)
+    this.waitingFor = null
+    this.instance.ctx.cancel(wakeUpTimer)
     this.resume(result)
   }
 
@@ -127,30 +128,30 @@ export class ProgramRun {
   }
 
   private suspend(suspension: Suspension): void {
-    this.waitsFor = suspension
+    this.waitingFor = suspension
     switch (suspension.type) {
       case 'sleep':
-        this.host.ctx.after(suspension.delay, wakeUp)
+        this.instance.ctx.after(suspension.delay, wakeUpTimer)
         break
       case 'answers':
-        this.answers = []
-        this.host.ctx.after(suspension.timeout, wakeUp)
+        this.replies = []
+        this.instance.ctx.after(suspension.timeout, wakeUpTimer)
         break
       case 'answer':
-        this.host.ctx.after(suspension.timeout, wakeUp)
+        this.instance.ctx.after(suspension.timeout, wakeUpTimer)
         break
       case 'receive':
-        if (suspension.timeout !== null) this.host.ctx.after(suspension.timeout, wakeUp)
+        if (suspension.timeout !== null) this.instance.ctx.after(suspension.timeout, wakeUpTimer)
         break
       case 'fsync':
-        this.usesDisk()
-        this.host.world.fsync(this.host, suspension.file, '')
+        this.markDiskUsed()
+        this.instance.environment.fsync(this.instance, suspension.file, '')
         break
       case 'work':
         break
       default:
         throw new UsageError(
-          `Expected the program '${this.host.spec.kind}' to yield only what ctx offers (yield* ctx.sleep(…), ctx.call(…), …), got ${JSON.stringify(suspension)}.`,
+          `Expected the program '${this.instance.spec.kind}' to yield only what ctx offers (yield* ctx.sleep(…), ctx.call(…), …), got ${JSON.stringify(suspension)}.`,
         )
     }
   }

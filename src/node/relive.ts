@@ -5,58 +5,71 @@ import type { Location } from '../network/topology.ts'
 import { isConnection } from './connection.ts'
 import type { NodeId } from './context.ts'
 import type { NodeSpec } from './definition.ts'
-import { Host } from './host.ts'
-import type { ProgramTape } from './program-tape.ts'
-import type { MessageHandlers, Workers, World } from './world.ts'
+import { NodeInstance } from './host.ts'
+import type { GeneratorTape } from './program-tape.ts'
+import type { MessageHandlers, NodeEnvironment, WorkScheduler } from './world.ts'
 
-/** Gives a node the program of a tape, after the first `count` things that happened to it; nobody else notices. */
-export function relive(host: Host, { inputs, numbers, state, stream }: ProgramTape, count: number): void {
-  const echo = new Echo(host.world, numbers)
-  const again = new Host(echo, host.id, host.index, host.spec, host.ctx)
-  again.state = cloneGraph(state).copy
-  again.ctx.stream = stream && cloneGraph(stream).copy
-  again.ctx.operations = host.ctx.operations
+/**
+ * Recreates a node's generator by replaying the first `count` inputs of a tape, without side
+ * effects.
+ */
+export function replayGenerator(
+  instance: NodeInstance,
+  { inputs, numbers, state, stream }: GeneratorTape,
+  count: number,
+): void {
+  const replayEnvironment = new ReplayEnvironment(instance.environment, numbers)
+  const replica = new NodeInstance(
+    replayEnvironment,
+    instance.id,
+    instance.index,
+    instance.spec,
+    instance.ctx,
+  )
+  replica.state = cloneGraph(state).copy
+  replica.ctx.stream = stream && cloneGraph(stream).copy
+  replica.ctx.operations = instance.ctx.operations
   for (const input of inputs.slice(0, count)) {
-    echo.now = input.now
+    replayEnvironment.now = input.now
     try {
-      if (input.type === 'start') again.boot()
-      else if (input.type === 'timeout') again.program!.timeout()
-      else if (input.type === 'worked') again.program!.worked()
-      else if (input.type === 'chance') again.drawFrom(input.seed)
-      else again.program!.deliver(input.from, input.message, input.call, input.connection)
+      if (input.type === 'start') replica.boot()
+      else if (input.type === 'timeout') replica.generator!.fireTimer()
+      else if (input.type === 'worked') replica.generator!.completeWork()
+      else if (input.type === 'chance') replica.reseed(input.seed)
+      else replica.generator!.deliver(input.from, input.message, input.call, input.connection)
     } catch {
-      // It threw then, too, and that was told then.
+      // The original run threw the same error, and reported it.
     }
   }
-  host.adopt(again)
+  instance.adopt(replica)
 }
 
-/** The world as a program finds it that lives again: it answers what it answered, and does nothing. */
-class Echo implements World {
+/** The environment during a replay: it returns the recorded results and discards all effects. */
+class ReplayEnvironment implements NodeEnvironment {
   now: Micros = 0
   readonly rewindable = false
-  readonly placesWaits = false
+  readonly tracksWaitLocations = false
   readonly nodes: readonly NodeId[]
-  readonly storage: World['storage']
-  readonly workers: Workers
-  readonly timerFates = null
-  private readonly world: World
+  readonly storage: NodeEnvironment['storage']
+  readonly workers: WorkScheduler
+  readonly timerOverrides = null
+  private readonly environment: NodeEnvironment
   private readonly numbers: Iterator<number>
 
-  constructor(world: World, numbers: readonly number[]) {
-    this.world = world
-    this.nodes = world.nodes
-    this.storage = world.storage
+  constructor(environment: NodeEnvironment, numbers: readonly number[]) {
+    this.environment = environment
+    this.nodes = environment.nodes
+    this.storage = environment.storage
     this.numbers = numbers.values()
     this.workers = {
-      take: () => this.numbers.next().value === 1,
+      submit: () => this.numbers.next().value === 1,
       load: () => ({ running: this.numbers.next().value!, waiting: this.numbers.next().value! }),
       cancel: () => 0,
     }
   }
 
-  address(from: Host, to: NodeId): number {
-    return isConnection(to) ? 0 : this.world.address(from, to)
+  resolveAddress(from: NodeInstance, to: NodeId): number {
+    return isConnection(to) ? 0 : this.environment.resolveAddress(from, to)
   }
 
   connect(): number {
@@ -67,16 +80,16 @@ class Echo implements World {
     return this.numbers.next().value!
   }
 
-  locate(from: Host, node: NodeId): Location {
-    return this.world.locate(from, node)
+  locate(from: NodeInstance, node: NodeId): Location {
+    return this.environment.locate(from, node)
   }
 
   random(label: string): Random {
-    return this.world.random(label)
+    return this.environment.random(label)
   }
 
-  handlersOf(spec: NodeSpec): MessageHandlers {
-    return this.world.handlersOf(spec)
+  getHandlers(spec: NodeSpec): MessageHandlers {
+    return this.environment.getHandlers(spec)
   }
 
   newCall(): number {
@@ -101,5 +114,5 @@ class Echo implements World {
   measure(): void {}
   complete(): void {}
   fail(): void {}
-  diskFault(): void {}
+  recordDiskFault(): void {}
 }

@@ -4,16 +4,16 @@ import { sizeInJson } from '../network/link.ts'
 import type { AnyMessage } from './context.ts'
 import type { NodeSpec } from './definition.ts'
 
-/** As how many bytes messages count that a node sends: by their types, a number or a function of the message. */
+/** Wire sizes in bytes by message type: a number, or a function of the message. */
 export type Sizes<Message extends AnyMessage> = {
   readonly [T in Message['type']]?: Bytes | ((message: Extract<Message, { readonly type: T }>) => Bytes)
 }
 
-/** As how many bytes a message counts that such a node sends: as its JSON, unless told. */
-export function sizeOf({ kind, definition }: NodeSpec, message: AnyMessage): Bytes {
-  const told = definition.sizes.get(message.type)
-  if (told === undefined) return sizeInJson(message)
-  const size = typeof told === 'function' ? told(message) : told
+/** Returns a message's declared wire size, or else the length of its JSON. */
+export function getMessageSize({ kind, definition }: NodeSpec, message: AnyMessage): Bytes {
+  const declared = definition.sizes.get(message.type)
+  if (declared === undefined) return sizeInJson(message)
+  const size = typeof declared === 'function' ? declared(message) : declared
   if (!(size >= 0 && size < Number.POSITIVE_INFINITY))
     throw new UsageError(
       `Expected sizes.${message.type} of the node '${kind}' to be a number of bytes, or a function that returns one, got ${String(size)}.`,

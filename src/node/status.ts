@@ -1,12 +1,12 @@
 /**
- * What keeps a node from simply handling a message and sending its answers, a bit each. Nearly always none is set, and one
- * look at the word stands for all of them.
+ * Conditions that take a node off the fast path. Usually none is set, so one comparison with 0
+ * checks them all.
  */
-export const statuses = {
+export const statusBits = {
   down: 1,
   paused: 2,
   slow: 4,
-  /** Set with `busyUntil`, and cleared only when somebody finds that time past. */
+  /** Set together with `busyUntil`, and cleared lazily once that time has passed. */
   perhapsBusy: 8,
   backlogged: 16,
   tracksDurability: 32,

@@ -1,11 +1,11 @@
 /**
- * One step of a node: dispatching an input to its handler, and the states that it starts and
- * restarts in. The simulator, the model checker and nested parts all go through these functions,
- * and differ only in the context that they pass, which carries out the handler's effects. Both
- * contexts validate their arguments with `argument-checks.ts`.
+ * One step of a node: dispatching an input to its handler, and creating its initial and recovered
+ * states. The simulator, the model checker and nested protocols all use these functions, and differ
+ * only in the context that carries out the handler's effects. The contexts validate their arguments
+ * with `argument-checks.ts`.
  *
- * The event loop inlines the delivery of an ordinary message. test/node/step.test.ts holds that
- * path to `step`.
+ * The event loop inlines the delivery of ordinary messages. test/node/step.test.ts checks that it
+ * matches `step`.
  */
 import { formatValue } from '../data/format.ts'
 import { classify, isObject } from '../data/kind.ts'
@@ -26,12 +26,13 @@ export type NodeInput =
 
 /**
  * Runs the handler for an input, which mutates `state`. An input without a handler is ignored,
- * unless the node asked for it. Whatever is thrown crashes the node, and violates `no-crash`.
+ * unless it is a timer or fsync that the node requested. An exception crashes the node and violates
+ * `no-crash`.
  *
- * @throws UsageError if a timer or an fsync has no handler, or see {@link checkResult}.
+ * @throws UsageError if a timer or an fsync has no handler; see also {@link checkResult}.
  */
 export function step(definition: NodeDefinition, state: object, input: NodeInput, context: Context): void {
-  // A definition has either handlers or a generator, and only a generator uses the rest.
+  // Only generator nodes use the `ProgramContext` methods, and they have no handlers.
   const ctx = context as Context & ProgramContext
   let result: unknown
   switch (input.type) {
@@ -87,7 +88,7 @@ export function isThenable(value: unknown): boolean {
 /** Whether a handler's result is an updated copy of the state, or of some of its fields. */
 function isNewState(state: State, result: State): boolean {
   if (classify(result) !== 'record') return false
-  // A message that the handler has sent or received, whose fields are often those of the state.
+  // Probably a message that the handler sent or received; these often share fields with the state.
   if (typeof result.type === 'string' && !('type' in state)) return false
   const fields = Object.keys(state)
   const returned = Object.keys(result)

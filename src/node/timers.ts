@@ -1,25 +1,31 @@
 import { hashText } from '../kernel/text-hash.ts'
 import type { Micros } from '../kernel/time.ts'
 
-/** What {@link Timers.expire} found when an entry of the event queue came up. */
+/**
+ * The result of {@link Timers.expire}: the timer is due, the entry is stale, or the deadline has
+ * moved to this local time.
+ */
 export type Expiry = 'due' | 'stale' | Micros
 
-/** So many timers are looked through before a hash is asked. */
-const few = 8
+/** This many timers are scanned linearly before the map is consulted. */
+const linearScanLimit = 8
 
-/** A timer, set or not; `null` stands for no time, as whole numbers are kept apart from those that are none. */
+/**
+ * A timer slot. Unset times are `null` rather than infinity, so that V8 keeps the set ones as small
+ * integers.
+ */
 class Timer {
   name: string
   /** The hash of the name. */
   hash: number
   key: string
-  /** The two in one. */
+  /** The name and key combined. */
   label: string
   /** When it is due, in the node's own time; `null` when it is not set. */
   deadline: Micros | null = null
   /** The true time of its live entry in the event queue; `null` when it has none. */
   queuedAt: Micros | null = null
-  /** Counts its entries, so that the live one is known. */
+  /** Incremented for each new queue entry, so that older entries are recognized as stale. */
   generation = 0
 
   constructor(name: string, key: string, label: string) {
@@ -31,27 +37,31 @@ class Timer {
 }
 
 /**
- * The timers of one node. Each has at most one live entry in the event queue: setting a timer later only writes the
- * new deadline, and the entry, when it comes up, moves on to it; setting it earlier leaves the old entry behind as
- * stale. Deadlines are in the node's own time, queue entries in true time.
+ * The timers of one node. Each has at most one live entry in the event queue. Postponing a timer
+ * only updates its deadline, and the entry is requeued when it is popped. Advancing a timer adds a
+ * new entry and makes the old one stale. Deadlines are in local time, and queue entries in true
+ * time.
  */
 export class Timers {
-  /** The timer whose handler runs, −1 while none does; and the true time at which it was due. */
+  /**
+   * The id of the timer whose handler is running, or −1. `firingDueAt` is its due time in true
+   * time.
+   */
   firing = -1
-  firingSince: Micros = 0
-  private readonly all: Timer[] = []
+  firingDueAt: Micros = 0
+  private readonly timers: Timer[] = []
   private readonly ids = new Map<string, number>()
-  private readonly free: number[] = []
+  private readonly freeIds: number[] = []
 
-  /** The timer of that name and key ('' for none). */
-  id(name: string, key: string): number {
-    const label = labelOf(name, key)
-    return this.find(label, key) ?? this.open(name, key, label)
+  /** Returns the id for a name and key (`''` for none), allocating one if needed. */
+  getId(name: string, key: string): number {
+    const label = toLabel(name, key)
+    return this.find(label, key) ?? this.allocate(name, key, label)
   }
 
-  /** Sets the deadline; true when the caller has to put a new entry, for true time `at`, into the event queue. */
+  /** Sets the deadline. Returns true if the caller must enqueue a new entry at true time `at`. */
   set(id: number, deadline: Micros, at: Micros): boolean {
-    const timer = this.all[id]!
+    const timer = this.timers[id]!
     timer.deadline = deadline
     if (timer.queuedAt !== null && timer.queuedAt <= at) return false
     timer.queuedAt = at
@@ -60,30 +70,29 @@ export class Timers {
   }
 
   cancel(name: string, key: string): void {
-    const id = this.find(labelOf(name, key), key)
-    if (id !== undefined) this.all[id]!.deadline = null
+    const id = this.find(toLabel(name, key), key)
+    if (id !== undefined) this.timers[id]!.deadline = null
   }
 
-  generation(id: number): number {
-    return this.all[id]!.generation
+  getGeneration(id: number): number {
+    return this.timers[id]!.generation
   }
 
-  name(id: number): string {
-    return this.all[id]!.name
+  getName(id: number): string {
+    return this.timers[id]!.name
   }
 
-  /** The hash of its name. */
-  hash(id: number): number {
-    return this.all[id]!.hash
+  getHash(id: number): number {
+    return this.timers[id]!.hash
   }
 
-  key(id: number): string {
-    return this.all[id]!.key
+  getKey(id: number): string {
+    return this.timers[id]!.key
   }
 
-  /** The queue entry of that generation has come up: is the timer due, or when (in local time) is it? */
+  /** Handles a popped queue entry with the given generation. */
   expire(id: number, generation: number, localNow: Micros): Expiry {
-    const timer = this.all[id]!
+    const timer = this.timers[id]!
     if (timer.generation !== generation) return 'stale'
     const { deadline, queuedAt } = timer
     timer.queuedAt = null
@@ -94,43 +103,48 @@ export class Timers {
     if (deadline > localNow) return deadline
     timer.deadline = null
     this.firing = id
-    this.firingSince = queuedAt!
+    this.firingDueAt = queuedAt!
     return 'due'
   }
 
-  /** After a timer has fired: forgets it if it had a key and was not set again. */
+  /** Frees a keyed timer's slot, unless the timer is set or queued. */
   release(id: number): void {
-    const { key, label, deadline, queuedAt } = this.all[id]!
+    const { key, label, deadline, queuedAt } = this.timers[id]!
     if (key === '' || deadline !== null || queuedAt !== null) return
-    // One forgotten before may share its label with the timer that has it now.
+    // The slot may already be free, with its label now belonging to another timer.
     if (this.ids.get(label) !== id) return
     this.ids.delete(label)
-    this.free.push(id)
+    this.freeIds.push(id)
   }
 
-  /** The set timers, for when the clock has changed under them and all entries must be computed anew. */
-  armed(): { id: number; deadline: Micros }[] {
+  /** Lists the timers that are set, so that they can be requeued after a clock change. */
+  listArmed(): { id: number; deadline: Micros }[] {
     const armed: { id: number; deadline: Micros }[] = []
-    for (const [id, { deadline }] of this.all.entries()) if (deadline !== null) armed.push({ id, deadline })
+    for (const [id, { deadline }] of this.timers.entries())
+      if (deadline !== null) armed.push({ id, deadline })
     return armed
   }
 
-  /** The clock has jumped: timers that don't follow it are due as much later by it. */
-  postpone(by: Micros, isSteady: (name: string) => boolean): void {
-    for (const timer of this.all) if (timer.deadline !== null && isSteady(timer.name)) timer.deadline += by
+  /**
+   * Shifts the deadlines of monotonic timers by a wall clock jump, so that the jump does not affect
+   * them.
+   */
+  postpone(by: Micros, isMonotonic: (name: string) => boolean): void {
+    for (const timer of this.timers)
+      if (timer.deadline !== null && isMonotonic(timer.name)) timer.deadline += by
   }
 
-  /** Forgets the queue entry of a timer, so that the next {@link Timers.set} makes a new one. */
+  /** Makes a timer's queue entry stale, so that the next {@link Timers.set} requests a new one. */
   unqueue(id: number): void {
-    const timer = this.all[id]!
+    const timer = this.timers[id]!
     timer.queuedAt = null
     timer.generation++
   }
 
-  /** A crash: no timer is set, and every entry in the queue is stale. */
+  /** Cancels all timers and makes their queue entries stale, as on a crash. */
   clear(): void {
     this.firing = -1
-    for (const [id, timer] of this.all.entries()) {
+    for (const [id, timer] of this.timers.entries()) {
       timer.deadline = null
       this.unqueue(id)
       this.release(id)
@@ -138,25 +152,25 @@ export class Timers {
   }
 
   private find(label: string, key: string): number | undefined {
-    // Most nodes have a few timers without keys, which are found sooner one by one than by a hash.
+    // Most nodes have a few unkeyed timers, for which a scan is faster than a map lookup.
     if (key === '') {
-      const { all } = this
-      for (let id = 0; id < few && id < all.length; id++) {
-        const timer = all[id]!
+      const { timers } = this
+      for (let id = 0; id < linearScanLimit && id < timers.length; id++) {
+        const timer = timers[id]!
         if (timer.label === label && timer.key === '') return id
       }
     }
     return this.ids.get(label)
   }
 
-  private open(name: string, key: string, label: string): number {
-    const used = this.free.pop()
-    const id = used ?? this.all.length
+  private allocate(name: string, key: string, label: string): number {
+    const reusedId = this.freeIds.pop()
+    const id = reusedId ?? this.timers.length
     this.ids.set(label, id)
-    if (used === undefined) this.all.push(new Timer(name, key, label))
+    if (reusedId === undefined) this.timers.push(new Timer(name, key, label))
     else {
-      // It keeps counting, so that entries of its former timer stay stale.
-      const timer = this.all[used]!
+      // Keep the generation, so that entries of the slot's previous timer stay stale.
+      const timer = this.timers[reusedId]!
       timer.name = name
       timer.hash = hashText(name)
       timer.key = key
@@ -166,6 +180,6 @@ export class Timers {
   }
 }
 
-function labelOf(name: string, key: string): string {
+function toLabel(name: string, key: string): string {
   return key === '' ? name : `${name}\n${key}`
 }

@@ -3,26 +3,32 @@ import type { Micros } from '../kernel/time.ts'
 import type { Latency } from '../network/latency.ts'
 import * as is from '../options/checks.ts'
 
-/** How much work a node does at once, as a thread pool or the slots of an executor have it. */
+/** A node's concurrency limits for `ctx.work`, like those of a thread pool. */
 export interface Pool {
-  /** How many pieces at once; as many as its machine has cores, or one, unless told. */
+  /**
+   * Maximum number of work items running at once.
+   * @defaultValue the machine's cores, or 1
+   */
   readonly slots?: number
-  /** How many pieces may wait, so that `ctx.work` refuses what comes then; any number unless told. */
+  /**
+   * Maximum number of queued items, beyond which `ctx.work` returns false.
+   * @defaultValue unlimited
+   */
   readonly queue?: number
 }
 
-/** How much work a node has. */
+/** A node's current amount of work. */
 export interface Load {
-  /** How many pieces cores are doing. */
+  /** Number of running work items. */
   readonly running: number
-  /** How many wait for a slot or a core. */
+  /** Number of items waiting for a slot or a core. */
   readonly waiting: number
 }
 
-/** What a piece of work costs: so many µs of a core, a time drawn from a distribution, or what a disk reads or writes. */
+/** The cost of a work item: CPU time in µs, a distribution of CPU times, or bytes of disk I/O. */
 export type Cost = SettledCost | Latency
 
-/** A cost that nothing is left to draw of. */
+/** A concrete cost, after any distribution has been sampled. */
 export type SettledCost = Micros | { readonly disk: Bytes }
 
 export const checkPool = is.options<Pool>({

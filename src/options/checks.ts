@@ -233,7 +233,7 @@ export function settings<Settings>(
 
 /**
  * Checks one item of a list or an object. Every seed's faults pass through here, so the item's
- * location is only spelt out after a failure, by repeating the check.
+ * location is formatted only after a failure, by repeating the check.
  */
 function checkItem<Value>(check: Check<Value>, item: unknown, where: string, key: string | number): Value {
   try {

@@ -26,13 +26,14 @@ function parseDeadline(deadline: Deadline | undefined, property: string): { read
 }
 
 /**
- * The properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1987, §7.3) for a protocol, by the processes
- * that take part in it.
- * @param balancesOf what a node that guards a ledger has in it; `null` of others
+ * Creates the atomic commitment properties (Bernstein, Hadzilacos & Goodman 1987, §7.3) for a
+ * protocol's processes.
+ * @param getBalances Returns the balances of a node whose resource is a ledger, or `null` for other
+ *   nodes.
  */
 export function atomicCommitProperties(
   processes: readonly CommitProcess[],
-  balancesOf: (node: NodeView) => Balances | null,
+  getBalances: (node: NodeView) => Balances | null,
 ) {
   return {
     agreement: commitAgreement(processes),
@@ -40,13 +41,13 @@ export function atomicCommitProperties(
     commitOnlyIfAllVotedYes: commitOnlyIfAllVotedYes(processes),
     /** Only for scenarios without failures. */
     commitIfAllVotedYes: commitIfAllVotedYes(processes),
-    /** After `healAt`, every process decides `within` a time, 2 s by default. */
+    /** After `healAt`, every process decides within the deadline (2 s by default). */
     allDecideAfterRepair: (deadline?: Deadline): Property =>
       allDecideAfterRepair(processes, parseDeadline(deadline, 'allDecideAfterRepair')),
-    /** Every process that is up decides `within` a time, 2 s by default. */
+    /** Every running process decides within the deadline (2 s by default). */
     nonBlocking: (deadline?: Deadline): Property =>
       nonBlocking(processes, parseDeadline(deadline, 'nonBlocking')),
-    /** Of nodes that guard a ledger. */
-    moneyConserved: moneyConserved(processes, balancesOf),
+    /** Applies to nodes whose resource is a ledger. */
+    moneyConserved: moneyConserved(processes, getBalances),
   }
 }

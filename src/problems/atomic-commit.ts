@@ -1,29 +1,32 @@
 import {
   type Answer,
+  createMemoryProperty,
   type NodeView,
   type Property,
-  remembering,
   type WatchedNodes,
 } from '../checkers/property.ts'
 import type { NodeId, NodeKind } from '../node/context.ts'
 
-/** The name of a transaction, which no other has. */
+/** A unique transaction identifier. */
 export type TransactionId = string
-/** How a transaction ends. */
+/** The outcome of a transaction. */
 export type Decision = 'commit' | 'abort'
 
 /**
- * The problem *atomic commitment* (Bernstein, Hadzilacos & Goodman 1987, §7.3): the processes of a distributed
- * transaction decide alike whether it commits. A client asks a coordinator; `work` says what each participant is to do.
+ * A client's request to a coordinator to begin a transaction; `work` maps each participant to its
+ * operations. In *atomic commitment* (Bernstein, Hadzilacos & Goodman 1987, §7.3), all processes of
+ * the transaction must agree on whether it commits.
  */
 export type CommitRequest = {
   readonly type: 'begin'
-  /** Counts the client's requests from 1, so that one that arrives twice begins one transaction. */
+  /** Per-client sequence number, starting at 1. Used to ignore duplicate requests. */
   readonly request: number
   readonly work: Readonly<Record<NodeId, unknown>>
 }
 
-/** The answer to a client; `results` holds what each participant read, if it committed. */
+/**
+ * The response to a client. If the transaction committed, `results` holds each participant's reads.
+ */
 export type CommitResponse = {
   readonly type: 'outcome'
   readonly transaction: TransactionId
@@ -31,7 +34,10 @@ export type CommitResponse = {
   readonly results: Readonly<Record<NodeId, unknown>>
 }
 
-/** What a process did about a transaction: it voted yes, or decided. Who aborts without a yes before has voted no. */
+/**
+ * A process's yes vote or decision on a transaction. An abort with no earlier yes vote is a no
+ * vote.
+ */
 export type CommitStep =
   | {
       readonly type: 'yes'
@@ -42,79 +48,87 @@ export type CommitStep =
     }
   | { readonly type: Decision; readonly transaction: TransactionId }
 
-/** The steps of a process in their order, durable or not; a crash may take back the last ones. */
+/** A process's steps in order, durable or not. A crash may lose the most recent ones. */
 export interface CommitSteps {
   readonly length: number
-  /** `null` for what concerns nobody else. */
+  /** Returns `null` for an entry that is neither a yes vote nor a decision. */
   readonly at: (index: number) => CommitStep | null
 }
 
-/** A kind of process of an atomic commitment protocol, as the problem's properties read it. */
+/** Adapts a node kind of a commit protocol to the atomic commitment properties. */
 export interface CommitProcess {
   readonly kind: string
-  /** What a process has done so far. */
+  /** Returns the steps that a process has taken so far. */
   readonly steps: (state: unknown) => CommitSteps
 }
 
-/** Tells the properties where a kind of node keeps its steps. */
+/**
+ * Creates a `CommitProcess` from a node kind and a function that reads the steps from its state.
+ */
 export function commitProcess<State>(
   kind: NodeKind<State>,
   steps: (state: State) => CommitSteps,
 ): CommitProcess {
-  // Properties show it states of this kind only.
+  // The cast is safe: properties pass only states of this node kind.
   return { kind: kind.kind, steps: steps as (state: unknown) => CommitSteps }
 }
 
-/** Reads of a node only the steps that it has not read before. */
-export function stepReader(
+/** Creates a reader that returns a node's steps since the previous call for that node. */
+export function createStepReader(
   processes: readonly CommitProcess[],
   nodes: WatchedNodes,
 ): (node: NodeView) => CommitStep[] {
-  const read = freshSteps(processes, nodes)
+  const read = createCursorStepReader(processes, nodes)
   const seen: Record<NodeId, number> = {}
   return (node) => read(seen, node)
 }
 
-/** The same, where how many it has read of each node stands in `seen`. */
-export function freshSteps(
+/**
+ * Like `createStepReader`, but the caller owns the cursors: `seen` holds the number of steps
+ * already read from each node.
+ */
+export function createCursorStepReader(
   processes: readonly CommitProcess[],
   nodes: WatchedNodes,
 ): (seen: Record<NodeId, number>, node: NodeView) => CommitStep[] {
-  const processOf = new Map(
+  const processById = new Map(
     nodes.map(({ id, kind }) => [id, processes.find((process) => process.kind === kind)]),
   )
   return (seen, { id, state }) => {
-    const steps = processOf.get(id)!.steps(state)
-    const fresh: CommitStep[] = []
-    // After a crash there may be fewer.
+    const steps = processById.get(id)!.steps(state)
+    const newSteps: CommitStep[] = []
+    // A crash may have truncated the steps.
     for (let index = Math.min(seen[id] ?? 0, steps.length); index < steps.length; index++) {
       const step = steps.at(index)
-      if (step !== null) fresh.push(step)
+      if (step !== null) newSteps.push(step)
     }
     seen[id] = steps.length
-    return fresh
+    return newSteps
   }
 }
 
-/** A safety property judged step by step; `null` says that the step put nothing at risk. */
+/**
+ * Creates a safety property that checks each new step. `check` returns `null` if the step does not
+ * exercise the property.
+ */
 function alwaysByStep<Memory extends object>(
   name: string,
   processes: readonly CommitProcess[],
-  memory: () => Memory,
-  judge: (memory: Memory, step: CommitStep, by: NodeId) => Answer | null,
+  createMemory: () => Memory,
+  check: (memory: Memory, step: CommitStep, nodeId: NodeId) => Answer | null,
 ): Property {
   const kinds = processes.map(({ kind }) => kind)
-  return remembering(name, kinds, {
-    memory: () => ({ seen: {} as Record<NodeId, number>, of: memory() }),
+  return createMemoryProperty(name, kinds, {
+    memory: () => ({ seen: {} as Record<NodeId, number>, of: createMemory() }),
     observer(nodes) {
-      const read = freshSteps(processes, nodes)
+      const read = createCursorStepReader(processes, nodes)
       return ({ seen, of }, _state, node) => {
-        let answer: Answer | null = null
+        let result: Answer | null = null
         for (const step of read(seen, node)) {
-          answer = judge(of, step, node.id) ?? answer
-          if (answer !== null && answer !== true) return answer
+          result = check(of, step, node.id) ?? result
+          if (result !== null && result !== true) return result
         }
-        return answer
+        return result
       }
     },
   })
@@ -126,16 +140,16 @@ export function commitAgreement(processes: readonly CommitProcess[]): Property {
     'AC1 agreement',
     processes,
     () => ({}) as Record<TransactionId, { readonly decision: Decision; readonly by: NodeId }>,
-    (first, step, by) => {
+    (firstDecisions, step, by) => {
       if (step.type === 'yes') return null
-      const known = first[step.transaction]
-      if (known === undefined) {
-        first[step.transaction] = { decision: step.type, by }
+      const earlier = firstDecisions[step.transaction]
+      if (earlier === undefined) {
+        firstDecisions[step.transaction] = { decision: step.type, by }
         return null
       }
       return (
-        known.decision === step.type ||
-        `${by} decided to ${step.type} ${step.transaction}, ${known.by} to ${known.decision} it`
+        earlier.decision === step.type ||
+        `${by} decided to ${step.type} ${step.transaction}, ${earlier.by} to ${earlier.decision} it`
       )
     },
   )
@@ -159,19 +173,19 @@ export function noReversal(processes: readonly CommitProcess[]): Property {
   )
 }
 
-/** Who takes part in each transaction, and who of them has voted yes. */
-type Ballots = Record<TransactionId, { participants: readonly NodeId[]; yes: Record<NodeId, true> }>
+/** For each transaction, its participants and the yes votes so far. */
+type VoteTallies = Record<TransactionId, { participants: readonly NodeId[]; yes: Record<NodeId, true> }>
 
-function countVote(ballots: Ballots, step: CommitStep, by: NodeId): void {
+function countVote(tallies: VoteTallies, step: CommitStep, voter: NodeId): void {
   if (step.type !== 'yes') return
-  const votes = (ballots[step.transaction] ??= { participants: [], yes: {} })
+  const votes = (tallies[step.transaction] ??= { participants: [], yes: {} })
   votes.participants = step.participants
-  votes.yes[by] = true
+  votes.yes[voter] = true
 }
 
-/** Who of the participants has not voted yes; `null` while nobody has. */
-function withoutYes(ballots: Ballots, transaction: TransactionId): readonly NodeId[] | null {
-  const votes = ballots[transaction]
+/** Returns the participants that have not voted yes, or `null` if there are no yes votes yet. */
+function findMissingYesVotes(tallies: VoteTallies, transaction: TransactionId): readonly NodeId[] | null {
+  const votes = tallies[transaction]
   return votes === undefined ? null : votes.participants.filter((id) => votes.yes[id] === undefined)
 }
 
@@ -180,11 +194,11 @@ export function commitOnlyIfAllVotedYes(processes: readonly CommitProcess[]): Pr
   return alwaysByStep(
     'AC3 commit only if all voted yes',
     processes,
-    (): Ballots => ({}),
-    (ballots, step, by) => {
-      countVote(ballots, step, by)
+    (): VoteTallies => ({}),
+    (tallies, step, by) => {
+      countVote(tallies, step, by)
       if (step.type !== 'commit') return null
-      const missing = withoutYes(ballots, step.transaction)
+      const missing = findMissingYesVotes(tallies, step.transaction)
       if (missing === null) return `${by} decided to commit ${step.transaction}, for which nobody voted`
       return (
         missing.length === 0 ||
@@ -202,13 +216,16 @@ export function commitIfAllVotedYes(processes: readonly CommitProcess[]): Proper
   return alwaysByStep(
     'AC4 commit if all voted yes',
     processes,
-    () => ({ ballots: {} as Ballots, aborted: {} as Record<TransactionId, NodeId> }),
+    () => ({ ballots: {} as VoteTallies, aborted: {} as Record<TransactionId, NodeId> }),
     ({ ballots, aborted }, step, by) => {
       countVote(ballots, step, by)
       if (step.type === 'abort') aborted[step.transaction] = by
-      if (withoutYes(ballots, step.transaction)?.length !== 0) return null
-      const who = aborted[step.transaction]
-      return who === undefined || `${who} decided to abort ${step.transaction}, for which all voted yes`
+      if (findMissingYesVotes(ballots, step.transaction)?.length !== 0) return null
+      const abortedBy = aborted[step.transaction]
+      return (
+        abortedBy === undefined ||
+        `${abortedBy} decided to abort ${step.transaction}, for which all voted yes`
+      )
     },
   )
 }

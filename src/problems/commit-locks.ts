@@ -3,17 +3,18 @@ import type { Property } from '../checkers/property.ts'
 import type { NodeKind } from '../node/context.ts'
 import type { TransactionId } from './atomic-commit.ts'
 
-/** A participant that locks what undecided transactions need. */
-interface Locking {
+/** A participant that holds locks for undecided transactions. */
+interface LockingParticipant {
   readonly locks: Readonly<Record<string, TransactionId>>
   readonly transactions: Readonly<Record<TransactionId, { readonly status: string }>>
 }
 
 /**
- * Strict two-phase locking (Bernstein, Hadzilacos & Goodman 1987, §3.1) ends with the decision: a lock that is kept longer makes
- * no decision wrong, but has all that need it abort.
+ * Under strict two-phase locking (Bernstein, Hadzilacos & Goodman 1987, §3.1), the decision
+ * releases the locks. A leaked lock does not violate atomicity, but aborts every transaction that
+ * needs it.
  */
-export function onlyUndecidedHoldLocks(kind: NodeKind<Locking>): Property {
+export function onlyUndecidedHoldLocks(kind: NodeKind<LockingParticipant>): Property {
   return always('only undecided transactions hold locks', kind, (participants) => {
     for (const { locks, transactions } of participants)
       for (const [lock, transaction] of Object.entries(locks)) {

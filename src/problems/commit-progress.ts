@@ -1,4 +1,3 @@
-import * as is from '../options/checks.ts'
 import {
   type Answer,
   type NodeView,
@@ -8,45 +7,48 @@ import {
 } from '../checkers/property.ts'
 import { formatTime, type Micros } from '../kernel/time.ts'
 import type { NodeId } from '../node/context.ts'
+import * as is from '../options/checks.ts'
 import {
   type CommitProcess,
   type CommitStep,
-  freshSteps,
-  stepReader,
+  createCursorStepReader,
+  createStepReader,
   type TransactionId,
 } from './atomic-commit.ts'
 
 interface ProgressOptions {
-  /** How long a process that is up may stay without a decision, µs. */
+  /** How long a running process may stay undecided, in µs. */
   readonly within: Micros
 }
 
-/** A yes vote that no decision has followed. */
+/** A yes vote with no decision yet. */
 interface OpenVote {
   readonly by: NodeId
   readonly transaction: TransactionId
-  /** Without whom nobody can tell: the coordinator, and the other participants. */
+  /** The nodes that may know the outcome: the coordinator and the other participants. */
   readonly waitsFor: readonly NodeId[]
 }
 
 interface TimedVote extends OpenVote {
-  /** Since when it could have been decided, µs; `null` while the process is down. */
+  /** When the process started waiting, in µs; `null` while it is down. */
   since: Micros | null
 }
 
 /**
- * Non-blocking: every process that is up decides within a bound after its yes vote (or its recovery), whatever happened
- * to others. Two-phase commit does not have it (Bernstein, Hadzilacos & Goodman 1987, §7.4): a blocked process is
- * late, not wrong, and this is the one property that says so. A search, which knows no time, asks that none who stays up
- * is without a decision for ever, though all messages arrive and timers fire, and even if who is down stays down.
+ * Non-blocking: every running process decides within a bound after its yes vote (or its recovery),
+ * regardless of other failures. Two-phase commit violates this (Bernstein, Hadzilacos & Goodman
+ * 1987, §7.4), although it stays safe. The model checker has no clock, so it checks instead that no
+ * running process stays undecided forever, assuming that messages arrive and timers fire but not
+ * that crashed nodes recover.
  */
 export function nonBlocking(processes: readonly CommitProcess[], options: ProgressOptions): Property {
   return decidesWithin('non-blocking', processes, options, false)
 }
 
 /**
- * AC5: when all failures are repaired and no new ones occur for long enough, all processes reach a decision. A search,
- * which knows no time, asks that none is without one for ever once all are up for good.
+ * AC5: when all failures are repaired and no new ones occur for long enough, all processes reach a
+ * decision. The model checker has no clock, so it checks that no process stays undecided forever
+ * once all nodes stay up.
  */
 export function allDecideAfterRepair(
   processes: readonly CommitProcess[],
@@ -69,60 +71,60 @@ function decidesWithin(
     name,
     type: 'eventually',
     kinds: processes.map(({ kind }) => kind),
-    rule: { type: 'progress', begin: (nodes) => nobodyWaits(processes, nodes, afterHealing) },
+    rule: { type: 'progress', begin: (nodes) => createUnblockedCheck(processes, nodes, afterHealing) },
     monitor(nodes) {
-      const read = stepReader(processes, nodes)
+      const read = createStepReader(processes, nodes)
       const open = new Map<string, TimedVote>()
       let healedAt: Micros | null = afterHealing ? null : 0
       let exercised = 0
-      /** No open vote can be late before, µs. */
-      let lateAt = Number.POSITIVE_INFINITY
+      /** The earliest deadline of any open vote, in µs. */
+      let nextDeadline = Number.POSITIVE_INFINITY
       // A crash can lose an unforced decision, which reopens the vote. A lost vote stays open.
       const rereadLog = (node: NodeView) => {
-        for (const vote of openVotes(node.id, freshSteps(processes, nodes)({}, node)))
+        for (const vote of findOpenVotes(node.id, createCursorStepReader(processes, nodes)({}, node)))
           open.set(`${node.id}/${vote.transaction}`, { ...vote, since: null })
       }
-      const follow = (node: NodeView, now: Micros) => {
+      const trackNode = (node: NodeView, now: Micros) => {
         for (const step of read(node)) {
           const key = `${node.id}/${step.transaction}`
           if (step.type !== 'yes') open.delete(key)
           else {
             exercised++
-            open.set(key, { ...voteOf(node.id, step), since: now })
+            open.set(key, { ...toOpenVote(node.id, step), since: now })
           }
         }
         if (!node.up) rereadLog(node)
         for (const vote of open.values())
           if (vote.by === node.id) vote.since = node.up ? (vote.since ?? now) : null
-        lateAt = earliest()
+        nextDeadline = findNextDeadline()
       }
-      const startOf = ({ since }: TimedVote) =>
+      const getWaitStart = ({ since }: TimedVote) =>
         since === null || healedAt === null ? Number.POSITIVE_INFINITY : Math.max(since, healedAt)
-      const earliest = () => {
-        let least = Number.POSITIVE_INFINITY
-        for (const vote of open.values()) least = Math.min(least, startOf(vote) + within)
-        return least
+      const findNextDeadline = () => {
+        let min = Number.POSITIVE_INFINITY
+        for (const vote of open.values()) min = Math.min(min, getWaitStart(vote) + within)
+        return min
       }
-      const blocked = (now: Micros) => {
-        if (now <= lateAt) return null
-        const late = [...open.values()].filter((vote) => startOf(vote) + within < now)
-        return `no decision within ${formatTime(within)}: ${told(late, nodes)}`
+      const checkDeadline = (now: Micros) => {
+        if (now <= nextDeadline) return null
+        const late = [...open.values()].filter((vote) => getWaitStart(vote) + within < now)
+        return `no decision within ${formatTime(within)}: ${describeBlockedVotes(late, nodes)}`
       }
       return {
         changed(node, now) {
-          const sentence = blocked(now)
-          if (sentence !== null) return sentence
-          follow(node, now)
+          const message = checkDeadline(now)
+          if (message !== null) return message
+          trackNode(node, now)
           return null
         },
         healed(now) {
           if (afterHealing) healedAt = now
-          lateAt = earliest()
+          nextDeadline = findNextDeadline()
           return null
         },
         ended({ at }) {
-          const sentence = blocked(at)
-          if (sentence !== null) return sentence
+          const message = checkDeadline(at)
+          if (message !== null) return message
           if (healedAt === null) return undecided
           return [...open.values()].some((vote) => vote.since !== null) ? undecided : null
         },
@@ -132,41 +134,44 @@ function decidesWithin(
   }
 }
 
-/** Whether in a state nobody waits for a decision who should not: none of those who are up, or, if all are up, none. */
-function nobodyWaits(
+/**
+ * Creates a check that no running process is waiting for a decision. With `onlyIfAllAreUp`, it also
+ * passes while any node is down.
+ */
+function createUnblockedCheck(
   processes: readonly CommitProcess[],
   nodes: WatchedNodes,
   onlyIfAllAreUp: boolean,
 ): () => Answer {
-  const read = freshSteps(processes, nodes)
+  const read = createCursorStepReader(processes, nodes)
   const members = nodes.filter(({ kind }) => processes.some((process) => process.kind === kind))
   return () => {
     if (onlyIfAllAreUp && nodes.some(({ up }) => !up)) return true
-    const open = members.filter(({ up }) => up).flatMap((node) => openVotes(node.id, read({}, node)))
-    return open.length === 0 || told(open, nodes)
+    const open = members.filter(({ up }) => up).flatMap((node) => findOpenVotes(node.id, read({}, node)))
+    return open.length === 0 || describeBlockedVotes(open, nodes)
   }
 }
 
-function openVotes(by: NodeId, steps: readonly CommitStep[]): OpenVote[] {
+function findOpenVotes(voter: NodeId, steps: readonly CommitStep[]): OpenVote[] {
   const open = new Map<TransactionId, OpenVote>()
   for (const step of steps)
-    if (step.type === 'yes') open.set(step.transaction, voteOf(by, step))
+    if (step.type === 'yes') open.set(step.transaction, toOpenVote(voter, step))
     else open.delete(step.transaction)
   return [...open.values()]
 }
 
-function voteOf(
-  by: NodeId,
+function toOpenVote(
+  voter: NodeId,
   { transaction, coordinator, participants }: Extract<CommitStep, { type: 'yes' }>,
 ): OpenVote {
-  return { by, transaction, waitsFor: [coordinator, ...participants].filter((id) => id !== by) }
+  return { by: voter, transaction, waitsFor: [coordinator, ...participants].filter((id) => id !== voter) }
 }
 
-function told(votes: readonly OpenVote[], nodes: WatchedNodes): string {
+function describeBlockedVotes(votes: readonly OpenVote[], nodes: WatchedNodes): string {
   const isUp = (id: NodeId) => nodes.find((node) => node.id === id)?.up ?? false
-  const sentences = votes.map(
-    ({ by, transaction, waitsFor }) =>
-      `${by} is blocked on ${transaction}, waiting for ${waitsFor.map((id) => (isUp(id) ? id : `${id} (down)`)).join(', ')}`,
+  const messages = votes.map(
+    ({ by: voter, transaction, waitsFor }) =>
+      `${voter} is blocked on ${transaction}, waiting for ${waitsFor.map((id) => (isUp(id) ? id : `${id} (down)`)).join(', ')}`,
   )
-  return sentences.join('; ')
+  return messages.join('; ')
 }

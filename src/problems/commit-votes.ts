@@ -3,16 +3,17 @@ import type { Property } from '../checkers/property.ts'
 import type { NodeId, NodeKind } from '../node/context.ts'
 import type { TransactionId } from './atomic-commit.ts'
 
-/** A participant that knows how it stands with each transaction while it is up. */
-interface Voting {
+/** A participant that tracks the status of each transaction while it is up. */
+interface VotingParticipant {
   readonly transactions: Readonly<Record<TransactionId, { readonly status: string }>>
 }
 
 /**
- * Who has voted is bound by it, though it crashes: who has refused stays with that, and who has promised knows of it (Bernstein,
- * Hadzilacos & Goodman 1987, §7.4). Others may have decided by it.
+ * Votes are binding across crashes, because other processes may have acted on them: a participant
+ * never changes a no vote and never forgets a yes vote (Bernstein, Hadzilacos & Goodman 1987,
+ * §7.4).
  */
-export function votesBind(kind: NodeKind<Voting>): Property {
+export function votesAreBinding(kind: NodeKind<VotingParticipant>): Property {
   return alwaysWithMemory(
     'votes bind',
     kind,

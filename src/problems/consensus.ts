@@ -9,12 +9,15 @@ import type { NodeKind } from '../node/context.ts'
 import * as is from '../options/checks.ts'
 
 /**
- * The problem *consensus*: of the values that are proposed, one is chosen, and those who learn learn that one
- * (Lamport, "Paxos Made Simple", 2001, §2.1). A protocol solves it if its nodes can tell what they have decided.
+ * Returns the value that a node has decided, or `null` or `undefined` if it is undecided. This
+ * connects a protocol to the *consensus* properties: exactly one proposed value is chosen, and
+ * learners learn only that value (Lamport, "Paxos Made Simple", 2001, §2.1).
  */
 export type Decided<State> = (state: State) => unknown
 
-/** Agreement: whoever decides decides the same, for good, crashes or not. */
+/**
+ * Agreement: all nodes that decide choose the same value and never change it, even across crashes.
+ */
 export function agreement<State>(kind: NodeKind<State>, decided: Decided<State>): Property {
   return alwaysWithMemory(
     'agreement',
@@ -54,7 +57,7 @@ export function validity<State>(
   )
 }
 
-/** Progress: once a majority is up and messages arrive, everyone decides. */
+/** Termination: once a majority is up and messages arrive, every node decides. */
 export function everyoneDecides<State>(
   kind: NodeKind<State>,
   decided: Decided<State>,

@@ -2,16 +2,17 @@ import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 
 /**
- * For how long who has a lease may count on it, by his own clock, if others keep a promise for `length` µs by theirs: all clocks
- * run too fast or too slow by at most `driftBound` millionths.
+ * Returns how long a lease holder may rely on its lease, in µs on its own clock, if the grantors
+ * honour it for `duration` µs on theirs. Every clock drifts by at most `driftBound` parts per
+ * million.
  */
-export function sureLength(length: Micros, driftBound: number): Micros {
-  return Math.floor((length * (1_000_000 - driftBound)) / (1_000_000 + driftBound))
+export function computeSafeLeaseDuration(duration: Micros, driftBound: number): Micros {
+  return Math.floor((duration * (1_000_000 - driftBound)) / (1_000_000 + driftBound))
 }
 
 const checkDriftBound = is.satisfying<number>(
   'whole millionths below a million (10,000 is 1%)',
-  (given) => Number.isSafeInteger(given) && given >= 0 && given < 1_000_000,
+  (value) => Number.isSafeInteger(value) && value >= 0 && value < 1_000_000,
 )
 
 /** @throws UsageError unless the option, such as `raft({ driftBound })`, is a valid clock drift. */

@@ -1,16 +1,27 @@
-import { type NodeView, type Property, remembering } from '../checkers/property.ts'
+import { createMemoryProperty, type NodeView, type Property } from '../checkers/property.ts'
 import { getField } from '../data/kind.ts'
 import type { NodeId } from '../node/context.ts'
-import { type CommitProcess, type CommitStep, freshSteps, type TransactionId } from './atomic-commit.ts'
+import {
+  type CommitProcess,
+  type CommitStep,
+  createCursorStepReader,
+  type TransactionId,
+} from './atomic-commit.ts'
 import type { Balances } from './machines/bank.ts'
 import type { TransactionalResource } from './transactional-resource.ts'
 
-/** What a participant does to its accounts: how much each gains (or loses, when negative), or which to read. */
+/**
+ * A participant's operation on its accounts: `move` adds a signed amount to each account, and
+ * `read` reads balances.
+ */
 export type LedgerWork =
   | { readonly f: 'move'; readonly by: Readonly<Balances> }
   | { readonly f: 'read'; readonly accounts: readonly string[] }
 
-/** Accounts that transactions lock one by one; what would take a balance below 0 is not promised. */
+/**
+ * Creates a transactional resource of bank accounts with per-account locks. It votes no on an
+ * overdraft.
+ */
 export function ledger(accounts: Readonly<Balances>): TransactionalResource<Balances, LedgerWork> {
   return {
     initial: () => ({ ...accounts }),
@@ -31,74 +42,75 @@ export function ledger(accounts: Readonly<Balances>): TransactionalResource<Bala
 }
 
 /**
- * No money is made or lost, and no balance falls below 0. A transaction in flight counts whole as soon as one process
- * has decided to commit it: what its other participants have promised and not applied yet is added to the balances.
+ * The total amount of money is constant, and no balance is negative. An in-flight transaction
+ * counts in full as soon as any process decides to commit it: amounts that other participants have
+ * prepared but not yet applied are added to the balances.
  */
 export function moneyConserved(
   processes: readonly CommitProcess[],
-  /** The balances of a node; `null` of one that holds none. */
+  /** Returns a node's balances, or `null` if it has no accounts. */
   balancesOf: (node: NodeView) => Readonly<Balances> | null,
 ): Property {
   const kinds = processes.map(({ kind }) => kind)
-  return remembering('money conserved', kinds, {
-    memory: (): Books => ({ seen: {}, held: {}, expected: 0, total: 0, promised: {}, committed: {} }),
+  return createMemoryProperty('money conserved', kinds, {
+    memory: (): MoneyTotals => ({ seen: {}, held: {}, expected: 0, total: 0, promised: {}, committed: {} }),
     observer(nodes) {
-      const read = freshSteps(processes, nodes)
-      return (books, _state, node) => {
+      const read = createCursorStepReader(processes, nodes)
+      return (totals, _state, node) => {
         const balances = balancesOf(node)
         const held = balances === null ? 0 : sum(balances)
-        const before = books.held[node.id]
-        books.held[node.id] = held
-        // What a node holds when it is seen first was there from the beginning.
-        if (before === undefined) books.expected += held
-        books.total += held - (before ?? 0)
-        const steps = read(books.seen, node)
-        for (const step of steps) books.total += gainBy(books, step, node.id)
+        const before = totals.held[node.id]
+        totals.held[node.id] = held
+        // A node's balances at its first observation are its initial balances.
+        if (before === undefined) totals.expected += held
+        totals.total += held - (before ?? 0)
+        const steps = read(totals.seen, node)
+        for (const step of steps) totals.total += recordStep(totals, step, node.id)
         const overdrawn = Object.entries(balances ?? {}).find(([, amount]) => amount < 0)
         if (overdrawn) return `${overdrawn[0]} of ${node.id} holds ${overdrawn[1]}`
-        const { total, expected } = books
-        if (total !== expected) return `there are ${total} in all, where there were ${expected}`
+        const { total, expected } = totals
+        if (total !== expected) return `the total balance is ${total}, expected ${expected}`
         return steps.length > 0 ? true : null
       }
     },
   })
 }
 
-/** What the property knows of the money. */
-interface Books {
-  /** How many steps of each process it has read. */
+/** The monitor state of `moneyConserved`. */
+interface MoneyTotals {
+  /** The number of steps already read from each process. */
   seen: Record<NodeId, number>
   /** The sum of each node's balances. */
   held: Record<NodeId, number>
   expected: number
-  /** What is held, and what is promised by those who have not applied what was committed. */
+  /** All balances, plus the committed amounts that participants have not yet applied. */
   total: number
   promised: Record<TransactionId, Record<NodeId, number>>
   committed: Record<TransactionId, true>
 }
 
-/** Takes a step into the books; by how much it changes what counts. */
-function gainBy(books: Books, step: CommitStep, by: NodeId): number {
+/** Records a vote or decision, and returns the resulting change to `total`. */
+function recordStep(totals: MoneyTotals, step: CommitStep, nodeId: NodeId): number {
   const { transaction } = step
-  const { promised, committed } = books
+  const { promised, committed } = totals
   if (step.type === 'yes') {
     promised[transaction] ??= {}
     const gains = promised[transaction]
-    const before = gains[by] ?? 0
-    gains[by] = gainOf(step.work)
-    return committed[transaction] ? gains[by] - before : 0
+    const before = gains[nodeId] ?? 0
+    gains[nodeId] = computeNetGain(step.work)
+    return committed[transaction] ? gains[nodeId] - before : 0
   }
-  // It was applied, or given up.
+  // A decision: the node has applied or discarded its prepared amount.
   const gains = promised[transaction]
-  const own = gains?.[by] ?? 0
-  if (gains) delete gains[by]
-  if (committed[transaction]) return -own
+  const ownGain = gains?.[nodeId] ?? 0
+  if (gains) delete gains[nodeId]
+  if (committed[transaction]) return -ownGain
   if (step.type === 'abort') return 0
   committed[transaction] = true
   return gains ? sum(gains) : 0
 }
 
-function gainOf(work: unknown): number {
+function computeNetGain(work: unknown): number {
   const { f, by } = (work ?? {}) as { readonly f?: string; readonly by?: Readonly<Balances> }
   return f === 'move' && by !== undefined ? sum(by) : 0
 }

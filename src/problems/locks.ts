@@ -1,46 +1,54 @@
 import { always } from '../checkers/always.ts'
 import { each } from '../checkers/each.ts'
 import type { Property } from '../checkers/property.ts'
-import { configured } from '../node/configured.ts'
+import { withParsedOptions } from '../node/configured.ts'
 import type { NodeId } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
 import * as is from '../options/checks.ts'
 
 /**
- * The problem *distributed lock*: who works under a lock asks its client for it, which is a part of the node, and hears
- * when it has it. A lock service solves it if its client answers these requests; then the same workers, properties and
- * scenarios fit it.
+ * A request to a *distributed lock*. A worker sends it to the lock client, a nested protocol in the
+ * same node, which responds once the lock is acquired. Any lock service whose client handles these
+ * requests works with the same workers, properties and scenarios.
  */
 export type LockRequest =
   | { readonly type: 'lock'; readonly name: string }
   | { readonly type: 'unlock'; readonly name: string }
 
-/** What the client of a lock service answers. */
+/** A response from a lock client. */
 export type LockAnswer =
-  /** `token` is greater for each time that the lock was given; `null` where the service has none. */
+  /**
+   * `token` is a fencing token that increases with each grant, or `null` if the service has none.
+   */
   | { readonly type: 'locked'; readonly name: string; readonly token: number | null }
   | { readonly type: 'unlocked'; readonly name: string }
-  /** It can't be known any more whether the lock is held. */
+  /** The client can no longer be sure that it holds the lock. */
   | { readonly type: 'lost'; readonly name: string }
 
-/** What a worker does to the thing that the lock protects; `turn` names the time that it had the lock. */
+/**
+ * A write to the resource that the lock protects. `turn` identifies the lock acquisition (critical
+ * section).
+ */
 export interface GuardedWrite {
   readonly type: 'write'
   readonly turn: string
   readonly token: number | null
 }
 
-/** What locks are for: a store that should hear of one worker at a time. */
+/** The state of the store that the lock protects. Only one worker at a time should write to it. */
 export interface GuardedStore {
-  /** The greatest token seen. */
+  /** The highest fencing token seen. */
   highest: number
-  /** Whose writes were taken, each named once for those in a row. */
+  /** The `turn` of each accepted write, with consecutive repeats collapsed. */
   turns: string[]
 }
 
-/** How a store is set up that workers write to under a lock. */
+/** Options for `guardedStore`. */
 export interface GuardedStoreOptions {
-  /** Refuse writes with a token below the greatest seen; unless told otherwise. */
+  /**
+   * Whether to reject writes whose fencing token is below the highest seen.
+   * @defaultValue true
+   */
   readonly checksTokens?: boolean
 }
 
@@ -68,17 +76,26 @@ const definition = defineNode<
 
 const checkOptions = is.options<GuardedStoreOptions>({ checksTokens: is.boolean() })
 
-/** The store that workers write to under a lock. It refuses whoever had the lock before another, as tokens tell (Burrows 2006, §2.4). */
-export const guardedStore = configured(definition, (options: GuardedStoreOptions) =>
+/**
+ * The store that workers write to while holding a lock. It uses fencing tokens to reject writes
+ * from earlier holders (Burrows 2006, §2.4).
+ */
+export const guardedStore = withParsedOptions(definition, (options: GuardedStoreOptions) =>
   checkOptions(options, 'guardedStore()'),
 )
 
-/** Whoever has the lock is alone with the store: no write of an earlier holder comes after one of a later. */
+/**
+ * Critical sections do not interleave at the store: no write from an earlier holder follows one
+ * from a later holder.
+ */
 export const mutualExclusionAtStore: Property = always(
   'mutual exclusion at the store',
   guardedStore,
   each(({ turns }: GuardedStore, { id }: { readonly id: NodeId }) => {
-    const again = turns.findIndex((turn, place) => turns.indexOf(turn) < place)
-    return again < 0 || `${id} took a write of ${turns[again]} after one of ${turns[again - 1]}`
+    const repeatedIndex = turns.findIndex((turn, index) => turns.indexOf(turn) < index)
+    return (
+      repeatedIndex < 0 ||
+      `${id} took a write of ${turns[repeatedIndex]} after one of ${turns[repeatedIndex - 1]}`
+    )
   }),
 )

@@ -1,23 +1,26 @@
 import * as is from '../options/checks.ts'
 
-/** A rule of a correct protocol, broken on purpose: the proof that a property finds what it claims to find. */
+/**
+ * A deliberate bug in a correct protocol, used to show that a property detects what it claims to.
+ */
 export interface PlantedBug {
-  /** Its number in the list of known bugs: R1, P3, T2, … */
+  /** Its id in the bug catalogue: R1, P3, T2, … */
   readonly id: string
-  /** What is wrong, in a sentence. */
+  /** A one-sentence description of the bug. */
   readonly brokenRule: string
-  /** The name of the property that finds it. */
+  /** The name of the property that detects it. */
   readonly violates: string
 }
 
-/** A planted bug, and what stands in the place of the rules that it breaks. */
+/** A planted bug with its faulty rule overrides. */
 export interface Mutant<Rules> extends PlantedBug {
   readonly rules: Partial<Rules>
 }
 
 /**
- * The rules with the bug of that name, or as they should be without one; `option` is where the name was given.
- * @throws UsageError for a bug there is not.
+ * Returns `rules` with the named bug's overrides applied, or unchanged if `bug` is undefined.
+ * `option` names the option in error messages.
+ * @throws UsageError if the bug is unknown.
  */
 export function withBug<Rules extends object>(
   rules: Rules,

@@ -7,9 +7,9 @@ import type { NodeId, NodeKind } from '../node/context.ts'
 import type { Applied, LoggedCommand } from './sessions.ts'
 
 /**
- * The problem *replicated log*: servers that apply the same commands in the same order, and clients that may ask any
- * of them. A protocol solves it if its servers answer these requests; then every workload, property and scenario
- * written for the problem fits it.
+ * A client request to a *replicated log*, in which all servers apply the same commands in the same
+ * order. Clients may contact any server. A protocol whose servers handle these requests works with
+ * every workload, property and scenario written for replicated logs.
  */
 export type LogRequest =
   /** Opens a session, in which commands take effect exactly once. */
@@ -20,20 +20,23 @@ export type LogRequest =
       readonly sequence: number
       readonly command: unknown
     }
-  /** Reads without a place in the log; answered from a state that no completed operation is missing from. */
+  /** A linearizable read that is not appended to the log. */
   | { readonly type: 'query'; readonly command: unknown }
 
-/** What stands in the log for a request that has a place there: only what all servers go by. */
-export function loggedCommand(request: Exclude<LogRequest, { readonly type: 'query' }>): LoggedCommand {
+/** Converts a request to its log entry, keeping only the fields that replicas need. */
+export function toLoggedCommand(request: Exclude<LogRequest, { readonly type: 'query' }>): LoggedCommand {
   if (request.type === 'register') return { type: 'register' }
   const { type, session, sequence, command } = request
   return { type, session, sequence, command }
 }
 
-/** The answers to requests; a server that can't serve names who may, or `null`. */
+/**
+ * A response to a `LogRequest`. `notLeader` carries a leader hint, or `null` if the leader is
+ * unknown.
+ */
 export type LogResponse = Applied | { readonly type: 'notLeader'; readonly leader: NodeId | null }
 
-/** How to see what a server has applied. */
+/** Accessors for the entries that a server has applied. */
 export interface AppliedLog<State> {
   /** The index of the latest entry applied; 0 when there is none. */
   readonly lastApplied: (state: State) => number
@@ -53,38 +56,38 @@ export function stateMachineSafety<State>(
     'state machine safety',
     kind,
     () => ({
-      /** By index. */
+      /** The first entry applied at each log index. */
       chosen: [] as { entry: unknown; by: string }[],
-      /** The index that each server has applied last. */
+      /** The last observed `lastApplied` of each server. */
       seen: [] as number[],
     }),
-    ({ chosen, seen }, state, { id, index: place }) => {
-      const now = lastApplied(state)
-      const before = seen[place] ?? 0
-      if (now === before) return true
-      seen[place] = now
-      // A server that restarted applies its log again, from where its snapshot ends.
-      for (let index = Math.min(before, now) + 1; index <= now; index++) {
-        const applying = entry(state, index)
-        if (applying === undefined) continue
-        const first = (chosen[index] ??= { entry: applying, by: id })
-        if (!isSameEntry(first.entry, applying))
-          return `${id} applied ${formatValue(applying)} at index ${index}, where ${first.by} had applied ${formatValue(first.entry)}`
+    ({ chosen, seen }, state, { id, index: nodeIndex }) => {
+      const current = lastApplied(state)
+      const before = seen[nodeIndex] ?? 0
+      if (current === before) return true
+      seen[nodeIndex] = current
+      // A restarted server reapplies its log from the end of its snapshot.
+      for (let index = Math.min(before, current) + 1; index <= current; index++) {
+        const appliedEntry = entry(state, index)
+        if (appliedEntry === undefined) continue
+        const first = (chosen[index] ??= { entry: appliedEntry, by: id })
+        if (!isSameEntry(first.entry, appliedEntry))
+          return `${id} applied ${formatValue(appliedEntry)} at index ${index}, where ${first.by} had applied ${formatValue(first.entry)}`
       }
       return true
     },
   )
 }
 
-/** What a server has made of the log so far. */
+/** Accessors for a server's state machine. */
 export interface AppliedState<State> extends Pick<AppliedLog<State>, 'lastApplied'> {
-  /** The state that clients are answered from, as plain data. */
+  /** Returns the state machine's current state, as plain data. */
   readonly applied: (state: State) => unknown
 }
 
 /**
- * Servers that have applied the same part of the log have come to the same state, whether entry by entry or by a snapshot: what
- * state machines are replicated for (Schneider 1990, §2).
+ * Servers that have applied the same log prefix have the same state, whether they applied it entry
+ * by entry or installed a snapshot (Schneider 1990, §2).
  */
 export function sameLogSameState<State>(
   kind: NodeKind<State>,
@@ -94,14 +97,14 @@ export function sameLogSameState<State>(
     'same log, same state',
     kind,
     () => ({
-      /** By the index up to which the log is applied. */
+      /** The first state observed at each applied index. */
       states: [] as { state: unknown; by: NodeId }[],
       seen: [] as number[],
     }),
-    ({ states, seen }, server, { id, index: place, up }) => {
+    ({ states, seen }, server, { id, index: nodeIndex, up }) => {
       const index = lastApplied(server)
-      if (!up || index === seen[place]) return true
-      seen[place] = index
+      if (!up || index === seen[nodeIndex]) return true
+      seen[nodeIndex] = index
       const state = applied(server)
       const first = states[index]
       if (first === undefined) {
@@ -110,13 +113,13 @@ export function sameLogSameState<State>(
       }
       return (
         equal(first.state, state) ||
-        `after entry ${index} ${id} has come to ${formatValue(state)}, where ${first.by} had come to ${formatValue(first.state)}`
+        `after entry ${index} ${id} has state ${formatValue(state)}, but ${first.by} had ${formatValue(first.state)}`
       )
     },
   )
 }
 
-/** Whether two entries are equal. Most are the same object, carried over by a message. */
+/** Compares two entries. Equal entries are usually the same object, shared through a message. */
 export function isSameEntry(a: unknown, b: unknown): boolean {
   return a === b || equal(a, b)
 }

@@ -1,45 +1,48 @@
 import * as is from '../options/checks.ts'
 import type { StateMachine } from './state-machine.ts'
 
-/** What stands in a replicated log for its users: protocols add entries of their own kinds. */
+/** A client's entry in a replicated log. Protocols add their own entry types. */
 export type LoggedCommand =
   /** Opens a session. */
   | { readonly type: 'register' }
   | {
       readonly type: 'command'
-      /** None (`''`) where the state machine itself knows whose commands it has applied. */
+      /** The session id, or `''` if the state machine deduplicates commands itself. */
       readonly session: string
-      /** Counts the session's commands from 1; a retry has the number of what it retries. */
+      /** Per-session sequence number, starting at 1. A retry reuses the original number. */
       readonly sequence: number
       readonly command: unknown
     }
 
-/** What applying an entry tells its client. */
+/** The response to the client whose entry was applied. */
 export type Applied =
   | { readonly type: 'registered'; readonly session: string }
   | { readonly type: 'result'; readonly output: unknown }
   | { readonly type: 'sessionExpired' }
 
 interface Session {
-  /** The latest command applied, and what it returned. */
+  /** The sequence number and output of the latest applied command. */
   sequence: number
   output: unknown
   /** The index of the latest entry that used the session. */
   usedAt: number
 }
 
-/** A replica of a state machine and of the sessions of its clients; plain data. */
+/** A replica's state machine state and client sessions. Plain data. */
 export interface Replica {
   machine: unknown
   sessions: Record<string, Session>
 }
 
 export interface SessionOptions {
-  /** How many sessions are kept; the one used longest ago makes room for a new one. 1,000 unless told. */
+  /**
+   * The maximum number of sessions. The least recently used one is evicted.
+   * @defaultValue 1000
+   */
   readonly sessionsMax?: number
 }
 
-/** A replica that has applied nothing yet. */
+/** Creates a replica in its initial state. */
 export function newReplica(machine: StateMachine): Replica {
   return { machine: machine.initial(), sessions: {} }
 }
@@ -47,8 +50,9 @@ export function newReplica(machine: StateMachine): Replica {
 const checkOptions = is.options<SessionOptions>({ sessionsMax: is.limit(is.integer()) })
 
 /**
- * Applies the entry at `index`, a command of a session once only however often it is logged (Ongaro, "Consensus:
- * Bridging Theory and Practice", 2014, §6.3). Goes by the log alone, so that all replicas stay alike.
+ * Applies the entry at `index`. A session's command takes effect only once, even if it is logged
+ * several times (Ongaro, "Consensus: Bridging Theory and Practice", 2014, §6.3). The result depends
+ * only on the log, so replicas stay identical.
  */
 export function applyOnce(
   replica: Replica,
@@ -62,7 +66,7 @@ export function applyOnce(
     const { sessionsMax = 1_000 } = checkOptions(options, 'applyOnce()')
     const session = `s${index}`
     sessions[session] = { sequence: 0, output: null, usedAt: index }
-    expire(sessions, sessionsMax)
+    evictOldestSession(sessions, sessionsMax)
     return { type: 'registered', session }
   }
   if (entry.session === '') return { type: 'result', output: machine.apply(replica.machine, entry.command) }
@@ -76,7 +80,7 @@ export function applyOnce(
   return { type: 'result', output: session.output }
 }
 
-function expire(sessions: Record<string, Session>, sessionsMax: number): void {
+function evictOldestSession(sessions: Record<string, Session>, sessionsMax: number): void {
   const names = Object.keys(sessions)
   if (names.length <= sessionsMax) return
   const oldest = names.reduce((a, b) => (sessions[b]!.usedAt < sessions[a]!.usedAt ? b : a))

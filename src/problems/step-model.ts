@@ -3,30 +3,30 @@ import type { Context } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
 import type { NodeFactory } from '../node/definition.ts'
 
-/** What can happen next, by its description, and what it changes. */
+/** The enabled steps, by description. Each returns the state fields that it changes. */
 export type Steps<State> = Map<string, () => Partial<State>>
 
 /**
- * A specification as one node without messages. Each step that is possible is a timer, so that a search takes them in every
- * order, and a run in any.
+ * Defines a specification as a single node that sends no messages. Each enabled step is a timer, so
+ * the model checker explores every order and a simulation picks a random one.
  */
-export function stepModel<State extends object, Settings>(
+export function defineStepModel<State extends object, Settings>(
   kind: string,
   initial: (settings: Settings) => State,
-  stepsOf: (state: State, settings: Settings) => Steps<State>,
+  getEnabledSteps: (state: State, settings: Settings) => Steps<State>,
 ): NodeFactory<State, Settings> {
-  const offer = (state: State, ctx: Context<never, Settings, 'step'>) => {
-    for (const step of stepsOf(state, ctx.options).keys()) ctx.after([ms(1), ms(100)], 'step', step)
+  const scheduleEnabledSteps = (state: State, ctx: Context<never, Settings, 'step'>) => {
+    for (const step of getEnabledSteps(state, ctx.options).keys()) ctx.after([ms(1), ms(100)], 'step', step)
   }
   return defineNode<State, never, Settings, 'step'>(kind, {
     initial,
-    boot: offer,
+    boot: scheduleEnabledSteps,
     timeout: {
-      step(state, ctx, taken) {
-        const steps = stepsOf(state, ctx.options)
+      step(state, ctx, chosenStep) {
+        const steps = getEnabledSteps(state, ctx.options)
         for (const step of steps.keys()) ctx.cancel('step', step)
-        Object.assign(state, steps.get(taken)!())
-        offer(state, ctx)
+        Object.assign(state, steps.get(chosenStep)!())
+        scheduleEnabledSteps(state, ctx)
       },
     },
   })

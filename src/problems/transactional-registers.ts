@@ -4,7 +4,10 @@ import type { TransactionalResource } from './transactional-resource.ts'
 
 type MicroOperation = ListAppend | ReadWrite
 
-/** Registers and lists under keys; the work is a list of micro-operations, and what it reads is that list filled in. */
+/**
+ * Creates a transactional resource of keyed registers and lists. Its work is a list of
+ * micro-operations, and `read` returns that list with the read values filled in.
+ */
 export function transactionalRegisters(): TransactionalResource<
   Record<string, unknown>,
   readonly MicroOperation[]
@@ -13,20 +16,24 @@ export function transactionalRegisters(): TransactionalResource<
     initial: () => ({}),
     locks: (work) => [...new Set(work.map(([, key]) => String(key)))],
     canPromise: () => true,
-    read: (database, work) => perform({ ...database }, work),
+    read: (database, work) => execute({ ...database }, work),
     apply(database, work) {
-      perform(database, work)
+      execute(database, work)
     },
   }
 }
 
-/** Does the work, with its reads filled in. */
-function perform(database: Record<string, unknown>, work: readonly MicroOperation[]): MicroOperation[] {
-  return work.map((micro): MicroOperation => {
-    const key = String(micro[1])
+/** Executes the micro-operations and returns them with the read values filled in. */
+function execute(database: Record<string, unknown>, work: readonly MicroOperation[]): MicroOperation[] {
+  return work.map((operation): MicroOperation => {
+    const key = String(operation[1])
     const before = getField(database, key) ?? null
-    if (micro[0] === 'r') return ['r', micro[1], before] as MicroOperation
-    setField(database, key, micro[0] === 'w' ? micro[2] : [...((before as unknown[] | null) ?? []), micro[2]])
-    return micro
+    if (operation[0] === 'r') return ['r', operation[1], before] as MicroOperation
+    setField(
+      database,
+      key,
+      operation[0] === 'w' ? operation[2] : [...((before as unknown[] | null) ?? []), operation[2]],
+    )
+    return operation
   })
 }

@@ -1,16 +1,22 @@
 import * as is from '../options/checks.ts'
 
-/** What a participant of transactions guards: data that it can lock, promise to change, and change. */
+/**
+ * The data that a transaction participant manages, with operations to lock, prepare and commit work
+ * on it.
+ */
 export interface TransactionalResource<Database = unknown, Work = unknown> {
-  /** The data at the beginning; plain data. */
+  /** Returns the initial database, as plain data. */
   initial(): Database
-  /** What the work needs for itself until the transaction is decided. */
+  /** Returns the locks that the work holds exclusively until the transaction is decided. */
   locks(work: Work): readonly string[]
-  /** Whether the work, its locks held, can be promised whatever else happens. */
+  /**
+   * Returns whether the participant can vote yes: with its locks held, the work is certain to
+   * succeed.
+   */
   canPromise(database: Database, work: Work): boolean
-  /** What the work reads; a fresh value. */
+  /** Returns the values that the work reads. The result must not alias the database. */
   read(database: Database, work: Work): unknown
-  /** Does the work, in place. */
+  /** Applies the work by mutating `database`. */
   apply(database: Database, work: Work): void
 }
 
@@ -19,10 +25,13 @@ const methods = ['initial', 'locks', 'canPromise', 'read', 'apply'] as const
 /** Validates the option `resource`. */
 export const checkResource = is.satisfying<TransactionalResource>(
   `an object with the methods ${methods.join(', ')}, such as ledger({ alice: 100 })`,
-  (given) => methods.every((method) => typeof given[method] === 'function'),
+  (value) => methods.every((method) => typeof value[method] === 'function'),
 )
 
-/** Guards nothing and always votes the same: all that it takes to study the protocol itself. */
+/**
+ * Creates an empty resource that always casts the given vote, for testing the commit protocol
+ * alone.
+ */
 export function fixedVote(vote: 'yes' | 'no'): TransactionalResource {
   return {
     initial: () => null,

@@ -4,8 +4,11 @@ import { fileURLToPath } from 'node:url'
 
 const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js'
 
-/** What users' files import of lightcone, such as `lightcone/raft`, and the module that it is: a file in entries/ is one by itself. */
-export const importedModules: Readonly<Record<string, string>> = {
+/**
+ * Maps each public specifier, such as `lightcone/raft`, to its module. Every file in entries/ is an
+ * entry point.
+ */
+export const publicModules: Readonly<Record<string, string>> = {
   lightcone: 'lightcone',
   'lightcone/course': 'course',
   ...Object.fromEntries(
@@ -17,21 +20,21 @@ export const importedModules: Readonly<Record<string, string>> = {
   ),
 }
 
-/** Those that run in a browser too: all but what runs real programs. */
-export const portableModules: Readonly<Record<string, string>> = Object.fromEntries(
-  Object.entries(importedModules).filter(([id]) => id !== 'lightcone/host' && id !== 'lightcone/maelstrom'),
+/** The entry points that work in a browser: all except those that run Node.js programs. */
+export const browserModules: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries(publicModules).filter(([id]) => id !== 'lightcone/host' && id !== 'lightcone/maelstrom'),
 )
 
 // Other modules derive their paths from here: only this file is as deep in src/ as its chunk is in dist/.
-/** Where lightcone's modules are. */
-export const ownFolder = fileURLToPath(new URL('..', import.meta.url))
+/** The root folder of lightcone's modules. */
+export const libraryRoot = fileURLToPath(new URL('..', import.meta.url))
 
 /** The file of one of lightcone's modules that are loaded by name, such as `runner/workers/run-worker`, as it is written or as it is built. */
-export function ownModule(name: string): string {
+export function resolveLibraryModule(name: string): string {
   return fileURLToPath(new URL(`../${name}.${extension}`, import.meta.url))
 }
 
 /** Resolves a path relative to the package root, such as `scenarios`. */
 export function resolvePackagePath(path: string): string {
-  return resolve(ownFolder, '..', path)
+  return resolve(libraryRoot, '..', path)
 }

@@ -3,39 +3,39 @@ import { detectEncoding } from '../corpus/text-file.ts'
 import { UsageError } from '../kernel/errors.ts'
 
 /**
- * The text of a file or of standard input, piece by piece: UTF-8, or UTF-16 as Windows' tools save it, which a byte-order
- * mark tells, or else the zeros beside every letter of its beginning.
- * @throws UsageError naming the line where the bytes are neither.
+ * Decodes a byte stream as UTF-8 or UTF-16, which Windows tools write. UTF-16 is detected by a
+ * byte-order mark or by zero bytes at the start.
+ * @throws UsageError with the line number if the bytes are invalid.
  */
-export async function* textOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+export async function* decodeText(source: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let decoder: TextDecoder | undefined
-  let beginning = new Uint8Array()
+  let prefix = new Uint8Array()
   let line = 1
-  for await (const piece of source) {
-    let bytes = piece
+  for await (const chunk of source) {
+    let bytes = chunk
     if (decoder === undefined) {
-      beginning = Buffer.concat([beginning, piece])
-      if (beginning.length < 2) continue
-      decoder = new TextDecoder(detectEncoding(beginning))
-      bytes = beginning
+      prefix = Buffer.concat([prefix, chunk])
+      if (prefix.length < 2) continue
+      decoder = new TextDecoder(detectEncoding(prefix))
+      bytes = prefix
     }
     const text = decoder.decode(bytes, { stream: true })
-    // The sign for what can't be decoded may as well be written in the file itself.
+    // U+FFFD signals a decoding error only if the input does not contain it literally.
     if (
-      text.includes(UNKNOWN) &&
-      !Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(UNKNOWN)
+      text.includes(REPLACEMENT_CHARACTER) &&
+      !Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(REPLACEMENT_CHARACTER)
     )
       throw new UsageError(
-        `line ${line + newLines(text.slice(0, text.indexOf(UNKNOWN)))}: expected text in UTF-8 or UTF-16, got bytes that are neither; save the file as UTF-8.`,
+        `line ${line + countNewlines(text.slice(0, text.indexOf(REPLACEMENT_CHARACTER)))}: expected text in UTF-8 or UTF-16, got bytes that are neither; save the file as UTF-8.`,
       )
-    line += newLines(text)
+    line += countNewlines(text)
     yield text
   }
-  yield decoder === undefined ? new TextDecoder().decode(beginning) : decoder.decode()
+  yield decoder === undefined ? new TextDecoder().decode(prefix) : decoder.decode()
 }
 
-const UNKNOWN = '\uFFFD'
+const REPLACEMENT_CHARACTER = '\uFFFD'
 
-function newLines(text: string): number {
+function countNewlines(text: string): number {
   return text.split('\n').length - 1
 }

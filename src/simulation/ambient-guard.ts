@@ -1,9 +1,9 @@
 import { cloneGraph } from '../data/clone.ts'
-import { activities, during } from '../kernel/activity.ts'
+import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
 
-/** What a run must not touch, and what to use instead. */
-const forbidden: readonly (readonly [path: string, instead: string])[] = [
+/** Nondeterministic globals, each with its replacement. */
+const forbiddenGlobals: readonly (readonly [path: string, instead: string])[] = [
   ['Math.random', 'ctx.random'],
   ['Date.now', 'ctx.now'],
   ['performance.now', 'ctx.now'],
@@ -29,79 +29,81 @@ interface Trap {
   original: unknown
 }
 
-const world = globalThis as unknown as Patchable
+const globals = globalThis as unknown as Patchable
 let traps: Trap[] | null = null
 let depth = 0
 
 /**
- * Runs simulated code with the ambient sources of time, randomness and concurrency trapped: who calls one gets a
- * `UsageError` that names what to use instead. All is as before when it returns.
+ * Runs simulated code with the global sources of time, randomness and concurrency replaced by
+ * traps, which throw a `UsageError` that names the alternative. Restores the globals afterwards.
  */
-export function withoutAmbient<Result>(body: () => Result): Result {
-  traps ??= makeTraps()
+export function withDeterminismGuard<Result>(body: () => Result): Result {
+  traps ??= createTraps()
   if (depth++ === 0)
     for (const trap of traps) {
       trap.original = trap.owner[trap.name]
       trap.owner[trap.name] = trap.trap
     }
   try {
-    return during(activities.events, body)
+    return runAsActivity(activities.events, body)
   } finally {
-    // In this order, as it may be cut off here too.
-    if (depth === 1) release(traps)
+    // Restore before decrementing, because a timeout may terminate execution here too.
+    if (depth === 1) restoreOriginals(traps)
     depth--
   }
 }
 
-/** Lifts the traps for work of the simulator itself in the middle of a run, such as compiling a file. */
-export function withAmbient<Result>(body: () => Result): Result {
-  if (depth === 0) return during(activities.own, body)
-  const set = traps!.map(({ owner, name }) => owner[name])
-  release(traps!)
+/** Lifts the traps for the simulator's own work during a run, such as compiling a file. */
+export function withoutDeterminismGuard<Result>(body: () => Result): Result {
+  if (depth === 0) return runAsActivity(activities.internal, body)
+  const current = traps!.map(({ owner, name }) => owner[name])
+  restoreOriginals(traps!)
   try {
-    return during(activities.own, body)
+    return runAsActivity(activities.internal, body)
   } finally {
-    for (const [index, { owner, name }] of traps!.entries()) owner[name] = set[index]
+    for (const [index, { owner, name }] of traps!.entries()) owner[name] = current[index]
   }
 }
 
-/** What else `restoreAmbient` does. */
-export const restorers: (() => void)[] = []
+/** Additional cleanup for `restoreGlobals`. */
+export const restoreHooks: (() => void)[] = []
 
-/** Makes all as it was before simulated code that was cut off, of which not even `finally` was run. */
-export function restoreAmbient(): void {
-  for (const restore of restorers) restore()
-  if (depth > 0) release(traps!)
+/**
+ * Restores the globals after simulated code was terminated without running its `finally` blocks.
+ */
+export function restoreGlobals(): void {
+  for (const restore of restoreHooks) restore()
+  if (depth > 0) restoreOriginals(traps!)
   depth = 0
 }
 
-function release(all: readonly Trap[]): void {
-  for (const trap of all) trap.owner[trap.name] = trap.original
+function restoreOriginals(installed: readonly Trap[]): void {
+  for (const trap of installed) trap.owner[trap.name] = trap.original
 }
 
-function makeTraps(): Trap[] {
-  const made: Trap[] = []
-  for (const [path, instead] of forbidden) {
+function createTraps(): Trap[] {
+  const created: Trap[] = []
+  for (const [path, alternative] of forbiddenGlobals) {
     const [first, second] = path.split('.') as [string, string?]
-    const owner = second === undefined ? world : (world[first] as Patchable | undefined)
+    const owner = second === undefined ? globals : (globals[first] as Patchable | undefined)
     const name = second ?? first
     if (typeof owner?.[name] !== 'function') continue
-    made.push({ owner, name, trap: trapFor(path, instead), original: owner[name] })
+    created.push({ owner, name, trap: createTrap(path, alternative), original: owner[name] })
   }
-  made.push({ owner: world, name: 'Date', trap: guardedDate(), original: world.Date })
-  const { structuredClone } = world
+  created.push({ owner: globals, name: 'Date', trap: createGuardedDate(), original: globals.Date })
+  const { structuredClone } = globals
   if (typeof structuredClone === 'function') {
-    const trap = acceptingLogs(structuredClone as StructuredClone)
-    made.push({ owner: world, name: 'structuredClone', trap, original: structuredClone })
+    const trap = wrapStructuredClone(structuredClone as StructuredClone)
+    created.push({ owner: globals, name: 'structuredClone', trap, original: structuredClone })
   }
-  const process = world.process as Patchable | undefined
+  const process = globals.process as Patchable | undefined
   if (typeof process?.exit === 'function')
-    made.push({ owner: process, name: 'exit', trap: refuseExit, original: process.exit })
-  return made
+    created.push({ owner: process, name: 'exit', trap: refuseExit, original: process.exit })
+  return created
 }
 
 /**
- * Stands in for `process.exit`, which would end the tests without a verdict, perhaps with code 0.
+ * Replaces `process.exit`, which would end the tests without a verdict, possibly with exit code 0.
  */
 export function refuseExit(code?: unknown): never {
   throw new UsageError(
@@ -111,38 +113,41 @@ export function refuseExit(code?: unknown): never {
 
 type StructuredClone = (...parameters: unknown[]) => unknown
 
-/** `structuredClone` refuses proxies, and with `storage` a handler gets a long log as a proxy. */
-function acceptingLogs(structuredClone: StructuredClone): StructuredClone {
+/**
+ * `structuredClone` rejects proxies, but with `storage` set, handlers see long logs through
+ * proxies.
+ */
+function wrapStructuredClone(structuredClone: StructuredClone): StructuredClone {
   return (...parameters) => {
     try {
       return structuredClone(...parameters)
     } catch (error) {
       if ((error as Error | null)?.name !== 'DataCloneError') throw error
-      // The copy has the logs themselves. Any other cause of the error throws again.
+      // `cloneGraph` unwraps the proxies. Any other cause of the error throws again.
       const [value, options] = parameters
       return structuredClone(cloneGraph({ value }).copy.value, options)
     }
   }
 }
 
-function trapFor(path: string, instead: string) {
-  const complain = () => {
+function createTrap(path: string, alternative: string) {
+  const fail = () => {
     throw new UsageError(
-      `Expected simulated code to be deterministic, but it called ${path}; use ${instead}.`,
+      `Expected simulated code to be deterministic, but it called ${path}; use ${alternative}.`,
     )
   }
-  return path === 'process.hrtime' ? Object.assign(complain, { bigint: complain }) : complain
+  return path === 'process.hrtime' ? Object.assign(fail, { bigint: fail }) : fail
 }
 
-/** `Date` with a given time works as ever; asking it for the present does not. */
-function guardedDate(): unknown {
-  const RealDate = world.Date as new (...time: unknown[]) => object
-  const complain = trapFor('new Date()', 'ctx.now')
+/** Returns a `Date` that accepts explicit times but throws if asked for the current time. */
+function createGuardedDate(): unknown {
+  const RealDate = globals.Date as new (...time: unknown[]) => object
+  const fail = createTrap('new Date()', 'ctx.now')
   return new Proxy(RealDate, {
     construct(target, time, newTarget) {
-      if (time.length === 0) complain()
+      if (time.length === 0) fail()
       return Reflect.construct(target, time, newTarget)
     },
-    apply: complain,
+    apply: fail,
   })
 }

@@ -1,16 +1,17 @@
 import { equal } from '../data/equal.ts'
-import { placeIn } from '../kernel/stack-place.ts'
+import { findSourceLocation } from '../kernel/stack-place.ts'
 import type { TraceEvent } from '../trace/journal.ts'
-import { type Violation, withMessageLater } from './violation.ts'
+import { type Violation, withLazyMessage } from './violation.ts'
 
 /**
- * What becomes of messages between nodes.
- * - `shared`: the receiver gets the very object that was sent: free, and no different as long as nobody changes it.
- * - `trusted`: the same, and violations do not say whether somebody did.
- * - `copied`: each gets one of its own, as over a network.
- * - `frozen`: who changes one throws.
+ * How message objects are passed between nodes.
+ * - `shared`: the receiver gets the sender's object. This is fastest, and correct unless a node
+ *   mutates it.
+ * - `trusted`: like `shared`, but violations are not checked for message mutation.
+ * - `copied`: each receiver gets its own copy, as over a real network.
+ * - `frozen`: mutating a message throws.
  */
-export type MessageCare = 'shared' | 'trusted' | 'copied' | 'frozen'
+export type MessageMode = 'shared' | 'trusted' | 'copied' | 'frozen'
 
 /** The fields of a run that are compared between repetitions. */
 interface RunOutcome {
@@ -18,56 +19,61 @@ interface RunOutcome {
   readonly violations: readonly Violation[]
 }
 
-/** What a repeated run shows. */
-export interface Repeated extends RunOutcome {
-  /** Of one whose messages were frozen: the event in which a handler threw, if one did. */
+export interface RerunResult extends RunOutcome {
+  /** With frozen messages, the event whose handler threw, if any. */
   readonly thrownIn?: TraceEvent | null
 }
 
-/** Runs the same again from its beginning, but for what becomes of messages. */
-export type Repeat = (messages: 'copied' | 'frozen') => Repeated
+/** Reruns the same plan with another message mode. */
+export type Rerun = (messages: 'copied' | 'frozen') => RerunResult
 
 /**
- * The violations of a run in which nodes shared their messages, which say so when they come of it: of somebody who changed one
- * after it was sent. That takes more runs, made when somebody reads what a violation says.
+ * Extends each violation's message with a diagnosis if it was caused by a node mutating a shared
+ * message. This takes extra runs, so it happens when the message is first read.
  */
-export function withChanges(violations: readonly Violation[], hash: string, repeat: Repeat): Violation[] {
-  let known: readonly string[] | null = null
-  const messages = () => {
-    known ??= messagesOf({ violations, hash }, repeat)
-    return known
+export function withMutationDiagnosis(
+  violations: readonly Violation[],
+  hash: string,
+  rerun: Rerun,
+): Violation[] {
+  let cached: readonly string[] | null = null
+  const getMessages = () => {
+    cached ??= diagnoseViolations({ violations, hash }, rerun)
+    return cached
   }
-  return violations.map((violation, index) => withMessageLater(violation, () => messages()[index]!))
+  return violations.map((violation, index) => withLazyMessage(violation, () => getMessages()[index]!))
 }
 
-/** What violations say once the run has been repeated with a copy of each message for its receiver. */
-function messagesOf(run: RunOutcome, repeat: Repeat): string[] {
-  const apart = repeat('copied')
+/**
+ * Returns the violation messages, with a diagnosis if the outcome changes when messages are copied.
+ */
+function diagnoseViolations(run: RunOutcome, rerun: Rerun): string[] {
+  const copiedRun = rerun('copied')
   const messages = run.violations.map(({ message }) => message)
-  if (equal(outcomeOf(apart), outcomeOf(run))) return messages
-  const change = changeIn(repeat('frozen'))
-  if (change !== null) return messages.map((message) => `${message}\n${change}`)
-  // A handler that threw is told with more of its places there.
+  if (equal(getOutcome(copiedRun), getOutcome(run))) return messages
+  const diagnosis = describeMutation(rerun('frozen'))
+  if (diagnosis !== null) return messages.map((message) => `${message}\n${diagnosis}`)
+  // For exceptions, prefer the rerun's message, which has more source locations.
   return run.violations.map(({ message, stack }, index) => {
-    const again = apart.violations[index]
-    return stack !== undefined && again?.stack !== undefined ? again.message : message
+    const rerunViolation = copiedRun.violations[index]
+    return stack !== undefined && rerunViolation?.stack !== undefined ? rerunViolation.message : message
   })
 }
 
-/** Who changed a message after it was sent, as a run with frozen messages shows it; `null` when nobody did. */
-function changeIn({ violations, thrownIn }: Repeated): string | null {
+/** Describes the message mutation found by a run with frozen messages; `null` if there was none. */
+function describeMutation({ violations, thrownIn }: RerunResult): string | null {
   const [thrown] = violations
-  if (thrown === undefined || !thrownIn || !isOfFrozen(thrown.message)) return null
-  const place = placeIn(thrown.stack)
-  return `This comes of ${thrown.node}, which changed a message after it was sent, ${whileIn(thrownIn)}${place === null ? '' : ` (${place})`}: nodes then see each other's changes, as over no network. Change a copy of what was received, such as [...list] or { ...entry }, and send a copy of what will change.`
+  if (thrown === undefined || !thrownIn || !isFrozenWriteError(thrown.message)) return null
+  const location = findSourceLocation(thrown.stack)
+  return `This is caused by ${thrown.node}, which changed a message after it was sent, ${describeHandler(thrownIn)}${location === null ? '' : ` (${location})`}: nodes then share memory, which is impossible over a real network. Change a copy of what was received, such as [...list] or { ...entry }, and send a copy of what will change.`
 }
 
-/** Whether an error, or a violation that tells one, came of changing something frozen. */
-export function isOfFrozen(message: string): boolean {
+/** Whether an error or violation message reports a write to a frozen object. */
+export function isFrozenWriteError(message: string): boolean {
   return /TypeError: .*(read.?only|extensible|frozen|Cannot delete)/i.test(message)
 }
 
-function whileIn({ kind, peer, detail }: TraceEvent): string {
+function describeHandler({ kind, peer, detail }: TraceEvent): string {
   switch (kind) {
     case 'deliver':
       return `as it handled '${(detail as { type: string }).type}' from ${peer}`
@@ -80,6 +86,6 @@ function whileIn({ kind, peer, detail }: TraceEvent): string {
   }
 }
 
-function outcomeOf({ hash, violations }: RunOutcome): unknown {
+function getOutcome({ hash, violations }: RunOutcome): unknown {
   return [hash, violations.map(({ property, node, at, message }) => [property, node, at, message])]
 }

@@ -1,103 +1,112 @@
 import { describeUnreadable, findUnsupported } from '../data/validate.ts'
-import type { Host } from '../node/host.ts'
-import type { ProgramTape } from '../node/program-tape.ts'
-import { relive } from '../node/relive.ts'
+import type { NodeInstance } from '../node/host.ts'
+import type { GeneratorTape } from '../node/program-tape.ts'
+import { replayGenerator } from '../node/relive.ts'
 
 /** What checkpoints need of a `Simulation`, which owns them. */
 interface Copyable<Sim> {
   readonly now: number
-  readonly hosts: readonly Host[]
-  copy(earlier?: Sim, mostEvents?: number): { readonly copy: Sim; readonly objects: number }
+  readonly hosts: readonly NodeInstance[]
+  copy(earlier?: Sim, eventsMax?: number): { readonly copy: Sim; readonly objects: number }
 }
 
-/** How far a program had come. */
-interface Life {
-  readonly tape: ProgramTape
+/** A generator's tape, and how many of its inputs had been consumed. */
+interface TapePosition {
+  readonly tape: GeneratorTape
   readonly inputs: number
 }
 
-/** A run as it stood at some moment: it can be gone on with from there, any number of times. */
+/** A saved copy of a run, which can be resumed any number of times. */
 export class Checkpoint<Sim extends Copyable<Sim>> {
-  /** Where in the run it is, counted as the caller does. */
+  /** The position in the run, in the caller's unit (events or steps). */
   readonly position: number
-  /** How many objects had to be looked at. */
-  readonly objects: number
-  private readonly dormant: Sim
-  private readonly lives: readonly (Life | null)[]
+  /** Number of objects that were copied. */
+  readonly objectCount: number
+  private readonly saved: Sim
+  private readonly tapePositions: readonly (TapePosition | null)[]
 
   /**
-   * Of a rewindable simulation, between two events. `null` if a program has used its disk, which
-   * real ones do from the start, or if a state holds an object that cannot be copied.
-   * @param earlier shares with it what has stayed the same.
+   * Saves a rewindable simulation between two events. Returns `null` if a generator has used its
+   * disk, a Node.js program is running, or a state holds an object that cannot be copied.
+   * @param earlier A previous checkpoint to share unchanged objects with.
    */
-  static of<Sim extends Copyable<Sim>>(
+  static tryCreate<Sim extends Copyable<Sim>>(
     position: number,
     simulation: Sim,
     earlier?: Checkpoint<Sim>,
   ): Checkpoint<Sim> | null {
-    const isRelivable = simulation.hosts.every(
-      ({ program, disk, state }) =>
-        !program?.tape?.usesDisk &&
+    const isCopyable = simulation.hosts.every(
+      ({ generator, disk, state }) =>
+        !generator?.tape?.usesDisk &&
         disk.mounted === null &&
         findUnsupported(state, describeUnreadable) === null,
     )
-    return isRelivable ? new Checkpoint(position, simulation, earlier) : null
+    return isCopyable ? new Checkpoint(position, simulation, earlier) : null
   }
 
   private constructor(position: number, simulation: Sim, earlier?: Checkpoint<Sim>) {
     this.position = position
-    const { copy, objects } = simulation.copy(earlier?.dormant)
-    this.dormant = copy
-    this.objects = objects
-    this.lives = simulation.hosts.map(({ program }) =>
-      program === null ? null : { tape: program.tape!, inputs: program.tape!.inputs.length },
+    const { copy, objects } = simulation.copy(earlier?.saved)
+    this.saved = copy
+    this.objectCount = objects
+    this.tapePositions = simulation.hosts.map(({ generator }) =>
+      generator === null ? null : { tape: generator.tape!, inputs: generator.tape!.inputs.length },
     )
   }
 
   /** The true time, µs. */
   get now(): number {
-    return this.dormant.now
+    return this.saved.now
   }
 
-  /** A run that goes on from here as the first did, to that many events at most, but that no property judges. */
-  resume(mostEvents?: number): Sim {
-    const simulation = this.dormant.copy(undefined, mostEvents).copy
-    for (const [index, life] of this.lives.entries())
-      if (life !== null) relive(simulation.hosts[index]!, life.tape, life.inputs)
+  /**
+   * Returns an independent simulation that continues from here, up to `eventsMax` events in total.
+   * It checks no properties.
+   */
+  resume(eventsMax?: number): Sim {
+    const simulation = this.saved.copy(undefined, eventsMax).copy
+    for (const [index, tapePosition] of this.tapePositions.entries())
+      if (tapePosition !== null)
+        replayGenerator(simulation.hosts[index]!, tapePosition.tape, tapePosition.inputs)
     return simulation
   }
 }
 
-/** Checkpoints of a run under way, the further apart the longer it is and the more there is to copy. */
+/**
+ * The checkpoints of a run. Their spacing grows with the run's length and with the cost of a copy.
+ */
 export class Checkpoints<Sim extends Copyable<Sim>> {
-  private readonly taken: Checkpoint<Sim>[] = []
-  private readonly share: number
-  private due = fewest
+  private readonly checkpoints: Checkpoint<Sim>[] = []
+  private readonly divisor: number
+  private nextDue = intervalMin
 
-  /** @param share going anywhere takes that share of the run at most: a half is 2. */
-  constructor(share: number) {
-    this.share = share
+  /** @param divisor A seek re-executes at most 1/`divisor` of the run. */
+  constructor(divisor: number) {
+    this.divisor = divisor
   }
 
-  /** Takes one of the run if one is due there. */
-  offer(position: number, simulation: Sim): void {
-    if (position >= this.due) this.take(position, simulation)
+  takeIfDue(position: number, simulation: Sim): void {
+    if (position >= this.nextDue) this.take(position, simulation)
   }
 
-  /** The latest that a condition holds for, which must hold for those before it too; `null` when there is none. */
-  latest(condition: (checkpoint: Checkpoint<Sim>) => boolean): Checkpoint<Sim> | null {
-    return this.taken.findLast(condition) ?? null
+  /**
+   * Returns the last checkpoint that satisfies `condition`, which must also hold for all earlier
+   * ones; otherwise `null`.
+   */
+  findLatest(condition: (checkpoint: Checkpoint<Sim>) => boolean): Checkpoint<Sim> | null {
+    return this.checkpoints.findLast(condition) ?? null
   }
 
   private take(position: number, simulation: Sim): void {
-    const checkpoint = Checkpoint.of(position, simulation, this.taken.at(-1))
-    const least = checkpoint === null ? fewest : Math.max(fewest, checkpoint.objects / objectsPerEvent)
-    this.due = position + Math.max(least, position / this.share)
-    if (checkpoint !== null) this.taken.push(checkpoint)
+    const checkpoint = Checkpoint.tryCreate(position, simulation, this.checkpoints.at(-1))
+    const gapMin =
+      checkpoint === null ? intervalMin : Math.max(intervalMin, checkpoint.objectCount / objectsPerEvent)
+    this.nextDue = position + Math.max(gapMin, position / this.divisor)
+    if (checkpoint !== null) this.checkpoints.push(checkpoint)
   }
 }
 
-/** So many events are between two checkpoints at least. */
-const fewest = 1536
-/** So many objects are copied in the time of an event, about. */
+/** Minimum number of events between checkpoints. */
+const intervalMin = 1536
+/** Copying about this many objects costs as much as one event. */
 const objectsPerEvent = 4

@@ -4,36 +4,35 @@ import type { Micros } from '../kernel/time.ts'
 import type { Network } from '../network/network.ts'
 import type { Location } from '../network/topology.ts'
 import type { NodeSpec } from '../node/definition.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import { kindNumbers } from '../trace/journal.ts'
 import type { Connections } from './connections.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 import { FaultInjector } from './fault-injector.ts'
-import type { ActiveFault, Target } from './fault-target.ts'
+import type { ActiveFault, FaultTarget } from './fault-target.ts'
 import type { InFlight } from './in-flight.ts'
 import type { Intruder } from './intruder.ts'
 import type { HeldMessage, MessageDelays } from './message-delays.ts'
-import type { Neighbours } from './neighbours.ts'
+import type { Colocation } from './neighbours.ts'
 import type { NodeEvents } from './node-events.ts'
-import type { NodeWorld } from './node-world.ts'
+import type { SimulatedEnvironment } from './node-world.ts'
 import type { Observer } from './observer.ts'
-import type { PerilsOfRun } from './perils.ts'
-import type { Roster } from './roster.ts'
-import type { RunRecord } from './run-record.ts'
+import type { FaultCoverageTracker } from './perils.ts'
+import type { Membership } from './roster.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Scenario } from './scenario.ts'
 import type { Traffic } from './traffic.ts'
 import type { Transmission } from './transmission.ts'
-import type { Work } from './work.ts'
+import type { MachineScheduler } from './work.ts'
 
-/** The parts of a run that faults work on. */
-export interface ClusterEventsParts {
+export interface ClusterEventsDependencies {
   readonly scenario: Scenario
-  readonly list: EventList
-  readonly record: RunRecord
+  readonly eventList: EventList
+  readonly recorder: RunRecorder
   readonly network: Network
-  readonly hosts: readonly Host[]
-  readonly neighbours: Neighbours
-  readonly world: NodeWorld
+  readonly instances: readonly NodeInstance[]
+  readonly colocation: Colocation
+  readonly environment: SimulatedEnvironment
   readonly indexes: ReadonlyMap<string, number>
   readonly inFlight: InFlight
   readonly connections: Connections
@@ -41,86 +40,88 @@ export interface ClusterEventsParts {
   readonly delays: MessageDelays
   readonly transmission: Transmission
   readonly nodeEvents: NodeEvents
-  readonly work: Work
+  readonly workScheduler: MachineScheduler
   readonly traffic: Traffic | null
   readonly observer: Observer
-  /** `null` when nobody asks for them. */
-  readonly perils: PerilsOfRun | null
-  readonly roster: Roster
+  /** `null` unless fault coverage was requested. */
+  readonly faultCoverage: FaultCoverageTracker | null
+  readonly membership: Membership
 }
 
-/** What happens to the cluster as a whole: faults strike and end, and the scenario heals. */
-export class ClusterEvents implements Target {
+/** Handles cluster-wide events: faults starting and ending, membership changes and healing. */
+export class ClusterEvents implements FaultTarget {
   readonly scenario: Scenario
   readonly network: Network
-  readonly hosts: readonly Host[]
-  readonly neighbours: Neighbours
+  readonly instances: readonly NodeInstance[]
+  readonly colocation: Colocation
   readonly delays: MessageDelays
   readonly transmission: Transmission
-  private readonly world: NodeWorld
-  private readonly list: EventList
-  private readonly record: RunRecord
+  private readonly environment: SimulatedEnvironment
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly indexes: ReadonlyMap<string, number>
   private readonly inFlight: InFlight
   private readonly connections: Connections
   private readonly intruder: Intruder
   private readonly nodeEvents: NodeEvents
-  private readonly work: Work
+  private readonly workScheduler: MachineScheduler
   private readonly traffic: Traffic | null
   private readonly observer: Observer
-  private readonly perils: PerilsOfRun | null
-  private readonly roster: Roster
+  private readonly faultCoverage: FaultCoverageTracker | null
+  private readonly membership: Membership
   private readonly injector: FaultInjector
-  /** The journal's entry of the latest fault, end of a fault or healing: why nodes restart. */
-  private latest = -1
+  /**
+   * The journal index of the latest fault, fault end or heal; recorded as the cause of restarts.
+   */
+  private latestFaultEntry = -1
   private hasHealed = false
 
-  constructor(parts: ClusterEventsParts) {
-    this.scenario = parts.scenario
-    this.network = parts.network
-    this.hosts = parts.hosts
-    this.neighbours = parts.neighbours
-    this.world = parts.world
-    this.list = parts.list
-    this.record = parts.record
-    this.indexes = parts.indexes
-    this.inFlight = parts.inFlight
-    this.connections = parts.connections
-    this.intruder = parts.intruder
-    this.delays = parts.delays
-    this.transmission = parts.transmission
-    this.nodeEvents = parts.nodeEvents
-    this.work = parts.work
-    this.traffic = parts.traffic
-    this.observer = parts.observer
-    this.perils = parts.perils
-    this.roster = parts.roster
+  constructor(dependencies: ClusterEventsDependencies) {
+    this.scenario = dependencies.scenario
+    this.network = dependencies.network
+    this.instances = dependencies.instances
+    this.colocation = dependencies.colocation
+    this.environment = dependencies.environment
+    this.eventList = dependencies.eventList
+    this.recorder = dependencies.recorder
+    this.indexes = dependencies.indexes
+    this.inFlight = dependencies.inFlight
+    this.connections = dependencies.connections
+    this.intruder = dependencies.intruder
+    this.delays = dependencies.delays
+    this.transmission = dependencies.transmission
+    this.nodeEvents = dependencies.nodeEvents
+    this.workScheduler = dependencies.workScheduler
+    this.traffic = dependencies.traffic
+    this.observer = dependencies.observer
+    this.faultCoverage = dependencies.faultCoverage
+    this.membership = dependencies.membership
     this.injector = new FaultInjector(this)
   }
 
   get now(): Micros {
-    return this.list.now
+    return this.eventList.now
   }
 
-  /** Lets happen what an entry of the event list says of the cluster. */
+  /** Handles an event list entry of kind `fault` or higher. */
   process(kind: number, entry: number): void {
-    const { list } = this
-    if (kind === entryKinds.worked || kind === entryKinds.streamed) {
+    const { eventList } = this
+    if (kind === entryKinds.workDone || kind === entryKinds.connectionDelivery) {
       this.nodeEvents.process(kind, entry)
       return
     }
-    if (kind === entryKinds.come || kind === entryKinds.go) {
-      this.regroup(kind, entry)
+    if (kind === entryKinds.addNode || kind === entryKinds.removeNode) {
+      this.changeMembership(kind, entry)
       return
     }
-    const payload = list.payload(entry)
-    list.release(entry)
-    if (kind === entryKinds.cut) return
-    if (kind === entryKinds.reading) {
-      this.record.gauges!.read()
+    const payload = eventList.getPayload(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.cancelled) return
+    if (kind === entryKinds.sampleGauges) {
+      this.recorder.gauges!.sample()
       return
     }
-    if (kind === entryKinds.through) {
+    if (kind === entryKinds.transferDone) {
       this.traffic!.advance()
       return
     }
@@ -133,131 +134,130 @@ export class ClusterEvents implements Target {
       return
     }
     if (kind === entryKinds.fault) {
-      // A conditional fault may have been on its way when the scenario healed.
-      if (!this.hasHealed) this.strike(payload as Fault)
+      // A delayed conditional fault may come due after healing.
+      if (!this.hasHealed) this.inject(payload as Fault)
     } else if (kind === entryKinds.faultEnd) {
       const active = payload as ActiveFault
-      this.begin(kindNumbers['fault-end'], active.id, active.fault)
+      this.beginEvent(kindNumbers['fault-end'], active.id, active.fault)
       this.injector.end(active)
-    } else if (kind === entryKinds.chance) this.drawFrom(payload as string)
+    } else if (kind === entryKinds.reseed) this.reseed(payload as string)
     else this.heal()
   }
 
-  /** Lets a fault strike now. */
-  strike(fault: Fault): void {
-    this.begin(kindNumbers.fault, hashText(fault.type), fault)
-    this.injector.strike(fault)
+  inject(fault: Fault): void {
+    this.beginEvent(kindNumbers.fault, hashText(fault.type), fault)
+    this.injector.inject(fault)
   }
 
-  host(id: string): Host {
-    return this.hosts[this.indexes.get(id)!]!
+  getInstance(id: string): NodeInstance {
+    return this.instances[this.indexes.get(id)!]!
   }
 
   get nodes(): readonly string[] {
-    return this.world.nodes
+    return this.environment.nodes
   }
 
   locate(node: string): Location {
-    return this.world.locate(this.host(node), node)
+    return this.environment.locate(this.getInstance(node), node)
   }
 
-  crash(host: Host, wiped: boolean): void {
-    this.perils?.crashes(host, wiped)
-    this.nodeEvents.crash(host, wiped)
+  crash(instance: NodeInstance, wiped: boolean): void {
+    this.faultCoverage?.beforeCrash(instance, wiped)
+    this.nodeEvents.crash(instance, wiped)
   }
 
-  upgrade(host: Host, spec: NodeSpec): void {
-    this.nodeEvents.crash(host, false)
-    host.upgrade(spec)
-    this.observer.missed(host)
+  upgrade(instance: NodeInstance, spec: NodeSpec): void {
+    this.nodeEvents.crash(instance, false)
+    instance.upgrade(spec)
+    this.observer.onUncheckedChange(instance)
   }
 
-  restart(host: Host): void {
-    this.perils?.restarts(host)
-    this.nodeEvents.boot(host, this.latest)
+  restart(instance: NodeInstance): void {
+    this.faultCoverage?.beforeRestart(instance)
+    this.nodeEvents.boot(instance, this.latestFaultEntry)
   }
 
-  add(host: Host): boolean {
-    if (host.isThere) return false
-    this.nodeEvents.add(host, -1, this.latest)
+  add(instance: NodeInstance): boolean {
+    if (instance.isMember) return false
+    this.nodeEvents.add(instance, -1, this.latestFaultEntry)
     return true
   }
 
-  remove(host: Host, keepsDisk: boolean): boolean {
-    if (!host.isThere) return false
-    this.nodeEvents.remove(host, keepsDisk, -1, this.latest)
+  remove(instance: NodeInstance, keepsDisk: boolean): boolean {
+    if (!instance.isMember) return false
+    this.nodeEvents.remove(instance, keepsDisk, -1, this.latestFaultEntry)
     return true
   }
 
-  resume(host: Host): void {
-    host.paused = false
-    this.work.changePace(host)
-    this.nodeEvents.drain(host)
+  resume(instance: NodeInstance): void {
+    instance.paused = false
+    this.workScheduler.updateSpeed(instance)
+    this.nodeEvents.drain(instance)
   }
 
-  changePace(host: Host): void {
-    this.work.changePace(host)
+  updateSpeed(instance: NodeInstance): void {
+    this.workScheduler.updateSpeed(instance)
   }
 
-  rearm(host: Host): void {
-    this.nodeEvents.rearm(host)
+  rescheduleTimers(instance: NodeInstance): void {
+    this.nodeEvents.rescheduleTimers(instance)
   }
 
   cutInFlight(): void {
-    this.inFlight.cut()
-    this.traffic?.cut()
+    this.inFlight.dropCutMessages()
+    this.traffic?.dropCutTransfers()
   }
 
-  release(): void {
-    this.inFlight.release()
+  releaseClogged(): void {
+    this.inFlight.releaseClogged()
   }
 
-  endLater(delay: Micros, end: ActiveFault): void {
-    this.list.schedule(this.list.now + delay, entryKinds.faultEnd, -1, end)
+  scheduleEnd(delay: Micros, end: ActiveFault): void {
+    this.eventList.schedule(this.eventList.now + delay, entryKinds.faultEnd, -1, end)
   }
 
   intrude(intrusion: Intrusion): boolean {
-    return this.intruder.strike(intrusion)
+    return this.intruder.attack(intrusion)
   }
 
-  struck(label: string): void {
-    this.record.counters.fault(label)
-    this.perils?.struck()
+  recordInjection(label: string): void {
+    this.recorder.counters.countFault(label)
+    this.faultCoverage?.onFault()
   }
 
-  /** A node comes or goes as another one has asked. */
-  private regroup(kind: number, entry: number): void {
-    const { list, roster } = this
-    const host = this.hosts[list.node(entry)]!
-    const word = list.word(entry)
-    const by = list.peer(entry)
-    const cause = list.cause(entry)
-    list.release(entry)
-    if (kind === entryKinds.come) {
-      if (roster.isAwaited(host.index, word)) this.nodeEvents.add(host, by, cause)
-    } else if (host.isThere) this.nodeEvents.remove(host, word === 1, by, cause)
-    else roster.leave(host, false)
+  /** Adds or removes a node at another node's request. */
+  private changeMembership(kind: number, entry: number): void {
+    const { eventList, membership } = this
+    const instance = this.instances[eventList.getNode(entry)]!
+    const word = eventList.getWord(entry)
+    const requester = eventList.getPeer(entry)
+    const cause = eventList.getCause(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.addNode) {
+      if (membership.isJoinPending(instance.index, word)) this.nodeEvents.add(instance, requester, cause)
+    } else if (instance.isMember) this.nodeEvents.remove(instance, word === 1, requester, cause)
+    else membership.leave(instance, false)
   }
 
-  /** Leaves to another seed what is left to chance from now on. */
-  private drawFrom(seed: string): void {
-    this.network.drawFrom(seed)
-    this.connections.drawFrom(seed)
-    for (const host of this.hosts) host.drawFrom(seed)
+  /** Switches all random streams to another seed. */
+  private reseed(seed: string): void {
+    this.network.reseed(seed)
+    this.connections.reseed(seed)
+    for (const instance of this.instances) instance.reseed(seed)
   }
 
   private heal(): void {
-    this.begin(kindNumbers.heal, 0, null)
+    this.beginEvent(kindNumbers.heal, 0, null)
     this.hasHealed = true
-    this.perils?.healed()
+    this.faultCoverage?.onHeal()
     this.observer.dropConditions()
     this.injector.heal()
-    this.intruder.retire()
-    this.observer.healed()
+    this.intruder.cancelAlterations()
+    this.observer.onHeal()
   }
 
-  private begin(kind: number, word: number, detail: unknown): void {
-    this.record.begin(kind, -1, -1, word, -1, detail)
-    this.latest = this.record.current
+  private beginEvent(kind: number, word: number, detail: unknown): void {
+    this.recorder.beginEvent(kind, -1, -1, word, -1, detail)
+    this.latestFaultEntry = this.recorder.currentEntry
   }
 }

@@ -2,83 +2,92 @@ import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
 import { retransmissionTimeout } from '../network/connection-timeouts.ts'
 import type { AnyMessage, Connection } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import type { MessageType } from './message-types.ts'
 import type { PinnedStream } from './pinned-stream.ts'
 
-/** What one end brings to the other: that it connects, a message, that it closes, or the question whether anybody is there. */
+/** A unit of transmission on a connection: handshake, message, close or keep-alive probe. */
 export interface Segment {
-  readonly brings: 'connect' | 'message' | 'close' | 'probe'
-  /** What it carries, once that has left its sender. */
-  load: Load | null
-  /** How many bytes of it are still to go through network cards, where these hold up anything. */
-  left: number
+  readonly kind: 'connect' | 'message' | 'close' | 'probe'
+  /** The message, once it has left its sender. */
+  payload: SegmentPayload | null
+  /** Bytes still to pass through bandwidth-limited interfaces. */
+  bytesLeft: number
   hasArrived: boolean
 }
 
-export interface Load {
+export interface SegmentPayload {
   readonly type: MessageType
   readonly message: AnyMessage
   readonly call: number
-  /** The journal's entry of the event that sent it. */
+  /** Journal index of the event that sent it. */
   readonly cause: number
 }
 
 /** One end of a connection. */
 export class ConnectionEnd {
   readonly connection: Connection
-  readonly host: Host
+  readonly instance: NodeInstance
   peer!: ConnectionEnd
-  /** Counts the connections of a run. */
-  readonly order: number
-  /** What its node is told when it is over, but for the reason. */
-  readonly ending: AnyMessage
+  /** Orders the connections of a run by creation. */
+  readonly sequence: number
+  /** The message that its node receives on disconnect, before the reason is added. */
+  readonly disconnectNotice: AnyMessage
   random: Random
   /** `null` unless the plan has pins for the connection. */
   pinned: PinnedStream | null = null
-  /** The life of its node that it belongs to; −1 until that node has heard of it. */
-  life = -1
-  /** It neither sends nor takes anything any more. */
+  /** The node incarnation that owns this end; −1 until the handshake arrives. */
+  incarnation = -1
+  /** Whether it has stopped sending and receiving. */
   isOver = false
-  /** Its node has closed it, and hears nothing more over it. */
+  /** Whether its node has closed it, and so receives nothing more. */
   isClosed = false
-  /** The journal's entry of the event in which it did. */
-  closing = -1
-  /** What is to arrive, in order, and is not known to have. */
+  /** Journal index of the event that closed it. */
+  closeEntry = -1
+  /** Unacknowledged segments, oldest first. */
   readonly segments: Segment[] = []
-  /** How many of them, the first ones, are on their way. */
-  underWay = 0
-  /** Counts how often what was on its way was lost. */
-  losses = 0
-  /** What is going through network cards. */
-  sending: Segment | null = null
-  /** Sends nothing until some time has passed. */
+  /** How many leading segments are in flight. */
+  inFlightCount = 0
+  /** Incremented when in-flight segments are lost, which invalidates their scheduled arrivals. */
+  lossCount = 0
+  /** The segment that is passing through bandwidth-limited interfaces. */
+  inTransfer: Segment | null = null
+  /** Whether sending is suspended for a retransmission timeout or the handshake. */
   isWaiting = false
-  /** Since when it has had no acknowledgement that it waits for, µs; `null` when it lacks none. */
-  unanswered: Micros | null = null
-  /** How long it waits before it sends again, µs. */
-  patience = retransmissionTimeout
+  /** Since when an acknowledgement has been overdue, in µs; `null` if none is. */
+  unackedSince: Micros | null = null
+  /** The current retransmission timeout in µs. */
+  retransmitDelay = retransmissionTimeout
 
-  constructor(connection: Connection, host: Host, order: number, ending: AnyMessage, random: Random) {
+  constructor(
+    connection: Connection,
+    instance: NodeInstance,
+    sequence: number,
+    disconnectNotice: AnyMessage,
+    random: Random,
+  ) {
     this.connection = connection
-    this.host = host
-    this.order = order
-    this.ending = ending
+    this.instance = instance
+    this.sequence = sequence
+    this.disconnectNotice = disconnectNotice
     this.random = random
   }
 
-  /** Whether a real program is at either end: such connections know nothing of each other, and can be refused. */
+  /**
+   * Whether either end is a Node.js program. Such connections are independent of each other, and
+   * can be refused.
+   */
   get isSocket(): boolean {
-    return this.host.spec.definition.isReal === true || this.peer.host.spec.definition.isReal === true
+    return this.instance.spec.definition.isReal === true || this.peer.instance.spec.definition.isReal === true
   }
 
   /** Whether it still sends and acknowledges. */
-  get lives(): boolean {
-    return !this.isOver && this.life === this.host.incarnation
+  get isAlive(): boolean {
+    return !this.isOver && this.incarnation === this.instance.incarnation
   }
 
-  /** Whether its node is still to be told what has arrived. */
-  get isHeard(): boolean {
-    return !this.isClosed && this.life === this.host.incarnation
+  /** Whether arriving messages are still delivered to its node. */
+  get isReceiving(): boolean {
+    return !this.isClosed && this.incarnation === this.instance.incarnation
   }
 }

@@ -1,198 +1,210 @@
 import { Random } from '../kernel/random.ts'
 import type { Network } from '../network/network.ts'
 import { checkConnect } from '../node/argument-checks.ts'
-import { connectionName, isConnection, peerOf } from '../node/connection.ts'
+import { connectionName, getPeer, isConnection } from '../node/connection.ts'
 import type { AnyMessage, Connection, NodeId } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
-import { sizeOf } from '../node/sizes.ts'
-import { ConnectionEnd, type Load, type Segment } from './connection-end.ts'
+import type { NodeInstance } from '../node/host.ts'
+import { getMessageSize } from '../node/sizes.ts'
+import { ConnectionEnd, type Segment, type SegmentPayload } from './connection-end.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 import type { MessageType } from './message-types.ts'
 import type { PinnedNetwork } from './pinned-network.ts'
 import { PinnedStream } from './pinned-stream.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Traffic } from './traffic.ts'
-import { type Streamed, Transport } from './transport.ts'
+import { type ConnectionDelivery, Transport } from './transport.ts'
 
-/** A message that has not left its sender. */
-interface Leaving {
-  /** The index of the node that it is for. */
+/** A message that has not yet left its sender. */
+interface PendingSend {
+  /** The recipient's node index. */
   readonly to: number
-  /** Where it goes from; `null` when the connection is over. */
+  /** The sending end; `null` if the connection has ended. */
   readonly end: ConnectionEnd | null
   readonly segment: Segment
 }
 
-/** The connections of a run, by their names, and the messages that are about to go over them. */
+/**
+ * Manages a run's connections. Each message sent on one gets a single-use address above the node
+ * indexes, so that it can share the send path of ordinary messages.
+ */
 export class Connections {
   readonly transport: Transport
-  private readonly made = new Map<string, number>()
-  /** What is about to leave its sender, by the address that it was given for that. */
-  private readonly leaving = new Map<number, Leaving>()
+  private readonly countByPair = new Map<string, number>()
+  /** By single-use address. */
+  private readonly pendingSends = new Map<number, PendingSend>()
   private lastAddress: number
-  private hosts: readonly Host[] = []
-  private readonly list: EventList
-  private readonly record: RunRecord
+  private instances: readonly NodeInstance[] = []
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly nodes: readonly NodeId[]
   private readonly pinned: PinnedNetwork | null
   private seed: string
 
   constructor(
-    list: EventList,
-    record: RunRecord,
+    eventList: EventList,
+    recorder: RunRecorder,
     network: Network,
     nodes: readonly NodeId[],
     pinned: PinnedNetwork | null,
     seed: string,
   ) {
-    this.list = list
-    this.record = record
+    this.eventList = eventList
+    this.recorder = recorder
     this.nodes = nodes
     this.lastAddress = nodes.length
-    this.transport = new Transport(list, record, network, nodes.length, pinned?.latency ?? null)
+    this.transport = new Transport(eventList, recorder, network, nodes.length, pinned?.latency ?? null)
     this.pinned = pinned
     this.seed = seed
   }
 
-  /** Says who talks, and what holds up what they send, if anything does. */
-  begin(hosts: readonly Host[], traffic: Traffic | null): void {
-    this.hosts = hosts
+  /** Supplies the dependencies that are created after this object. */
+  attach(instances: readonly NodeInstance[], traffic: Traffic | null): void {
+    this.instances = instances
     this.transport.traffic = traffic
   }
 
-  /** Makes a connection, of whose end each side is told so; the how many-th it is from that node to that other. */
-  connect(from: Host, to: number, ending: AnyMessage, farEnding: AnyMessage): number {
-    const peer = this.hosts[to]!
+  /**
+   * Opens a connection with the given disconnect notices. Returns its sequence number between the
+   * two nodes.
+   */
+  connect(from: NodeInstance, to: number, localNotice: AnyMessage, remoteNotice: AnyMessage): number {
+    const peer = this.instances[to]!
     checkConnect(from.id, peer.id)
     const pair = `${from.id}~${peer.id}`
-    const number = (this.made.get(pair) ?? 0) + 1
-    this.made.set(pair, number)
+    const number = (this.countByPair.get(pair) ?? 0) + 1
+    this.countByPair.set(pair, number)
     const connection = connectionName(from.id, peer.id, number)
-    const order = ++this.lastAddress
-    const endAt = (host: Host, told: AnyMessage) =>
-      new ConnectionEnd(connection, host, order, told, this.randomOf(connection, host))
-    const near = endAt(from, ending)
-    const far = endAt(peer, farEnding)
-    near.peer = far
-    far.peer = near
-    near.life = from.incarnation
+    const sequence = ++this.lastAddress
+    const createEnd = (instance: NodeInstance, notice: AnyMessage) =>
+      new ConnectionEnd(connection, instance, sequence, notice, this.createStream(connection, instance))
+    const local = createEnd(from, localNotice)
+    const remote = createEnd(peer, remoteNotice)
+    local.peer = remote
+    remote.peer = local
+    local.incarnation = from.incarnation
     const pins = this.pinned?.pins.filter(({ over }) => over === connection)
     if (pins?.length)
-      for (const end of [near, far]) end.pinned = new PinnedStream(pins, end.host.id, this.pinned!.latency)
-    this.transport.open(near, far)
+      for (const end of [local, remote])
+        end.pinned = new PinnedStream(pins, end.instance.id, this.pinned!.latency)
+    this.transport.open(local, remote)
     return number
   }
 
-  /** The address by which a message goes over a connection, once. @throws UsageError when the node has no such connection. */
-  address(from: Host, to: unknown): number | null {
+  /**
+   * Reserves a message's position on a connection and returns its address; `null` if `to` is not a
+   * connection.
+   * @throws UsageError if the node is not an endpoint.
+   */
+  allocateAddress(from: NodeInstance, to: unknown): number | null {
     if (!isConnection(to)) return null
     const address = ++this.lastAddress
-    const known = this.endOf(from, to)
-    const end = known?.lives && !known.isClosed ? known : null
-    const segment: Segment = { brings: 'message', load: null, left: 0, hasArrived: false }
+    const existing = this.findEnd(from, to)
+    const end = existing?.isAlive && !existing.isClosed ? existing : null
+    const segment: Segment = { kind: 'message', payload: null, bytesLeft: 0, hasArrived: false }
     end?.segments.push(segment)
-    const peer = known?.peer.host.index ?? this.nodes.indexOf(peerOf(to, from.id))
-    this.leaving.set(address, { to: peer, end, segment })
+    const peer = existing?.peer.instance.index ?? this.nodes.indexOf(getPeer(to, from.id))
+    this.pendingSends.set(address, { to: peer, end, segment })
     return address
   }
 
-  /** Whether an address is one for a message over a connection. */
+  /** Whether `to` is a connection address rather than a node index. */
   isAddress(to: number): boolean {
     return to >= this.nodes.length
   }
 
-  /** The index of the node that a message is for. */
-  recipient(address: number): number {
-    return this.leaving.get(address)!.to
+  getRecipient(address: number): number {
+    return this.pendingSends.get(address)!.to
   }
 
-  /** A message leaves its sender. */
-  leave(from: number, address: number, type: MessageType, message: AnyMessage, call: number): void {
-    const { to, end, segment } = this.take(address)
-    if (!end?.lives) {
-      this.record.lost(type, 'cut in flight', from, to, message)
+  /** Called when a message leaves its sender. */
+  send(from: number, address: number, type: MessageType, message: AnyMessage, call: number): void {
+    const { to, end, segment } = this.takePending(address)
+    if (!end?.isAlive) {
+      this.recorder.recordLoss(type, 'cut in flight', from, to, message)
       return
     }
-    segment.load = { type, message, call, cause: this.record.current }
-    if (this.transport.traffic !== null) segment.left = sizeOf(end.host.spec, message)
+    segment.payload = { type, message, call, cause: this.recorder.currentEntry }
+    if (this.transport.traffic !== null) segment.bytesLeft = getMessageSize(end.instance.spec, message)
     this.transport.transmit(end)
   }
 
-  /** Whether a connection between two nodes lasts. */
-  join(from: number, to: number): boolean {
-    return this.latestBetween(from, to) !== undefined
+  /** Whether the two nodes have a live connection. */
+  areConnected(from: number, to: number): boolean {
+    return this.findLatestEnd(from, to) !== undefined
   }
 
-  /** Has a message arrive over the latest connection of two nodes that its sender has not sent, or not again. */
-  slipIn(from: number, to: number, load: Load): void {
-    this.transport.tell(this.latestBetween(from, to)!, load)
+  /** Delivers a forged or replayed message on the latest connection between two nodes. */
+  injectMessage(from: number, to: number, payload: SegmentPayload): void {
+    this.transport.deliver(this.findLatestEnd(from, to)!, payload)
   }
 
-  /** Forgets about a message that has not left; the index of the node that it was for. */
+  /** Drops a message that never left its sender. Returns its recipient's index. */
   discard(address: number): number {
-    return this.take(address).to
+    return this.takePending(address).to
   }
 
-  /** What was sent before still arrives, and then the other end is told. */
-  close(from: Host, connection: Connection): void {
-    peerOf(connection, from.id)
-    const end = this.endOf(from, connection)
-    if (!end?.lives || end.isClosed) return
+  /** Closes gracefully: earlier messages are delivered, and then the peer is notified. */
+  close(from: NodeInstance, connection: Connection): void {
+    getPeer(connection, from.id)
+    const end = this.findEnd(from, connection)
+    if (!end?.isAlive || end.isClosed) return
     end.isClosed = true
-    end.closing = this.record.current
-    this.transport.bring(end, 'close')
+    end.closeEntry = this.recorder.currentEntry
+    this.transport.sendControl(end, 'close')
   }
 
   /** The type of each message that has left its sender and has neither been delivered nor lost. */
-  types(): MessageType[] {
-    const { list, transport } = this
+  listInFlightTypes(): MessageType[] {
+    const { eventList, transport } = this
     const types: MessageType[] = []
-    for (const ends of transport.all.values())
+    for (const ends of transport.endsByConnection.values())
       for (const { segments } of ends)
-        for (const { load, hasArrived } of segments) if (load !== null && !hasArrived) types.push(load.type)
-    for (const entry of this.made.size > 0 ? list.taken() : [])
-      if (list.kind(entry) === entryKinds.streamed) types.push((list.payload(entry) as Streamed).load.type)
+        for (const { payload, hasArrived } of segments)
+          if (payload !== null && !hasArrived) types.push(payload.type)
+    for (const entry of this.countByPair.size > 0 ? eventList.listLive() : [])
+      if (eventList.getKind(entry) === entryKinds.connectionDelivery)
+        types.push((eventList.getPayload(entry) as ConnectionDelivery).payload.type)
     return types
   }
 
-  /** The types of those that are on their way from a node. */
-  sentBy({ index }: Host): MessageType[] {
+  /** Lists the types of a node's in-flight outgoing messages. */
+  listTypesSentBy({ index }: NodeInstance): MessageType[] {
     const types: MessageType[] = []
-    for (const ends of this.transport.all.values())
-      for (const { host, segments, underWay } of ends)
-        if (host.index === index)
-          for (const { load, hasArrived } of segments.slice(0, underWay))
-            if (load !== null && !hasArrived) types.push(load.type)
+    for (const ends of this.transport.endsByConnection.values())
+      for (const { instance, segments, inFlightCount } of ends)
+        if (instance.index === index)
+          for (const { payload, hasArrived } of segments.slice(0, inFlightCount))
+            if (payload !== null && !hasArrived) types.push(payload.type)
     return types
   }
 
-  /** Has all connections draw from another seed from now on. */
-  drawFrom(seed: string): void {
+  /** Switches all connections to the random streams of another seed. */
+  reseed(seed: string): void {
     this.seed = seed
-    for (const ends of this.transport.all.values())
-      for (const end of ends) end.random = this.randomOf(end.connection, end.host)
+    for (const ends of this.transport.endsByConnection.values())
+      for (const end of ends) end.random = this.createStream(end.connection, end.instance)
   }
 
-  private randomOf(connection: Connection, host: Host): Random {
-    return new Random(`${this.seed}/connection/${connection}/${host.id}`)
+  private createStream(connection: Connection, instance: NodeInstance): Random {
+    return new Random(`${this.seed}/connection/${connection}/${instance.id}`)
   }
 
-  private latestBetween(from: number, to: number): ConnectionEnd | undefined {
-    return [...this.transport.all.values()]
+  private findLatestEnd(from: number, to: number): ConnectionEnd | undefined {
+    return [...this.transport.endsByConnection.values()]
       .flat()
       .findLast(
-        ({ host, peer, lives, isHeard }) =>
-          host.index === to && peer.host.index === from && lives && isHeard && peer.lives,
+        ({ instance, peer, isAlive, isReceiving }) =>
+          instance.index === to && peer.instance.index === from && isAlive && isReceiving && peer.isAlive,
       )
   }
 
-  private take(address: number): Leaving {
-    const leaving = this.leaving.get(address)!
-    this.leaving.delete(address)
-    return leaving
+  private takePending(address: number): PendingSend {
+    const pending = this.pendingSends.get(address)!
+    this.pendingSends.delete(address)
+    return pending
   }
 
-  private endOf(host: Host, connection: Connection): ConnectionEnd | undefined {
-    return this.transport.all.get(connection)?.find((end) => end.host === host)
+  private findEnd(instance: NodeInstance, connection: Connection): ConnectionEnd | undefined {
+    return this.transport.endsByConnection.get(connection)?.find((end) => end.instance === instance)
   }
 }

@@ -1,6 +1,6 @@
 import { clone } from '../data/clone.ts'
 import { type Binary, binaryElements, classify, type Fields, isObject, setField } from '../data/kind.ts'
-import { spread } from '../kernel/random.ts'
+import { deriveDraw } from '../kernel/random.ts'
 import type { AnyMessage } from '../node/context.ts'
 
 /**
@@ -8,9 +8,9 @@ import type { AnyMessage } from '../node/context.ts'
  * character of a string, or a boolean. The same `bits` always cause the same damage.
  */
 export function corruptedCopy(message: AnyMessage, bits: number): AnyMessage {
-  const leaves = leavesOf(message)
-  const leaf = leaves[(spread(bits, 21) >>> 0) % Math.max(1, leaves.length)]
-  return leaf ? leaf.replace(damaged(leaf.value, spread(bits, 22) >>> 0)) : clone(message)
+  const leaves = listLeaves(message)
+  const leaf = leaves[(deriveDraw(bits, 21) >>> 0) % Math.max(1, leaves.length)]
+  return leaf ? leaf.replace(corruptValue(leaf.value, deriveDraw(bits, 22) >>> 0)) : clone(message)
 }
 
 /** A number, bigint, string or boolean in a message. */
@@ -25,12 +25,12 @@ export interface Leaf {
 const leafTypes = ['number', 'bigint', 'string', 'boolean']
 
 /** The leaves of a message at any depth, except its `type`. */
-export function leavesOf(message: AnyMessage): Leaf[] {
+export function listLeaves(message: AnyMessage): Leaf[] {
   const leaves: Leaf[] = []
   const collect = (owner: object, ancestors: readonly object[], replaceOwner: Leaf['replace']) => {
     for (const [key, value] of listEntries(owner)) {
       if (owner === message && key === 'type') continue
-      const replace = (other: unknown) => replaceOwner(withPart(owner, key, other))
+      const replace = (other: unknown) => replaceOwner(copyWithChild(owner, key, other))
       if (leafTypes.includes(typeof value)) leaves.push({ key, value, replace })
       else if (isObject(value) && !ancestors.includes(value)) collect(value, [...ancestors, value], replace)
     }
@@ -47,7 +47,7 @@ function listEntries(owner: object): [key: string, value: unknown][] {
 }
 
 /** A copy of an object with another value under one of the keys of {@link listEntries}. */
-function withPart(owner: object, key: string, value: unknown): object {
+function copyWithChild(owner: object, key: string, value: unknown): object {
   const copy = clone(owner)
   const kind = classify(copy)
   if (kind === 'map') {
@@ -63,7 +63,7 @@ function withPart(owner: object, key: string, value: unknown): object {
 }
 
 /** A different value of the same type, close to the given one. */
-export function damaged(value: unknown, bits: number): unknown {
+export function corruptValue(value: unknown, bits: number): unknown {
   if (typeof value === 'boolean') return !value
   if (typeof value === 'bigint') return value ^ (1n << BigInt(bits % 5))
   if (typeof value === 'number') {
@@ -74,6 +74,6 @@ export function damaged(value: unknown, bits: number): unknown {
   }
   const text = String(value)
   if (text === '') return '\u0000'
-  const at = bits % text.length
-  return text.slice(0, at) + String.fromCharCode(text.charCodeAt(at) ^ 1) + text.slice(at + 1)
+  const index = bits % text.length
+  return text.slice(0, index) + String.fromCharCode(text.charCodeAt(index) ^ 1) + text.slice(index + 1)
 }

@@ -1,4 +1,4 @@
-import { ofParts } from '../checkers/parts/of-parts.ts'
+import { liftToParts } from '../checkers/parts/of-parts.ts'
 import type { States } from '../faults/fault.ts'
 import type { ClockOptions } from '../node/clock.ts'
 import * as is from '../options/checks.ts'
@@ -9,28 +9,37 @@ import { validateParameters, validateParts } from './validate-scenario.ts'
 import type { VerifyBounds } from './verify-bounds.ts'
 
 /**
- * Describes a world: nodes, network, faults, and what is to be seen in it. A scenario and a seed are a run.
- *
- * With parameters, and the world as a function of them, it can be varied: `scenario({ servers: 4 }, ({ servers }) => ({ … }))`
- * has four servers, and `lightcone sweep` tries others.
- * @throws UsageError for an unknown key, a wrong value, or parts that do not fit together.
+ * Defines a scenario: nodes, network, faults and properties. A scenario and a seed determine a run.
+ * Given default parameters and a function of them, it defines a scenario that `lightcone sweep` can
+ * vary.
+ * @throws UsageError for an unknown key, an invalid value or inconsistent settings.
+ * @example
+ * export default scenario({
+ *   title: 'Servers survive crashes and partitions',
+ *   nodes: { ...cluster(3, server()), c1: client() },
+ *   network: { latency: uniform(ms(1), ms(5)) },
+ *   faults: [chaos()],
+ *   healAt: seconds(8),
+ *   until: seconds(10),
+ *   holds: [noCrash],
+ * })
  */
 export function scenario<const N extends Nodes>(parts: ScenarioParts<N>): Scenario
 
 export function scenario<P extends Parameters, const N extends Nodes>(
   parameters: P,
-  world: (parameters: P) => ScenarioParts<N>,
+  define: (parameters: P) => ScenarioParts<N>,
 ): Scenario
 
 export function scenario<const N extends Nodes>(
   first: ScenarioParts<N> | Parameters,
-  world?: (parameters: never) => ScenarioParts<N>,
+  define?: (parameters: never) => ScenarioParts<N>,
 ): Scenario {
-  if (world === undefined) return worldOf(first as ScenarioParts<N>, null)
+  if (define === undefined) return buildScenario(first as ScenarioParts<N>, null)
   const parameters = first as Parameters
-  validateParameters(parameters, world)
+  validateParameters(parameters, define)
   const build = (values: Parameters): Scenario => {
-    const built: Scenario = worldOf((world as (parameters: Parameters) => ScenarioParts<N>)(values), {
+    const built: Scenario = buildScenario((define as (parameters: Parameters) => ScenarioParts<N>)(values), {
       parameters: values,
       build,
       get original() {
@@ -49,7 +58,7 @@ function omitUnset<Parts extends object>(given: Parts): Parts {
   return Object.fromEntries(entries) as Parts
 }
 
-function worldOf<const N extends Nodes>(given: ScenarioParts<N>, variable: Variable | null): Scenario {
+function buildScenario<const N extends Nodes>(given: ScenarioParts<N>, variable: Variable | null): Scenario {
   const parts = omitUnset(given)
   validateParts(parts)
   const { healAt, swarm } = parts
@@ -72,9 +81,9 @@ function worldOf<const N extends Nodes>(given: ScenarioParts<N>, variable: Varia
     until: parts.until,
     events: parts.events ?? Number.POSITIVE_INFINITY,
     abstract: (parts.abstract as ((states: States) => string) | undefined) ?? null,
-    holds: (parts.holds ?? []).map((property) => ofParts(property, parts.nodes)),
-    violates: (parts.violates ?? []).map((property) => ofParts(property, parts.nodes)),
-    reaches: (parts.reaches ?? []).map((property) => ofParts(property, parts.nodes)),
+    holds: (parts.holds ?? []).map((property) => liftToParts(property, parts.nodes)),
+    violates: (parts.violates ?? []).map((property) => liftToParts(property, parts.nodes)),
+    reaches: (parts.reaches ?? []).map((property) => liftToParts(property, parts.nodes)),
     verify,
     variable,
     ...(swarm && { swarm }),

@@ -1,48 +1,54 @@
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import { needsWrite, type Snapshot } from '../storage/snapshot.ts'
 import type { Departures } from './departures.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 
 /** Makes what handlers write to persistent fields durable, before their messages leave. */
 export class Durability {
-  private readonly list: EventList
+  private readonly eventList: EventList
   private readonly departures: Departures
 
-  constructor(list: EventList, departures: Departures) {
-    this.list = list
+  constructor(eventList: EventList, departures: Departures) {
+    this.eventList = eventList
     this.departures = departures
   }
 
   /**
-   * After a handler: `durable` when its writes are and its messages leave, `pending` when that takes time, `failed`
-   * when the disk refuses, and the node cannot go on.
+   * Persists a node's fields after a handler. Returns `durable` if that is already done, `pending`
+   * if the write takes time, or `failed` if the disk rejects it and the node must stop.
    */
-  persist(host: Host): 'durable' | 'pending' | 'failed' {
-    const written = host.persistentFields()
+  persist(instance: NodeInstance): 'durable' | 'pending' | 'failed' {
+    const written = instance.snapshotPersistent()
     let immediate = true
-    if (written === host.durable || !needsWrite(written, host.durable!)) host.durable = written
+    if (written === instance.durable || !needsWrite(written, instance.durable!)) instance.durable = written
     else {
-      const { faults } = host.disk
+      const { faults } = instance.disk
       if (faults.has('fsync-fails') || faults.has('full')) {
-        host.world.diskFault(faults.has('full') ? 'full' : 'fsync-fails')
-        this.departures.discardOutbox(host)
+        instance.environment.recordDiskFault(faults.has('full') ? 'full' : 'fsync-fails')
+        this.departures.discardOutbox(instance)
         return 'failed'
       }
-      const { persist } = host.world.storage
-      if (faults.has('fsync-lies')) host.world.diskFault('fsync-lies')
-      else if (persist === 0) host.durable = written
+      const { persist } = instance.environment.storage
+      if (faults.has('fsync-lies')) instance.environment.recordDiskFault('fsync-lies')
+      else if (persist === 0) instance.durable = written
       else {
-        host.occupy(persist)
-        this.list.schedule(host.busyUntil, entryKinds.durable, host.index, written, host.incarnation)
+        instance.occupy(persist)
+        this.eventList.schedule(
+          instance.busyUntil,
+          entryKinds.durable,
+          instance.index,
+          written,
+          instance.incarnation,
+        )
         immediate = false
       }
     }
-    this.departures.releaseOutbox(host)
+    this.departures.releaseOutbox(instance)
     return immediate ? 'durable' : 'pending'
   }
 
-  /** Writes have become durable. */
-  complete(host: Host, written: unknown): void {
-    host.durable = written as Snapshot
+  /** Called when a pending write completes. */
+  complete(instance: NodeInstance, written: unknown): void {
+    instance.durable = written as Snapshot
   }
 }

@@ -1,8 +1,11 @@
 import { UsageError } from '../kernel/errors.ts'
-import { EventQueue, ownWords } from '../kernel/event-queue.ts'
+import { EventQueue, headerWords } from '../kernel/event-queue.ts'
 import type { Micros } from '../kernel/time.ts'
 
-/** What an entry of the event list stands for. */
+/**
+ * The kinds of event list entry. The event loop sends those below `fault` to `NodeEvents`, and the
+ * rest to `ClusterEvents`.
+ */
 export const entryKinds = {
   free: 0,
   deliver: 1,
@@ -15,50 +18,56 @@ export const entryKinds = {
   fault: 8,
   faultEnd: 9,
   heal: 10,
-  cut: 11,
-  chance: 12,
-  worked: 13,
-  through: 14,
+  cancelled: 11,
+  reseed: 12,
+  workDone: 13,
+  transferDone: 14,
   segment: 15,
-  streamed: 16,
-  come: 17,
-  go: 18,
-  reading: 19,
+  connectionDelivery: 16,
+  addNode: 17,
+  removeNode: 18,
+  sampleGauges: 19,
   release: 20,
 } as const
 
-/** Where in an entry stand its kind and, above those bits, the number of the message's type; node; peer; word; cause. */
+/**
+ * Word offsets within an entry. The first word holds the kind in its low bits, and the message type
+ * number above them.
+ */
 export const entryLayout = {
-  kindAt: ownWords,
-  nodeAt: ownWords + 1,
-  peerAt: ownWords + 2,
-  wordAt: ownWords + 3,
-  causeAt: ownWords + 4,
+  kindAt: headerWords,
+  nodeAt: headerWords + 1,
+  peerAt: headerWords + 2,
+  wordAt: headerWords + 3,
+  causeAt: headerWords + 4,
   kindBits: 5,
   kindMask: 31,
 } as const
 const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits, kindMask } = entryLayout
 
 /**
- * The event list of a run: the true time it has come to, and what is to happen when. An entry is a few words of the
- * queue's and a payload, so that an event costs no allocation and 36 bytes. `node` is the index of the node concerned,
- * `peer` the other end; `word` is a call, a generation or an incarnation, as the kind has it; `cause` is an entry of the
- * journal.
+ * A run's virtual clock and pending events. An entry is a few words in the `EventQueue` plus a
+ * payload reference: 36 bytes and no allocation. `node` is the index of the affected node, `peer`
+ * the other endpoint, `word` a call id, timer generation or incarnation depending on the kind, and
+ * `cause` a journal index.
  */
 export class EventList {
   /** The true time, µs. */
   now: Micros = 0
   readonly queue = new EventQueue()
-  /** By the numbers of their entries, which begin with 1. */
+  /** Indexed by entry number, which starts at 1. */
   readonly payloads: unknown[] = [null]
   private readonly capacity: number
 
-  /** @param capacity the most entries; it stops a handler that sends or sets timers without end */
+  /**
+   * @param capacity The maximum number of entries. It stops a handler that sends or sets timers in
+   *   an infinite loop.
+   */
   constructor(capacity: number) {
     this.capacity = capacity
   }
 
-  /** Schedules an event that is no message. */
+  /** Schedules an event without a peer or message type. */
   schedule(at: Micros, kind: number, node: number, payload: unknown, word = 0, cause = -1): void {
     this.add(at, kind, node, -1, word, cause, payload)
   }
@@ -75,16 +84,16 @@ export class EventList {
     type = 0,
   ): void {
     const { queue, payloads } = this
-    const entry = queue.open()
+    const entry = queue.allocate()
     const { words } = queue
-    // Cut to words, as all of them are: a column of words takes any number, and engines would ask what each is.
+    // The `| 0` casts let V8 skip number type checks on the stores.
     words[entry + kindAt] = kind | (type << kindBits)
     words[entry + nodeAt] = node | 0
     words[entry + peerAt] = peer | 0
     words[entry + wordAt] = word | 0
     words[entry + causeAt] = cause | 0
-    const number = queue.number(entry)
-    if (number < payloads.length) payloads[number] = payload
+    const entryNumber = queue.entryNumber(entry)
+    if (entryNumber < payloads.length) payloads[entryNumber] = payload
     else this.append(payload)
     queue.push(at, entry)
   }
@@ -101,90 +110,89 @@ export class EventList {
     )
   }
 
-  kind(entry: number): number {
+  getKind(entry: number): number {
     return this.queue.words[entry + kindAt]! & kindMask
   }
 
   /** The number of the message's type. */
-  type(entry: number): number {
+  getType(entry: number): number {
     return this.queue.words[entry + kindAt]! >> kindBits
   }
 
-  node(entry: number): number {
+  getNode(entry: number): number {
     return this.queue.words[entry + nodeAt]!
   }
 
-  peer(entry: number): number {
+  getPeer(entry: number): number {
     return this.queue.words[entry + peerAt]!
   }
 
-  word(entry: number): number {
+  getWord(entry: number): number {
     return this.queue.words[entry + wordAt]!
   }
 
-  cause(entry: number): number {
+  getCause(entry: number): number {
     return this.queue.words[entry + causeAt]!
   }
 
-  payload(entry: number): unknown {
-    return this.payloads[this.queue.number(entry)]
+  getPayload(entry: number): unknown {
+    return this.payloads[this.queue.entryNumber(entry)]
   }
 
-  /** Gives back an entry that has been taken. */
+  /** Frees an entry that has been popped. */
   release(entry: number): void {
     const { queue } = this
     queue.words[entry + kindAt] = entryKinds.free
-    this.payloads[queue.number(entry)] = undefined
-    queue.close(entry)
+    this.payloads[queue.entryNumber(entry)] = undefined
+    queue.release(entry)
   }
 
-  /** Has an event that has been taken come once more at this instant, behind all that are due at it. */
-  putBack(entry: number): void {
+  /** Requeues a popped entry at the current time, after all others due now. */
+  requeue(entry: number): void {
     this.queue.push(this.now, entry)
   }
 
-  /** Has an event that is due at this instant come behind all others that are. */
-  moveBack(entry: number): void {
+  /** Moves a pending entry that is due now behind all others due now. */
+  moveToBack(entry: number): void {
     this.add(
       this.now,
-      this.kind(entry),
-      this.node(entry),
-      this.peer(entry),
-      this.word(entry),
-      this.cause(entry),
-      this.payload(entry),
-      this.type(entry),
+      this.getKind(entry),
+      this.getNode(entry),
+      this.getPeer(entry),
+      this.getWord(entry),
+      this.getCause(entry),
+      this.getPayload(entry),
+      this.getType(entry),
     )
-    this.cut(entry)
+    this.cancel(entry)
   }
 
-  /** Leaves nothing of a pending event but its time. */
-  cut(entry: number): void {
+  /** Turns a pending entry into a no-op. */
+  cancel(entry: number): void {
     const { queue } = this
-    queue.words[entry + kindAt] = entryKinds.cut
-    this.payloads[queue.number(entry)] = undefined
+    queue.words[entry + kindAt] = entryKinds.cancelled
+    this.payloads[queue.entryNumber(entry)] = undefined
   }
 
-  /** The pending events in their order; for rare faults, not for the hot path. */
-  pending(): { time: Micros; entry: number }[] {
-    return this.queue.pending()
+  /** Lists the pending entries in order. Too slow for the hot path. */
+  listPending(): { time: Micros; entry: number }[] {
+    return this.queue.listPending()
   }
 
-  /** The events that are pending or have been taken, in no order that means anything. */
-  taken(): number[] {
-    return this.queue.opened().filter((entry) => this.kind(entry) !== entryKinds.free)
+  /** Lists all unreleased entries, pending or popped, in arbitrary order. */
+  listLive(): number[] {
+    return this.queue.listAllocated().filter((entry) => this.getKind(entry) !== entryKinds.free)
   }
 
-  /** Those of one kind. */
-  takenOf(kind: number): number[] {
-    return this.queue.openedWith(kindAt, kindMask, kind)
+  listLiveOfKind(kind: number): number[] {
+    return this.queue.findAllocated(kindAt, kindMask, kind)
   }
 }
 
-/** The payload of `synced`: an fsync under way. */
+/** The payload of a `synced` entry: an fsync in progress. */
 export interface PendingSync {
   readonly file: string
   readonly completion: string
-  /** How many dirty writes it covers: those before it began. */
+  /** The number of writes made before it started, which it makes durable. */
   readonly covered: number
 }

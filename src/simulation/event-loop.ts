@@ -1,84 +1,100 @@
 import type { Micros } from '../kernel/time.ts'
 import type { Network } from '../network/network.ts'
 import type { AnyMessage } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import { checkResult } from '../node/step.ts'
 import { kindNumbers } from '../trace/journal.ts'
 import type { ClusterEvents } from './cluster-events.ts'
 import { type EventList, entryKinds, entryLayout } from './event-list.ts'
-import type { Judge } from './judge.ts'
+import type { PropertyChecker } from './judge.ts'
 import type { NodeEvents } from './node-events.ts'
 import type { Observer } from './observer.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 
 const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits, kindMask } = entryLayout
 
-/** The parts of a run that its loop works with. */
-export interface LoopParts {
-  readonly list: EventList
-  readonly record: RunRecord
-  readonly hosts: readonly Host[]
+/** The components that the event loop uses. */
+export interface LoopComponents {
+  readonly eventList: EventList
+  readonly recorder: RunRecorder
+  readonly instances: readonly NodeInstance[]
   readonly network: Network
-  readonly judge: Judge
+  readonly checker: PropertyChecker
   readonly observer: Observer
   readonly nodeEvents: NodeEvents
   readonly clusterEvents: ClusterEvents
-  /** No delivery of the run is ordinary: each takes time or is intercepted, or states are immutable. */
-  readonly isElaborate: boolean
+  /**
+   * Disables the fast path, because events take processing time, are intercepted, or states are
+   * immutable.
+   */
+  readonly needsSlowPath: boolean
 }
 
 /**
- * Handles events, up to and including a time and until so many have been handled.
+ * The event loop. Pops events in order of (time, insertion), advances the virtual clock to each and
+ * dispatches it by kind. It stops after time `limit`, at `eventsMax` events in total, or at a fatal
+ * violation. Each handler runs to completion, and properties are checked before the next event.
  *
- * The ordinary event stands here in full: a message comes to a node of status 0 that has a handler for it. It is what
- * {@link NodeEvents.receive} would do, to which every other message goes.
+ * The common case is inlined as a fast path: delivering a message to a node that has no status bits
+ * set and has a handler for it. That path must behave exactly like {@link NodeEvents.receive},
+ * which handles all other deliveries.
  */
-export function advance(
-  parts: LoopParts,
+export function runEventLoop(
+  components: LoopComponents,
   limit: Micros,
-  events: number,
+  eventsMax: number,
   afterEach: (() => void) | null,
 ): void {
-  const { list, record, hosts, network, judge, observer, nodeEvents, clusterEvents, isElaborate } = parts
-  const { queue, payloads } = list
-  const types = record.types.all
-  while (record.events < events && judge.stopped === false) {
+  const {
+    eventList,
+    recorder,
+    instances,
+    network,
+    checker,
+    observer,
+    nodeEvents,
+    clusterEvents,
+    needsSlowPath,
+  } = components
+  const { queue, payloads } = eventList
+  const types = recorder.types.all
+  while (recorder.events < eventsMax && checker.stopped === false) {
     const entry = queue.pop(limit)
     if (entry < 0) break
-    list.now = queue.time
+    eventList.now = queue.time
     const { words } = queue
     const kindAndType = words[entry + kindAt]!
     const kind = kindAndType & kindMask
     if (kind === entryKinds.deliver) {
       const node = words[entry + nodeAt]!
-      const host = hosts[node]!
-      const handler = host.handlers[kindAndType >> kindBits]
-      if (handler === undefined || host.status !== 0 || isElaborate === true || network.hasClogs)
+      const instance = instances[node]!
+      const handler = instance.handlers[kindAndType >> kindBits]
+      if (handler === undefined || instance.status !== 0 || needsSlowPath === true || network.hasClogs)
         nodeEvents.receive(entry)
       else {
         const type = types[kindAndType >> kindBits]!
         const from = words[entry + peerAt]!
         const cause = words[entry + causeAt]!
-        const { ctx } = host
-        ctx.enter(from, words[entry + wordAt]!)
-        const number = queue.number(entry)
-        const message = payloads[number] as AnyMessage
-        payloads[number] = undefined
+        const { ctx } = instance
+        ctx.beginEvent(from, words[entry + wordAt]!)
+        const entryNumber = queue.entryNumber(entry)
+        const message = payloads[entryNumber] as AnyMessage
+        payloads[entryNumber] = undefined
         words[entry + kindAt] = entryKinds.free
-        queue.close(entry)
+        queue.release(entry)
         type.delivered++
-        record.begin(kindNumbers.deliver, node, from, type.hash, cause, message)
-        if (record.deepHash === true) record.hashValue(message)
+        recorder.beginEvent(kindNumbers.deliver, node, from, type.hash, cause, message)
+        if (recorder.deepHash === true) recorder.hashValue(message)
         try {
-          const returned: unknown = handler(host.state, message, ctx)
-          if (returned !== undefined) checkResult(host.spec.definition, host.state, returned)
+          const returned: unknown = handler(instance.state, message, ctx)
+          if (returned !== undefined) checkResult(instance.spec.definition, instance.state, returned)
         } catch (error) {
-          nodeEvents.handlerFailed(host, error)
+          nodeEvents.onHandlerError(instance, error)
           afterEach?.()
           continue
         }
-        if (host.status !== 0) nodeEvents.settle(host)
-        else if (host.news !== null || observer.seesEveryChange) observer.changed(host)
+        if (instance.status !== 0) nodeEvents.finishEvent(instance)
+        else if (instance.dirtyTracker !== null || observer.seesEveryChange) observer.onStateChange(instance)
       }
     } else if (kind < entryKinds.fault) nodeEvents.process(kind, entry)
     else clusterEvents.process(kind, entry)

@@ -1,31 +1,31 @@
 import type { Fault } from '../faults/fault.ts'
 import { faultLabel } from '../faults/label.ts'
-import { partsOf } from '../faults/outage.ts'
+import { expandOutage } from '../faults/outage.ts'
 import { NodeClock } from '../node/clock.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
-import type { ActiveFault, Target } from './fault-target.ts'
+import type { ActiveFault, FaultTarget } from './fault-target.ts'
 import { NodeOutages } from './node-outages.ts'
 
-/** Lets faults strike and end. */
+/** Applies faults to a simulation, and reverts them when they end. */
 export class FaultInjector {
-  private readonly target: Target
-  private count = 0
+  private readonly target: FaultTarget
+  private nextId = 0
   private readonly outages: NodeOutages
-  /** The active slowdowns, drifts and disk faults, oldest first. Of several of one kind, the last counts. */
-  private lingering: { readonly id: number; readonly fault: LingeringFault }[] = []
+  /** The active slowdowns, drifts and disk faults, oldest first. The latest of a kind wins. */
+  private ongoing: { readonly id: number; readonly fault: OngoingFault }[] = []
 
-  constructor(target: Target) {
+  constructor(target: FaultTarget) {
     this.target = target
     this.outages = new NodeOutages(target)
   }
 
   /** Injects a fault. One that has no effect, such as restarting a running node, is not counted. */
-  strike(fault: Fault): void {
-    const id = this.count++
+  inject(fault: Fault): void {
+    const id = this.nextId++
     if (!this.apply(id, fault)) return
-    this.target.struck(faultLabel(fault))
-    if ('lasts' in fault && fault.lasts !== undefined) this.target.endLater(fault.lasts, { id, fault })
+    this.target.recordInjection(faultLabel(fault))
+    if ('lasts' in fault && fault.lasts !== undefined) this.target.scheduleEnd(fault.lasts, { id, fault })
   }
 
   end({ id, fault }: ActiveFault): void {
@@ -43,8 +43,8 @@ export class FaultInjector {
       case 'slow':
       case 'clockDrift':
       case 'disk':
-        this.lingering = this.lingering.filter((other) => other.id !== id)
-        this.settle(target.host(fault.node))
+        this.ongoing = this.ongoing.filter((other) => other.id !== id)
+        this.applyOngoing(target.getInstance(fault.node))
         break
       case 'partition':
       case 'degrade':
@@ -52,7 +52,7 @@ export class FaultInjector {
         break
       case 'clog':
         target.network.end(id)
-        target.release()
+        target.releaseClogged()
         break
       case 'restart':
       case 'resume':
@@ -71,18 +71,18 @@ export class FaultInjector {
     }
   }
 
-  /** Ends everything that is wrong with the cluster. */
+  /** Ends all faults, and resumes or restarts all nodes. */
   heal(): void {
     const { target } = this
     target.network.heal(true)
-    target.release()
+    target.releaseClogged()
     target.delays.endAll()
-    this.lingering = []
-    for (const host of target.hosts) {
-      this.settle(host)
-      if (!host.isThere) continue
-      this.outages.resume(host)
-      this.outages.restart(host)
+    this.ongoing = []
+    for (const instance of target.instances) {
+      this.applyOngoing(instance)
+      if (!instance.isMember) continue
+      this.outages.resume(instance)
+      this.outages.restart(instance)
     }
   }
 
@@ -99,23 +99,23 @@ export class FaultInjector {
         outages.pause(id, fault)
         return false
       case 'restart':
-        return outages.restart(target.host(fault.node))
+        return outages.restart(target.getInstance(fault.node))
       case 'resume':
-        return outages.resume(target.host(fault.node))
+        return outages.resume(target.getInstance(fault.node))
       case 'delay':
         target.transmission.enableDelays(target.delays)
         target.delays.begin(id, fault)
-        if (fault.lasts !== undefined) target.endLater(fault.lasts, { id, fault })
+        if (fault.lasts !== undefined) target.scheduleEnd(fault.lasts, { id, fault })
         return false
       case 'add':
-        return target.add(target.host(fault.node))
+        return target.add(target.getInstance(fault.node))
       case 'remove':
-        return target.remove(target.host(fault.node), fault.keepsDisk ?? false)
+        return target.remove(target.getInstance(fault.node), fault.keepsDisk ?? false)
       case 'slow':
       case 'clockDrift':
       case 'disk':
-        this.lingering.push({ id, fault })
-        this.settle(target.host(fault.node))
+        this.ongoing.push({ id, fault })
+        this.applyOngoing(target.getInstance(fault.node))
         return true
       case 'partition':
         target.network.partition(id, fault.cut)
@@ -129,26 +129,26 @@ export class FaultInjector {
         return true
       case 'heal': {
         const hadDelays = target.delays.endAll()
-        if (target.network.isWhole) return hadDelays
+        if (target.network.isHealthy) return hadDelays
         target.network.heal(true)
-        target.release()
+        target.releaseClogged()
         return true
       }
       case 'clockJump': {
-        const machine = target.neighbours.of(target.host(fault.node))
-        clockOf(machine).jump(fault.by)
-        for (const host of machine) {
-          host.timers.postpone(fault.by, host.spec.definition.steady)
-          target.rearm(host)
+        const machine = target.colocation.getColocated(target.getInstance(fault.node))
+        getSharedClock(machine).jump(fault.by)
+        for (const instance of machine) {
+          instance.timers.postpone(fault.by, instance.spec.definition.steady)
+          target.rescheduleTimers(instance)
         }
         return true
       }
       case 'writeBack':
-        return target.host(fault.node).disk.writeBack(fault.file)
+        return target.getInstance(fault.node).disk.writeBack(fault.file)
       case 'outage': {
-        const parts = partsOf(fault, target.nodes, (node) => target.locate(node))
-        for (const part of parts) target.strike(part)
-        return parts.length > 0
+        const nodeFaults = expandOutage(fault, target.nodes, (node) => target.locate(node))
+        for (const nodeFault of nodeFaults) target.inject(nodeFault)
+        return nodeFaults.length > 0
       }
       case 'replay':
       case 'alter':
@@ -159,38 +159,41 @@ export class FaultInjector {
     }
   }
 
-  /** Brings a node's pace, and the clock and the disk of its machine, to what the faults that linger make of them. */
-  private settle(host: Host): void {
+  /**
+   * Recomputes a node's slowdown, and its machine's clock drift and disk faults, from the ongoing
+   * faults.
+   */
+  private applyOngoing(instance: NodeInstance): void {
     const { target } = this
-    const machine = target.neighbours.of(host)
+    const machine = target.colocation.getColocated(instance)
     const names = new Set(machine.map(({ id }) => id))
     let slowdown = 1
     let drift = machine.map(({ id }) => target.scenario.clocks[id]?.drift).find(Number) ?? 0
     const diskFaults = new Set<DiskFaultKind>()
-    for (const { fault } of this.lingering) {
+    for (const { fault } of this.ongoing) {
       if (!names.has(fault.node)) continue
       if (fault.type === 'clockDrift') drift = fault.drift
       else if (fault.type === 'disk') diskFaults.add(fault.fault)
-      else if (fault.node === host.id) slowdown = fault.factor
+      else if (fault.node === instance.id) slowdown = fault.factor
     }
-    host.slowdown = slowdown
-    target.changePace(host)
+    instance.slowdown = slowdown
+    target.updateSpeed(instance)
     for (const { disk } of machine) {
       for (const kind of disk.faults) if (!diskFaults.has(kind)) disk.faults.delete(kind)
       for (const kind of diskFaults) disk.faults.add(kind)
     }
-    if (diskFaults.size > 0) for (const neighbour of machine) neighbour.trackDurability()
-    if (drift === (host.clock?.drift ?? 0)) return
-    clockOf(machine).setDrift(drift, target.now)
-    for (const neighbour of machine) target.rearm(neighbour)
+    if (diskFaults.size > 0) for (const colocated of machine) colocated.trackDurability()
+    if (drift === (instance.clock?.drift ?? 0)) return
+    getSharedClock(machine).setDrift(drift, target.now)
+    for (const colocated of machine) target.rescheduleTimers(colocated)
   }
 }
 
-type LingeringFault = Extract<Fault, { type: 'slow' | 'clockDrift' | 'disk' }>
+type OngoingFault = Extract<Fault, { type: 'slow' | 'clockDrift' | 'disk' }>
 
-/** The clock that the nodes of a machine share. */
-function clockOf(machine: readonly Host[]): NodeClock {
+/** Returns the clock shared by a machine's nodes, creating it if needed. */
+function getSharedClock(machine: readonly NodeInstance[]): NodeClock {
   const clock = machine[0]!.clock ?? new NodeClock({})
-  for (const host of machine) host.clock = clock
+  for (const instance of machine) instance.clock = clock
   return clock
 }

@@ -3,50 +3,49 @@ import type { Micros } from '../kernel/time.ts'
 import type { Network } from '../network/network.ts'
 import type { Location } from '../network/topology.ts'
 import type { NodeSpec } from '../node/definition.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import type { MessageDelays } from './message-delays.ts'
-import type { Neighbours } from './neighbours.ts'
+import type { Colocation } from './neighbours.ts'
 import type { Scenario } from './scenario.ts'
 import type { Transmission } from './transmission.ts'
 
-/** What faults do to the run; the simulation provides it. */
-export interface Target {
+/** The operations on a simulation that the fault injector needs. */
+export interface FaultTarget {
   readonly now: Micros
   readonly scenario: Scenario
   readonly network: Network
   readonly nodes: readonly string[]
   locate(node: string): Location
-  host(id: string): Host
-  readonly hosts: readonly Host[]
-  readonly neighbours: Neighbours
+  getInstance(id: string): NodeInstance
+  readonly instances: readonly NodeInstance[]
+  readonly colocation: Colocation
   readonly delays: MessageDelays
   readonly transmission: Transmission
-  strike(fault: Fault): void
-  crash(host: Host, wiped: boolean): void
-  /** Crashes a node, which will come back as that. */
-  upgrade(host: Host, spec: NodeSpec): void
-  restart(host: Host): void
-  /** False when it is there already. */
-  add(host: Host): boolean
-  /** False when it is not there. */
-  remove(host: Host, keepsDisk: boolean): boolean
-  resume(host: Host): void
-  /** The node has become slower or faster, or stands still: so does its work. */
-  changePace(host: Host): void
-  /** The clock of the node has changed: its timers are due at other true times. */
-  rearm(host: Host): void
-  /** Loses the messages in flight on links that are now cut. */
+  inject(fault: Fault): void
+  crash(instance: NodeInstance, wiped: boolean): void
+  /** Crashes a node, which will restart with the given spec. */
+  upgrade(instance: NodeInstance, spec: NodeSpec): void
+  restart(instance: NodeInstance): void
+  /** Returns false if the node is already a member. */
+  add(instance: NodeInstance): boolean
+  /** Returns false if the node is not a member. */
+  remove(instance: NodeInstance, keepsDisk: boolean): boolean
+  resume(instance: NodeInstance): void
+  /** Reschedules a node's work after a change of its slowdown or paused status. */
+  updateSpeed(instance: NodeInstance): void
+  /** Requeues a node's timers after a change of its clock. */
+  rescheduleTimers(instance: NodeInstance): void
+  /** Drops the in-flight messages on links that are now cut. */
   cutInFlight(): void
-  /** Delivers the messages held on links that are clogged no more. */
-  release(): void
-  /** Lets a fault end at a later time. */
-  endLater(delay: Micros, end: ActiveFault): void
-  /** Does something to messages on their way; false when that has not happened, or not yet. */
+  /** Delivers the messages held on links that are no longer clogged. */
+  releaseClogged(): void
+  scheduleEnd(delay: Micros, end: ActiveFault): void
+  /** Applies a man-in-the-middle attack. Returns false if it had no effect, or none yet. */
   intrude(intrusion: Intrusion): boolean
-  struck(label: string): void
+  recordInjection(label: string): void
 }
 
-/** A fault that has struck and will end. */
+/** An injected fault with a scheduled end. */
 export interface ActiveFault {
   readonly id: number
   readonly fault: Fault

@@ -1,78 +1,84 @@
 import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
-import { sizeOf } from '../node/sizes.ts'
+import type { NodeInstance } from '../node/host.ts'
+import { getMessageSize } from '../node/sizes.ts'
 import { type EventList, entryKinds } from './event-list.ts'
-import type { RunRecord } from './run-record.ts'
-import type { Work } from './work.ts'
+import type { RunRecorder } from './run-record.ts'
+import type { MachineScheduler } from './work.ts'
 
-/** What the engine measures by itself, and in what; in the order in which it does. */
-export const ownMeasures = {
-  /** How many pieces of work wait, in the mean of the interval. */
+/** The built-in metrics and their units, in recording order. */
+export const builtInMetrics = {
+  /** Mean number of queued work items over the interval. */
   queue: '',
-  /** Which share of the time a node's slots are busy: 1 is all of it. */
+  /** Fraction of time that a node's slots are busy, from 0 to 1. */
   utilisation: '',
-  /** How many messages reach a node a second. */
+  /** Messages received per second. */
   throughput: '/s',
-  /** How many bytes these have. */
+  /** Bytes received per second. */
   bytes: 'B/s',
 } as const
 
-/** What has reached a node since the last reading. */
+/** A node's incoming traffic since the last sample. */
 class Tally {
   messages = 0
   bytes = 0
 }
 
-/** Reads at equal intervals what nodes do, for scenarios that ask for it; no event of theirs. */
+/** Samples the built-in metrics at fixed intervals. Sampling does not count as an event. */
 export class Gauges {
   private readonly every: Micros
-  private readonly list: EventList
-  private readonly record: RunRecord
-  private readonly hosts: readonly Host[]
-  private readonly work: Work
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly instances: readonly NodeInstance[]
+  private readonly workScheduler: MachineScheduler
   private readonly tallies: readonly Tally[]
 
-  constructor(every: Micros, list: EventList, record: RunRecord, hosts: readonly Host[], work: Work) {
+  constructor(
+    every: Micros,
+    eventList: EventList,
+    recorder: RunRecorder,
+    instances: readonly NodeInstance[],
+    workScheduler: MachineScheduler,
+  ) {
     this.every = every
-    this.list = list
-    this.record = record
-    this.hosts = hosts
-    this.work = work
-    this.tallies = hosts.map(() => new Tally())
-    this.readLater()
+    this.eventList = eventList
+    this.recorder = recorder
+    this.instances = instances
+    this.workScheduler = workScheduler
+    this.tallies = instances.map(() => new Tally())
+    this.scheduleSample()
   }
 
-  /** A message has reached a node; both by their indexes. */
-  arrived(from: number, to: number, message: AnyMessage): void {
+  /** Counts a delivered message. `from` and `to` are node indexes. */
+  recordArrival(from: number, to: number, message: AnyMessage): void {
     const tally = this.tallies[to]!
     tally.messages++
-    tally.bytes += sizeOf(this.hosts[from]!.spec, message)
+    tally.bytes += getMessageSize(this.instances[from]!.spec, message)
   }
 
-  /** Writes down what there was since the last reading. */
-  read(): void {
-    const { every, record, work, tallies } = this
+  /** Records the metrics of the interval that just ended. */
+  sample(): void {
+    const { every, recorder, workScheduler, tallies } = this
     const perSecond = 1_000_000 / every
-    for (const host of this.hosts) {
-      if (!host.isThere) continue
-      const tally = tallies[host.index]!
-      const { waiting, busy } = work.reading(host)
+    for (const instance of this.instances) {
+      if (!instance.isMember) continue
+      const tally = tallies[instance.index]!
+      const { waiting, busy } = workScheduler.takeSample(instance)
       const readings = {
         queue: waiting / every,
         utilisation: busy / every,
         throughput: tally.messages * perSecond,
         bytes: tally.bytes * perSecond,
       }
-      for (const name of Object.keys(ownMeasures) as (keyof typeof ownMeasures)[])
-        record.measure(host.index, name, readings[name], ownMeasures[name])
+      for (const name of Object.keys(builtInMetrics) as (keyof typeof builtInMetrics)[])
+        recorder.measure(instance.index, name, readings[name], builtInMetrics[name])
       tally.messages = 0
       tally.bytes = 0
     }
-    this.readLater()
+    this.scheduleSample()
   }
 
-  private readLater(): void {
-    this.list.schedule(this.list.now + this.every, entryKinds.reading, -1, null)
+  private scheduleSample(): void {
+    this.eventList.schedule(this.eventList.now + this.every, entryKinds.sampleGauges, -1, null)
   }
 }

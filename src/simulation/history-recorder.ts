@@ -2,7 +2,7 @@ import type { History, Outcome } from '../checkers/history.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 
-interface Recorded {
+interface RecordedOperation {
   process: string
   input: unknown
   outcome: Outcome
@@ -13,22 +13,26 @@ interface Recorded {
   returnedAt?: Micros
 }
 
-/** A client, who goes on as another process after each operation that was left open. */
+/**
+ * A client. After each indeterminate operation it continues as a new logical process, as in Jepsen.
+ */
 interface Client {
   process: string
-  /** How many operations were left open. */
-  opened: number
-  latest: Recorded
+  /** Number of its operations that were left indeterminate. */
+  indeterminateCount: number
+  latest: RecordedOperation
 }
 
-/** Writes down what clients invoke and get back, in the order in which it happens. */
+/** Records the history of client invocations and responses. */
 export class HistoryRecorder {
-  private readonly operations: Recorded[] = []
+  private readonly operations: RecordedOperation[] = []
   private position = 0
   private readonly clients = new Map<string, Client>()
   private readonly freezes: boolean
 
-  /** @param freezes operations that are over, so that copies of a run share them. */
+  /**
+   * @param freezes Whether to freeze completed operations, so that copies of a run can share them.
+   */
   constructor(freezes = false) {
     this.freezes = freezes
   }
@@ -38,26 +42,25 @@ export class HistoryRecorder {
     return this.operations.length
   }
 
-  /** Whether a client waits for an operation, as far as anybody knows. */
-  get isUnderWay(): boolean {
+  /** Whether some client's latest operation has not returned. */
+  get hasPendingOperation(): boolean {
     for (const { latest } of this.clients.values()) if (latest.returned === null) return true
     return false
   }
 
   invoke(id: string, input: unknown, now: Micros): number {
     const client = this.clients.get(id)
-    if (client?.latest.outcome === 'indeterminate') client.process = `${id}#${++client.opened}`
+    if (client?.latest.outcome === 'indeterminate') client.process = `${id}#${++client.indeterminateCount}`
     const operation = this.operations.length
-    const recorded: Recorded = {
+    const recorded: RecordedOperation = {
       process: client?.process ?? id,
       input,
-      // Until it returns nobody knows.
       outcome: 'indeterminate',
       invoked: this.position++,
       returned: null,
       invokedAt: now,
     }
-    if (client === undefined) this.clients.set(id, { process: id, opened: 0, latest: recorded })
+    if (client === undefined) this.clients.set(id, { process: id, indeterminateCount: 0, latest: recorded })
     else client.latest = recorded
     this.operations.push(recorded)
     return operation
@@ -81,8 +84,8 @@ export class HistoryRecorder {
     if (this.freezes) Object.freeze(recorded)
   }
 
-  /** What has happened; once the run is over, nothing is added to it. */
-  history(): History {
+  /** Returns the live history, not a copy. */
+  getHistory(): History {
     return this.operations
   }
 }

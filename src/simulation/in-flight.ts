@@ -2,100 +2,109 @@ import type { Network } from '../network/network.ts'
 import type { AnyMessage } from '../node/context.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 import type { MessageType } from './message-types.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { LossReason } from './statistics.ts'
 
-/** What happens to messages between the moment they are sent and the one they are delivered. */
+/** Applies partitions and clogs to messages that are already in flight. */
 export class InFlight {
-  /** Messages that have come to the end of a clogged link, in order. */
+  /** Messages waiting at the end of a clogged link, in order. */
   private held: { readonly entry: number; readonly from: number; readonly to: number }[] = []
-  private readonly list: EventList
-  private readonly record: RunRecord
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly network: Network
-  private readonly width: number
+  private readonly nodeCount: number
 
-  constructor(list: EventList, record: RunRecord, network: Network, nodes: number) {
-    this.list = list
-    this.record = record
+  constructor(eventList: EventList, recorder: RunRecorder, network: Network, nodes: number) {
+    this.eventList = eventList
+    this.recorder = recorder
     this.network = network
-    this.width = nodes
+    this.nodeCount = nodes
   }
 
-  /** A message that is due; true when its link is clogged and holds it. */
-  holds(entry: number): boolean {
-    const { list } = this
-    const from = list.peer(entry)
-    const to = list.node(entry)
+  /** Holds a due message if its link is clogged, and returns whether it did. */
+  holdIfClogged(entry: number): boolean {
+    const { eventList } = this
+    const from = eventList.getPeer(entry)
+    const to = eventList.getNode(entry)
     if (!this.network.isClogged(from, to)) return false
     this.held.push({ entry, from, to })
-    this.record.held(from, to, list.payload(entry), list.cause(entry))
+    this.recorder.recordHold(from, to, eventList.getPayload(entry), eventList.getCause(entry))
     return true
   }
 
-  lose(entry: number, reason: LossReason): void {
-    this.lost(entry, reason, this.list.cause(entry))
-    this.list.release(entry)
+  drop(entry: number, reason: LossReason): void {
+    this.recordLoss(entry, reason, this.eventList.getCause(entry))
+    this.eventList.release(entry)
   }
 
-  /** Loses the messages on links that are now cut. */
-  cut(): void {
+  /** Drops the messages on links that are now cut. */
+  dropCutMessages(): void {
     if (!this.network.cutsInFlight) return
-    const { list } = this
+    const { eventList } = this
     const isCut = (entry: number) =>
-      this.isMessage(entry) && this.network.isBlocked(list.peer(entry), list.node(entry))
-    // Most often there are none, and the order of the rest need not be found.
-    if (!list.taken().some(isCut)) return
-    for (const { entry } of list.pending())
+      this.isMessage(entry) && this.network.isBlocked(eventList.getPeer(entry), eventList.getNode(entry))
+    // Usually there are none, so avoid sorting the queue.
+    if (!eventList.listLive().some(isCut)) return
+    for (const { entry } of eventList.listPending())
       if (isCut(entry)) {
-        this.lost(entry, 'cut in flight', this.record.current)
-        list.cut(entry)
+        this.recordLoss(entry, 'cut in flight', this.recorder.currentEntry)
+        eventList.cancel(entry)
       }
     this.held = this.held.filter(({ entry }) => {
       if (!isCut(entry)) return true
-      this.lose(entry, 'cut in flight')
+      this.drop(entry, 'cut in flight')
       return false
     })
   }
 
-  /** Lets go of the messages held on links that are clogged no more. */
-  release(): void {
-    const free = this.held.filter(({ from, to }) => !this.network.isClogged(from, to))
+  /** Requeues the messages held on links that are no longer clogged. */
+  releaseClogged(): void {
+    const released = this.held.filter(({ from, to }) => !this.network.isClogged(from, to))
     this.held = this.held.filter(({ from, to }) => this.network.isClogged(from, to))
-    if (free.length === 0) return
-    // What arrives on these links at this very instant was sent later: it comes behind them.
-    const { list } = this
-    const links = new Set(free.map(({ from, to }) => from * this.width + to))
-    const behind = list
-      .pending()
+    if (released.length === 0) return
+    // Messages due now on the same links were sent later, so they must stay behind the released
+    // ones.
+    const { eventList } = this
+    const links = new Set(released.map(({ from, to }) => from * this.nodeCount + to))
+    const sentLater = eventList
+      .listPending()
       .filter(
         ({ time, entry }) =>
-          time === list.now &&
+          time === eventList.now &&
           this.isMessage(entry) &&
-          links.has(list.peer(entry) * this.width + list.node(entry)),
+          links.has(eventList.getPeer(entry) * this.nodeCount + eventList.getNode(entry)),
       )
-    for (const { entry } of free) list.putBack(entry)
-    for (const { entry } of behind) list.moveBack(entry)
+    for (const { entry } of released) eventList.requeue(entry)
+    for (const { entry } of sentLater) eventList.moveToBack(entry)
   }
 
   /** The type of each message that has left its sender and has neither been delivered nor lost. */
-  types(): MessageType[] {
+  listInFlightTypes(): MessageType[] {
     const types: MessageType[] = []
-    for (const entry of this.list.taken()) if (this.isMessage(entry)) types.push(this.typeOf(entry))
+    for (const entry of this.eventList.listLive())
+      if (this.isMessage(entry)) types.push(this.getMessageType(entry))
     return types
   }
 
-  private lost(entry: number, reason: LossReason, cause: number): void {
-    const { list } = this
-    const message = list.payload(entry) as AnyMessage
-    this.record.lost(this.typeOf(entry), reason, list.peer(entry), list.node(entry), message, cause)
+  private recordLoss(entry: number, reason: LossReason, cause: number): void {
+    const { eventList } = this
+    const message = eventList.getPayload(entry) as AnyMessage
+    this.recorder.recordLoss(
+      this.getMessageType(entry),
+      reason,
+      eventList.getPeer(entry),
+      eventList.getNode(entry),
+      message,
+      cause,
+    )
   }
 
   private isMessage(entry: number): boolean {
-    const kind = this.list.kind(entry)
+    const kind = this.eventList.getKind(entry)
     return kind === entryKinds.deliver || kind === entryKinds.corrupted
   }
 
-  private typeOf(entry: number): MessageType {
-    return this.record.types.all[this.list.type(entry)]!
+  private getMessageType(entry: number): MessageType {
+    return this.recorder.types.all[this.eventList.getType(entry)]!
   }
 }

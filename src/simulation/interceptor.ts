@@ -1,13 +1,13 @@
 /**
- * The hook through which a tool changes what events do, as explanation does to find those that a
- * failure needs. Intercepted runs use subclasses of the node and its world, so others pay nothing.
+ * A hook that lets tools alter the effects of events, as the causal slice does. Intercepted runs
+ * use subclasses of the node instance and its environment, so other runs have no overhead.
  */
 import type { AnyMessage, NodeId, Synced } from '../node/context.ts'
-import { Host, type NumberedType } from '../node/host.ts'
-import type { Order } from '../node/world.ts'
-import { NodeWorld } from './node-world.ts'
+import { NodeInstance, type NumberedType } from '../node/host.ts'
+import type { WorkItem } from '../node/world.ts'
+import { SimulatedEnvironment } from './node-world.ts'
 
-/** An event that is about to run code of a node. */
+/** An event that is about to run a node's code. */
 export type InterceptedEvent =
   | { readonly type: 'deliver'; readonly from: NodeId; readonly name: string; readonly message: AnyMessage }
   | { readonly type: 'timeout'; readonly name: string }
@@ -15,52 +15,51 @@ export type InterceptedEvent =
   | { readonly type: 'worked'; readonly message: AnyMessage | null }
   | { readonly type: 'synced' }
 
-/** A message as a node hands it to the world. */
-export type Sending = Parameters<NodeWorld['send']>
+export type SendArguments = Parameters<SimulatedEnvironment['send']>
 
 export interface Interceptor {
   /** Called in place of the node's code, which `proceed` runs. A skipped message counts as unhandled. */
-  handle(host: Host, event: InterceptedEvent, proceed: () => void): void
+  handle(instance: NodeInstance, event: InterceptedEvent, proceed: () => void): void
   /** Called for each message that a node sends; returns the message that is sent in its place. */
-  send(...sending: Sending): AnyMessage
+  send(...args: SendArguments): AnyMessage
 }
 
-export class InterceptedWorld extends NodeWorld {
+export class InterceptedEnvironment extends SimulatedEnvironment {
   readonly interceptor: Interceptor
 
-  constructor(interceptor: Interceptor, ...parts: ConstructorParameters<typeof NodeWorld>) {
-    super(...parts)
+  constructor(interceptor: Interceptor, ...args: ConstructorParameters<typeof SimulatedEnvironment>) {
+    super(...args)
     this.interceptor = interceptor
   }
 
-  override send(from: Host, to: number, name: string, message: AnyMessage, call: number): void {
+  override send(from: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
     super.send(from, to, name, this.interceptor.send(from, to, name, message, call), call)
   }
 }
 
-/** A node of an {@link InterceptedWorld}. */
-export class InterceptedHost extends Host {
+/** A node instance of an {@link InterceptedEnvironment}. */
+export class InterceptedInstance extends NodeInstance {
   override deliver(from: number, type: NumberedType, message: AnyMessage, call: number): boolean {
     let isHandled = false
-    this.intercept({ type: 'deliver', from: this.world.nodes[from]!, name: type.name, message }, () => {
+    this.intercept({ type: 'deliver', from: this.environment.nodes[from]!, name: type.name, message }, () => {
       isHandled = super.deliver(from, type, message, call)
     })
     return isHandled
   }
 
-  override timeout(id: number): void {
-    this.intercept({ type: 'timeout', name: this.timers.name(id) }, () => super.timeout(id))
+  override fireTimer(id: number): void {
+    this.intercept({ type: 'timeout', name: this.timers.getName(id) }, () => super.fireTimer(id))
   }
 
-  override worked(order: Order): void {
-    this.intercept({ type: 'worked', message: order.message }, () => super.worked(order))
+  override completeWork(item: WorkItem): void {
+    this.intercept({ type: 'worked', message: item.message }, () => super.completeWork(item))
   }
 
-  override synced(completion: string, synced: Synced): void {
-    this.intercept({ type: 'synced' }, () => super.synced(completion, synced))
+  override completeFsync(completion: string, synced: Synced): void {
+    this.intercept({ type: 'synced' }, () => super.completeFsync(completion, synced))
   }
 
   private intercept(event: InterceptedEvent, proceed: () => void): void {
-    ;(this.world as InterceptedWorld).interceptor.handle(this, event, proceed)
+    ;(this.environment as InterceptedEnvironment).interceptor.handle(this, event, proceed)
   }
 }

@@ -1,15 +1,17 @@
 import { type Ending, type Monitor, type Property, undecided } from '../checkers/property.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { mapped } from '../kernel/mapped.ts'
+import { mapPacked } from '../kernel/mapped.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import type { News } from '../node/news.ts'
 import { describeCrash } from '../node/step.ts'
-import { isOfFrozen } from './changed-messages.ts'
+import { isFrozenWriteError } from './changed-messages.ts'
 import type { Scenario } from './scenario.ts'
-import { type Violation, withMessageLater } from './violation.ts'
+import { type Violation, withLazyMessage } from './violation.ts'
 
-/** The property that every handler returns instead of throwing; always judged, and may stand under `violates`. */
+/**
+ * The property that no handler throws. It is always checked, and may be listed under `violates`.
+ */
 export const noCrash: Property = {
   name: 'no-crash',
   type: 'always',
@@ -17,187 +19,200 @@ export const noCrash: Property = {
   monitor: () => ({ exercised: () => 0 }),
 }
 
-/** How a property fared in a run. */
+/** The result of one property in a run. */
 export interface PropertyReport {
   readonly name: string
   readonly type: Property['type']
   readonly violated: boolean
-  /** How often it was looked at where it could have failed; of `sometimes`, how often it was reached. */
+  /**
+   * How often it was evaluated and could have failed; for `sometimes`, how often it was reached.
+   */
   readonly exercised: number
-  /** Of distributions, what this run says of them. */
+  /** For statistical properties, this run's measurement. */
   readonly measured?: { readonly value: number; readonly unit: string }
 }
 
-interface Watch {
+interface TrackedProperty {
   readonly property: Property
   readonly monitor: Monitor
   readonly expected: boolean
-  /** The parts of the news without which it is spared the look. */
-  readonly reads: number
-  /** For how many looks it counts to be spared one, and how many it is credited with. */
-  readonly credit: 0 | 1
-  spared: number
+  /** The dirty bits that it depends on. Evaluation is skipped if none of them is set. */
+  readonly readMask: number
+  /** How much a skipped evaluation adds to `skipped`, which counts towards `exercised`. */
+  readonly skipCredit: 0 | 1
+  skipped: number
   violated: boolean
-  /** Whether changes are to be shown to it, and whether that can be otherwise after one. */
-  isAttentive: boolean
-  mayTire: boolean
+  /** Whether it still needs state changes. `mayDeactivate` says whether a change can end that. */
+  isActive: boolean
+  mayDeactivate: boolean
 }
 
-/** Those who want to see changes of nodes of a kind and read the same of them. */
-interface Audience {
-  readonly watches: readonly Watch[]
-  /** Begins to watch a node for what they read of it; `null` where all changes are news. */
-  readonly newsOf: (() => News) | null
-  /** Whether any of them is. */
-  isAttentive: boolean
+/** Properties that share a node kind and a dirty tracker. */
+interface SubscriberGroup {
+  readonly properties: readonly TrackedProperty[]
+  /** Creates the dirty tracker for a node; `null` if every event counts as a change. */
+  readonly createTracker: (() => News) | null
+  /** Whether any of its properties is active. */
+  isActive: boolean
 }
 
-const allParts = -1
+const allDirty = -1
 
-/** All changes are news to those who do not say otherwise. */
-const everything: News = { of: () => allParts }
+/** The tracker for properties that declare none. */
+const alwaysDirty: News = { of: () => allDirty }
 
 /**
- * Asks the properties of a scenario, each only when a node of a kind that it reads has changed. Each is reported once
- * a run; one that had to hold ends the run.
+ * Checks a scenario's properties incrementally. A property is evaluated only when a node of a kind
+ * that it reads has changed, and only if that change overlaps its read mask. Each property is
+ * reported at most once per run, and an unexpected violation stops the run.
  */
-export class Judge {
+export class PropertyChecker {
   readonly violations: Violation[] = []
-  /** A property that had to hold does not: the run is over. */
+  /** Whether a required property was violated, which ends the run. */
   stopped = false
   /** A property could not be decided within its budget. */
   undecided = false
-  private readonly watches: Watch[]
-  private readonly audiences: readonly Audience[]
-  /** For each node, by its index. */
-  readonly views: readonly HostView[]
+  private readonly properties: TrackedProperty[]
+  private readonly groups: readonly SubscriberGroup[]
+  /** Indexed by node. */
+  readonly views: readonly InstanceView[]
   private readonly crashExpected: boolean
 
-  constructor(scenario: Pick<Scenario, 'holds' | 'violates' | 'reaches'>, hosts: readonly Host[]) {
-    const nodes = mapped(hosts, (host) => new HostView(host))
+  constructor(
+    scenario: Pick<Scenario, 'holds' | 'violates' | 'reaches'>,
+    instances: readonly NodeInstance[],
+  ) {
+    const nodes = mapPacked(instances, (instance) => new InstanceView(instance))
     this.views = nodes
-    const watch = (property: Property, expected: boolean): Watch => {
+    const track = (property: Property, expected: boolean): TrackedProperty => {
       const monitor = property.monitor(nodes)
-      const { reads = allParts } = property
-      const credit = property.unread === 'nothing at risk' ? 0 : 1
-      const mayTire = monitor.isAttentive !== undefined
+      const { reads: readMask = allDirty } = property
+      const skipCredit = property.unread === 'nothing at risk' ? 0 : 1
+      const mayDeactivate = monitor.isAttentive !== undefined
       return {
         property,
         monitor,
         expected,
-        reads,
-        credit,
-        spared: 0,
+        readMask,
+        skipCredit,
+        skipped: 0,
         violated: false,
-        isAttentive: true,
-        mayTire,
+        isActive: true,
+        mayDeactivate,
       }
     }
-    this.watches = [
-      ...mapped(scenario.holds, (property) => watch(property, false)),
-      ...mapped(scenario.violates, (property) => watch(property, true)),
-      ...mapped(scenario.reaches, (property) => watch(property, true)),
+    this.properties = [
+      ...mapPacked(scenario.holds, (property) => track(property, false)),
+      ...mapPacked(scenario.violates, (property) => track(property, true)),
+      ...mapPacked(scenario.reaches, (property) => track(property, true)),
     ]
     this.crashExpected = scenario.violates.some(({ name }) => name === noCrash.name)
-    const audiences = new Map<string, readonly Audience[]>()
-    const all = new Map<string, readonly News[]>()
+    const groupsByKind = new Map<string, readonly SubscriberGroup[]>()
+    const defaultTrackers = new Map<string, readonly News[]>()
     for (const { kind } of nodes)
-      if (!audiences.has(kind)) {
-        const ofKind = audiencesOf(kind, this.watches)
-        audiences.set(kind, ofKind)
-        all.set(
+      if (!groupsByKind.has(kind)) {
+        const kindGroups = groupSubscribers(kind, this.properties)
+        groupsByKind.set(kind, kindGroups)
+        defaultTrackers.set(
           kind,
-          mapped(ofKind, () => everything),
+          mapPacked(kindGroups, () => alwaysDirty),
         )
       }
-    this.audiences = [...audiences.values()].flat()
+    this.groups = [...groupsByKind.values()].flat()
     for (const view of nodes) {
-      view.audiences = audiences.get(view.kind)!
-      // Of thousands of nodes a list each would be looked up in the cold.
-      const wantsAll = view.audiences.every(({ newsOf }) => newsOf === null)
-      view.news = wantsAll
-        ? all.get(view.kind)!
-        : mapped(view.audiences, ({ newsOf }) => newsOf?.() ?? everything)
+      view.groups = groupsByKind.get(view.kind)!
+      // Share one array where possible, to avoid a cache miss per node in large clusters.
+      const needsNoTracking = view.groups.every(({ createTracker }) => createTracker === null)
+      view.trackers = needsNoTracking
+        ? defaultTrackers.get(view.kind)!
+        : mapPacked(view.groups, ({ createTracker }) => createTracker?.() ?? alwaysDirty)
     }
-    this.seatAttentive()
+    this.refreshActive()
   }
 
-  /** Which parts of that are new in a node, which has run, crashed or started. */
-  newsOf(host: Host, news: News): number {
-    // So that the call below meets one kind of news only, and engines take it into the function that asks.
-    if (news === everything) return allParts
+  /** Returns the dirty mask of a node that has handled an event, crashed or started. */
+  getDirtyMask(instance: NodeInstance, tracker: News): number {
+    // Keeps the call below monomorphic, so that V8 inlines it.
+    if (tracker === alwaysDirty) return allDirty
     try {
-      return news.of(host.state)
+      return tracker.of(instance.state)
     } catch (error) {
-      const view = this.views[host.index]!
-      throw thrown(view.audiences[view.news.indexOf(news)]!.watches[0]!, error)
+      const view = this.views[instance.index]!
+      throw toPropertyError(view.groups[view.trackers.indexOf(tracker)]!.properties[0]!, error)
     }
   }
 
-  /** Shows a node of which those parts are new to the properties that read any of them; true when that violated something. */
-  changed(host: Host, parts: number, now: Micros, event: number): boolean {
-    const view = this.views[host.index]!
-    const { audiences, news } = view
-    const asked = host.news
+  /**
+   * Evaluates the properties that read the changed parts of a node. Returns true if one was
+   * violated.
+   */
+  onStateChange(instance: NodeInstance, dirtyMask: number, now: Micros, event: number): boolean {
+    const view = this.views[instance.index]!
+    const { groups, trackers } = view
+    const instanceTracker = instance.dirtyTracker
     const before = this.violations.length
-    let isTurning = false
-    for (let i = 0; i < audiences.length; i++) {
-      const audience = audiences[i]!
-      if (audience.isAttentive === false) continue
-      const came = news[i] === asked ? parts : this.newsOf(host, news[i]!)
-      if (came === 0) continue
-      for (const watch of audience.watches) {
-        if (watch.isAttentive === false) continue
-        if ((came & watch.reads) === 0) {
-          watch.spared += watch.credit
+    let needsRefresh = false
+    for (let i = 0; i < groups.length; i++) {
+      const group = groups[i]!
+      if (group.isActive === false) continue
+      const groupMask =
+        trackers[i] === instanceTracker ? dirtyMask : this.getDirtyMask(instance, trackers[i]!)
+      if (groupMask === 0) continue
+      for (const tracked of group.properties) {
+        if (tracked.isActive === false) continue
+        if ((groupMask & tracked.readMask) === 0) {
+          tracked.skipped += tracked.skipCredit
           continue
         }
-        const sentence = show(view, watch, now)
-        if (sentence !== null) {
-          this.violate(watch, host.id, now, event, sentence)
-          isTurning = true
-        } else if (watch.mayTire === true && !isAttentive(watch)) isTurning = true
+        const message = notifyMonitor(view, tracked, now)
+        if (message !== null) {
+          this.addViolation(tracked, instance.id, now, event, message)
+          needsRefresh = true
+        } else if (tracked.mayDeactivate === true && !needsUpdates(tracked)) needsRefresh = true
       }
     }
-    if (isTurning) this.seatAttentive()
+    if (needsRefresh) this.refreshActive()
     return this.violations.length > before
   }
 
-  /** A node has changed while nobody looks. */
-  missed(host: Host): void {
-    const view = this.views[host.index]
-    // Where nobody judges, as in a copy of a run, there are no views.
+  /** Notifies monitors of a change that is not checked now, such as one that is not yet durable. */
+  onUncheckedChange(instance: NodeInstance): void {
+    const view = this.views[instance.index]
+    // A copy of a run checks no properties, and has no views.
     if (view === undefined) return
-    for (const { monitor, isAttentive } of this.watches) if (isAttentive) monitor.missed?.(view)
+    for (const { monitor, isActive } of this.properties) if (isActive) monitor.missed?.(view)
   }
 
-  /** A node has come or gone: who reads its kind reads others from now on. True when that violated something. */
-  regrouped(host: Host, now: Micros, event: number): boolean {
+  /**
+   * Notifies the properties that read a node's kind that it was added or removed. Returns true if
+   * one was violated.
+   */
+  onMembershipChange(instance: NodeInstance, now: Micros, event: number): boolean {
     const before = this.violations.length
-    const view = this.views[host.index]
+    const view = this.views[instance.index]
     if (view === undefined) return false
-    for (const watch of this.watches) {
-      if (watch.violated || !watch.property.kinds.includes(view.kind)) continue
-      const sentence = asked(watch, () => watch.monitor.regrouped?.(view, now) ?? null)
-      if (sentence !== null) this.violate(watch, host.id, now, event, sentence)
+    for (const tracked of this.properties) {
+      if (tracked.violated || !tracked.property.kinds.includes(view.kind)) continue
+      const message = callMonitor(tracked, () => tracked.monitor.regrouped?.(view, now) ?? null)
+      if (message !== null) this.addViolation(tracked, instance.id, now, event, message)
     }
-    this.seatAttentive()
+    this.refreshActive()
     return this.violations.length > before
   }
 
-  /** A handler threw. */
-  crashed(host: Host, error: unknown, now: Micros, event: number): void {
-    const known = this.violations.some(({ property }) => property === noCrash.name)
+  /** Records a violation of `no-crash`. */
+  onHandlerError(instance: NodeInstance, error: unknown, now: Micros, event: number): void {
+    const isReported = this.violations.some(({ property }) => property === noCrash.name)
     if (!this.crashExpected) this.stopped = true
-    if (known) return
-    for (const watch of this.watches) if (watch.property.name === noCrash.name) watch.violated = true
-    const { message, stack } = describeCrash(host.id, host.spec.kind, error)
-    const hint = isOfFrozen(message)
+    if (isReported) return
+    for (const tracked of this.properties) if (tracked.property.name === noCrash.name) tracked.violated = true
+    const { message, stack } = describeCrash(instance.id, instance.spec.kind, error)
+    const hint = isFrozenWriteError(message)
       ? ' (messages may be frozen, and entries of persistent fields: change a copy, such as [...entries])'
       : ''
     this.violations.push({
       property: noCrash.name,
-      node: host.id,
+      node: instance.id,
       at: now,
       event,
       message: message + hint,
@@ -205,152 +220,158 @@ export class Judge {
     })
   }
 
-  /** All nodes have booted. */
-  started(): void {
-    for (const watch of this.watches) asked(watch, () => watch.monitor.started?.())
-    this.seatAttentive()
+  /** Called once all nodes have booted. */
+  onStart(): void {
+    for (const tracked of this.properties) callMonitor(tracked, () => tracked.monitor.started?.())
+    this.refreshActive()
   }
 
-  healed(now: Micros, event: number): void {
-    for (const watch of this.watches) {
-      if (watch.violated) continue
-      const sentence = asked(watch, () => watch.monitor.healed?.(now) ?? null)
-      if (sentence !== null) this.violate(watch, null, now, event, sentence)
+  onHeal(now: Micros, event: number): void {
+    for (const tracked of this.properties) {
+      if (tracked.violated) continue
+      const message = callMonitor(tracked, () => tracked.monitor.healed?.(now) ?? null)
+      if (message !== null) this.addViolation(tracked, null, now, event, message)
     }
-    this.seatAttentive()
+    this.refreshActive()
   }
 
-  /** The run is over; what judges the whole of it is only asked of a complete one. */
-  end(ending: Ending, event: number): void {
-    for (const watch of this.watches) {
-      if (watch.violated || (ending.isCutShort && needsWholeRun.has(watch.property.type))) continue
-      if (this.stopped && watch.property.type !== 'sometimes') continue
-      const sentence = asked(watch, () => watch.monitor.ended?.(ending) ?? null)
-      if (sentence === undecided) this.undecided = true
-      else if (sentence !== null) {
-        const { monitor } = watch
-        const explain = monitor.explained && (() => asked(watch, () => monitor.explained!()))
-        this.violate(watch, null, ending.at, event, sentence, explain)
+  /**
+   * Runs the final checks. Liveness and statistical properties are skipped if the run was cut
+   * short.
+   */
+  onEnd(ending: Ending, event: number): void {
+    for (const tracked of this.properties) {
+      if (tracked.violated || (ending.isCutShort && needsWholeRun.has(tracked.property.type))) continue
+      if (this.stopped && tracked.property.type !== 'sometimes') continue
+      const message = callMonitor(tracked, () => tracked.monitor.ended?.(ending) ?? null)
+      if (message === undecided) this.undecided = true
+      else if (message !== null) {
+        const { monitor } = tracked
+        const explain = monitor.explained && (() => callMonitor(tracked, () => monitor.explained!()))
+        this.addViolation(tracked, null, ending.at, event, message, explain)
       }
     }
   }
 
-  /** @param events how many events were handled: each might have thrown. */
+  /** @param events Number of events handled; each one exercises `no-crash`. */
   report(events: number): PropertyReport[] {
-    return this.watches.map(({ property, monitor, spared, violated }) => {
+    return this.properties.map(({ property, monitor, skipped, violated }) => {
       const measured = monitor.measured?.()
       return {
         name: property.name,
         type: property.type,
         violated,
-        exercised: property.name === noCrash.name ? events : monitor.exercised() + spared,
+        exercised: property.name === noCrash.name ? events : monitor.exercised() + skipped,
         ...(measured && { measured }),
       }
     })
   }
 
-  /** Finds out anew to whom changes are shown. */
-  private seatAttentive(): void {
-    for (const watch of this.watches) watch.isAttentive = isAttentive(watch)
-    for (const audience of this.audiences)
-      audience.isAttentive = audience.watches.some((watch) => watch.isAttentive)
-    for (const { host, audiences, news } of this.views) host.news = newsFor(audiences, news)
+  /** Recomputes which properties need state changes, and each node's dirty tracker. */
+  private refreshActive(): void {
+    for (const tracked of this.properties) tracked.isActive = needsUpdates(tracked)
+    for (const group of this.groups) group.isActive = group.properties.some((tracked) => tracked.isActive)
+    for (const { instance, groups, trackers } of this.views)
+      instance.dirtyTracker = selectTracker(groups, trackers)
   }
 
-  private violate(
-    watch: Watch,
+  private addViolation(
+    tracked: TrackedProperty,
     node: string | null,
     at: Micros,
     event: number,
-    sentence: string,
+    description: string,
     explain?: () => string,
   ): void {
-    watch.violated = true
-    if (!watch.expected) this.stopped = true
-    const message = sentence === '' ? `${watch.property.name} does not hold` : sentence
-    const violation = { property: watch.property.name, node, at, event, message }
-    this.violations.push(explain === undefined ? violation : withMessageLater(violation, explain))
+    tracked.violated = true
+    if (!tracked.expected) this.stopped = true
+    const message = description === '' ? `${tracked.property.name} does not hold` : description
+    const violation = { property: tracked.property.name, node, at, event, message }
+    this.violations.push(explain === undefined ? violation : withLazyMessage(violation, explain))
   }
 }
 
-/** What a part of a run says nothing of. */
+/** Property types that cannot be decided on a partial run. */
 const needsWholeRun: ReadonlySet<Property['type']> = new Set(['eventually', 'distribution'])
 
-function audiencesOf(kind: string, watches: readonly Watch[]): Audience[] {
-  const interested = watches.filter(
+function groupSubscribers(kind: string, properties: readonly TrackedProperty[]): SubscriberGroup[] {
+  const interested = properties.filter(
     ({ property, monitor }) => monitor.changed && property.kinds.includes(kind),
   )
-  return mapped([...new Set(mapped(interested, ({ property }) => property.news))], (news) => ({
-    watches: interested.filter(({ property }) => property.news === news),
-    newsOf: news ?? null,
-    isAttentive: true,
+  return mapPacked([...new Set(mapPacked(interested, ({ property }) => property.news))], (createTracker) => ({
+    properties: interested.filter(({ property }) => property.news === createTracker),
+    createTracker: createTracker ?? null,
+    isActive: true,
   }))
 }
 
-/** What the attentive ones read of a node; everything where they read different things, and `null` where there are none. */
-function newsFor(audiences: readonly Audience[], news: readonly News[]): News | null {
-  let asked: News | null = null
-  for (let i = 0; i < audiences.length; i++)
-    if (audiences[i]!.isAttentive) asked = asked === null ? news[i]! : everything
-  return asked
+/**
+ * Returns the tracker of the only active group; `alwaysDirty` if several are active, and `null` if
+ * none is.
+ */
+function selectTracker(groups: readonly SubscriberGroup[], trackers: readonly News[]): News | null {
+  let selected: News | null = null
+  for (let i = 0; i < groups.length; i++)
+    if (groups[i]!.isActive) selected = selected === null ? trackers[i]! : alwaysDirty
+  return selected
 }
 
-/** Whether changes can tell a property anything. */
-function isAttentive({ violated, monitor }: Watch): boolean {
+/** Whether a state change could still affect a property's result. */
+function needsUpdates({ violated, monitor }: TrackedProperty): boolean {
   return !violated && (monitor.isAttentive === undefined || monitor.isAttentive())
 }
 
-function show(view: HostView, watch: Watch, now: Micros): string | null {
+function notifyMonitor(view: InstanceView, tracked: TrackedProperty, now: Micros): string | null {
   try {
-    return watch.monitor.changed!(view, now)
+    return tracked.monitor.changed!(view, now)
   } catch (error) {
-    throw thrown(watch, error)
+    throw toPropertyError(tracked, error)
   }
 }
 
-/** What the property says. @throws UsageError, naming it, when it throws instead. */
-function asked<Said>(watch: Watch, ask: () => Said): Said {
+/** @throws UsageError naming the property, if its monitor throws. */
+function callMonitor<Result>(tracked: TrackedProperty, call: () => Result): Result {
   try {
-    return ask()
+    return call()
   } catch (error) {
-    throw thrown(watch, error)
+    throw toPropertyError(tracked, error)
   }
 }
 
-function thrown({ property }: Watch, error: unknown): UsageError {
+function toPropertyError({ property }: TrackedProperty, error: unknown): UsageError {
   if (error instanceof UsageError) return error
   return new UsageError(
-    `Expected the property '${property.name}' to answer for every state, but it threw ${String(error)}; states can be anything a handler leaves, and nodes that are down count with what a restart would begin with.`,
+    `Expected the property '${property.name}' to return a result for every state, but it threw ${String(error)}; states can be anything a handler leaves, and nodes that are down count with what a restart would begin with.`,
     { cause: error },
   )
 }
 
-/** A node as properties may see it, and who wants to. */
-class HostView {
+/** The view of a node that properties get, with its subscribers. */
+class InstanceView {
   readonly id: string
   readonly index: number
   readonly kind: string
-  readonly host: Host
-  audiences: readonly Audience[] = []
-  /** What is new of it to each audience. */
-  news: readonly News[] = []
+  readonly instance: NodeInstance
+  groups: readonly SubscriberGroup[] = []
+  /** One dirty tracker for each group. */
+  trackers: readonly News[] = []
 
-  constructor(host: Host) {
-    this.host = host
-    this.id = host.id
-    this.index = host.index
-    this.kind = host.spec.kind
+  constructor(instance: NodeInstance) {
+    this.instance = instance
+    this.id = instance.id
+    this.index = instance.index
+    this.kind = instance.spec.kind
   }
 
   get up(): boolean {
-    return this.host.up
+    return this.instance.up
   }
 
   get isThere(): boolean {
-    return this.host.isThere
+    return this.instance.isMember
   }
 
   get state(): unknown {
-    return this.host.state
+    return this.instance.state
   }
 }

@@ -5,8 +5,8 @@ import type { Micros } from '../kernel/time.ts'
 import type { NodeId } from '../node/context.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 import type { MessageType } from './message-types.ts'
-import type { SentOnce } from './pinned-network.ts'
-import type { RunRecord } from './run-record.ts'
+import type { IndexedMessage } from './pinned-network.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Scenario } from './scenario.ts'
 
 interface ActiveDelay {
@@ -18,7 +18,7 @@ interface ActiveDelay {
 }
 
 /** A message that waits outside the network, where partitions do not reach it. */
-export interface HeldMessage extends SentOnce {
+export interface HeldMessage extends IndexedMessage {
   readonly type: MessageType
   /** The journal entry in which it was sent. */
   readonly cause: number
@@ -28,14 +28,14 @@ export interface HeldMessage extends SentOnce {
 export class MessageDelays {
   private active: ActiveDelay[] = []
   private readonly held = new Set<HeldMessage>()
-  private readonly list: EventList
-  private readonly record: RunRecord
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly scenario: Scenario
   private readonly nodes: readonly NodeId[]
 
-  constructor(list: EventList, record: RunRecord, scenario: Scenario, nodes: readonly NodeId[]) {
-    this.list = list
-    this.record = record
+  constructor(eventList: EventList, recorder: RunRecorder, scenario: Scenario, nodes: readonly NodeId[]) {
+    this.eventList = eventList
+    this.recorder = recorder
     this.scenario = scenario
     this.nodes = nodes
   }
@@ -53,48 +53,54 @@ export class MessageDelays {
     return this.active.splice(0).length > 0
   }
 
-  /** Holds back a message that is due at `arrival`, or copies of it. True if it does not arrive then. */
-  intercept(arrival: Micros, type: MessageType, sent: SentOnce): boolean {
+  /**
+   * Holds back a message due at `arrival`, or duplicates of it. Returns true if the original is
+   * held.
+   */
+  intercept(arrival: Micros, type: MessageType, sent: IndexedMessage): boolean {
     const faults = this.match(sent, true)
     const { from, to, message } = sent
     for (const { by } of faults.filter(({ duplicate }) => duplicate))
-      this.hold(arrival, by, type, { ...sent, message: this.record.duplicated(type, from, to, message) })
+      this.hold(arrival, by, type, {
+        ...sent,
+        message: this.recorder.recordDuplicate(type, from, to, message),
+      })
     const delay = sumDelays(faults.filter(({ duplicate }) => !duplicate))
     if (delay > 0) this.hold(arrival, delay, type, sent)
     return delay > 0
   }
 
   /** The arrival time of a message on a connection, which would otherwise arrive at `arrival`. */
-  postpone(arrival: Micros, sent: SentOnce): Micros {
-    return this.limit(arrival, sumDelays(this.match(sent, false)))
+  postpone(arrival: Micros, sent: IndexedMessage): Micros {
+    return this.capAtHeal(arrival, sumDelays(this.match(sent, false)))
   }
 
-  /** Delivers a held message whose time has come. */
+  /** Delivers a held message that is now due. */
   release(held: HeldMessage): void {
     const { from, to, message, call, type, cause } = held
     this.held.delete(held)
-    this.list.add(this.list.now, entryKinds.deliver, to, from, call, cause, message, type.number)
+    this.eventList.add(this.eventList.now, entryKinds.deliver, to, from, call, cause, message, type.number)
   }
 
   /** The type of each message that is still held. */
-  types(): MessageType[] {
+  listInFlightTypes(): MessageType[] {
     return [...this.held].map(({ type }) => type)
   }
 
-  private hold(arrival: Micros, delay: Micros, type: MessageType, sent: SentOnce): void {
-    const held = { ...sent, type, cause: this.record.current }
+  private hold(arrival: Micros, delay: Micros, type: MessageType, sent: IndexedMessage): void {
+    const held = { ...sent, type, cause: this.recorder.currentEntry }
     this.held.add(held)
-    this.record.held(sent.from, sent.to, sent.message, held.cause)
-    this.list.schedule(this.limit(arrival, delay), entryKinds.release, -1, held)
+    this.recorder.recordHold(sent.from, sent.to, sent.message, held.cause)
+    this.eventList.schedule(this.capAtHeal(arrival, delay), entryKinds.release, -1, held)
   }
 
   /** No fault outlasts `healAt`, from which liveness properties count. */
-  private limit(arrival: Micros, delay: Micros): Micros {
+  private capAtHeal(arrival: Micros, delay: Micros): Micros {
     return Math.max(arrival, Math.min(arrival + delay, this.scenario.healAt ?? Number.POSITIVE_INFINITY))
   }
 
-  /** The faults that apply to a message, which they then count. */
-  private match({ from, to, message }: SentOnce, canDuplicate: boolean): Delay[] {
+  /** Returns the faults that apply to a message, and increments their counts. */
+  private match({ from, to, message }: IndexedMessage, canDuplicate: boolean): Delay[] {
     if (from === to) return []
     const matching = this.active.filter(({ fault, predicate, counts }) => {
       if (fault.duplicate && !canDuplicate) return false
@@ -105,7 +111,7 @@ export class MessageDelays {
       const count = counts.get(key) ?? 0
       if (count === fault.count || (predicate && !evaluate(predicate, message))) return false
       // Reports count the fault only once it has had an effect.
-      if (counts.size === 0) this.record.counters.fault('delay')
+      if (counts.size === 0) this.recorder.counters.countFault('delay')
       counts.set(key, count + 1)
       return true
     })
@@ -123,7 +129,7 @@ function findPredicate({ faults, title }: Scenario, { where }: Delay): MessagePr
   )
 }
 
-function evaluate(predicate: MessagePredicate, message: SentOnce['message']): boolean {
+function evaluate(predicate: MessagePredicate, message: IndexedMessage['message']): boolean {
   try {
     return predicate(message as Parameters<MessagePredicate>[0])
   } catch (error) {

@@ -1,7 +1,7 @@
-// A protocol that answers each message with several more grows its backlog exponentially, and
-// would exhaust memory long before virtual time reaches the end of the run. The simulation checks
-// the backlog between slices of events, so that a delivery pays nothing for the check.
-import { classify, isObject, listParts } from '../data/kind.ts'
+// Detects message storms. A protocol that sends several messages for each one it receives grows its
+// backlog exponentially, and would exhaust memory long before the run ends. The backlog is checked
+// between batches of events, so deliveries have no overhead.
+import { classify, isObject, listChildren } from '../data/kind.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { formatTime } from '../kernel/time.ts'
 import { type EventList, entryKinds } from './event-list.ts'
@@ -13,7 +13,7 @@ export const eventsPerCheck = 1_024
 
 const defaultBacklogMax = 2_000_000
 
-/** The memory that messages in flight may take, for each one that the backlog may hold. */
+/** The memory budget per message of the backlog limit. */
 const bytesPerMessage = 200
 
 /** Roughly what V8 needs for an object, and for each field or element. */
@@ -35,7 +35,10 @@ export function getBacklogMax({ events }: Pick<Scenario, 'events'>, nodes: numbe
   return Math.max(defaultBacklogMax + 2 * nodes * nodes, Number.isFinite(events) ? events : 0)
 }
 
-/** The limit within one slice. It is higher, so that an ordinary storm meets the check first. */
+/**
+ * The hard limit between two checks. It is higher, so that an ordinary storm triggers the check
+ * first.
+ */
 export function getEventCapacity(scenario: Pick<Scenario, 'events'>, nodes: number): number {
   return 2 * getBacklogMax(scenario, nodes) + eventsPerCheck * nodes
 }
@@ -44,14 +47,14 @@ export function getEventCapacity(scenario: Pick<Scenario, 'events'>, nodes: numb
  * @throws UsageError when the backlog exceeds `max` entries, or the memory that goes with `max`. It
  * names the most frequent message type.
  */
-export function checkBacklog(list: EventList, types: readonly MessageType[], max: number): void {
+export function checkBacklog(eventList: EventList, types: readonly MessageType[], max: number): void {
   // The counters include messages that wait outside the event list, as in a paused node's inbox.
   let messages = 0
   for (const type of types) messages += countInFlight(type)
-  const isTooLong = messages > max || list.payloads.length > max
-  if (!isTooLong && !isTooLarge(list, max * bytesPerMessage)) return
+  const isTooLong = messages > max || eventList.payloads.length > max
+  if (!isTooLong && !isTooLarge(eventList, max * bytesPerMessage)) return
 
-  const at = formatTime(list.now)
+  const at = formatTime(eventList.now)
   const remedy = `If this load is intended, set the scenario's events to more than ${max}.`
   if (isTooLong && 2 * messages < max)
     throw new UsageError(
@@ -65,19 +68,20 @@ export function checkBacklog(list: EventList, types: readonly MessageType[], max
 }
 
 /** Whether the messages in flight take more than `bytesMax`, if a measurement is due. */
-function isTooLarge(list: EventList, bytesMax: number): boolean {
-  const { length } = list.payloads
-  if (length < firstMeasurement || length < (nextMeasurements.get(list) ?? 0)) return false
-  nextMeasurements.set(list, length * measurementGrowth)
-  const entries = list.takenOf(entryKinds.deliver)
+function isTooLarge(eventList: EventList, bytesMax: number): boolean {
+  const { length } = eventList.payloads
+  if (length < firstMeasurement || length < (nextMeasurements.get(eventList) ?? 0)) return false
+  nextMeasurements.set(eventList, length * measurementGrowth)
+  const entries = eventList.listLiveOfKind(entryKinds.deliver)
   // A sample rules out most backlogs. It cannot prove one too large, as messages may share data.
   const step = Math.ceil(entries.length / sampleSize)
   const sample = []
-  for (let index = 0; index < entries.length; index += step) sample.push(list.payload(entries[index]!))
+  for (let index = 0; index < entries.length; index += step)
+    sample.push(eventList.getPayload(entries[index]!))
   return (
     exceedsBytes(sample, bytesMax / step) &&
     exceedsBytes(
-      entries.map((entry) => list.payload(entry)),
+      entries.map((entry) => eventList.getPayload(entry)),
       bytesMax,
     )
   )
@@ -92,11 +96,11 @@ function exceedsBytes(values: readonly unknown[], bytesMax: number): boolean {
   let bytes = 0
   for (const object of objects) {
     const kind = classify(object)
-    const parts = ArrayBuffer.isView(object) ? [object.buffer] : listParts(object, kind)
-    bytes += bytesPerObject + bytesPerSlot * parts.length
+    const children = ArrayBuffer.isView(object) ? [object.buffer] : listChildren(object, kind)
+    bytes += bytesPerObject + bytesPerSlot * children.length
     if (kind === 'binary' && !ArrayBuffer.isView(object)) bytes += (object as ArrayBuffer).byteLength
     if (bytes > bytesMax) return true
-    for (const part of parts) if (isObject(part)) objects.add(part)
+    for (const child of children) if (isObject(child)) objects.add(child)
   }
   return false
 }

@@ -8,14 +8,14 @@ export class MessageType {
   duplicated = 0
   readonly name: string
   readonly hash: number
-  /** Counts the run's types from 0. */
+  /** Its index in the run's list of types. */
   readonly number: number
-  /** The kind of the node that was the first to send one; '' where no node sends it. */
-  readonly sender: string
+  /** The node kind that first sent it; `''` if the simulator did. */
+  readonly senderKind: string
 
-  constructor(name: string, number: number, sender: string) {
+  constructor(name: string, number: number, senderKind: string) {
     this.name = name
-    this.sender = sender
+    this.senderKind = senderKind
     this.hash = hashText(name)
     this.number = number
   }
@@ -30,8 +30,8 @@ export class MessageTypes {
     return this.byName.get(name as string)
   }
 
-  add(name: string, sender = ''): MessageType {
-    const type = new MessageType(name, this.all.length, sender)
+  add(name: string, senderKind = ''): MessageType {
+    const type = new MessageType(name, this.all.length, senderKind)
     this.byName.set(name, type)
     this.all.push(type)
     return type

@@ -1,24 +1,25 @@
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import type { Machine } from '../node/machine.ts'
 
-/** Who runs on the same machine as whom. */
-export class Neighbours {
-  private readonly hosts: readonly Host[]
-  /** `null` when each node has one of its own. */
+/** Tracks which nodes share a machine. */
+export class Colocation {
+  private readonly instances: readonly NodeInstance[]
+  /** `null` if each node has its own machine. */
   private readonly machines: readonly Machine[] | null
 
-  constructor(hosts: readonly Host[], machines: readonly Machine[] | null) {
-    this.hosts = hosts
+  constructor(instances: readonly NodeInstance[], machines: readonly Machine[] | null) {
+    this.instances = instances
     this.machines = machines
-    // The clock of one is the clock of all.
+    // Nodes on one machine share a clock.
     if (machines !== null)
-      for (const host of hosts)
-        if (host.clock !== null) for (const other of this.of(host)) other.clock = host.clock
+      for (const instance of instances)
+        if (instance.clock !== null)
+          for (const other of this.getColocated(instance)) other.clock = instance.clock
   }
 
-  /** All who run on the node's machine, itself included. */
-  of(host: Host): readonly Host[] {
-    if (this.machines === null) return [host]
-    return this.machines[host.index]!.nodes.map((index) => this.hosts[index]!)
+  /** Returns all nodes on this node's machine, including itself. */
+  getColocated(instance: NodeInstance): readonly NodeInstance[] {
+    if (this.machines === null) return [instance]
+    return this.machines[instance.index]!.nodes.map((index) => this.instances[index]!)
   }
 }

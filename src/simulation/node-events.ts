@@ -2,384 +2,418 @@ import { hashText } from '../kernel/text-hash.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Network } from '../network/network.ts'
 import type { AnyMessage } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import { kindNumbers } from '../trace/journal.ts'
 import type { Connections } from './connections.ts'
 import type { Departures } from './departures.ts'
 import type { Durability } from './durability.ts'
 import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
 import type { InFlight } from './in-flight.ts'
-import type { Judge } from './judge.ts'
+import type { PropertyChecker } from './judge.ts'
 import type { MessageType } from './message-types.ts'
-import type { NodeWorld } from './node-world.ts'
+import type { SimulatedEnvironment } from './node-world.ts'
 import type { Observer } from './observer.ts'
-import type { Roster } from './roster.ts'
-import type { RunRecord } from './run-record.ts'
+import type { Membership } from './roster.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Scenario } from './scenario.ts'
 import type { Traffic } from './traffic.ts'
-import type { Streamed } from './transport.ts'
-import type { Piece, Work } from './work.ts'
+import type { ConnectionDelivery } from './transport.ts'
+import type { Job, MachineScheduler } from './work.ts'
 
-/** What `slow` multiplies when the scenario gives handling no time, µs. */
-const defaultHandling: Micros = 100
+/** The time in µs that `slow` multiplies if the scenario sets no `handling`. */
+const defaultProcessingTime: Micros = 100
 
-/** The parts of a run that {@link NodeEvents} works with. */
-export interface NodeEventsParts {
+export interface NodeEventsDependencies {
   readonly scenario: Scenario
-  readonly list: EventList
-  readonly record: RunRecord
-  readonly hosts: readonly Host[]
-  readonly world: NodeWorld
+  readonly eventList: EventList
+  readonly recorder: RunRecorder
+  readonly instances: readonly NodeInstance[]
+  readonly environment: SimulatedEnvironment
   readonly network: Network
   readonly inFlight: InFlight
   readonly connections: Connections
   readonly departures: Departures
   readonly durability: Durability
-  readonly work: Work
+  readonly workScheduler: MachineScheduler
   readonly traffic: Traffic | null
   readonly observer: Observer
-  readonly judge: Judge
-  readonly roster: Roster
+  readonly checker: PropertyChecker
+  readonly membership: Membership
 }
 
-/** Lets nodes live: start, handle what comes to them when they are ready for it, and crash. */
+/** Drives each node's lifecycle: booting, handling events when it is ready, and crashing. */
 export class NodeEvents {
-  private readonly list: EventList
-  private readonly record: RunRecord
-  private readonly hosts: readonly Host[]
-  private readonly world: NodeWorld
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly instances: readonly NodeInstance[]
+  private readonly environment: SimulatedEnvironment
   private readonly network: Network
   private readonly inFlight: InFlight
   private readonly connections: Connections
   private readonly departures: Departures
   private readonly durability: Durability
-  private readonly work: Work
+  private readonly workScheduler: MachineScheduler
   private readonly traffic: Traffic | null
   private readonly observer: Observer
-  private readonly judge: Judge
-  private readonly roster: Roster
-  /** How long handling an event takes, µs. */
-  private readonly handling: Micros
+  private readonly checker: PropertyChecker
+  private readonly membership: Membership
+  /** Processing time per event, in µs. */
+  private readonly processingTime: Micros
 
-  constructor(parts: NodeEventsParts) {
-    this.list = parts.list
-    this.record = parts.record
-    this.hosts = parts.hosts
-    this.world = parts.world
-    this.network = parts.network
-    this.inFlight = parts.inFlight
-    this.connections = parts.connections
-    this.departures = parts.departures
-    this.durability = parts.durability
-    this.work = parts.work
-    this.traffic = parts.traffic
-    this.observer = parts.observer
-    this.judge = parts.judge
-    this.roster = parts.roster
-    this.handling = parts.scenario.handling
+  constructor(dependencies: NodeEventsDependencies) {
+    this.eventList = dependencies.eventList
+    this.recorder = dependencies.recorder
+    this.instances = dependencies.instances
+    this.environment = dependencies.environment
+    this.network = dependencies.network
+    this.inFlight = dependencies.inFlight
+    this.connections = dependencies.connections
+    this.departures = dependencies.departures
+    this.durability = dependencies.durability
+    this.workScheduler = dependencies.workScheduler
+    this.traffic = dependencies.traffic
+    this.observer = dependencies.observer
+    this.checker = dependencies.checker
+    this.membership = dependencies.membership
+    this.processingTime = dependencies.scenario.handling
   }
 
-  /** A message is due. */
+  /** Delivers, queues or drops a message that is due. */
   receive(entry: number): void {
-    const { list } = this
-    const host = this.hosts[list.node(entry)]!
-    if (this.network.hasClogs && this.inFlight.holds(entry)) return
-    if (host.up === false) {
-      this.inFlight.lose(entry, 'node down')
+    const { eventList } = this
+    const instance = this.instances[eventList.getNode(entry)]!
+    if (this.network.hasClogs && this.inFlight.holdIfClogged(entry)) return
+    if (instance.up === false) {
+      this.inFlight.drop(entry, 'node down')
       return
     }
-    if (host.mustWait()) {
-      host.putOff(entry)
+    if (instance.mustWait()) {
+      instance.pushBacklog(entry)
       return
     }
-    this.deliver(host, entry)
+    this.deliver(instance, entry)
   }
 
-  /** Lets happen what an entry of the event list says of a node, if it is no undamaged message. */
+  /** Handles any node-level entry other than an ordinary delivery. */
   process(kind: number, entry: number): void {
-    const { list } = this
-    const host = this.hosts[list.node(entry)]!
+    const { eventList } = this
+    const instance = this.instances[eventList.getNode(entry)]!
     if (kind === entryKinds.corrupted) {
-      if (this.network.hasClogs && this.inFlight.holds(entry)) return
-      if (!host.up) {
-        this.inFlight.lose(entry, 'node down')
+      if (this.network.hasClogs && this.inFlight.holdIfClogged(entry)) return
+      if (!instance.up) {
+        this.inFlight.drop(entry, 'node down')
         return
       }
     } else if (kind === entryKinds.wake) {
-      list.release(entry)
-      this.drain(host)
+      eventList.release(entry)
+      this.drain(instance)
       return
     } else if (kind === entryKinds.depart || kind === entryKinds.durable) {
-      this.processAfterStorage(kind, host, entry)
+      this.processAfterStorage(kind, instance, entry)
       return
     } else if (
-      (kind === entryKinds.synced && list.word(entry) !== host.incarnation) ||
-      (kind === entryKinds.worked && !this.work.isDone(list.payload(entry) as Piece))
+      (kind === entryKinds.synced && eventList.getWord(entry) !== instance.incarnation) ||
+      (kind === entryKinds.workDone && !this.workScheduler.tryComplete(eventList.getPayload(entry) as Job))
     ) {
-      list.release(entry)
+      eventList.release(entry)
       return
     }
-    if (host.mustWait()) {
-      host.putOff(entry)
+    if (instance.mustWait()) {
+      instance.pushBacklog(entry)
       return
     }
-    this.handle(kind, host, entry)
+    this.handle(kind, instance, entry)
   }
 
-  boot(host: Host, cause: number): void {
-    this.roster.introduce(host)
-    this.begin(kindNumbers.boot, host, -1, 0, cause, null)
-    this.attempt(host, () => host.boot())
+  boot(instance: NodeInstance, cause: number): void {
+    this.membership.updateView(instance)
+    this.beginEvent(kindNumbers.boot, instance, -1, 0, cause, null)
+    this.runHandler(instance, () => instance.boot())
   }
 
-  /** A node comes into the cluster, and starts. @param by the index of the node that wants it; −1 for none */
-  add(host: Host, by: number, cause: number): void {
-    this.record.counters.added++
-    this.roster.enter(host)
-    this.observer.regrouped(host)
-    this.roster.introduce(host)
-    this.begin(kindNumbers.boot, host, by, 1, cause, 'added')
-    this.attempt(host, () => host.boot())
+  /**
+   * Adds a node to the cluster and boots it.
+   * @param requester The index of the requesting node; −1 for a fault.
+   */
+  add(instance: NodeInstance, requester: number, cause: number): void {
+    this.recorder.counters.added++
+    this.membership.join(instance)
+    this.observer.onMembershipChange(instance)
+    this.membership.updateView(instance)
+    this.beginEvent(kindNumbers.boot, instance, requester, 1, cause, 'added')
+    this.runHandler(instance, () => instance.boot())
   }
 
-  /** A node leaves the cluster. */
-  remove(host: Host, keepsDisk: boolean, by: number, cause: number): void {
-    this.record.counters.removed++
-    this.begin(kindNumbers.crash, host, by, keepsDisk ? 3 : 2, cause, 'removed')
-    this.loseBacklog(host)
-    this.roster.leave(host, keepsDisk)
-    this.endWork(host)
-    this.observer.regrouped(host)
+  /** Removes a node from the cluster. */
+  remove(instance: NodeInstance, keepsDisk: boolean, requester: number, cause: number): void {
+    this.recorder.counters.removed++
+    this.beginEvent(kindNumbers.crash, instance, requester, keepsDisk ? 3 : 2, cause, 'removed')
+    this.dropBacklog(instance)
+    this.membership.leave(instance, keepsDisk)
+    this.abortWork(instance)
+    this.observer.onMembershipChange(instance)
   }
 
-  crash(host: Host, wiped: boolean): void {
-    this.begin(kindNumbers.crash, host, -1, wiped ? 1 : 0, this.record.current, wiped)
-    this.loseBacklog(host)
-    if (wiped) host.wipe()
-    else host.crash()
-    this.endWork(host)
-    this.observer.changed(host)
+  crash(instance: NodeInstance, wiped: boolean): void {
+    this.beginEvent(kindNumbers.crash, instance, -1, wiped ? 1 : 0, this.recorder.currentEntry, wiped)
+    this.dropBacklog(instance)
+    if (wiped) instance.wipe()
+    else instance.crash()
+    this.abortWork(instance)
+    this.observer.onStateChange(instance)
   }
 
-  /** Lets a node handle what has piled up. */
-  drain(host: Host): void {
-    while (host.backlog !== null && !host.paused && host.busyUntil <= this.list.now && !this.judge.stopped) {
-      const entry = host.takeUp()
-      this.handle(this.list.kind(entry), host, entry)
+  /** Handles a node's backlog for as long as it is ready. */
+  drain(instance: NodeInstance): void {
+    while (
+      instance.backlog !== null &&
+      !instance.paused &&
+      instance.busyUntil <= this.eventList.now &&
+      !this.checker.stopped
+    ) {
+      const entry = instance.shiftBacklog()
+      this.handle(this.eventList.getKind(entry), instance, entry)
     }
   }
 
-  /** The node's clock has changed: its timers are due at other true times. */
-  rearm(host: Host): void {
-    for (const { id, deadline } of host.timers.armed()) {
-      host.timers.unqueue(id)
-      const at = host.clock === null ? deadline : host.clock.whenShows(deadline, this.list.now)
-      if (host.timers.set(id, deadline, at)) this.world.setTimer(host, at, id)
+  /** Requeues a node's timers after a change of its clock. */
+  rescheduleTimers(instance: NodeInstance): void {
+    for (const { id, deadline } of instance.timers.listArmed()) {
+      instance.timers.unqueue(id)
+      const at = instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, this.eventList.now)
+      if (instance.timers.set(id, deadline, at)) this.environment.setTimer(instance, at, id)
     }
   }
 
-  /** After a handler: its writes become durable, its messages leave, properties look. */
-  settle(host: Host): void {
-    if (host.durable !== null && !this.isDurable(host)) return
-    this.wakeLater(host)
-    this.observer.changed(host)
+  /** After a handler: persists its writes, releases its messages and checks properties. */
+  finishEvent(instance: NodeInstance): void {
+    if (instance.durable !== null && !this.tryPersist(instance)) return
+    this.scheduleWakeUp(instance)
+    this.observer.onStateChange(instance)
   }
 
-  handlerFailed(host: Host, error: unknown): void {
-    this.observer.failed(host, error)
-    this.departures.discardOutbox(host)
-    if (host.up) this.crash(host, false)
+  onHandlerError(instance: NodeInstance, error: unknown): void {
+    this.observer.onHandlerError(instance, error)
+    this.departures.discardOutbox(instance)
+    if (instance.up) this.crash(instance, false)
   }
 
-  /** Lets a node that is ready handle an event of its own. */
-  private handle(kind: number, host: Host, entry: number): void {
+  /** Dispatches an entry to a node that is ready. */
+  private handle(kind: number, instance: NodeInstance, entry: number): void {
     if (kind === entryKinds.deliver) {
-      this.deliver(host, entry)
+      this.deliver(instance, entry)
       return
     }
-    const { list } = this
-    const peer = list.peer(entry)
-    const payload = list.payload(entry)
-    const word = list.word(entry)
-    const cause = list.cause(entry)
-    const type = list.type(entry)
-    list.release(entry)
-    if (kind === entryKinds.timer) this.expire(host, peer, word, cause)
+    const { eventList } = this
+    const peer = eventList.getPeer(entry)
+    const payload = eventList.getPayload(entry)
+    const word = eventList.getWord(entry)
+    const cause = eventList.getCause(entry)
+    const type = eventList.getType(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.timer) this.handleTimerEntry(instance, peer, word, cause)
     else if (kind === entryKinds.corrupted)
-      this.deliverCorrupted(host, peer, this.record.types.all[type]!, payload as AnyMessage, cause)
-    else if (kind === entryKinds.worked) this.completeWork(host, payload as Piece)
-    else if (kind === entryKinds.streamed) this.deliverStreamed(host, peer, payload as Streamed)
-    else this.completeSync(host, payload as PendingSync, cause)
+      this.deliverCorrupted(instance, peer, this.recorder.types.all[type]!, payload as AnyMessage, cause)
+    else if (kind === entryKinds.workDone) this.completeWork(instance, payload as Job)
+    else if (kind === entryKinds.connectionDelivery)
+      this.deliverFromConnection(instance, peer, payload as ConnectionDelivery)
+    else this.completeSync(instance, payload as PendingSync, cause)
   }
 
-  private deliver(host: Host, entry: number): void {
-    const { list } = this
-    const from = list.peer(entry)
-    const message = list.payload(entry) as AnyMessage
-    const call = list.word(entry)
-    const cause = list.cause(entry)
-    const type = this.record.types.all[list.type(entry)]!
-    list.release(entry)
+  private deliver(instance: NodeInstance, entry: number): void {
+    const { eventList } = this
+    const from = eventList.getPeer(entry)
+    const message = eventList.getPayload(entry) as AnyMessage
+    const call = eventList.getWord(entry)
+    const cause = eventList.getCause(entry)
+    const type = this.recorder.types.all[eventList.getType(entry)]!
+    eventList.release(entry)
     type.delivered++
-    this.begin(kindNumbers.deliver, host, from, type.hash, cause, message)
-    if (this.record.deepHash === true) this.record.hashValue(message)
+    this.beginEvent(kindNumbers.deliver, instance, from, type.hash, cause, message)
+    if (this.recorder.deepHash === true) this.recorder.hashValue(message)
     let handled: boolean
     try {
-      handled = host.deliver(from, type, message, call)
+      handled = instance.deliver(from, type, message, call)
     } catch (error) {
-      this.handlerFailed(host, error)
+      this.onHandlerError(instance, error)
       return
     }
-    if (handled === true) this.settle(host)
-    else this.leaveUnhandled(host, type)
+    if (handled === true) this.finishEvent(instance)
+    else this.finishUnhandled(instance, type)
   }
 
-  private leaveUnhandled(host: Host, type: MessageType): void {
-    this.countUnhandled(host, type)
-    this.wakeLater(host)
+  private finishUnhandled(instance: NodeInstance, type: MessageType): void {
+    this.countUnhandled(instance, type)
+    this.scheduleWakeUp(instance)
   }
 
-  private countUnhandled(host: Host, type: MessageType): void {
-    this.record.counters.unhandled++
-    if (host.program === null) this.record.counters.ignore(host.spec.kind, type.name)
+  private countUnhandled(instance: NodeInstance, type: MessageType): void {
+    this.recorder.counters.unhandled++
+    if (instance.generator === null) this.recorder.counters.countIgnored(instance.spec.kind, type.name)
   }
 
   private deliverCorrupted(
-    host: Host,
+    instance: NodeInstance,
     from: number,
     type: MessageType,
     message: AnyMessage,
     cause: number,
   ): void {
-    this.begin(kindNumbers.corrupted, host, from, type.hash, cause, message)
-    if (host.spec.definition.corrupted === null) {
-      this.record.lost(type, 'corrupted', from, host.index, message)
-      this.wakeLater(host)
+    this.beginEvent(kindNumbers.corrupted, instance, from, type.hash, cause, message)
+    if (instance.spec.definition.corrupted === null) {
+      this.recorder.recordLoss(type, 'corrupted', from, instance.index, message)
+      this.scheduleWakeUp(instance)
       return
     }
     type.delivered++
-    this.attempt(host, () => host.deliverCorrupted(from))
+    this.runHandler(instance, () => instance.deliverCorrupted(from))
   }
 
-  private deliverStreamed(host: Host, from: number, streamed: Streamed): void {
-    const { end, load } = streamed
-    if (!end.isHeard) {
-      this.connections.transport.lose(streamed)
-      this.wakeLater(host)
+  private deliverFromConnection(instance: NodeInstance, from: number, delivery: ConnectionDelivery): void {
+    const { end, payload } = delivery
+    if (!end.isReceiving) {
+      this.connections.transport.recordLoss(delivery)
+      this.scheduleWakeUp(instance)
       return
     }
-    const { type, message, call, cause } = load
+    const { type, message, call, cause } = payload
     type.delivered++
-    this.begin(kindNumbers.deliver, host, from, type.hash, cause, message)
-    this.record.hashValue(message)
+    this.beginEvent(kindNumbers.deliver, instance, from, type.hash, cause, message)
+    this.recorder.hashValue(message)
     let handled = true
-    this.attempt(host, () => {
-      handled = host.deliverOver(end.connection, from, type, message, call)
+    this.runHandler(instance, () => {
+      handled = instance.deliverOver(end.connection, from, type, message, call)
     })
-    if (!handled) this.countUnhandled(host, type)
+    if (!handled) this.countUnhandled(instance, type)
   }
 
-  private expire(host: Host, timer: number, generation: number, cause: number): void {
-    const expiry = host.timers.expire(timer, generation, host.localNow)
+  private handleTimerEntry(instance: NodeInstance, timer: number, generation: number, cause: number): void {
+    const expiry = instance.timers.expire(timer, generation, instance.localNow)
     if (expiry === 'stale') return
     if (expiry !== 'due') {
-      // Set again for later since it was queued.
-      const at = host.clock === null ? expiry : host.clock.whenShows(expiry, this.list.now)
-      if (host.timers.set(timer, expiry, at)) this.world.setTimer(host, at, timer, cause)
+      // The timer was postponed after this entry was queued.
+      const at = instance.clock === null ? expiry : instance.clock.toTrueTime(expiry, this.eventList.now)
+      if (instance.timers.set(timer, expiry, at)) this.environment.setTimer(instance, at, timer, cause)
       return
     }
-    this.record.counters.timeouts++
-    const name = host.timers.name(timer)
-    this.begin(kindNumbers.timeout, host, -1, host.timers.hash(timer), cause, name)
+    this.recorder.counters.timeouts++
+    const name = instance.timers.getName(timer)
+    this.beginEvent(kindNumbers.timeout, instance, -1, instance.timers.getHash(timer), cause, name)
     try {
-      host.timeout(timer)
+      instance.fireTimer(timer)
     } catch (error) {
-      this.handlerFailed(host, error)
+      this.onHandlerError(instance, error)
       return
     }
-    host.timers.firing = -1
-    this.settle(host)
+    instance.timers.firing = -1
+    this.finishEvent(instance)
   }
 
-  private completeSync(host: Host, { file, completion, covered }: PendingSync, cause: number): void {
-    this.begin(kindNumbers.synced, host, -1, 0, cause, file)
-    this.attempt(host, () => host.synced(completion, { file, ok: host.disk.synced(file, covered) }))
+  private completeSync(
+    instance: NodeInstance,
+    { file, completion, covered }: PendingSync,
+    cause: number,
+  ): void {
+    this.beginEvent(kindNumbers.synced, instance, -1, 0, cause, file)
+    this.runHandler(instance, () =>
+      instance.completeFsync(completion, { file, ok: instance.disk.completeFsync(file, covered) }),
+    )
   }
 
-  private completeWork(host: Host, { order, cause }: Piece): void {
-    const { message } = order
-    this.begin(kindNumbers.worked, host, -1, message === null ? 0 : hashText(message.type), cause, message)
-    this.record.hashValue(message)
-    this.attempt(host, () => host.worked(order))
+  private completeWork(instance: NodeInstance, { item, cause }: Job): void {
+    const { message } = item
+    this.beginEvent(
+      kindNumbers.worked,
+      instance,
+      -1,
+      message === null ? 0 : hashText(message.type),
+      cause,
+      message,
+    )
+    this.recorder.hashValue(message)
+    this.runHandler(instance, () => instance.completeWork(item))
   }
 
-  private processAfterStorage(kind: number, host: Host, entry: number): void {
-    const { list } = this
-    const lived = list.word(entry) === host.incarnation
-    const payload = list.payload(entry)
-    const cause = list.cause(entry)
-    list.release(entry)
-    if (kind === entryKinds.depart) this.departures.leave(host, payload, lived, cause)
-    else if (lived) {
-      this.durability.complete(host, payload)
-      this.observer.changed(host)
+  private processAfterStorage(kind: number, instance: NodeInstance, entry: number): void {
+    const { eventList } = this
+    const isSameIncarnation = eventList.getWord(entry) === instance.incarnation
+    const payload = eventList.getPayload(entry)
+    const cause = eventList.getCause(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.depart)
+      this.departures.completeDeparture(instance, payload, isSameIncarnation, cause)
+    else if (isSameIncarnation) {
+      this.durability.complete(instance, payload)
+      this.observer.onStateChange(instance)
     }
   }
 
-  /** What waits for a node that stops never reaches it. */
-  private loseBacklog(host: Host): void {
-    const { list } = this
-    for (const entry of host.backlog ?? []) {
-      const kind = list.kind(entry)
-      if (kind === entryKinds.deliver || kind === entryKinds.corrupted) this.inFlight.lose(entry, 'node down')
+  /** Drops the queued events of a node that stops. */
+  private dropBacklog(instance: NodeInstance): void {
+    const { eventList } = this
+    for (const entry of instance.backlog ?? []) {
+      const kind = eventList.getKind(entry)
+      if (kind === entryKinds.deliver || kind === entryKinds.corrupted) this.inFlight.drop(entry, 'node down')
       else {
-        if (kind === entryKinds.streamed) this.connections.transport.lose(list.payload(entry) as Streamed)
-        list.release(entry)
+        if (kind === entryKinds.connectionDelivery)
+          this.connections.transport.recordLoss(eventList.getPayload(entry) as ConnectionDelivery)
+        eventList.release(entry)
       }
     }
   }
 
-  private endWork(host: Host): void {
-    this.work.end(host)
-    this.traffic?.end(host)
+  private abortWork(instance: NodeInstance): void {
+    this.workScheduler.abortAll(instance)
+    this.traffic?.abortTransfersFrom(instance)
   }
 
-  /** Runs a handler other than the two hot ones. */
-  private attempt(host: Host, body: () => void): void {
+  /** Runs a handler and finishes the event. The hot paths for messages and timers inline this. */
+  private runHandler(instance: NodeInstance, body: () => void): void {
     try {
       body()
     } catch (error) {
-      this.handlerFailed(host, error)
+      this.onHandlerError(instance, error)
       return
     }
-    this.settle(host)
+    this.finishEvent(instance)
   }
 
-  /** Writes down that an event begins at a node, and holds it up as long as handling takes. */
-  private begin(kind: number, host: Host, peer: number, word: number, cause: number, detail: unknown): void {
-    this.record.begin(kind, host.index, peer, word, cause, detail)
-    if (this.handling > 0 || host.slowdown > 1) this.occupy(host)
+  /** Records the start of an event, and charges its processing time to the node. */
+  private beginEvent(
+    kind: number,
+    instance: NodeInstance,
+    peer: number,
+    word: number,
+    cause: number,
+    detail: unknown,
+  ): void {
+    this.recorder.beginEvent(kind, instance.index, peer, word, cause, detail)
+    if (this.processingTime > 0 || instance.slowdown > 1) this.chargeProcessingTime(instance)
   }
 
-  private occupy(host: Host): void {
-    host.occupy(Math.ceil((this.handling || defaultHandling) * host.slowdown))
+  private chargeProcessingTime(instance: NodeInstance): void {
+    instance.occupy(Math.ceil((this.processingTime || defaultProcessingTime) * instance.slowdown))
   }
 
-  /** Makes a node's writes durable; false when that takes time, until when properties do not look, or fails. */
-  private isDurable(host: Host): boolean {
-    const outcome = this.durability.persist(host)
-    // A node that cannot make durable what it is about to promise stops, as databases do.
-    if (outcome === 'failed') this.crash(host, false)
+  /**
+   * Persists a node's writes. Returns false if that fails or is still pending; properties are
+   * checked only once it completes.
+   */
+  private tryPersist(instance: NodeInstance): boolean {
+    const outcome = this.durability.persist(instance)
+    // A node that cannot persist its state stops, as databases do.
+    if (outcome === 'failed') this.crash(instance, false)
     else if (outcome === 'pending') {
-      this.wakeLater(host)
-      this.observer.missed(host)
+      this.scheduleWakeUp(instance)
+      this.observer.onUncheckedChange(instance)
     }
     return outcome === 'durable'
   }
 
-  /** Has a node that is busy look at its backlog when it is done. */
-  private wakeLater(host: Host): void {
-    const { list } = this
-    if (host.busyUntil > list.now) list.schedule(host.busyUntil, entryKinds.wake, host.index, null)
+  /** Schedules a busy node to drain its backlog when it is free. */
+  private scheduleWakeUp(instance: NodeInstance): void {
+    const { eventList } = this
+    if (instance.busyUntil > eventList.now)
+      eventList.schedule(instance.busyUntil, entryKinds.wake, instance.index, null)
   }
 }

@@ -1,8 +1,8 @@
 import type { Fault } from '../faults/fault.ts'
 import { faultLabel } from '../faults/label.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { Host } from '../node/host.ts'
-import type { Target } from './fault-target.ts'
+import type { NodeInstance } from '../node/host.ts'
+import type { FaultTarget } from './fault-target.ts'
 
 type StopFault = Extract<Fault, { type: 'crash' | 'wipe' | 'upgrade' }>
 type PauseFault = Extract<Fault, { type: 'pause' }>
@@ -16,98 +16,103 @@ interface Outage<Kind extends Fault> {
 }
 
 /**
- * Applies the faults that stop or pause nodes, so that overlapping ones add up: of those on one node,
- * the one that ends last decides when it runs again. A pause that outlasts a crash holds the node
- * after its restart. A crash ends a pause, because the paused process is gone.
+ * Applies faults that stop or pause nodes. If several overlap on one node, the last to end decides
+ * when it runs again. A pause that outlasts a crash resumes after the restart. A crash ends an
+ * earlier pause, because the paused process is gone.
  */
 export class NodeOutages {
-  private readonly target: Target
-  private readonly stops = new Map<Host, Outage<StopFault>>()
-  private readonly pauses = new Map<Host, Outage<PauseFault>>()
+  private readonly target: FaultTarget
+  private readonly stops = new Map<NodeInstance, Outage<StopFault>>()
+  private readonly pauses = new Map<NodeInstance, Outage<PauseFault>>()
 
-  constructor(target: Target) {
+  constructor(target: FaultTarget) {
     this.target = target
   }
 
   /** Crashes, wipes or upgrades a node, whether it is up or down. */
   stop(id: number, fault: StopFault): void {
     const { target } = this
-    const host = target.host(fault.node)
-    if (!host.isThere) return
+    const instance = target.getInstance(fault.node)
+    if (!instance.isMember) return
     const lasts = fault.type === 'upgrade' ? (fault.lasts ?? 0) : fault.lasts
     const until = target.now + (lasts ?? Number.POSITIVE_INFINITY)
-    const wasUp = host.up
-    const [stop, pause] = wasUp ? [] : [current(this.stops, host), current(this.pauses, host)]
+    const wasUp = instance.up
+    const [stop, pause] = wasUp
+      ? []
+      : [getCurrentOutage(this.stops, instance), getCurrentOutage(this.pauses, instance)]
     // A node that stopped by itself, as after a failed fsync, stays down until it is restarted.
     const endsLater = wasUp || (stop !== undefined && until > stop.until)
 
-    if (fault.type === 'upgrade') target.upgrade(host, target.scenario.versions[fault.to]!)
-    else if (wasUp || fault.type === 'wipe') target.crash(host, fault.type === 'wipe')
+    if (fault.type === 'upgrade') target.upgrade(instance, target.scenario.versions[fault.to]!)
+    else if (wasUp || fault.type === 'wipe') target.crash(instance, fault.type === 'wipe')
     else if (!endsLater) return
-    target.struck(faultLabel(fault))
+    target.recordInjection(faultLabel(fault))
 
-    const { incarnation } = host
-    if (pause !== undefined) this.pauses.set(host, { ...pause, incarnation })
-    if (endsLater) this.record(this.stops, host, { id, fault, until, incarnation })
-    else if (stop !== undefined) this.stops.set(host, { ...stop, incarnation })
+    const { incarnation } = instance
+    if (pause !== undefined) this.pauses.set(instance, { ...pause, incarnation })
+    if (endsLater) this.startOutage(this.stops, instance, { id, fault, until, incarnation })
+    else if (stop !== undefined) this.stops.set(instance, { ...stop, incarnation })
   }
 
   pause(id: number, fault: PauseFault): void {
-    const host = this.target.host(fault.node)
+    const instance = this.target.getInstance(fault.node)
     const until = this.target.now + (fault.lasts ?? Number.POSITIVE_INFINITY)
-    if (!host.isThere || until <= (current(this.pauses, host)?.until ?? -1)) return
-    const pause = { id, fault, until, incarnation: host.incarnation }
-    if (host.up) this.beginPause(host, pause)
-    else this.pauses.set(host, pause)
+    if (!instance.isMember || until <= (getCurrentOutage(this.pauses, instance)?.until ?? -1)) return
+    const pause = { id, fault, until, incarnation: instance.incarnation }
+    if (instance.up) this.beginPause(instance, pause)
+    else this.pauses.set(instance, pause)
   }
 
   /** Ends a fault whose time is up, unless a longer one has replaced it. */
   end(id: number, { type, node }: StopFault | PauseFault): void {
-    const host = this.target.host(node)
+    const instance = this.target.getInstance(node)
     if (type === 'pause') {
-      if (current(this.pauses, host)?.id === id) this.resume(host)
-    } else if (current(this.stops, host)?.id === id) this.restart(host)
+      if (getCurrentOutage(this.pauses, instance)?.id === id) this.resume(instance)
+    } else if (getCurrentOutage(this.stops, instance)?.id === id) this.restart(instance)
   }
 
   /** Restarts a node, and returns whether it was down. */
-  restart(host: Host): boolean {
-    if (host.up || !host.isThere) return false
-    const pause = current(this.pauses, host)
-    this.stops.delete(host)
-    this.pauses.delete(host)
-    this.target.restart(host)
-    if (pause !== undefined && pause.until > this.target.now && host.up) this.beginPause(host, pause)
+  restart(instance: NodeInstance): boolean {
+    if (instance.up || !instance.isMember) return false
+    const pause = getCurrentOutage(this.pauses, instance)
+    this.stops.delete(instance)
+    this.pauses.delete(instance)
+    this.target.restart(instance)
+    if (pause !== undefined && pause.until > this.target.now && instance.up) this.beginPause(instance, pause)
     return true
   }
 
   /** Resumes a node, and returns whether it was paused. */
-  resume(host: Host): boolean {
-    this.pauses.delete(host)
-    if (!host.paused) return false
-    this.target.resume(host)
+  resume(instance: NodeInstance): boolean {
+    this.pauses.delete(instance)
+    if (!instance.paused) return false
+    this.target.resume(instance)
     return true
   }
 
-  private beginPause(host: Host, pause: Outage<PauseFault>): void {
-    host.paused = true
-    this.target.changePace(host)
-    this.target.struck(faultLabel(pause.fault))
-    this.record(this.pauses, host, pause)
+  private beginPause(instance: NodeInstance, pause: Outage<PauseFault>): void {
+    instance.paused = true
+    this.target.updateSpeed(instance)
+    this.target.recordInjection(faultLabel(pause.fault))
+    this.startOutage(this.pauses, instance, pause)
   }
 
-  private record<Kind extends Fault>(
-    outages: Map<Host, Outage<Kind>>,
-    host: Host,
+  private startOutage<Kind extends Fault>(
+    outages: Map<NodeInstance, Outage<Kind>>,
+    instance: NodeInstance,
     outage: Outage<Kind>,
   ): void {
     const { id, fault, until } = outage
-    outages.set(host, outage)
-    if (Number.isFinite(until)) this.target.endLater(until - this.target.now, { id, fault })
+    outages.set(instance, outage)
+    if (Number.isFinite(until)) this.target.scheduleEnd(until - this.target.now, { id, fault })
   }
 }
 
-/** The outage of the node's present incarnation. Each stop begins a new incarnation. */
-function current<Kind extends Fault>(outages: Map<Host, Outage<Kind>>, host: Host): Outage<Kind> | undefined {
-  const outage = outages.get(host)
-  return outage?.incarnation === host.incarnation ? outage : undefined
+/** Returns the outage of the node's current incarnation. Each stop begins a new incarnation. */
+function getCurrentOutage<Kind extends Fault>(
+  outages: Map<NodeInstance, Outage<Kind>>,
+  instance: NodeInstance,
+): Outage<Kind> | undefined {
+  const outage = outages.get(instance)
+  return outage?.incarnation === instance.incarnation ? outage : undefined
 }

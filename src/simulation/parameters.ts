@@ -3,8 +3,9 @@ import { didYouMean } from '../kernel/nearest.ts'
 import type { Parameters, Scenario, Variable } from './scenario.ts'
 
 /**
- * The scenario with other values for some of its parameters. Seeds do not draw these from `swarm`.
- * @throws UsageError for an unknown parameter, or a value of another type than its default.
+ * Rebuilds the scenario with some parameters fixed to other values. Seeds no longer draw these from
+ * `swarm`.
+ * @throws UsageError for an unknown parameter, or a value whose type differs from its default's.
  */
 export function withParameters(scenario: Scenario, values: Parameters): Scenario {
   checkParameters(scenario, values)

@@ -1,200 +1,222 @@
-import type { Host } from '../node/host.ts'
-import { fieldsInUse } from '../node/survivors.ts'
+import type { NodeInstance } from '../node/host.ts'
+import { listModifiedPersistentFields } from '../node/survivors.ts'
 import type { Connections } from './connections.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 import type { MessageType } from './message-types.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Scenario } from './scenario.ts'
 
-/** What faults have to meet with before they can do harm. */
+/**
+ * A kind of fault coverage point: a situation that must occur for faults to exercise recovery code.
+ */
 export type Danger =
-  /** A persistent field held something when its node restarted. */
+  /** A persistent field held data when its node restarted. */
   | 'field kept'
-  /** A message was on its way when its sender crashed. */
+  /** A message was in flight when its sender crashed. */
   | 'message behind'
   /** A message reached a node that had crashed and restarted since it was sent. */
   | 'message from before'
-  /** A node crashed while what it had written was not durable yet. */
+  /** A node crashed with writes that were not yet durable. */
   | 'write lost'
-  /** A fault struck while a client waited for an operation. */
+  /** A fault was injected while a client operation was pending. */
   | 'operation struck'
-  /** A client began an operation after all faults were over. */
+  /** A client invoked an operation after all faults had ended. */
   | 'operation after'
 
-/** How often faults met with a danger, and how often they could have; plain data. */
+/**
+ * A fault coverage point: how often it was hit (`met`), out of how many opportunities (`chances`).
+ */
 export interface Peril {
   readonly danger: Danger
-  /** The kind of the node that was in it; '' where any was. */
+  /** The node kind involved; `''` if it applies to any. */
   readonly kind: string
-  /** The field, or the type of the message; '' where that makes no difference. */
+  /** The field or message type involved; `''` if not applicable. */
   readonly what: string
   readonly met: number
   readonly chances: number
 }
 
-/** What is known of the nodes of a kind that crashed. */
-interface Crashed {
+/** Crash statistics for one node kind. */
+interface CrashStats {
   crashes: number
-  /** Of them, how many lost something that was not durable yet. */
+  /** Crashes that lost a write in progress. */
   lostWrites: number
-  /** Those of nodes that came back with their disk. */
+  /** Restarts with the disk intact. */
   restarts: number
-  /** Of them, at how many a message had been on its way to the node when it crashed, and at how many one still was. */
-  awaited: number
-  late: number
-  /** At how many crashes a message of each type was on its way that the node had sent. */
-  readonly sent: Map<string, number>
-  /** At how many restarts each persistent field held something that a new node has not. */
-  readonly kept: Map<string, number>
+  /**
+   * Restarts after a crash with inbound messages in flight. In `staleDeliveries` of them, one was
+   * still in flight.
+   */
+  restartsWithInbound: number
+  staleDeliveries: number
+  /** By message type, the crashes with such an outgoing message in flight. */
+  readonly inFlightAtCrash: Map<string, number>
+  /** By persistent field, the restarts at which it differed from its initial value. */
+  readonly fieldsAtRestart: Map<string, number>
 }
 
-/** Notes what faults meet with in a run, when they strike: nothing else is slowed down by it. */
-export class PerilsOfRun {
-  private readonly crashed = new Map<string, Crashed>()
-  /** The messages on their way to nodes that are down, since before. */
-  private readonly bound = new Map<Host, readonly unknown[]>()
-  private readonly list: EventList
-  private readonly record: RunRecord
+/** Collects fault coverage. It runs only when faults occur, so other events have no overhead. */
+export class FaultCoverageTracker {
+  private readonly statsByKind = new Map<string, CrashStats>()
+  /** For each crashed node, the messages that were in flight to it at the crash. */
+  private readonly inboundAtCrash = new Map<NodeInstance, readonly unknown[]>()
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly connections: Connections
   private readonly takesTimeToPersist: boolean
-  private faults = 0
-  private struckOperation = false
+  private faultCount = 0
+  private hasHitOperation = false
   private operationsBeforeHealing: number | null = null
 
-  constructor(list: EventList, record: RunRecord, connections: Connections, { storage }: Scenario) {
-    this.list = list
-    this.record = record
+  constructor(eventList: EventList, recorder: RunRecorder, connections: Connections, { storage }: Scenario) {
+    this.eventList = eventList
+    this.recorder = recorder
     this.connections = connections
     this.takesTimeToPersist = storage.persist > 0
   }
 
-  /** A fault has struck. */
-  struck(): void {
-    this.faults++
-    this.struckOperation ||= this.record.history.isUnderWay
+  onFault(): void {
+    this.faultCount++
+    this.hasHitOperation ||= this.recorder.history.hasPendingOperation
   }
 
-  /** A node is about to crash. */
-  crashes(host: Host, wiped: boolean): void {
-    const { list, record } = this
-    const crashed = this.of(host)
-    crashed.crashes++
-    const { index } = host
-    const types = new Set<MessageType>(this.connections.sentBy(host))
-    const bound: unknown[] = []
-    for (const entry of list.takenOf(entryKinds.deliver)) {
-      const from = list.peer(entry)
-      const to = list.node(entry)
+  beforeCrash(instance: NodeInstance, wiped: boolean): void {
+    const { eventList, recorder } = this
+    const stats = this.getStats(instance)
+    stats.crashes++
+    const { index } = instance
+    const types = new Set<MessageType>(this.connections.listTypesSentBy(instance))
+    const inbound: unknown[] = []
+    for (const entry of eventList.listLiveOfKind(entryKinds.deliver)) {
+      const from = eventList.getPeer(entry)
+      const to = eventList.getNode(entry)
       if (from === to) continue
-      if (to === index) bound.push(list.payload(entry))
-      else if (from === index) types.add(record.types.all[list.type(entry)]!)
+      if (to === index) inbound.push(eventList.getPayload(entry))
+      else if (from === index) types.add(recorder.types.all[eventList.getType(entry)]!)
     }
-    for (const { name } of types) count(crashed.sent, name)
+    for (const { name } of types) increment(stats.inFlightAtCrash, name)
     if (
       this.takesTimeToPersist &&
-      list.takenOf(entryKinds.durable).some((entry) => list.node(entry) === index)
+      eventList.listLiveOfKind(entryKinds.durable).some((entry) => eventList.getNode(entry) === index)
     )
-      crashed.lostWrites++
-    if (wiped) this.bound.delete(host)
-    else this.bound.set(host, bound)
+      stats.lostWrites++
+    if (wiped) this.inboundAtCrash.delete(instance)
+    else this.inboundAtCrash.set(instance, inbound)
   }
 
-  /** A node is about to restart. */
-  restarts(host: Host): void {
-    const bound = this.bound.get(host)
-    // It comes back with nothing, or as another version.
-    if (bound === undefined) return
-    this.bound.delete(host)
-    const crashed = this.of(host)
-    crashed.restarts++
-    for (const field of fieldsInUse(host.spec, host.state, host.id)) count(crashed.kept, field)
-    if (bound.length === 0) return
-    crashed.awaited++
-    if (this.isUnderWay(host, bound)) crashed.late++
+  beforeRestart(instance: NodeInstance): void {
+    const inbound = this.inboundAtCrash.get(instance)
+    // The node was wiped or upgraded.
+    if (inbound === undefined) return
+    this.inboundAtCrash.delete(instance)
+    const stats = this.getStats(instance)
+    stats.restarts++
+    for (const field of listModifiedPersistentFields(instance.spec, instance.state, instance.id))
+      increment(stats.fieldsAtRestart, field)
+    if (inbound.length === 0) return
+    stats.restartsWithInbound++
+    if (this.isAnyInFlight(instance, inbound)) stats.staleDeliveries++
   }
 
-  /** Somebody has kept a message to a node, and has it arrive later. */
-  keptBack(host: Host): void {
-    // It may be of an earlier life of the node's; nothing says that it is not.
-    if (host.incarnation === 0) return
-    const crashed = this.of(host)
-    crashed.awaited++
-    crashed.late++
+  /** Called when a guided run delivers a held message. */
+  onLateDelivery(instance: NodeInstance): void {
+    // If the node has ever crashed, assume that the message predates the crash.
+    if (instance.incarnation === 0) return
+    const stats = this.getStats(instance)
+    stats.restartsWithInbound++
+    stats.staleDeliveries++
   }
 
-  healed(): void {
-    this.operationsBeforeHealing = this.record.history.length
+  onHeal(): void {
+    this.operationsBeforeHealing = this.recorder.history.length
   }
 
-  /** What it came to, once the run is over. */
-  met(hosts: readonly Host[]): Peril[] {
-    const { faults, operationsBeforeHealing: before } = this
-    const { history, types } = this.record
-    const perils: Peril[] = []
+  /** Returns the coverage points of the finished run. */
+  getCoverage(instances: readonly NodeInstance[]): Peril[] {
+    const { faultCount, operationsBeforeHealing: before } = this
+    const { history, types } = this.recorder
+    const points: Peril[] = []
     const add = (danger: Danger, kind: string, what: string, met: number, chances: number) =>
-      perils.push({ danger, kind, what, met, chances })
-    for (const [kind, { crashes, lostWrites, restarts, awaited, late, sent, kept }] of this.crashed) {
-      for (const { name, sender, sent: all } of types.all)
-        if (sender === kind)
-          add('message behind', kind, name, sent.get(name) ?? 0, all < crashes ? all : crashes)
-      if (this.takesTimeToPersist && persistsAnything(hosts, kind))
+      points.push({ danger, kind, what, met, chances })
+    for (const [
+      kind,
+      {
+        crashes,
+        lostWrites,
+        restarts,
+        restartsWithInbound,
+        staleDeliveries,
+        inFlightAtCrash,
+        fieldsAtRestart,
+      },
+    ] of this.statsByKind) {
+      for (const { name, senderKind, sent: all } of types.all)
+        if (senderKind === kind)
+          add('message behind', kind, name, inFlightAtCrash.get(name) ?? 0, all < crashes ? all : crashes)
+      if (this.takesTimeToPersist && persistsAnything(instances, kind))
         add('write lost', kind, '', lostWrites, crashes)
       if (restarts === 0) continue
-      if (awaited > 0) add('message from before', kind, '', late, awaited)
-      for (const field of usedBy(hosts, kind, kept))
-        add('field kept', kind, field, kept.get(field) ?? 0, restarts)
+      if (restartsWithInbound > 0) add('message from before', kind, '', staleDeliveries, restartsWithInbound)
+      for (const field of findUsedFields(instances, kind, fieldsAtRestart))
+        add('field kept', kind, field, fieldsAtRestart.get(field) ?? 0, restarts)
     }
-    if (history.length === 0) return perils
-    if (faults > 0) add('operation struck', '', '', this.struckOperation ? 1 : 0, faults)
+    if (history.length === 0) return points
+    if (faultCount > 0) add('operation struck', '', '', this.hasHitOperation ? 1 : 0, faultCount)
     if (before !== null) add('operation after', '', '', history.length > before ? 1 : 0, 1)
-    return perils
+    return points
   }
 
-  private of({ spec: { kind } }: Host): Crashed {
-    let crashed = this.crashed.get(kind)
-    if (crashed === undefined) {
-      crashed = {
+  private getStats({ spec: { kind } }: NodeInstance): CrashStats {
+    let stats = this.statsByKind.get(kind)
+    if (stats === undefined) {
+      stats = {
         crashes: 0,
         lostWrites: 0,
         restarts: 0,
-        awaited: 0,
-        late: 0,
-        sent: new Map(),
-        kept: new Map(),
+        restartsWithInbound: 0,
+        staleDeliveries: 0,
+        inFlightAtCrash: new Map(),
+        fieldsAtRestart: new Map(),
       }
-      this.crashed.set(kind, crashed)
+      this.statsByKind.set(kind, stats)
     }
-    return crashed
+    return stats
   }
 
-  private isUnderWay({ index }: Host, messages: readonly unknown[]): boolean {
-    const { list } = this
-    return list
-      .takenOf(entryKinds.deliver)
-      .some((entry) => list.node(entry) === index && messages.includes(list.payload(entry)))
+  private isAnyInFlight({ index }: NodeInstance, messages: readonly unknown[]): boolean {
+    const { eventList } = this
+    return eventList
+      .listLiveOfKind(entryKinds.deliver)
+      .some((entry) => eventList.getNode(entry) === index && messages.includes(eventList.getPayload(entry)))
   }
 }
 
-function persistsAnything(hosts: readonly Host[], kind: string): boolean {
-  return hosts.some(({ spec }) => spec.kind === kind && spec.definition.persistent(spec.options).length > 0)
+function persistsAnything(instances: readonly NodeInstance[], kind: string): boolean {
+  return instances.some(
+    ({ spec }) => spec.kind === kind && spec.definition.persistent(spec.options).length > 0,
+  )
 }
 
-/** The persistent fields that held something at a restart or in the end: of the others, there is nothing to keep. */
-function usedBy(
-  hosts: readonly Host[],
+/**
+ * Finds the persistent fields that held data at a restart or at the end. Other fields have nothing
+ * to persist.
+ */
+function findUsedFields(
+  instances: readonly NodeInstance[],
   kind: string,
-  kept: ReadonlyMap<string, number>,
+  fieldsAtRestart: ReadonlyMap<string, number>,
 ): ReadonlySet<string> {
-  const used = new Set(kept.keys())
-  for (const host of hosts) {
-    if (host.spec.kind !== kind) continue
-    const { definition, options } = host.spec
+  const used = new Set(fieldsAtRestart.keys())
+  for (const instance of instances) {
+    if (instance.spec.kind !== kind) continue
+    const { definition, options } = instance.spec
     if (definition.holding === null && definition.persistent(options).every((field) => used.has(field))) break
-    for (const field of fieldsInUse(host.spec, host.state, host.id)) used.add(field)
+    for (const field of listModifiedPersistentFields(instance.spec, instance.state, instance.id))
+      used.add(field)
   }
   return used
 }
 
-function count(counts: Map<string, number>, name: string): void {
+function increment(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1)
 }

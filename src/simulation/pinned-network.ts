@@ -2,69 +2,80 @@ import { UsageError } from '../kernel/errors.ts'
 import { type Micros, us } from '../kernel/time.ts'
 import type { AnyMessage, Connection, NodeId } from '../node/context.ts'
 
-/** What becomes of one message, whatever the network would have drawn. */
+/** Fixes the delivery of one message, overriding the network's random decision. */
 export interface Pin {
   readonly from: NodeId
   readonly to: NodeId
-  /** Which message of that link: the first is 1. */
+  /** The message's 1-based position on its link. */
   readonly nth: number
-  /** After how long it arrives, µs: once for each copy; never, when empty. */
+  /** The delay of each delivered copy in µs; empty if the message is dropped. */
   readonly arrivals: readonly Micros[]
-  /** The first copy is damaged: `detected`, or silently, by these bits. */
+  /** Corrupts the first copy: `detected`, or silently with these random bits. */
   readonly damage?: 'detected' | number
   /**
-   * In a network without chance, the connection that it goes over. `nth` then counts what `from` sends over that, connecting
-   * and closing included; it arrives once at most, and not before those ahead of it.
+   * In a pinned network, the connection that carries it. `nth` then counts the segments that `from`
+   * sends on it, including connect and close. It arrives at most once, and in order.
    */
   readonly over?: Connection
-  /** It is no message: `to` finds out so that the connection has failed, that long after it was made, and in no other way. */
+  /**
+   * Pins a connection failure instead of a message: `to` detects it with this reason, `arrivals[0]`
+   * after the connection was opened, and in no other way.
+   */
   readonly fails?: 'reset' | 'timed out'
 }
 
-/** A network without chance: every message takes the same time, but for those that are pinned. */
+/** A deterministic network: every message takes `latency` µs unless it is pinned. */
 export interface PinnedNetwork {
   readonly latency: Micros
   readonly pins: readonly Pin[]
 }
 
-/** What becomes of a message: when each copy arrives, and whether the first is damaged. */
-export type Fate = Pick<Pin, 'arrivals' | 'damage'>
+/** The delay of each copy of a message, and whether the first is corrupted. */
+export type DeliveryDecision = Pick<Pin, 'arrivals' | 'damage'>
 
-/** A message on its way, with its nodes by their indexes. */
-export interface SentOnce {
+/** A sent message, with its endpoints as node indexes. */
+export interface IndexedMessage {
   readonly from: number
   readonly to: number
   readonly message: AnyMessage
   readonly call: number
 }
 
-/** Who tells the fate of message after message; `null` leaves one to chance. */
-export interface Fates {
-  next(from: number, to: number, message: AnyMessage, call: number): Fate | null
+/**
+ * Decides the delivery of each message in send order. `null` leaves the decision to the random
+ * network.
+ */
+export interface DeliveryPolicy {
+  next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null
 }
 
-/** Tells the fate of message after message where some are pinned. */
-export class PinnedFates implements Fates {
+/** The delivery policy given by a plan's pins. */
+export class PinnedDeliveries implements DeliveryPolicy {
   private readonly pins = new Map<string, Pin>()
-  /** Of messages without a pin; `null` where they are left to chance. */
-  private readonly usual: Fate | null
-  private readonly toItself: Fate = { arrivals: [us(1)] }
-  private readonly counts: MessageCount
+  /** The decision for unpinned messages; `null` to leave them to the random network. */
+  private readonly defaultDecision: DeliveryDecision | null
+  private readonly loopbackDecision: DeliveryDecision = { arrivals: [us(1)] }
+  private readonly counts: LinkMessageCounter
 
   /**
-   * @param latency of messages without a pin; `null` to leave them to chance
-   * @throws UsageError when a pin names a node that is none, or no message.
+   * @param latency The latency of unpinned messages; `null` to leave them to the random network.
+   * @throws UsageError if a pin is malformed or names an unknown node.
    */
   constructor(latency: Micros | null, pins: readonly Pin[], nodes: readonly NodeId[]) {
-    const time = (value: Micros) => Number.isSafeInteger(value) && value >= 0
-    if (latency !== null && !time(latency))
+    const isValidTime = (value: Micros) => Number.isSafeInteger(value) && value >= 0
+    if (latency !== null && !isValidTime(latency))
       throw new UsageError(`Expected the latency of a pinned network in whole µs, 0 or more, got ${latency}.`)
-    this.usual = latency === null ? null : { arrivals: [latency] }
-    this.counts = new MessageCount(nodes.length)
+    this.defaultDecision = latency === null ? null : { arrivals: [latency] }
+    this.counts = new LinkMessageCounter(nodes.length)
     for (const pin of pins) {
       const from = nodes.indexOf(pin.from)
       const to = nodes.indexOf(pin.to)
-      if (from < 0 || to < 0 || !(Number.isSafeInteger(pin.nth) && pin.nth >= 1) || !pin.arrivals.every(time))
+      if (
+        from < 0 ||
+        to < 0 ||
+        !(Number.isSafeInteger(pin.nth) && pin.nth >= 1) ||
+        !pin.arrivals.every(isValidTime)
+      )
         throw new UsageError(
           `Expected a pin to be { from, to, nth, arrivals } with nodes of ${nodes.join(', ')}, nth from 1 and arrivals in whole µs, got ${JSON.stringify(pin)}.`,
         )
@@ -72,35 +83,36 @@ export class PinnedFates implements Fates {
     }
   }
 
-  /** `null` for a message that is left to chance. */
-  next(from: number, to: number): Fate | null {
+  next(from: number, to: number): DeliveryDecision | null {
     const nth = this.counts.next(from, to)
     const pin = this.pins.get(`${from}>${to}>${nth}`)
-    return pin ?? (from === to && this.usual !== null ? this.toItself : this.usual)
+    return (
+      pin ?? (from === to && this.defaultDecision !== null ? this.loopbackDecision : this.defaultDecision)
+    )
   }
 }
 
-/** A message that was sent, and what became of it. */
+/** A sent message with its delivery decision. */
 export interface SentMessage extends Pin {
   /** When it was sent, µs. */
   readonly at: Micros
   readonly message: AnyMessage
 }
 
-/** The fate of a message that was sent, for a plan to pin. */
-export function pinOf({ from, to, nth, arrivals, damage }: SentMessage): Pin {
+/** Returns the pin that reproduces a sent message's delivery. */
+export function toPin({ from, to, nth, arrivals, damage }: SentMessage): Pin {
   return { from, to, nth, arrivals, ...(damage !== undefined && { damage }) }
 }
 
-/** Writes down every message, and what the network does with it. */
-export class SentMessages {
+/** Records every message and its delivery decision. */
+export class SentMessageLog {
   readonly all: SentMessage[] = []
   private readonly nodes: readonly NodeId[]
-  private readonly counts: MessageCount
+  private readonly counts: LinkMessageCounter
 
   constructor(nodes: readonly NodeId[]) {
     this.nodes = nodes
-    this.counts = new MessageCount(nodes.length)
+    this.counts = new LinkMessageCounter(nodes.length)
   }
 
   add(
@@ -118,16 +130,16 @@ export class SentMessages {
 }
 
 /** Counts the messages of each link from 1. */
-export class MessageCount {
+export class LinkMessageCounter {
   private readonly counts: Int32Array
-  private readonly width: number
+  private readonly nodeCount: number
 
   constructor(nodes: number) {
-    this.width = nodes
+    this.nodeCount = nodes
     this.counts = new Int32Array(nodes * nodes)
   }
 
   next(from: number, to: number): number {
-    return ++this.counts[from * this.width + to]!
+    return ++this.counts[from * this.nodeCount + to]!
   }
 }

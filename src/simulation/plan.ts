@@ -1,7 +1,7 @@
 import type { Fault, TimedFault } from '../faults/fault.ts'
 import type { FaultGenerator, FaultOutlook } from '../faults/generator.ts'
 import { validateFault } from '../faults/validate.ts'
-import { activities, during } from '../kernel/activity.ts'
+import { activities, runAsActivity } from '../kernel/activity.ts'
 import { Random } from '../kernel/random.ts'
 import { formatTime, type Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
@@ -9,67 +9,76 @@ import { invalid } from '../options/messages.ts'
 import type { Pin, PinnedNetwork } from './pinned-network.ts'
 import type { Parameters, Scenario } from './scenario.ts'
 import { drawParameters, selectVariant } from './swarm.ts'
-import { TimerFates, type TimerPin } from './timer-pins.ts'
-import { whereabouts } from './whereabouts.ts'
+import { PinnedTimers, type TimerPin } from './timer-pins.ts'
+import { getNodeLocations } from './whereabouts.ts'
 
-/** A seed as users give it: a whole number, or any text. */
+/** A seed: an integer or a non-empty string. */
 export type Seed = number | string
 
-/** A source of random numbers that somebody else seeds, as vitest (5.2) does `context.random` for each test. */
+/** An externally seeded random source, such as the per-test `context.random` of vitest 5.2. */
 export interface RandomSource {
-  /** A whole number from `min` to `max`, both included. */
+  /** Returns an integer in [min, max]. */
   int(min: number, max: number): number
 }
 
-/** All that a run depends on besides the scenario's code: plain JSON. Running a plan needs no generator. */
+/**
+ * All inputs of a run other than the scenario's code, as plain JSON. Running a plan does not invoke
+ * fault or workload generators.
+ */
 export interface Plan {
   readonly seed: string
   /** The values that the seed drew from the scenario's `swarm`. */
   readonly parameters?: Parameters
-  /** The faults with a time, in order of time. */
+  /** The timed faults, sorted by time. */
   readonly faults: readonly TimedFault[]
-  /** Which of the scenario's conditional faults are armed, by their index in its `faults`. */
+  /** The enabled conditional faults, as indexes into the scenario's `faults`. */
   readonly conditions: readonly number[]
-  /** What clients will do, by node. */
+  /** Each client's workload, by node id. */
   readonly operations: Readonly<Record<string, readonly unknown[]>>
-  /** What is different in the first states of nodes from what their definitions say, by node. */
+  /** Overrides for fields of initial states, by node id. */
   readonly initial?: Readonly<Record<string, Readonly<Record<string, unknown>>>>
-  /** Of the scenario's nodes, those that are there; all unless told. */
+  /**
+   * The subset of the scenario's nodes that take part.
+   * @defaultValue all
+   */
   readonly nodes?: readonly string[]
-  /** End the run earlier than the scenario does, µs; what must come to hold by its end is not asked then. */
+  /** An earlier end time in µs. Liveness properties are then not evaluated. */
   readonly until?: Micros
-  /** Instead of the scenario's network, one without chance. */
+  /** A deterministic network that replaces the scenario's. */
   readonly network?: PinnedNetwork
-  /** Fates of single messages on the scenario's own network, which draws for all others what it would have drawn. */
+  /**
+   * Pins for individual messages on the scenario's own network. They do not affect the draws of
+   * other messages.
+   */
   readonly pins?: readonly Pin[]
-  /** Timers that run for another time than their node asked for. */
+  /** Overrides for the delays of individual timers. */
   readonly timers?: readonly TimerPin[]
-  /** From when on what is left to chance is drawn from another seed: until then, the run is as it was. */
+  /** Times at which all random streams switch to another seed. The run is unchanged before then. */
   readonly chances?: readonly OtherChance[]
 }
 
-/** A moment from which on chance is another. */
+/** A switch to another seed during a run. */
 export interface OtherChance {
-  /** µs. */
+  /** Virtual time in µs. */
   readonly at: Micros
   readonly seed: string
 }
 
 /**
- * The plan that a scenario draws from a seed, or from one that it takes out of a source.
- * @throws UsageError when the seed is missing or no seed.
+ * Generates a scenario's plan from a seed, or from a seed drawn from a random source.
+ * @throws UsageError if the seed is missing or invalid.
  */
 export function planOf(scenario: Scenario, seed: Seed | RandomSource): Plan {
   const chosen = isSource(seed) ? seed.int(0, 4_294_967_295) : seed
-  return during(activities.planning, () => planWithout([], scenario, chosen))
+  return runAsActivity(activities.planning, () => createPlanWithout([], scenario, chosen))
 }
 
 function isSource(seed: Seed | RandomSource): seed is RandomSource {
   return typeof seed === 'object' && typeof seed?.int === 'function'
 }
 
-/** The same without what some of the scenario's generators draw. */
-export function planWithout(omitted: readonly FaultGenerator[], declared: Scenario, seed: Seed): Plan {
+/** Like `planOf`, but skips the given fault generators. */
+export function createPlanWithout(omitted: readonly FaultGenerator[], declared: Scenario, seed: Seed): Plan {
   const label = seedLabel(seed)
   const parameters = drawParameters(declared, label)
   const drawn = parameters && { parameters }
@@ -77,30 +86,34 @@ export function planWithout(omitted: readonly FaultGenerator[], declared: Scenar
   const ids = Object.keys(scenario.nodes)
   const faults = drawFaults(scenario, label, omitted)
   const conditions = scenario.faults.flatMap((source, index) => ('when' in source ? index : []))
-  const first = ids.filter((id) => !scenario.nodes[id]!.isLater)
+  const initialNodes = ids.filter((id) => !scenario.nodes[id]!.isLater)
   const operations: Record<string, readonly unknown[]> = {}
   for (const id of ids) {
     const { definition, options } = scenario.nodes[id]!
     if (definition.operations === null) continue
     const random = new Random(`${label}/operations/${id}`)
-    operations[id] = definition.operations(options, random, { self: id, nodes: first, until: scenario.until })
+    operations[id] = definition.operations(options, random, {
+      self: id,
+      nodes: initialNodes,
+      until: scenario.until,
+    })
   }
   return { seed: label, ...drawn, faults, conditions, operations }
 }
 
-/** The timed faults of a seed in order of time: those that the scenario lists, and those it draws. */
+/** Returns a seed's timed faults, both explicit and generated, sorted by time. */
 export function drawFaults(
   scenario: Scenario,
   seed: string,
   omitted: readonly FaultGenerator[] = [],
 ): TimedFault[] {
   const ids = Object.keys(scenario.nodes)
-  const outlook = outlookOf(scenario)
+  const context = getFaultContext(scenario)
   const faults: TimedFault[] = []
   for (const [index, source] of scenario.faults.entries()) {
     if ('generate' in source) {
       if (omitted.includes(source)) continue
-      const generated = source.generate(new Random(`${seed}/faults/${index}`), outlook)
+      const generated = source.generate(new Random(`${seed}/faults/${index}`), context)
       for (const { at, fault } of generated)
         validateTimed(scenario, ids, at, fault, `faults[${index}], drawn by ${source.name}`)
       faults.push(...generated)
@@ -110,18 +123,18 @@ export function drawFaults(
       faults.push(hasPredicate ? { at, fault: { ...fault, where: index } } : source)
     }
   }
-  return inOrder(faults)
+  return sortByTime(faults)
 }
 
-/** What the generators of a scenario's faults go by. */
-export function outlookOf(scenario: Scenario): FaultOutlook {
+/** Returns the context for a scenario's fault generators. */
+export function getFaultContext(scenario: Scenario): FaultOutlook {
   const { nodes, healAt, until } = scenario
-  const system = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
+  const servers = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
   return {
-    nodes: system,
-    later: system.filter((id) => nodes[id]!.isLater),
+    nodes: servers,
+    later: servers.filter((id) => nodes[id]!.isLater),
     until: healAt ?? until,
-    locate: (node) => whereabouts(scenario)[node]!,
+    locate: (node) => getNodeLocations(scenario)[node]!,
   }
 }
 
@@ -141,8 +154,8 @@ const checkPlanFields = is.options<Plan>({
 })
 
 /**
- * Holds a plan, which may come from hand-written JSON, against its scenario.
- * @throws UsageError when they do not fit together.
+ * Validates a plan, which may be hand-written JSON, against its scenario.
+ * @throws UsageError if they are inconsistent.
  */
 export function validatePlan(declared: Scenario, plan: Plan): void {
   checkPlanFields(plan, 'plan')
@@ -160,12 +173,12 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
       throw invalid(`Expected the plan to name nodes of its scenario (${ids.join(', ')}), got '${id}'.`)
   for (const [index, { at, fault }] of plan.faults.entries())
     validateTimed(scenario, nodes, at, fault, `plan.faults[${index}]`)
-  if (plan.timers !== undefined) new TimerFates(plan.timers, nodes)
-  for (const chance of plan.chances ?? []) {
-    seedLabel(chance?.seed)
-    if (!Number.isSafeInteger(chance.at) || chance.at < 0)
+  if (plan.timers !== undefined) new PinnedTimers(plan.timers, nodes)
+  for (const reseed of plan.chances ?? []) {
+    seedLabel(reseed?.seed)
+    if (!Number.isSafeInteger(reseed.at) || reseed.at < 0)
       throw invalid(
-        `Expected plan.chances to be like { at: 1000, seed: '7' } with at in whole µs, got ${JSON.stringify(chance)}.`,
+        `Expected plan.chances to be like { at: 1000, seed: '7' } with at in whole µs, got ${JSON.stringify(reseed)}.`,
       )
   }
   for (const index of plan.conditions) {
@@ -185,7 +198,7 @@ function validateTimed(
   where: string,
 ): void {
   const { versions, healAt } = scenario
-  validateFault(fault, nodes, Object.keys(versions), where, () => Object.values(whereabouts(scenario)))
+  validateFault(fault, nodes, Object.keys(versions), where, () => Object.values(getNodeLocations(scenario)))
   if (fault.type === 'delay' && typeof fault.where === 'function')
     throw invalid(
       `The fault in ${where} has a predicate, which a plan cannot store. List it in the scenario's faults.`,
@@ -194,11 +207,11 @@ function validateTimed(
     throw invalid(`Expected the time of ${where} to be whole µs, 0 or more, got ${time}.`)
   if (healAt !== null && time >= healAt)
     throw invalid(
-      `Expected ${where} to strike before the scenario heals, at ${formatTime(healAt)}, got ${formatTime(time)}.`,
+      `Expected ${where} to start before the scenario heals, at ${formatTime(healAt)}, got ${formatTime(time)}.`,
     )
 }
 
-/** @throws UsageError when the seed is missing or no seed. */
+/** @throws UsageError if the seed is missing or invalid. */
 export function seedLabel(seed: Seed): string {
   const valid =
     (typeof seed === 'number' && Number.isSafeInteger(seed)) || (typeof seed === 'string' && seed !== '')
@@ -207,7 +220,7 @@ export function seedLabel(seed: Seed): string {
   return String(seed)
 }
 
-/** By time; those of one time stay in the order given (sorting is stable). */
-function inOrder(faults: readonly TimedFault[]): TimedFault[] {
+/** Returns a copy sorted by time. The sort is stable. */
+function sortByTime(faults: readonly TimedFault[]): TimedFault[] {
   return [...faults].sort((a, b) => a.at - b.at)
 }

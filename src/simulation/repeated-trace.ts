@@ -6,20 +6,16 @@ import type { Plan } from './plan.ts'
 import type { Scenario } from './scenario.ts'
 import { type Run, Simulation, type SimulationOptions, type Trace } from './simulation.ts'
 
-/**
- * The trace of a run of which nothing was kept, as its plan is all it takes: who looks at what happened for the first
- * time has the run repeated.
- */
-export class RepeatedTrace implements Trace {
+/** A trace that is produced on first access, by rerunning the plan with recording enabled. */
+export class LazyTrace implements Trace {
   readonly scenario: Scenario
   readonly plan: Plan
   readonly handled: number
   private readonly run: Run
   private readonly options: SimulationOptions
-  /** What was kept of the run when it was repeated. */
-  private kept: Trace | null = null
+  private recorded: Trace | null = null
 
-  /** @param run the run, made with the options. */
+  /** @param run The original run, made with `options`. */
   constructor(scenario: Scenario, run: Run, options: SimulationOptions) {
     this.scenario = scenario
     this.plan = run.plan
@@ -28,36 +24,39 @@ export class RepeatedTrace implements Trace {
     this.options = options
   }
 
-  /** @throws UsageError when the run goes another way now. */
+  /** @throws UsageError if the rerun diverges. */
   get events(): Journal {
-    return this.look().events
+    return this.getRecorded().events
   }
 
-  /** @throws UsageError when the run goes another way now. */
+  /** @throws UsageError if the rerun diverges. */
   get checkpoints(): Checkpoints<Simulation> {
-    return this.look().checkpoints
+    return this.getRecorded().checkpoints
   }
 
-  private look(): Trace {
-    if (this.kept === null) {
+  private getRecorded(): Trace {
+    if (this.recorded === null) {
       const { scenario, plan, run, options } = this
       const { states = 'plain', deepHash = false, freeze = false, until = scenario.until } = options
-      const again = new Simulation(scenario, { plan, states, deepHash, freeze, until, record: true }).run()
-      if (!equal(outcomeOf(again), outcomeOf(run))) this.failToRepeat(again)
-      this.kept = again.trace!
+      const rerun = new Simulation(scenario, { plan, states, deepHash, freeze, until, record: true }).run()
+      if (!equal(getOutcome(rerun), getOutcome(run))) this.throwNondeterministic(rerun)
+      this.recorded = rerun.trace!
     }
-    return this.kept
+    return this.recorded
   }
 
-  private failToRepeat({ hash, events }: Run): never {
+  private throwNondeterministic({ hash, events }: Run): never {
     const { run } = this
     throw new UsageError(
-      `Expected the run to go the same way again, as somebody looked at what happened in it, but its ${run.events} events with the hash ${run.hash} became ${events} with ${hash}; does something outlive a run, such as a counter or a cache in a module? expect({ scenario, seed }).toReplayIdentically() shows where two runs part.`,
+      `Expected the run to be identical when it was repeated to read its trace, but its ${run.events} events with the hash ${run.hash} became ${events} with ${hash}; does something outlive a run, such as a counter or a cache in a module? expect({ scenario, seed }).toReplayIdentically() shows where two runs diverge.`,
     )
   }
 }
 
-/** What two runs of the same have in common; its hash covers neither losses nor notes. */
-function outcomeOf({ hash, events, stats }: Run): unknown {
+/**
+ * The fields that a rerun must reproduce. Statistics are included because the hash covers neither
+ * losses nor notes.
+ */
+function getOutcome({ hash, events, stats }: Run): unknown {
   return { hash, events, stats }
 }

@@ -1,113 +1,140 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { NodeKind } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
-import { type Place, places } from '../node/place.ts'
+import type { NodeInstance } from '../node/host.ts'
+import { type ClusterView, createClusterViews } from '../node/place.ts'
 import { type EventList, entryKinds } from './event-list.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Scenario } from './scenario.ts'
 
-/** Who is there in a run, who is on the way, and who has gone. */
-export class Roster {
+/** Tracks which nodes are in the cluster, about to join, or removed. */
+export class Membership {
   private readonly scenario: Scenario
-  private readonly hosts: readonly Host[]
-  private readonly list: EventList
-  private readonly record: RunRecord
-  /** Those on their way, by their indexes, each with the number of its call. */
-  private readonly awaited = new Map<number, number>()
-  /** Those who have gone, and whether their disks are kept. */
-  private readonly gone = new Map<number, boolean>()
-  private calls = 0
-  /** What who starts now knows of the others, by index; `null` until it is asked for, as it is after each change. */
-  private places: readonly (Place | null)[] | null = null
-  /** Whether everybody is there who is declared, and always was. */
-  private isWhole: boolean
+  private readonly instances: readonly NodeInstance[]
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  /** The request id of each pending join, by node index. */
+  private readonly pendingJoins = new Map<number, number>()
+  /** For each removed node, whether its disk is kept. */
+  private readonly removed = new Map<number, boolean>()
+  private lastRequestId = 0
+  /** The cluster view for each node that boots now; `null` after a change, until next needed. */
+  private cachedViews: readonly (ClusterView | null)[] | null = null
+  /** Whether every declared node has been a member from the start. */
+  private isStatic: boolean
 
-  constructor(scenario: Scenario, hosts: readonly Host[], list: EventList, record: RunRecord) {
+  constructor(
+    scenario: Scenario,
+    instances: readonly NodeInstance[],
+    eventList: EventList,
+    recorder: RunRecorder,
+  ) {
     this.scenario = scenario
-    this.hosts = hosts
-    this.list = list
-    this.record = record
-    this.isWhole = hosts.every(({ isThere }) => isThere)
+    this.instances = instances
+    this.eventList = eventList
+    this.recorder = recorder
+    this.isStatic = instances.every(({ isMember }) => isMember)
   }
 
-  /** Tells a node that starts who is there. */
-  introduce(host: Host): void {
-    if (this.isWhole) return
-    this.places ??= this.placesNow()
-    host.ctx.settle(this.places[host.index]!)
+  /** Gives a booting node the current cluster view. */
+  updateView(instance: NodeInstance): void {
+    if (this.isStatic) return
+    this.cachedViews ??= this.computeViews()
+    instance.ctx.setClusterView(this.cachedViews[instance.index]!)
   }
 
-  /** Has a node come after a delay, µs, as another one wants it; its index, or −1 when it is there or on its way. */
-  call(by: Host, { index, isThere }: Host, delay: Micros): number {
-    if (isThere || this.awaited.has(index)) return -1
-    const { list, record } = this
-    const call = ++this.calls
-    this.awaited.set(index, call)
-    list.add(list.now + delay, entryKinds.come, index, by.index, call, record.current, null)
+  /**
+   * Schedules a node to join after `delay` µs. Returns its index, or −1 if it is already a member
+   * or pending.
+   */
+  requestJoin(requester: NodeInstance, { index, isMember }: NodeInstance, delay: Micros): number {
+    if (isMember || this.pendingJoins.has(index)) return -1
+    const { eventList, recorder } = this
+    const requestId = ++this.lastRequestId
+    this.pendingJoins.set(index, requestId)
+    eventList.add(
+      eventList.now + delay,
+      entryKinds.addNode,
+      index,
+      requester.index,
+      requestId,
+      recorder.currentEntry,
+      null,
+    )
     return index
   }
 
   /**
-   * The first node of a kind that has never been there; `null` when there is none left.
-   * @throws UsageError when the scenario declares none that may come
+   * Returns the first node of a kind that has never joined; `null` if none is left.
+   * @throws UsageError if the scenario declares no `later` node of that kind.
    */
-  fresh(from: Host, { kind }: NodeKind<unknown>): Host | null {
+  findUnused(from: NodeInstance, { kind }: NodeKind<unknown>): NodeInstance | null {
     const { nodes } = this.scenario
-    const mayCome = (id: string) => nodes[id]!.isLater === true && nodes[id]!.kind === kind
-    for (const host of this.hosts) {
-      const { id, index, isThere } = host
-      if (!isThere && !this.gone.has(index) && !this.awaited.has(index) && mayCome(id)) return host
+    const isJoinable = (id: string) => nodes[id]!.isLater === true && nodes[id]!.kind === kind
+    for (const instance of this.instances) {
+      const { id, index, isMember } = instance
+      if (!isMember && !this.removed.has(index) && !this.pendingJoins.has(index) && isJoinable(id))
+        return instance
     }
-    // A plan may have left them out.
-    if (!Object.keys(nodes).some(mayCome))
+    // The plan may have omitted them, which is not an error.
+    if (!Object.keys(nodes).some(isJoinable))
       throw new UsageError(
-        `Expected the scenario to declare nodes of the kind '${kind}' that may come, as ${from.id} calls ctx.addNode(${kind}); write nodes: { …, ...cluster(9, later(${kind}()), 'w') }.`,
+        `Expected the scenario to declare nodes of the kind '${kind}' that can join, as ${from.id} calls ctx.addNode(${kind}); write nodes: { …, ...cluster(9, later(${kind}()), 'w') }.`,
       )
     return null
   }
 
-  /** Has a node go as soon as what happens now is over. */
-  dismiss(by: Host, { index }: Host, keepsDisk: boolean): void {
-    const { list, record } = this
-    list.add(list.now, entryKinds.go, index, by.index, keepsDisk ? 1 : 0, record.current, null)
+  /** Schedules a node's removal after the current event. */
+  requestRemoval(requester: NodeInstance, { index }: NodeInstance, keepsDisk: boolean): void {
+    const { eventList, recorder } = this
+    eventList.add(
+      eventList.now,
+      entryKinds.removeNode,
+      index,
+      requester.index,
+      keepsDisk ? 1 : 0,
+      recorder.currentEntry,
+      null,
+    )
   }
 
-  /** Whether a call still counts: the node may have come by another way, or have been dismissed. */
-  isAwaited(index: number, call: number): boolean {
-    return this.awaited.get(index) === call
+  /** Whether a join request is still valid; the node may have been added or removed meanwhile. */
+  isJoinPending(index: number, requestId: number): boolean {
+    return this.pendingJoins.get(index) === requestId
   }
 
-  /** A node comes; one that comes again finds its disk as it was, or an empty one. */
-  enter(host: Host): void {
-    const { index } = host
-    const keepsDisk = this.gone.get(index)
-    if (keepsDisk === true) host.crash()
-    else if (keepsDisk === false) host.wipe()
-    this.gone.delete(index)
-    host.isThere = true
-    this.change(index)
+  /**
+   * Adds a node. One that rejoins has its old disk if that was kept, and otherwise an empty one.
+   */
+  join(instance: NodeInstance): void {
+    const { index } = instance
+    const keepsDisk = this.removed.get(index)
+    if (keepsDisk === true) instance.crash()
+    else if (keepsDisk === false) instance.wipe()
+    this.removed.delete(index)
+    instance.isMember = true
+    this.markChanged(index)
   }
 
-  /** A node goes, or no longer comes. */
-  leave(host: Host, keepsDisk: boolean): void {
-    if (host.isThere) this.gone.set(host.index, keepsDisk)
-    host.leave()
-    this.change(host.index)
+  /** Removes a node, or cancels its pending join. */
+  leave(instance: NodeInstance, keepsDisk: boolean): void {
+    if (instance.isMember) this.removed.set(instance.index, keepsDisk)
+    instance.leave()
+    this.markChanged(instance.index)
   }
 
-  private change(index: number): void {
-    this.awaited.delete(index)
-    this.places = null
-    this.isWhole = false
+  private markChanged(index: number): void {
+    this.pendingJoins.delete(index)
+    this.cachedViews = null
+    this.isStatic = false
   }
 
-  private placesNow(): (Place | null)[] {
-    const present = this.hosts.filter(({ isThere }) => isThere)
+  private computeViews(): (ClusterView | null)[] {
+    const present = this.instances.filter(({ isMember }) => isMember)
     const ids = present.map(({ id }) => id)
-    const found = places(ids, (id) => this.scenario.nodes[id]!.kind)
-    const all = new Array<Place | null>(this.hosts.length).fill(null)
-    for (const [at, { index }] of present.entries()) all[index] = found[at]!
-    return all
+    const views = createClusterViews(ids, (id) => this.scenario.nodes[id]!.kind)
+    const viewsByIndex = new Array<ClusterView | null>(this.instances.length).fill(null)
+    for (const [position, { index }] of present.entries()) viewsByIndex[index] = views[position]!
+    return viewsByIndex
   }
 }

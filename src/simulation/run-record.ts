@@ -6,232 +6,245 @@ import type { Micros } from '../kernel/time.ts'
 import { TraceHash } from '../kernel/trace-hash.ts'
 import type { Measures } from '../measures/series.ts'
 import type { AnyMessage, NodeId } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import { type EventKind, eventKinds, Journal, kindNumbers } from '../trace/journal.ts'
-import type { MessageCare } from './changed-messages.ts'
+import type { MessageMode } from './changed-messages.ts'
 import type { EventList } from './event-list.ts'
 import { HistoryRecorder } from './history-recorder.ts'
-import { Measuring } from './measuring.ts'
+import { MetricRecorder } from './measuring.ts'
 import { type MessageType, MessageTypes } from './message-types.ts'
-import { type Pin, SentMessages } from './pinned-network.ts'
-import { shownValue } from './shown-value.ts'
+import { type Pin, SentMessageLog } from './pinned-network.ts'
+import { abbreviateValue } from './shown-value.ts'
 import { Counters, type LossReason, type Statistics } from './statistics.ts'
 import type { Violation } from './violation.ts'
 
-/** What is kept of a run besides its hash, its numbers and its history. */
+/** What to record in addition to the hash, the statistics and the history. */
 export interface RecordOptions {
   readonly record?: boolean
   readonly freeze?: boolean
-  readonly messages?: MessageCare
+  readonly messages?: MessageMode
   readonly recordSent?: boolean
   readonly deepHash?: boolean | 'exact'
   readonly vitals?: Int32Array
 }
 
-const double = new DataView(new ArrayBuffer(8))
+const floatBuffer = new DataView(new ArrayBuffer(8))
 
-/** So many events at one instant are taken for a loop. */
-const instantLimit = 1_000_000
+/** This many events at one virtual instant are treated as an infinite loop. */
+const eventsPerInstantMax = 1_000_000
 
 /** Counts delivered messages (`arrived`) and records a periodic sample (`read`). */
 interface GaugeSampler {
-  arrived(from: number, to: number, message: AnyMessage): void
-  read(): void
+  recordArrival(from: number, to: number, message: AnyMessage): void
+  sample(): void
 }
 
-/** What is written down of a run as it happens: how many events, their hash, statistics, the clients' history, and the journal. */
-export class RunRecord {
+/**
+ * Records a run: its event count, trace hash, statistics, client history and, optionally, its
+ * journal.
+ */
+export class RunRecorder {
   /** How many events have been handled. */
   events = 0
-  /** The journal's entry of the event being handled; −1 without a journal. */
-  current = -1
+  /** Journal index of the current event; −1 without a journal. */
+  currentEntry = -1
   readonly counters = new Counters()
   readonly types = new MessageTypes()
   readonly history: HistoryRecorder
   /** The journal, if the run is recorded. */
   readonly journal: Journal | null
   readonly deepHash: boolean
-  /** Whether something is done to messages as they are sent. */
-  readonly caresForMessages: boolean
-  private readonly messages: MessageCare
-  /** Whether messages and operations are frozen, so that nobody changes them afterwards. */
+  /** Whether messages are copied or frozen when sent. */
+  readonly transformsMessages: boolean
+  private readonly messageMode: MessageMode
+  /** Whether messages and operations are frozen to catch later mutation. */
   private readonly freezes: boolean
   private readonly hash = new TraceHash()
-  private readonly values: ValueHash | null
-  /** Every message that was sent, if they are written down. */
-  readonly sent: SentMessages | null
+  private readonly valueHasher: ValueHash | null
+  /** Every sent message, if `recordSent` is set. */
+  readonly sent: SentMessageLog | null
   private readonly vitals: Int32Array | null
-  private isWatched: boolean
-  /** What reads queues and messages, if the scenario asks for it. */
+  private hasObservers: boolean
+  /** Samples the built-in metrics, if the scenario enables them. */
   gauges: GaugeSampler | null = null
-  /** What is measured; `null` until something is. */
-  private measuring: Measuring | null = null
+  /** `null` until the first metric is recorded. */
+  private metricRecorder: MetricRecorder | null = null
   private readonly nodes: readonly NodeId[]
-  private readonly list: EventList
-  /** The latest instant, µs, and how many events there have been before it. */
+  private readonly eventList: EventList
+  /** The time of the latest event in µs, used to detect that time has stalled. */
   private instant: Micros = -1
-  private eventsBefore = 0
+  private eventsBeforeInstant = 0
 
-  constructor(list: EventList, nodes: readonly NodeId[], options: RecordOptions) {
-    this.list = list
+  constructor(eventList: EventList, nodes: readonly NodeId[], options: RecordOptions) {
+    this.eventList = eventList
     this.journal = options.record ? new Journal(nodes) : null
-    this.messages = options.messages ?? 'shared'
-    this.freezes = options.freeze || this.messages === 'frozen'
-    this.caresForMessages = this.freezes || this.messages === 'copied'
+    this.messageMode = options.messages ?? 'shared'
+    this.freezes = options.freeze || this.messageMode === 'frozen'
+    this.transformsMessages = this.freezes || this.messageMode === 'copied'
     this.history = new HistoryRecorder(this.freezes || options.record)
-    this.sent = options.recordSent ? new SentMessages(nodes) : null
-    this.values = options.deepHash ? new ValueHash(options.deepHash === 'exact') : null
-    this.deepHash = this.values !== null
+    this.sent = options.recordSent ? new SentMessageLog(nodes) : null
+    this.valueHasher = options.deepHash ? new ValueHash(options.deepHash === 'exact') : null
+    this.deepHash = this.valueHasher !== null
     this.vitals = options.vitals ?? null
-    this.isWatched = this.journal !== null || this.vitals !== null
+    this.hasObservers = this.journal !== null || this.vitals !== null
     this.nodes = nodes
   }
 
-  /** Where more is written than what the run itself goes by. */
+  /** The outputs that do not influence the run, and that a copy of it can drop. */
   get sinks(): readonly (object | null)[] {
-    return [this.journal, this.sent, this.vitals, this.measuring]
+    return [this.journal, this.sent, this.vitals, this.metricRecorder]
   }
 
-  /** Writes down that an event begins, at a node (by its index) or, −1, in the cluster as a whole. */
-  begin(kind: number, node: number, peer: number, word: number, cause: number, detail: unknown): void {
-    const { now } = this.list
+  /** Records the start of an event. `node` is a node index, or −1 for a cluster-wide event. */
+  beginEvent(kind: number, node: number, peer: number, word: number, cause: number, detail: unknown): void {
+    const { now } = this.eventList
     const before = this.events++
     this.hash.add(now, node, peer, word)
-    if (this.isWatched === true) this.show(kind, node, peer, cause, detail)
+    if (this.hasObservers === true) this.notifyObservers(kind, node, peer, cause, detail)
     if (now !== this.instant) {
       this.instant = now
-      this.eventsBefore = before
-    } else if (before - this.eventsBefore >= instantLimit) this.failToAdvance(kind, node, detail)
+      this.eventsBeforeInstant = before
+    } else if (before - this.eventsBeforeInstant >= eventsPerInstantMax)
+      this.throwTimeStalled(kind, node, detail)
   }
 
-  /** Shows the event that begins to the journal and to other threads. */
-  private show(kind: number, node: number, peer: number, cause: number, detail: unknown): void {
+  /** Reports the event to the watchdog's counters, the gauges and the journal. */
+  private notifyObservers(kind: number, node: number, peer: number, cause: number, detail: unknown): void {
     if (this.vitals !== null) {
       this.vitals[0] = this.events
       this.vitals[1] = node
     }
     if (this.gauges !== null && kind === kindNumbers.deliver)
-      this.gauges.arrived(peer, node, detail as AnyMessage)
+      this.gauges.recordArrival(peer, node, detail as AnyMessage)
     if (this.journal !== null)
-      this.current = this.journal.write(kind, this.list.now, node, peer, cause, detail)
+      this.currentEntry = this.journal.write(kind, this.eventList.now, node, peer, cause, detail)
   }
 
-  /** Takes data into the hash, where it is to cover more than the headers of events. */
+  /** Adds a payload or state to the hash, if `deepHash` is enabled. */
   hashValue(value: unknown): void {
-    if (this.values !== null) this.hash.addValueHash(this.values.of(value))
+    if (this.valueHasher !== null) this.hash.addValueHash(this.valueHasher.hash(value))
   }
 
   digest(): string {
     return this.hash.digest()
   }
 
-  /** @param inFlight the type of each message that is still on its way. */
-  statistics(inFlight: readonly MessageType[]): Statistics {
-    return this.counters.statistics(this.types.all, inFlight)
+  /** @param inFlight The type of each message still in flight. */
+  getStatistics(inFlight: readonly MessageType[]): Statistics {
+    return this.counters.toStatistics(this.types.all, inFlight)
   }
 
-  /** What is sent instead of the n-th message of a type, where something is done to messages. */
-  cared(message: AnyMessage, nth: number): AnyMessage {
-    if (this.messages === 'copied') return cloneGraph(message).copy
-    if (this.messages === 'frozen' || isFrozen(nth)) deepFreeze(message)
+  /** Copies or freezes the nth message of a type, according to the message mode. */
+  prepareMessage(message: AnyMessage, nth: number): AnyMessage {
+    if (this.messageMode === 'copied') return cloneGraph(message).copy
+    if (this.messageMode === 'frozen' || shouldFreeze(nth)) deepFreeze(message)
     return message
   }
 
-  /** A message on its way, and what the network makes of it: how long each copy takes, µs. */
-  transmitted(
+  /** Records a message's delivery decision. `arrivals` holds each copy's delay in µs. */
+  recordTransmission(
     from: number,
     to: number,
     message: AnyMessage,
     arrivals: readonly Micros[],
     damage?: Pin['damage'],
   ): void {
-    this.sent?.add(this.list.now, from, to, message, arrivals, damage)
+    this.sent?.add(this.eventList.now, from, to, message, arrivals, damage)
   }
 
-  lost(
+  recordLoss(
     type: MessageType,
     reason: LossReason,
     from: number,
     to: number,
     message: unknown,
-    cause = this.current,
+    cause = this.currentEntry,
   ): void {
     type.dropped++
     this.counters.dropped[reason]++
-    this.enter('lost', to, from, { reason, message }, cause)
+    this.addJournalEntry('lost', to, from, { reason, message }, cause)
   }
 
-  /** The second copy of a message. */
-  duplicated(type: MessageType, from: number, to: number, message: AnyMessage): AnyMessage {
+  /** Records a duplication, and returns the message to deliver as the duplicate. */
+  recordDuplicate(type: MessageType, from: number, to: number, message: AnyMessage): AnyMessage {
     type.duplicated++
     this.counters.duplicates++
-    this.enter('duplicate', to, from, message)
-    return this.messages === 'copied' ? cloneGraph(message).copy : message
+    this.addJournalEntry('duplicate', to, from, message)
+    return this.messageMode === 'copied' ? cloneGraph(message).copy : message
   }
 
-  held(from: number, to: number, message: unknown, cause: number): void {
-    this.enter('held', to, from, message, cause)
+  recordHold(from: number, to: number, message: unknown, cause: number): void {
+    this.addJournalEntry('held', to, from, message, cause)
   }
 
-  /** Has all that reaches nodes shown to gauges, too. */
-  watchWith(gauges: GaugeSampler): void {
+  attachGauges(gauges: GaugeSampler): void {
     this.gauges = gauges
-    this.isWatched = true
+    this.hasObservers = true
   }
 
-  /** Writes down a value that was measured at a node; the hash covers it. */
+  /** Records a metric sample and adds it to the trace hash. */
   measure(node: number, name: string, value: number, unit: string): void {
-    const { now } = this.list
-    this.measuring ??= new Measuring(this.nodes)
-    const named = this.measuring.add(now, node, name, value, unit)
-    double.setFloat64(0, value)
-    this.hash.add(now, node, named ^ double.getInt32(0), double.getInt32(4))
+    const { now } = this.eventList
+    this.metricRecorder ??= new MetricRecorder(this.nodes)
+    const nameHash = this.metricRecorder.add(now, node, name, value, unit)
+    floatBuffer.setFloat64(0, value)
+    this.hash.add(now, node, nameHash ^ floatBuffer.getInt32(0), floatBuffer.getInt32(4))
   }
 
   get measures(): Measures {
-    return this.measuring?.measures() ?? {}
+    return this.metricRecorder?.toMetrics() ?? {}
   }
 
   print(node: number, line: string): void {
-    this.enter('note', node, -1, line)
+    this.addJournalEntry('note', node, -1, line)
   }
 
   note(node: number, label: string): void {
-    this.counters.note(label)
-    this.enter('note', node, -1, label)
+    this.counters.countNote(label)
+    this.addJournalEntry('note', node, -1, label)
   }
 
-  invoke(host: Host, input: unknown): number {
+  invoke(instance: NodeInstance, input: unknown): number {
     if (this.freezes) deepFreeze(input)
-    this.enter('invoke', host.index, -1, input)
-    return this.history.invoke(host.id, input, this.list.now)
+    this.addJournalEntry('invoke', instance.index, -1, input)
+    return this.history.invoke(instance.id, input, this.eventList.now)
   }
 
-  returned(host: Host, operation: number, outcome: 'ok' | 'failed', output: unknown): void {
+  recordReturn(instance: NodeInstance, operation: number, outcome: 'ok' | 'failed', output: unknown): void {
     if (this.freezes) deepFreeze(output)
-    if (this.journal !== null) this.enter('return', host.index, -1, { operation, outcome, output })
-    this.history.end(operation, outcome, output, this.list.now)
+    if (this.journal !== null)
+      this.addJournalEntry('return', instance.index, -1, { operation, outcome, output })
+    this.history.end(operation, outcome, output, this.eventList.now)
   }
 
-  violated(node: number, violation: Violation): void {
-    // What it says may take long to find out.
+  recordViolation(node: number, violation: Violation): void {
+    // Avoid reading the message, which may be expensive to compute.
     if (this.journal === null) return
     const { property, message } = violation
-    this.enter('violation', node, -1, { property, message })
+    this.addJournalEntry('violation', node, -1, { property, message })
   }
 
-  private enter(kind: EventKind, node: number, peer: number, detail: unknown, cause = this.current): void {
-    this.journal?.add(kind, this.list.now, node, peer, cause, detail)
+  private addJournalEntry(
+    kind: EventKind,
+    node: number,
+    peer: number,
+    detail: unknown,
+    cause = this.currentEntry,
+  ): void {
+    this.journal?.add(kind, this.eventList.now, node, peer, cause, detail)
   }
 
-  private failToAdvance(kind: number, node: number, detail: unknown): never {
+  private throwTimeStalled(kind: number, node: number, detail: unknown): never {
     throw new UsageError(
-      `Expected time to advance, but ${instantLimit} events happened at ${this.list.now} µs, the last at ${this.nodes[node] ?? 'no node'} (${eventKinds[kind]} ${shownValue(detail)}); does a handler send or set a timer without delay each time it runs?`,
+      `Expected time to advance, but ${eventsPerInstantMax} events happened at ${this.eventList.now} µs, the last at ${this.nodes[node] ?? 'no node'} (${eventKinds[kind]} ${abbreviateValue(detail)}); does a handler send or set a timer without delay each time it runs?`,
     )
   }
 }
 
-/** Whether the n-th message of a type is frozen: freezing costs more than delivering, and who errs errs again. */
-function isFrozen(nth: number): boolean {
+/**
+ * Freezes only a sample of each type, because freezing costs more than delivery and mutation bugs
+ * recur.
+ */
+function shouldFreeze(nth: number): boolean {
   return nth <= 4 || (nth & 63) === 0
 }

@@ -10,11 +10,17 @@ import type { MachineOptions } from '../node/machine.ts'
 import type { StorageLatencies } from '../node/world.ts'
 import type { VerifyBounds } from './verify-bounds.ts'
 
-/** How a run is measured; plain data. */
+/** Options for metrics. */
 export interface MeasureOptions {
-  /** The engine measures each node's queue, utilisation, throughput and bytes, over so many µs each; not unless told. */
+  /**
+   * The interval in µs at which each node's queue length, utilisation, throughput and bytes are
+   * sampled. By default they are not.
+   */
   readonly every?: Micros
-  /** What is measured before says nothing of the system in its stride: tables, sweeps and properties leave it out, µs. */
+  /**
+   * An initial period in µs whose samples are excluded from tables, sweeps and properties.
+   * @defaultValue 0
+   */
   readonly warmUp?: Micros
 }
 
@@ -25,51 +31,63 @@ export type StatesOfNodes<N extends Nodes> = {
   readonly [Id in keyof N]: N[Id] extends NodeSpec<infer State> ? State : never
 }
 
-/** Where faults come from: at a time, on a condition, or drawn from the seed. */
+/** A source of faults: scheduled, conditional, or generated from the seed. */
 export type FaultSource<Id extends string = string, S = States> =
   | TimedFault<Id>
   | ConditionalFault<Id, S>
   | FaultGenerator
 
-/** What a scenario is made of; everything but the code of nodes, conditions and properties is plain data. */
+/** The argument of {@link scenario}. */
 export interface ScenarioParts<N extends Nodes> {
-  /** What one learns from it, in a sentence. */
+  /** One sentence that says what the scenario demonstrates. */
   readonly title: string
   readonly nodes: N
-  /** Which nodes share a machine, and where the machines stand; a node that none names has one of its own. */
+  /** The machines, with their nodes, racks and sites. By default each node has its own machine. */
   readonly machines?: Readonly<Record<string, MachineOptions<keyof N & string>>>
-  /** What each machine and each rack has: cores, and what goes through cards, disks and uplinks. */
+  /** CPU cores, and the bandwidth of network interfaces, disks and rack uplinks. */
   readonly hardware?: Hardware
   readonly network?: NetworkOptions
-  /** How long storage takes; no time unless told. */
+  /**
+   * Storage latencies in µs.
+   * @defaultValue all 0
+   */
   readonly storage?: Partial<StorageLatencies>
-  /** Which clocks are off; they are true unless told. */
+  /** Initial clock offset and drift, by node id. By default clocks are exact. */
   readonly clocks?: { readonly [Id in keyof N]?: ClockOptions }
-  /** How long a node takes to handle anything, µs; no time unless told. */
+  /**
+   * Processing time per event, in µs.
+   * @defaultValue 0
+   */
   readonly handling?: Micros
-  /** What the engine measures by itself, and from when on measures count. */
+  /** Built-in metrics and the warm-up period. */
   readonly measures?: MeasureOptions
   readonly faults?: readonly FaultSource<keyof N & string, StatesOfNodes<N>>[]
   /** Other versions of nodes, by the names that `upgrade` faults use. */
   readonly versions?: Nodes
-  /** When all faults end: nodes restart, links are whole, clocks run at their usual rate. `eventually` counts from here. */
+  /**
+   * The time in µs at which all faults end: nodes restart, links recover and clock drift is reset.
+   * `eventually` counts from here.
+   */
   readonly healAt?: Micros
   /** When a run ends, µs. */
   readonly until: Micros
-  /** The most events of a run; it is undecided when it needs more. */
+  /**
+   * The event limit. A run that reaches it is `undecided`.
+   * @defaultValue unlimited
+   */
   readonly events?: number
   /**
-   * What search strategies tell apart in the nodes' states, as a short text out of not too many; unless told, booleans,
-   * words, what is null, and the order of counters.
+   * The state abstraction for guided search and coverage: maps the states to one of a small set of
+   * strings. The default keeps booleans, short words, nulls and the order of counters.
    */
   readonly abstract?: (states: StatesOfNodes<N>) => string
-  /** What every run must uphold. */
+  /** Safety and liveness properties that every run must satisfy. */
   readonly holds?: readonly Property[]
-  /** What some run must violate: this is what the scenario shows. */
+  /** Properties that some run is expected to violate, to demonstrate a bug. */
   readonly violates?: readonly Property[]
   /** What some run must reach (`sometimes`). */
   readonly reaches?: readonly Property[]
-  /** Within what limits `verify` looks at everything that can happen; faults and the network are its own then. */
+  /** Bounds for model checking with `verify`, which replace `faults` and `network` there. */
   readonly verify?: VerifyBounds<keyof N & string, StatesOfNodes<N>>
   /**
    * Values for the scenario's parameters, from which each seed picks its own:
@@ -78,7 +96,7 @@ export interface ScenarioParts<N extends Nodes> {
   readonly swarm?: Swarm
 }
 
-/** A scenario, checked and complete. */
+/** A validated scenario with defaults filled in. */
 export interface Scenario {
   readonly title: string
   readonly nodes: Nodes
@@ -99,12 +117,12 @@ export interface Scenario {
   readonly violates: readonly Property[]
   readonly reaches: readonly Property[]
   readonly verify: VerifyBounds | null
-  /** What it can be varied by; `null` when it declares no parameters. */
+  /** Its parameters and builder; `null` if it declares no parameters. */
   readonly variable: Variable | null
   readonly swarm?: Swarm
 }
 
-/** The parameters of a scenario, each with its value. */
+/** A scenario's parameter values, by name. */
 export type Parameters = Readonly<Record<string, number | string | boolean>>
 
 /** A scenario's parameters, and the function that builds it for other values. */

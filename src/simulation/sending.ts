@@ -1,95 +1,97 @@
 import type { Network } from '../network/network.ts'
 import { checkMessage } from '../node/argument-checks.ts'
 import type { AnyMessage } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import type { Departures } from './departures.ts'
 import { type EventList, entryKinds, entryLayout } from './event-list.ts'
 import type { MessageType } from './message-types.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Transmission } from './transmission.ts'
 
 const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits } = entryLayout
 
-/** Takes messages from their senders. */
-export class Sending {
-  private readonly list: EventList
-  private readonly record: RunRecord
+/** The entry point of the send path. */
+export class MessageSender {
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly network: Network
   private readonly departures: Departures
   private readonly transmission: Transmission
 
   constructor(
-    list: EventList,
-    record: RunRecord,
+    eventList: EventList,
+    recorder: RunRecorder,
     network: Network,
     departures: Departures,
     transmission: Transmission,
   ) {
-    this.list = list
-    this.record = record
+    this.eventList = eventList
+    this.recorder = recorder
     this.network = network
     this.departures = departures
     this.transmission = transmission
   }
 
   /**
-   * The ordinary message, which leaves at once and meets nothing but its latency, goes all the way into the event list here;
-   * others go to {@link Departures} or {@link Transmission}. One long function is compiled once, where short ones would be
-   * compiled into every handler that sends.
+   * Sends a message. The fast path, for a message that leaves immediately and is subject only to
+   * latency, writes directly into the event list. All others go to {@link Departures} or {@link
+   * Transmission}. It is deliberately one long function: V8 would inline short ones into every
+   * handler that sends.
    */
-  send(sender: Host, to: number, name: string, message: AnyMessage, call: number): void {
-    const { list, record, network, transmission } = this
-    // What it has sent last, as it often sends the same again.
+  send(sender: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
+    const { eventList, recorder, network, transmission } = this
+    // Nodes often send the same type repeatedly, so try the last one first.
     let type = sender.lastType as MessageType | null
     if (type === null || type.name !== name) type = this.findType(sender, name, message)
     type.sent++
-    // `=== true`, here and elsewhere on the path of every event: a bare condition would first make a boolean of what it finds.
-    if (record.caresForMessages === true) message = record.cared(message, type.sent)
-    if (sender.status !== 0 && (sender.durable !== null || sender.busyUntil > list.now)) {
+    // On the hot path, `=== true` saves V8 a truthiness conversion.
+    if (recorder.transformsMessages === true) message = recorder.prepareMessage(message, type.sent)
+    if (sender.status !== 0 && (sender.durable !== null || sender.busyUntil > eventList.now)) {
       this.departures.sendLater(sender, to, type, message, call)
       return
     }
     const from = sender.index
-    if (transmission.isSpecial === true) {
+    if (transmission.needsSlowPath === true) {
       transmission.transmit(from, to, type, message, call)
       return
     }
 
-    const behaviour = network.isUniform === true && from !== to ? network.usual : network.behaviour(from, to)
+    const behaviour =
+      network.isUniform === true && from !== to ? network.defaultBehaviour : network.getBehaviour(from, to)
     const isOpen = network.isUniform === true || !network.isBlocked(from, to)
     let latency = behaviour.latencyMin
-    if (isOpen && behaviour.isCertain === true) network.draws.skip(from, to)
+    if (isOpen && behaviour.isDeterministic === true) network.draws.skip(from, to)
     else {
       const draw = network.draws.draw(from, to)
-      latency = isOpen ? behaviour.plainLatency(draw) : -1
+      latency = isOpen ? behaviour.fastPathLatency(draw) : -1
       if (latency < 0) {
-        transmission.transmitWith(draw, type, from, to, message, call)
+        transmission.transmitWithDraw(draw, type, from, to, message, call)
         return
       }
     }
 
-    const { queue, payloads } = list
-    const entry = queue.open()
+    const { queue, payloads } = eventList
+    const entry = queue.allocate()
     const { words } = queue
     words[entry + kindAt] = entryKinds.deliver | (type.number << kindBits)
     words[entry + nodeAt] = to | 0
     words[entry + peerAt] = from
     words[entry + wordAt] = call | 0
-    words[entry + causeAt] = record.current
-    const number = queue.number(entry)
-    if (number < payloads.length) payloads[number] = message
-    else list.append(message)
-    queue.push(list.now + latency, entry)
+    words[entry + causeAt] = recorder.currentEntry
+    const entryNumber = queue.entryNumber(entry)
+    if (entryNumber < payloads.length) payloads[entryNumber] = message
+    else eventList.append(message)
+    queue.push(eventList.now + latency, entry)
   }
 
-  private findType(from: Host, name: string, message: AnyMessage): MessageType {
-    const type = this.record.types.find(name) ?? this.newType(from, message)
+  private findType(from: NodeInstance, name: string, message: AnyMessage): MessageType {
+    const type = this.recorder.types.find(name) ?? this.registerType(from, message)
     from.lastType = type
     return type
   }
 
-  private newType(from: Host, message: AnyMessage): MessageType {
+  private registerType(from: NodeInstance, message: AnyMessage): MessageType {
     checkMessage(message)
-    return this.record.types.add(message.type, from.spec.kind)
+    return this.recorder.types.add(message.type, from.spec.kind)
   }
 }

@@ -1,39 +1,46 @@
 import type { Micros } from '../kernel/time.ts'
-import { withoutAmbient } from './ambient-guard.ts'
-import { RepeatedTrace } from './repeated-trace.ts'
+import { withDeterminismGuard } from './ambient-guard.ts'
+import { LazyTrace } from './repeated-trace.ts'
 import type { Scenario } from './scenario.ts'
 import { type Run, rememberScenario, Simulation, type SimulationOptions, type Trace } from './simulation.ts'
 import { selectVariant } from './swarm.ts'
 
 /**
- * Runs a scenario from its beginning to its end: a pure function of the scenario and the seed (or plan). So recording
- * keeps nothing; the run is repeated when somebody looks at its trace for the first time.
- * @throws UsageError without a seed or plan, or when the run cannot go on (time stands still).
+ * Runs a scenario to its end. The result is a pure function of the scenario and the seed or plan.
+ * With `record`, the trace is produced lazily, by a rerun on first access.
+ * @throws UsageError without a seed or plan, or if virtual time stops advancing.
+ * @example
+ * const run = simulate(election, { seed: 1 })
+ * console.log(run.verdict, run.violations, run.hash)
  */
 export function simulate(scenario: Scenario, options: SimulationOptions): Run {
-  if (options?.record !== true) return run(scenario, options)
-  const made = run(scenario, { ...options, record: false })
-  const variant = selectVariant(scenario, made.plan)
-  return rememberScenario({ ...made, trace: new RepeatedTrace(variant, made, options) }, variant)
+  if (options?.record !== true) return runGuarded(scenario, options)
+  const result = runGuarded(scenario, { ...options, record: false })
+  const variant = selectVariant(scenario, result.plan)
+  return rememberScenario({ ...result, trace: new LazyTrace(variant, result, options) }, variant)
 }
 
-function run(scenario: Scenario, options: SimulationOptions): Run {
-  // Once for the whole, as each time costs as much as some events.
-  return withoutAmbient(() => new Simulation(scenario, options).run())
+function runGuarded(scenario: Scenario, options: SimulationOptions): Run {
+  // Install the guard once for the whole run, since each installation costs as much as several
+  // events.
+  return withDeterminismGuard(() => new Simulation(scenario, options).run())
 }
 
 /**
- * Every node's state at a moment of a recorded run: after all that happened up to `time` (µs). The run is repeated
- * up to there from the nearest checkpoint, so the states are the reader's own.
+ * Returns every node's state in a recorded run, after all events up to `time` µs. It re-executes
+ * from the nearest checkpoint, so the caller may keep or modify the states.
+ * @example
+ * const { trace } = simulate(election, { seed: 1, record: true })
+ * const { n1 } = rewind(trace!, ms(250))
  */
 export function rewind(trace: Trace, time: Micros): Readonly<Record<string, unknown>> {
   const { scenario, plan, checkpoints, handled } = trace
   const simulation =
-    checkpoints.latest(({ now }) => now <= time)?.resume(handled) ?? new Simulation(scenario, { plan })
-  const begun = simulation.events
+    checkpoints.findLatest(({ now }) => now <= time)?.resume(handled) ?? new Simulation(scenario, { plan })
+  const startEvents = simulation.events
   for (const { afterEvents, at, fault } of trace.injected ?? []) {
     if (at > time) break
-    if (afterEvents < begun) continue
+    if (afterEvents < startEvents) continue
     while (simulation.events < afterEvents) simulation.step()
     if (simulation.now < at) simulation.runUntil(at)
     simulation.inject(fault)

@@ -1,39 +1,55 @@
 import type { NodeView, WatchedNodes } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
-import type { MessageCare } from './changed-messages.ts'
+import type { MessageMode } from './changed-messages.ts'
 import type { Interceptor } from './interceptor.ts'
-import type { Fates } from './pinned-network.ts'
+import type { DeliveryPolicy } from './pinned-network.ts'
 import type { Plan, RandomSource, Seed } from './plan.ts'
-import type { TimerDelays } from './timer-pins.ts'
+import type { TimerPolicy } from './timer-pins.ts'
 
 /** Given the nodes of a run, returns a function to call after each of them has run, crashed or started. */
 export type NodeWatcher = (nodes: WatchedNodes) => (node: NodeView, now: Micros) => void
 
-/** How to run; none of it changes what happens, only what is kept of it and how long it goes on. */
+/** Options for `simulate` and `Simulation`. Either `seed` or `plan` is required. */
 export interface SimulationOptions {
-  /** What the plan is drawn from: a seed, or a source to take one out of. */
+  /** The seed to generate the plan from, or a random source to draw a seed from. */
   readonly seed?: Seed | RandomSource
   /** A plan instead of a seed. */
   readonly plan?: Plan
-  /** Keep a journal of all events, and checkpoints to rewind to. */
+  /**
+   * Keep a journal of all events, and checkpoints for rewinding.
+   * @defaultValue false
+   */
   readonly record?: boolean
   /**
-   * Freeze messages, so that whoever changes one after sending it is caught: the first four of each type, and every
-   * 64th, as freezing costs more than delivering.
+   * Freeze sent messages to catch later mutation. Only the first four of each type and every 64th
+   * are frozen, because freezing costs more than delivery.
+   * @defaultValue false
    */
   readonly freeze?: boolean
-  /** What becomes of messages; `shared` unless told. */
-  readonly messages?: MessageCare
-  /** Write down what happens to programs, so that checkpoints can be taken; recorded runs do. */
+  /**
+   * How message objects are passed between nodes.
+   * @defaultValue `'shared'`
+   */
+  readonly messages?: MessageMode
+  /**
+   * Record the inputs of generator nodes, so that checkpoints can be taken. Implied by `record`.
+   * @defaultValue false
+   */
   readonly rewindable?: boolean
-  /** Write down every message and what becomes of it (`Run.sent`), so that a plan can pin it. */
+  /**
+   * Record every message and its delivery in `Run.sent`, so that a plan can pin it.
+   * @defaultValue false
+   */
   readonly recordSent?: boolean
-  /** Note what faults meet with (`Run.perils`), for who runs many seeds. */
+  /**
+   * Collect fault coverage in `Run.perils`.
+   * @defaultValue false
+   */
   readonly perils?: boolean
   /**
-   * Where another thread can see how far the run is, while a handler keeps this one: the number of events begun, and
-   * the index of the node that the latest is at (−1 for none).
+   * Progress counters for a watchdog thread: the number of events started, and the node index of
+   * the current one (−1 for none).
    */
   readonly vitals?: Int32Array
   /**
@@ -48,15 +64,15 @@ export interface SimulationOptions {
    * @defaultValue `false`
    */
   readonly deepHash?: boolean | 'exact'
-  /** End earlier than the scenario does, µs. */
+  /** An earlier end time in µs. */
   readonly until?: Micros
-  /** Who says what becomes of messages, instead of the plan's pins. */
-  readonly fates?: Fates
-  /** Who says how long timers run, instead of the plan's. */
-  readonly timers?: TimerDelays
+  /** A delivery policy that replaces the plan's message pins. */
+  readonly fates?: DeliveryPolicy
+  /** A timer policy that replaces the plan's timer pins. */
+  readonly timers?: TimerPolicy
   /** A hook for tools that observe nodes, such as the guided search. It must not change their state. */
   readonly watch?: NodeWatcher
-  /** A hook for tools that change what events do, such as explanation. */
+  /** A hook for tools that alter the effects of events, such as `explain`. */
   readonly interceptor?: Interceptor
 }
 
@@ -67,7 +83,7 @@ export const checkSimulationOptions = is.options<SimulationOptions>(
     plan: is.anything,
     record: is.boolean(),
     freeze: is.boolean(),
-    messages: is.oneOf<MessageCare>(['shared', 'trusted', 'copied', 'frozen']),
+    messages: is.oneOf<MessageMode>(['shared', 'trusted', 'copied', 'frozen']),
     rewindable: is.boolean(),
     recordSent: is.boolean(),
     perils: is.boolean(),

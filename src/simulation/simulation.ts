@@ -2,68 +2,71 @@ import type { History } from '../checkers/history.ts'
 import { cloneGraph, type GraphCopy } from '../data/clone.ts'
 import type { Fault, States } from '../faults/fault.ts'
 import { validateFault } from '../faults/validate.ts'
-import { activities, during } from '../kernel/activity.ts'
+import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Measures } from '../measures/series.ts'
 import type { NodeId } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
+import type { NodeInstance } from '../node/host.ts'
 import type { Journal } from '../trace/journal.ts'
-import { withoutAmbient } from './ambient-guard.ts'
-import { assemble, type RunParts } from './assemble.ts'
-import { type Repeat, withChanges } from './changed-messages.ts'
+import { withDeterminismGuard } from './ambient-guard.ts'
+import { assembleRun, type RunComponents } from './assemble.ts'
+import { type Rerun, withMutationDiagnosis } from './changed-messages.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { entryKinds } from './event-list.ts'
-import { advance } from './event-loop.ts'
-import { Judge, noCrash, type PropertyReport } from './judge.ts'
+import { runEventLoop } from './event-loop.ts'
+import { noCrash, PropertyChecker, type PropertyReport } from './judge.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './message-storm.ts'
 import type { Peril } from './perils.ts'
-import type { SentMessage, SentOnce } from './pinned-network.ts'
+import type { IndexedMessage, SentMessage } from './pinned-network.ts'
 import { type Plan, planOf, validatePlan } from './plan.ts'
 import { isScenario, type Scenario } from './scenario.ts'
-import { shownValue } from './shown-value.ts'
+import { abbreviateValue } from './shown-value.ts'
 import type { SimulationOptions } from './simulation-options.ts'
 import { checkSimulationOptions } from './simulation-options.ts'
-import { viewOfSnapshots, viewOfStates } from './states-view.ts'
+import { createSnapshotsView, createStatesView } from './states-view.ts'
 import type { Statistics } from './statistics.ts'
 import { selectVariant } from './swarm.ts'
 import type { Violation } from './violation.ts'
-import { whereabouts } from './whereabouts.ts'
+import { getNodeLocations } from './whereabouts.ts'
 
 export type { SimulationOptions }
 
-/** What came of a run. */
+/** The result of a run. */
 export interface Run {
   /**
-   * `violated` when any property was, `undecided` when the run ended before its time (at the scenario's limit of
-   * events, or where it was told to) or a property needed more than its budget, and else `passed`.
+   * `violated` if any property was violated. `undecided` if the run ended early (at the event limit
+   * or on request) or a checker ran out of budget. Otherwise `passed`.
    */
   readonly verdict: 'passed' | 'violated' | 'undecided'
-  /** Each violated property once, in the order in which they were violated. */
+  /** The first violation of each property, in order of occurrence. */
   readonly violations: readonly Violation[]
   readonly properties: readonly PropertyReport[]
   /** How many events were handled. */
   readonly events: number
   /** Virtual time of the end, µs. */
   readonly endedAt: Micros
-  /** Sixteen hexadecimal digits over all events: equal hashes, equal runs. */
+  /** The trace hash, as 16 hexadecimal digits. Equal hashes indicate identical runs. */
   readonly hash: string
   readonly stats: Statistics
-  /** What nodes measured (`ctx.measure`) and, if the scenario asks for it, the engine: by name, in the order of time. */
+  /** The metrics by name: those from `ctx.measure`, and the built-in ones if enabled. */
   readonly measures: Measures
-  /** What the clients invoked and got back. */
+  /** The history of client invocations and responses. */
   readonly history: History
-  /** What was run: with the scenario, all it takes to run it again. */
+  /** The plan that was run. Together with the scenario, it reproduces the run. */
   readonly plan: Plan
-  /** Every message in the order of sending, if asked for: their fates pinned make the same run without chance. */
+  /**
+   * With `recordSent`: every message in send order. Pinning them reproduces the run without network
+   * randomness.
+   */
   readonly sent?: readonly SentMessage[]
-  /** What faults met with, if asked for. */
+  /** With `perils`: the run's fault coverage. */
   readonly perils?: readonly Peril[]
-  /** What happened, if the run was recorded. */
+  /** With `record`: the run's trace. */
   readonly trace?: Trace
 }
 
-/** A fault that somebody let strike while the run was under way. */
+/** A fault injected with `Simulation.inject`. */
 export interface Injected {
   /** How many events had been handled. */
   readonly afterEvents: number
@@ -78,36 +81,35 @@ export interface Trace {
   readonly events: Journal
   /** How many events were handled; the journal has more entries. */
   readonly handled: number
-  /** Where the run can be gone on with from. */
+  /** Saved states from which the run can be resumed. */
   readonly checkpoints: Checkpoints<Simulation>
-  /** What was injected besides the plan, in order; absent when nothing was. */
+  /** Faults injected in addition to the plan, in order; absent if there were none. */
   readonly injected?: readonly Injected[]
 }
 
 /**
- * A run under way: `step` handles one event, `run` all of them, in the order of (time, sequence in which they were
- * scheduled); nothing else decides. What the run consists of stands in its parts.
+ * A run in progress. `step` handles one event, and `run` all of them. Events are ordered only by
+ * time and then by scheduling order.
  */
 export class Simulation {
   readonly scenario: Scenario
   readonly plan: Plan
   readonly nodes: readonly NodeId[]
-  readonly hosts: readonly Host[]
-  /** Where the run can be gone on with from, if it is recorded. */
+  readonly hosts: readonly NodeInstance[]
+  /** Saved states from which the run can be resumed; `null` unless it is recorded. */
   readonly checkpoints: Checkpoints<Simulation> | null
-  private readonly parts: RunParts
+  private readonly components: RunComponents
   private readonly until: Micros
-  /** How to run the same again, if nodes share their messages in it; else `null`. */
-  private readonly repeatable: SimulationOptions | null
-  /** The run ends after so many events. */
-  private mostEvents: number
+  /** The options for a diagnostic rerun if messages are shared; otherwise `null`. */
+  private readonly rerunOptions: SimulationOptions | null
+  private eventsMax: number
   private readonly injected: Injected[] = []
   private started = false
-  /** The last step found nothing more to happen by the end. */
-  private isQuiet = false
-  private over = false
-  private outcome: Run | null = null
-  private view: States | null
+  /** Whether the last `steps` call found no more events before the end time. */
+  private isExhausted = false
+  private isFinished = false
+  private result: Run | null = null
+  private statesView: States | null
   /** What `states` returns if states are immutable. */
   private snapshots: States | null
 
@@ -115,7 +117,7 @@ export class Simulation {
   constructor(scenario: Scenario, options: SimulationOptions) {
     if (!isScenario(scenario))
       throw new UsageError(
-        `Expected a scenario to simulate, made by scenario({ … }), got ${shownValue(scenario)}.`,
+        `Expected a scenario to simulate, made by scenario({ … }), got ${abbreviateValue(scenario)}.`,
       )
     checkSimulationOptions(options, 'simulate()')
     if (options?.seed === undefined && options?.plan === undefined)
@@ -123,7 +125,7 @@ export class Simulation {
         'Expected a seed or a plan to simulate, such as simulate(scenario, { seed: 1 }), got neither.',
       )
     if (options.plan !== undefined) validatePlan(scenario, options.plan)
-    const plan = withoutAmbient(() => options.plan ?? planOf(scenario, options.seed!))
+    const plan = withDeterminismGuard(() => options.plan ?? planOf(scenario, options.seed!))
     scenario = selectVariant(scenario, plan)
     this.scenario = scenario
     this.plan = plan
@@ -131,217 +133,239 @@ export class Simulation {
     this.checkpoints = options.record ? new Checkpoints(2) : null
     this.until = Math.min(options.until ?? scenario.until, plan.until ?? scenario.until, scenario.until)
     const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
-    this.repeatable = messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
+    this.rerunOptions = messages === 'shared' && !freeze ? { deepHash, ...(vitals && { vitals }) } : null
 
-    this.mostEvents = scenario.events
-    this.parts = assemble(scenario, plan, this.nodes, options)
-    this.hosts = this.parts.hosts
-    this.view = this.parts.states
-    this.snapshots = options.states === 'immutable' ? viewOfSnapshots(this.nodes, this.hosts) : null
+    this.eventsMax = scenario.events
+    this.components = assembleRun(scenario, plan, this.nodes, options)
+    this.hosts = this.components.instances
+    this.statesView = this.components.states
+    this.snapshots = options.states === 'immutable' ? createSnapshotsView(this.nodes, this.hosts) : null
   }
 
   /** The true time, µs. */
   get now(): Micros {
-    return this.parts.list.now
+    return this.components.eventList.now
   }
 
   /** How many events have been handled. */
   get events(): number {
-    return this.parts.record.events
+    return this.components.recorder.events
   }
 
-  /** How many bytes have left or entered a rack so far, each counted once; 0 where the hardware has neither cards nor uplinks. */
+  /** Bytes sent between racks so far; 0 unless the hardware sets `card` or `uplink`. */
   get uplinkBytes(): number {
-    return this.parts.traffic?.uplinkBytes ?? 0
+    return this.components.traffic?.uplinkBytes ?? 0
   }
 
   /** The states of all nodes by name, as they are now. */
   get states(): States {
     if (this.snapshots !== null) return this.snapshots
-    this.view ??= viewOfStates(this.nodes, this.hosts)
-    return this.view
+    this.statesView ??= createStatesView(this.nodes, this.hosts)
+    return this.statesView
   }
 
   /** The journal, if the run is recorded. */
   get journal(): Journal | null {
-    return this.parts.record.journal
+    return this.components.recorder.journal
   }
 
-  /** What has been violated so far. */
+  /** The violations found so far. */
   get violations(): Run['violations'] {
-    return this.parts.judge.violations
+    return this.components.checker.violations
   }
 
-  /** Handles the next event; false when the run is over. */
+  /** Handles the next event. Returns false if the run is over. */
   step(): boolean {
     return this.steps(1) === 1
   }
 
-  /** Handles the next `count` events; how many there were before the run was over. */
+  /** Handles up to `count` events, and returns how many it handled. */
   steps(count: number): number {
-    return withoutAmbient(() => {
+    return withDeterminismGuard(() => {
       if (!this.start()) return 0
       let taken = 0
       for (; taken < count; taken++) {
         const before = this.events
-        this.advance(this.until, Math.min(before + 1, this.mostEvents))
+        this.advance(this.until, Math.min(before + 1, this.eventsMax))
         if (this.events === before) break
       }
-      this.isQuiet = taken < count && !this.parts.judge.stopped && this.events < this.mostEvents
+      this.isExhausted = taken < count && !this.components.checker.stopped && this.events < this.eventsMax
       return taken
     })
   }
 
-  /** Handles all events up to and including a time, µs; the clock then shows it. */
+  /** Handles all events up to and including `time` µs, and advances the clock to it. */
   runUntil(time: Micros): void {
     const limit = Math.min(time, this.until)
-    withoutAmbient(() => {
+    withDeterminismGuard(() => {
       if (!this.start()) return
-      this.advance(limit, this.mostEvents)
-      if (!this.parts.judge.stopped && this.events < this.mostEvents && limit > this.now)
-        this.parts.list.now = limit
+      this.advance(limit, this.eventsMax)
+      if (!this.components.checker.stopped && this.events < this.eventsMax && limit > this.now)
+        this.components.eventList.now = limit
     })
   }
 
-  /** Handles all events and returns what came of it. */
+  /** Handles all remaining events and returns the result. */
   run(): Run {
     this.runUntil(this.until)
     return this.finish()
   }
 
-  /** Lets a fault strike now. @throws UsageError when it names what does not exist. */
+  /**
+   * Injects a fault now.
+   * @throws UsageError if the fault is invalid or the run is finished.
+   */
   inject(fault: Fault): void {
     const { scenario } = this
     validateFault(fault, this.nodes, Object.keys(scenario.versions), 'the injected fault', () =>
-      Object.values(whereabouts(scenario)),
+      Object.values(getNodeLocations(scenario)),
     )
-    if (this.over)
+    if (this.isFinished)
       throw new UsageError('Expected faults to be injected before the run is finished, got one after it.')
-    withoutAmbient(() => {
+    withDeterminismGuard(() => {
       this.start()
-      this.isQuiet = false
+      this.isExhausted = false
       this.injected.push({ afterEvents: this.events, at: this.now, fault })
-      this.parts.clusterEvents.strike(fault)
+      this.components.clusterEvents.inject(fault)
     })
   }
 
-  /** Lets a fault strike after a delay, µs, as a condition of the scenario does; for who watches the run. */
+  /** Schedules a fault to be injected after `delay` µs. Intended for `watch` hooks. */
   strikeLater(delay: Micros, fault: Fault): void {
-    this.parts.list.schedule(this.now + delay, entryKinds.fault, -1, fault)
+    this.components.eventList.schedule(this.now + delay, entryKinds.fault, -1, fault)
   }
 
-  /** Has a message that was sent arrive, once more or at last, after a delay, µs. */
-  deliverLater(delay: Micros, sent: SentOnce): void {
-    this.parts.transmission.repeat(this.now + delay, sent)
-    this.parts.perils?.keptBack(this.hosts[sent.to]!)
+  /** Delivers a copy of a previously sent message after `delay` µs. */
+  deliverLater(delay: Micros, sent: IndexedMessage): void {
+    this.components.transmission.redeliver(this.now + delay, sent)
+    this.components.faultCoverage?.onLateDelivery(this.hosts[sent.to]!)
   }
 
   /**
-   * A run that goes on from here on its own. Nobody judges it, and its programs have to be told their lives again.
-   * @param earlier a copy made before, to share with it what has stayed the same; neither may go on then
-   * @param mostEvents ends the copy after so many events.
+   * Returns an independent copy of the run. The copy checks no properties, and its generators must
+   * be replayed from their tapes.
+   * @param earlier A previous copy to share unchanged objects with. Neither copy may then be run.
+   * @param eventsMax The copy's event limit.
    */
-  copy(earlier?: Simulation, mostEvents = this.mostEvents): GraphCopy<Simulation> {
+  copy(earlier?: Simulation, eventsMax = this.eventsMax): GraphCopy<Simulation> {
     const { scenario, plan, checkpoints, hosts } = this
-    const { record, judge } = this.parts
-    const copied: Host[] = []
-    const instead = new Map<object, unknown>([[judge, new Judge(unjudged, [])]])
-    if (this.view !== null) instead.set(this.view, viewOfStates(this.nodes, copied))
-    if (this.snapshots !== null) instead.set(this.snapshots, null)
+    const { recorder, checker } = this.components
+    const copied: NodeInstance[] = []
+    const replacements = new Map<object, unknown>([[checker, new PropertyChecker(noProperties, [])]])
+    if (this.statesView !== null) replacements.set(this.statesView, createStatesView(this.nodes, copied))
+    if (this.snapshots !== null) replacements.set(this.snapshots, null)
     const specs = [...hosts.map(({ spec }) => spec), ...Object.values(scenario.versions)]
-    const drawn = Object.values(plan.operations)
-    for (const part of [scenario, plan, ...drawn, ...scenario.faults, ...specs]) instead.set(part, part)
-    const programs = hosts.map(({ program }) => program)
-    const news = hosts.map((host) => host.news)
-    for (const part of [checkpoints, ...record.sinks, ...programs, ...news])
-      if (part !== null) instead.set(part, null)
-    const { copy, objects } = cloneGraph<Simulation>(this, instead, earlier)
+    const workloads = Object.values(plan.operations)
+    for (const object of [scenario, plan, ...workloads, ...scenario.faults, ...specs])
+      replacements.set(object, object)
+    const generators = hosts.map(({ generator }) => generator)
+    const trackers = hosts.map((instance) => instance.dirtyTracker)
+    for (const object of [checkpoints, ...recorder.sinks, ...generators, ...trackers])
+      if (object !== null) replacements.set(object, null)
+    const { copy, objects } = cloneGraph<Simulation>(this, replacements, earlier)
     copied.push(...copy.hosts)
-    if (this.snapshots !== null) copy.snapshots = viewOfSnapshots(this.nodes, copy.hosts)
-    copy.mostEvents = mostEvents
+    if (this.snapshots !== null) copy.snapshots = createSnapshotsView(this.nodes, copy.hosts)
+    copy.eventsMax = eventsMax
     return { copy, objects }
   }
 
-  /** Ends the run where it stands and judges it. */
+  /** Ends the run at the current time, runs the final checks and returns the result. */
   finish(): Run {
-    this.outcome ??= rememberScenario(
-      withoutAmbient(() => during(activities.finalChecks, () => this.judged())),
+    this.result ??= rememberScenario(
+      withDeterminismGuard(() => runAsActivity(activities.finalChecks, () => this.computeResult())),
       this.scenario,
     )
-    return this.outcome
+    return this.result
   }
 
-  /** Handles events, up to and including a time and until so many have been handled. */
+  /**
+   * Handles events up to and including time `limit`, or until `events` have been handled in total.
+   */
   private advance(limit: Micros, events: number): void {
-    const { checkpoints, parts } = this
-    const afterEach = checkpoints && (() => checkpoints.offer(this.events, this))
+    const { checkpoints, components } = this
+    const afterEach = checkpoints && (() => checkpoints.takeIfDue(this.events, this))
     for (;;) {
       // Checks fall on fixed event counts, so a storm ends at the same event however it is stepped.
       const nextCheck = this.events - (this.events % eventsPerCheck) + eventsPerCheck
-      advance(parts, limit, Math.min(events, nextCheck), afterEach)
+      runEventLoop(components, limit, Math.min(events, nextCheck), afterEach)
       if (this.events < nextCheck) return
-      checkBacklog(parts.list, parts.record.types.all, getBacklogMax(this.scenario, this.nodes.length))
+      checkBacklog(
+        components.eventList,
+        components.recorder.types.all,
+        getBacklogMax(this.scenario, this.nodes.length),
+      )
     }
   }
 
-  /** Starts the nodes, unless they have been; false when the run is finished. */
+  /** Boots the nodes on the first call. Returns false if the run is finished. */
   private start(): boolean {
-    if (this.started) return !this.over
+    if (this.started) return !this.isFinished
     this.started = true
-    for (const host of this.hosts)
-      if (host.isThere && !this.parts.judge.stopped) this.parts.nodeEvents.boot(host, -1)
-    this.parts.judge.started()
-    if (this.scenario.healAt === null) this.parts.observer.healed()
+    for (const instance of this.hosts)
+      if (instance.isMember && !this.components.checker.stopped) this.components.nodeEvents.boot(instance, -1)
+    this.components.checker.onStart()
+    if (this.scenario.healAt === null) this.components.observer.onHeal()
     return true
   }
 
-  private judged(): Run {
+  private computeResult(): Run {
     this.start()
     const { plan, scenario, injected } = this
-    const { list, record, judge, observer, inFlight, departures, traffic, connections, perils } = this.parts
-    // Who went step by step until nothing was left has seen the whole run, though its last event came before the end.
-    if (this.isQuiet) list.now = this.until
-    const complete = record.events < this.mostEvents && this.now >= scenario.until
-    this.over = true
-    record.current = -1
-    const history = record.history.history()
-    observer.ended(history, complete)
-    for (const host of this.hosts) record.hashValue(host.state)
-    const hash = record.digest()
+    const {
+      eventList,
+      recorder,
+      checker,
+      observer,
+      inFlight,
+      departures,
+      traffic,
+      connections,
+      faultCoverage,
+    } = this.components
+    // A run that was stepped until no events remained is complete, even if its last event came
+    // before the end time.
+    if (this.isExhausted) eventList.now = this.until
+    const isComplete = recorder.events < this.eventsMax && this.now >= scenario.until
+    this.isFinished = true
+    recorder.currentEntry = -1
+    const history = recorder.history.getHistory()
+    observer.onEnd(history, isComplete)
+    for (const instance of this.hosts) recorder.hashValue(instance.state)
+    const hash = recorder.digest()
     const violations =
-      this.repeatable === null || injected.length > 0
-        ? judge.violations
-        : withChanges(
-            judge.violations,
+      this.rerunOptions === null || injected.length > 0
+        ? checker.violations
+        : withMutationDiagnosis(
+            checker.violations,
             hash,
-            repeater(scenario, { ...this.repeatable, plan, until: this.now }),
+            createRerun(scenario, { ...this.rerunOptions, plan, until: this.now }),
           )
-    const { journal, sent } = record
+    const { journal, sent } = recorder
     return {
-      verdict: violations.length > 0 ? 'violated' : complete && !judge.undecided ? 'passed' : 'undecided',
+      verdict: violations.length > 0 ? 'violated' : isComplete && !checker.undecided ? 'passed' : 'undecided',
       violations,
-      properties: judge.report(record.events),
-      events: record.events,
+      properties: checker.report(recorder.events),
+      events: recorder.events,
       endedAt: this.now,
       hash,
-      stats: record.statistics([
-        ...inFlight.types(),
-        ...this.parts.delays.types(),
-        ...departures.types(),
-        ...(traffic?.types() ?? []),
-        ...connections.types(),
+      stats: recorder.getStatistics([
+        ...inFlight.listInFlightTypes(),
+        ...this.components.delays.listInFlightTypes(),
+        ...departures.listInFlightTypes(),
+        ...(traffic?.listInFlightTypes() ?? []),
+        ...connections.listInFlightTypes(),
       ]),
-      measures: record.measures,
+      measures: recorder.measures,
       history,
       plan,
       ...(sent && { sent: sent.all }),
-      ...(perils && { perils: perils.met(this.hosts) }),
+      ...(faultCoverage && { perils: faultCoverage.getCoverage(this.hosts) }),
       ...(journal && {
         trace: {
           scenario,
           plan,
           events: journal,
-          handled: record.events,
+          handled: recorder.events,
           checkpoints: this.checkpoints!,
           ...(injected.length > 0 && { injected }),
         },
@@ -350,21 +374,21 @@ export class Simulation {
   }
 }
 
-/** Runs the same again; apart from who is repeated, of whom nothing is to be kept for it. */
-function repeater(scenario: Scenario, options: SimulationOptions): Repeat {
+/** Defined outside the class so that the closure does not retain the simulation. */
+function createRerun(scenario: Scenario, options: SimulationOptions): Rerun {
   return (messages) => {
     if (messages !== 'frozen') return new Simulation(scenario, { ...options, messages }).run()
-    // Judged by nothing, it ends where somebody throws.
-    const unjudged = { ...scenario, holds: [], violates: [], reaches: [] }
-    const again = new Simulation(unjudged, { ...options, messages, record: true })
-    const run = again.run()
-    const last = [...again.journal!].findLast(({ kind }) => kind === 'violation')
-    return { ...run, thrownIn: again.journal!.at(last?.cause ?? -1) ?? null }
+    // Without properties, the run ends only when a handler throws.
+    const unchecked = { ...scenario, holds: [], violates: [], reaches: [] }
+    const rerun = new Simulation(unchecked, { ...options, messages, record: true })
+    const run = rerun.run()
+    const last = [...rerun.journal!].findLast(({ kind }) => kind === 'violation')
+    return { ...run, thrownIn: rerun.journal!.at(last?.cause ?? -1) ?? null }
   }
 }
 
-/** Nothing ends a run that nobody judges, not even a handler that throws. */
-const unjudged: Pick<Scenario, 'holds' | 'violates' | 'reaches'> = {
+/** Lists `no-crash` as expected, so that even a throwing handler does not end the run. */
+const noProperties: Pick<Scenario, 'holds' | 'violates' | 'reaches'> = {
   holds: [],
   violates: [noCrash],
   reaches: [],
@@ -372,13 +396,16 @@ const unjudged: Pick<Scenario, 'holds' | 'violates' | 'reaches'> = {
 
 const scenarios = new WeakMap<Run, Scenario>()
 
-/** Keeps in mind of what a run came: a run itself is data, and a scenario is code. */
+/**
+ * Associates a run with its scenario. The run cannot hold it, because runs are data and scenarios
+ * are code.
+ */
 export function rememberScenario(run: Run, scenario: Scenario): Run {
   scenarios.set(run, scenario)
   return run
 }
 
-/** The scenario that a run was of; undefined for a copy of a run, such as one from another thread. */
-export function scenarioOf(run: Run): Scenario | undefined {
+/** Returns a run's scenario; `undefined` for a copy of a run, such as one from another thread. */
+export function findScenario(run: Run): Scenario | undefined {
   return scenarios.get(run)
 }

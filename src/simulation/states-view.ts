@@ -2,55 +2,56 @@ import { snapshot } from '../data/snapshot.ts'
 import type { States } from '../faults/fault.ts'
 import type { NodeId } from '../node/context.ts'
 
-/** A node, or what stands in for it. */
+/** A node instance, or a wrapper around one. */
 interface StateHolder {
   readonly state: object
 }
 
-/** Under which a view of states keeps whose they are. */
-const hostsOfView = Symbol('hosts')
+/** The hidden key under which a view stores its nodes. */
+const holdersKey = Symbol('hosts')
 
 interface StatesView {
-  readonly [hostsOfView]: readonly StateHolder[]
+  readonly [holdersKey]: readonly StateHolder[]
 }
 
-/** The getters of views, by the indexes of their nodes. */
+/** Shared getters, by node index. */
 const stateGetters: ((this: StatesView) => unknown)[] = []
 
 /**
- * All views share their getters: with closures of its own, a view would have hidden classes of its own, which are old
- * from birth and so would have the young collector keep the whole run.
+ * Creates a live view of node states by id. All views share their getters: per-view closures would
+ * create hidden classes, which V8 allocates in the old generation, where they would keep the whole
+ * run alive through minor collections.
  */
-export function viewOfStates(nodes: readonly NodeId[], hosts: readonly StateHolder[]): States {
+export function createStatesView(nodes: readonly NodeId[], holders: readonly StateHolder[]): States {
   const view = {}
-  Object.defineProperty(view, hostsOfView, { value: hosts })
+  Object.defineProperty(view, holdersKey, { value: holders })
   for (const [index, id] of nodes.entries()) {
     stateGetters[index] ??= function state() {
-      return this[hostsOfView][index]!.state
+      return this[holdersKey][index]!.state
     }
     Object.defineProperty(view, id, { enumerable: true, get: stateGetters[index] })
   }
   return view
 }
 
-/** Like {@link viewOfStates}, but each state that is read is an immutable snapshot. */
-export function viewOfSnapshots(nodes: readonly NodeId[], hosts: readonly StateHolder[]): States {
-  return viewOfStates(
+/** Like {@link createStatesView}, but each state is read as an immutable snapshot. */
+export function createSnapshotsView(nodes: readonly NodeId[], holders: readonly StateHolder[]): States {
+  return createStatesView(
     nodes,
-    hosts.map((host) => new LatestSnapshot(host)),
+    holders.map((holder) => new LatestSnapshot(holder)),
   )
 }
 
 class LatestSnapshot implements StateHolder {
-  private readonly host: StateHolder
+  private readonly holder: StateHolder
   private previous: object | undefined
 
-  constructor(host: StateHolder) {
-    this.host = host
+  constructor(holder: StateHolder) {
+    this.holder = holder
   }
 
   get state(): object {
-    this.previous = snapshot(this.host.state, this.previous)
+    this.previous = snapshot(this.holder.state, this.previous)
     return this.previous
   }
 }

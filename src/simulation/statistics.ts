@@ -9,33 +9,33 @@ export type LossReason =
   | 'corrupted'
   | 'crashed before sending'
 
-/** What became of the messages of one type: sent + duplicated = delivered + dropped + in flight. */
+/** Counts for one message type: sent + duplicated = delivered + dropped + inFlight. */
 export interface MessageCounts {
   readonly sent: number
   readonly delivered: number
   readonly dropped: number
   readonly duplicated: number
-  /** Still on their way, or waiting for a node to be ready, when the run ended. */
+  /** Still in flight or queued at the receiver when the run ended. */
   readonly inFlight: number
 }
 
-/** How many messages nodes had no handler for, by the kind of node and the type of message; plain data. */
+/** Counts of unhandled messages, by node kind and message type. */
 export type IgnoredMessages = Readonly<Record<string, Readonly<Record<string, number>>>>
 
-/** What happened in a run, in numbers; plain data. */
+/** The counters of a run, as plain data. */
 export interface Statistics {
   readonly messages: Readonly<Record<string, MessageCounts>>
   readonly dropped: Readonly<Record<LossReason, number>>
   /** Messages for which the receiver had no handler. */
   readonly unhandled: number
-  /** Which those were, but for what reached programs that waited for nothing. */
+  /** Unhandled messages by node kind and type, excluding those sent to generator nodes. */
   readonly ignored: IgnoredMessages
   readonly timeouts: number
-  /** How often each kind of fault really struck, the network's own included. */
+  /** Injection counts by fault kind, including the network's loss, duplication and corruption. */
   readonly faults: Readonly<Record<string, number>>
   /** How often each label was noted. */
   readonly notes: Readonly<Record<string, number>>
-  /** How often nodes were added and removed, by faults or by other nodes; left out where none was. */
+  /** How many nodes were added and removed, by faults or by other nodes; absent if none were. */
   readonly nodes?: { readonly added: number; readonly removed: number }
 }
 
@@ -59,22 +59,22 @@ export class Counters {
   added = 0
   removed = 0
 
-  fault(kind: string): void {
+  countFault(kind: string): void {
     this.faults.set(kind, (this.faults.get(kind) ?? 0) + 1)
   }
 
-  note(label: string): void {
+  countNote(label: string): void {
     this.notes.set(label, (this.notes.get(label) ?? 0) + 1)
   }
 
-  ignore(kind: string, type: string): void {
+  countIgnored(kind: string, type: string): void {
     this.ignored[kind] ??= {}
     const types = this.ignored[kind]
     types[type] = (types[type] ?? 0) + 1
   }
 
-  /** @param inFlight the type of each message that is still on its way. */
-  statistics(types: readonly MessageType[], inFlight: readonly MessageType[]): Statistics {
+  /** @param inFlight The type of each message still in flight. */
+  toStatistics(types: readonly MessageType[], inFlight: readonly MessageType[]): Statistics {
     const messages: Record<string, MessageCounts> = {}
     for (const type of types) {
       const { name, sent, delivered, dropped, duplicated } = type

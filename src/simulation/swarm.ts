@@ -28,7 +28,10 @@ export function drawParameters({ swarm = {} }: Scenario, seed: string): Paramete
   return Object.fromEntries(names.map((name) => [name, draw(name)]))
 }
 
-/** Whether a plan has drawn another value for a parameter that `withParameters` has fixed since. */
+/**
+ * Whether a plan drew a value for a parameter that `withParameters` has since fixed to another
+ * value.
+ */
 export function contradictsFixedParameters(
   { swarm = {}, variable }: Scenario,
   { parameters = {} }: { parameters?: Parameters },
@@ -42,8 +45,8 @@ export function contradictsFixedParameters(
 }
 
 /**
- * The scenario built with a plan's parameters. What a caller has replaced in `scenario`, as in
- * `{ ...scenario, holds: [one] }`, stays replaced. Selecting a second time changes nothing.
+ * Returns the scenario built with a plan's parameters. Caller overrides, as in
+ * `{ ...scenario, holds: [one] }`, are preserved. Idempotent.
  * @throws UsageError if the scenario lacks one of the parameters, or if they add a property.
  */
 export function selectVariant(scenario: Scenario, { parameters }: { parameters?: Parameters }): Scenario {

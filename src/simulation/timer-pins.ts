@@ -2,48 +2,48 @@ import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { Delay, NodeId } from '../node/context.ts'
 
-/** Under which timer's name, with the file as its key, it is pinned how long fsyncs take. */
+/** The reserved timer name for pinning fsync durations. The key is the file name. */
 export const fsyncTimer = 'fsync()'
 
-/** When a timer of a node fires, whatever the node asked for. */
+/** Overrides the delay of one timer. */
 export interface TimerPin {
   readonly node: NodeId
   /** The name of the timer. */
   readonly timer: string
   /** The key it is set with, if any. */
   readonly key?: string
-  /** Which setting of that timer at that node, its earlier lives included: the first is 1. */
+  /** The 1-based count of times that the node has set this timer, across restarts. */
   readonly nth: number
-  /** After how long it fires, µs of the node's clock. */
+  /** The delay in µs of the node's local time. */
   readonly after: Micros
 }
 
 /**
- * Who tells how long timer after timer runs, µs: `delay` is what chance said, where the node named a span, and `now` when the
- * timer is set.
+ * Decides each timer's delay in µs. `range` is what the node requested, `delay` the value drawn
+ * from it, and `now` the time at which the timer is set.
  */
-export interface TimerDelays {
-  next(node: NodeId, timer: string, key: string, delay: Micros, span: Delay, now: Micros): Micros
-  /** How long an fsync takes; `null` where nobody says. */
+export interface TimerPolicy {
+  next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay, now: Micros): Micros
+  /** Returns the duration of an fsync; `null` for the default. */
   sync?(node: NodeId, file: string): Micros | null
 }
 
-/** Tells how long timer after timer runs. */
-export class TimerFates implements TimerDelays {
+/** The timer policy given by a plan's pins. */
+export class PinnedTimers implements TimerPolicy {
   private readonly pins = new Map<string, Micros>()
   private readonly counts = new Map<string, number>()
 
-  /** @throws UsageError when a pin names a node that is none, or no setting of a timer. */
+  /** @throws UsageError if a pin is malformed or names an unknown node. */
   constructor(pins: readonly TimerPin[], nodes: readonly NodeId[]) {
     for (const pin of pins) {
       const { node, timer, key = '', nth, after } = pin
-      const isWhole = (value: number, least: number) => Number.isSafeInteger(value) && value >= least
+      const isIntegerAtLeast = (value: number, min: number) => Number.isSafeInteger(value) && value >= min
       if (
         !nodes.includes(node) ||
         typeof timer !== 'string' ||
         typeof key !== 'string' ||
-        !isWhole(nth, 1) ||
-        !isWhole(after, 0)
+        !isIntegerAtLeast(nth, 1) ||
+        !isIntegerAtLeast(after, 0)
       )
         throw new UsageError(
           `Expected a timer's pin to be { node, timer, nth, after } with a node of ${nodes.join(', ')}, nth from 1 and after in whole µs, got ${JSON.stringify(pin)}.`,
@@ -57,7 +57,7 @@ export class TimerFates implements TimerDelays {
     return pinned < 0 ? null : pinned
   }
 
-  /** How long the timer that is being set runs; `delay` unless it is pinned. */
+  /** Returns the pinned delay of the timer being set, or else `delay`. */
   next(node: NodeId, timer: string, key: string, delay: Micros): Micros {
     const label = `${node}\n${timer}\n${key}`
     const nth = (this.counts.get(label) ?? 0) + 1

@@ -1,119 +1,128 @@
 import type { Network } from '../network/network.ts'
 import type { AnyMessage } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
-import { sizeOf } from '../node/sizes.ts'
+import type { NodeInstance } from '../node/host.ts'
+import { getMessageSize } from '../node/sizes.ts'
 import type { ConnectionEnd } from './connection-end.ts'
 import type { Connections } from './connections.ts'
 import { corruptedCopy } from './corruption.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 import type { MessageDelays } from './message-delays.ts'
 import type { MessageType } from './message-types.ts'
-import type { Fate, Fates, SentOnce } from './pinned-network.ts'
-import type { RunRecord } from './run-record.ts'
+import type { DeliveryDecision, DeliveryPolicy, IndexedMessage } from './pinned-network.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Traffic } from './traffic.ts'
 
 /** Sees each message as it is sent, and returns the message to transmit in its place. */
 interface Wiretap {
-  hear(from: number, to: number, message: AnyMessage, call: number, isStreamed: boolean): AnyMessage
+  intercept(from: number, to: number, message: AnyMessage, call: number, isOnConnection: boolean): AnyMessage
 }
 
-/** Decides what becomes of each message that leaves its sender, and schedules its arrivals. */
+/** Decides the delivery of each message that leaves its sender, and schedules its arrivals. */
 export class Transmission {
-  private readonly list: EventList
-  private readonly record: RunRecord
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly network: Network
-  private readonly pinned: Fates | null
-  /** Pinned fates take the place of what the links would have drawn; else messages come and go as before. */
-  private readonly linksDraw: boolean
+  private readonly policy: DeliveryPolicy | null
+  /**
+   * Whether pinned messages still consume their link's draw, so that other messages are unaffected.
+   */
+  private readonly drawsWhenPinned: boolean
   private readonly connections: Connections
-  /** Whether there is more to do for messages than to ask their links how long they take. */
-  isSpecial: boolean
-  private hosts: readonly Host[] = []
-  /** What messages go through before they leave; `null` when nothing holds them up. */
+  /**
+   * Whether messages need more than their link's latency: pins, recording, bandwidth, connections
+   * or interception.
+   */
+  needsSlowPath: boolean
+  private instances: readonly NodeInstance[] = []
+  /** The bandwidth model; `null` if bandwidth is not shared. */
   private traffic: Traffic | null = null
-  /** Who hears messages, and may change them. */
+  /** `null` unless the run has a man-in-the-middle fault. */
   private intruder: Wiretap | null = null
   /** `null` until the first `delay` fault. */
   private delays: MessageDelays | null = null
 
-  /**
-   * @param pinned the fates that are decided already
-   * @param linksDraw whether the links of messages whose fate is pinned draw one all the same
-   */
   constructor(
-    list: EventList,
-    record: RunRecord,
+    eventList: EventList,
+    recorder: RunRecorder,
     network: Network,
-    pinned: Fates | null,
-    linksDraw: boolean,
+    policy: DeliveryPolicy | null,
+    drawsWhenPinned: boolean,
     connections: Connections,
   ) {
-    this.list = list
-    this.record = record
+    this.eventList = eventList
+    this.recorder = recorder
     this.network = network
-    this.pinned = pinned
-    this.linksDraw = linksDraw
+    this.policy = policy
+    this.drawsWhenPinned = drawsWhenPinned
     this.connections = connections
-    this.isSpecial = pinned !== null || record.sent !== null
+    this.needsSlowPath = policy !== null || recorder.sent !== null
   }
 
-  /** Says who sends, and what that goes through. */
-  connect(hosts: readonly Host[], traffic: Traffic | null): void {
-    this.hosts = hosts
+  /** Supplies the dependencies that are created after this object. */
+  attach(instances: readonly NodeInstance[], traffic: Traffic | null): void {
+    this.instances = instances
     this.traffic = traffic
-    this.isSpecial ||= traffic !== null
+    this.needsSlowPath ||= traffic !== null
   }
 
-  /** From now on somebody in the network hears every message. */
-  letHear(intruder: Wiretap): void {
+  /** Routes all further messages through the attacker. */
+  enableIntruder(intruder: Wiretap): void {
     this.intruder = intruder
-    this.isSpecial = true
+    this.needsSlowPath = true
   }
 
-  /** From now on `delay` faults see every message. */
+  /** Routes all further messages through the `delay` faults. */
   enableDelays(delays: MessageDelays): void {
     this.delays = delays
     this.connections.transport.delays = delays
-    this.isSpecial = true
+    this.needsSlowPath = true
   }
 
-  /** From now on messages may go over connections. */
-  usesConnections(): void {
-    this.isSpecial = true
+  enableConnections(): void {
+    this.needsSlowPath = true
   }
 
-  /** A message of a connection has gone through what holds it up, or will not. */
-  passed(end: ConnectionEnd, left: number): void {
-    this.connections.transport.passed(end, left)
+  /** Called when a connection's transfer completes or is interrupted. */
+  onTransferEnd(end: ConnectionEnd, bytesLeft: number): void {
+    this.connections.transport.onTransferEnd(end, bytesLeft)
   }
 
-  /** The index of the node that a message was for which never left its sender. */
+  /** Drops a message that never left its sender. Returns its recipient's index. */
   discard(to: number): number {
     return this.connections.isAddress(to) ? this.connections.discard(to) : to
   }
 
-  /** Sends a message on its way. */
+  /**
+   * Routes an outgoing message through the attacker, and then its connection or the bandwidth
+   * model.
+   */
   transmit(from: number, to: number, type: MessageType, message: AnyMessage, call: number): void {
     const { connections, traffic, intruder } = this
-    const isStreamed = connections.isAddress(to)
+    const isOnConnection = connections.isAddress(to)
     const sent =
       intruder === null
         ? message
-        : intruder.hear(from, isStreamed ? connections.recipient(to) : to, message, call, isStreamed)
-    if (isStreamed) connections.leave(from, to, type, sent, call)
-    else if (traffic === null) this.leave(from, to, type, sent, call)
-    else traffic.carry(from, to, type, sent, call)
+        : intruder.intercept(
+            from,
+            isOnConnection ? connections.getRecipient(to) : to,
+            message,
+            call,
+            isOnConnection,
+          )
+    if (isOnConnection) connections.send(from, to, type, sent, call)
+    else if (traffic === null) this.sendOnLink(from, to, type, sent, call)
+    else traffic.enqueue(from, to, type, sent, call)
   }
 
-  /** Sends a message on that nothing holds up any more. */
-  leave(from: number, to: number, type: MessageType, message: AnyMessage, call: number): void {
-    const { pinned, network } = this
-    if (pinned === null || !this.transmitsPinned(pinned, type, from, to, message, call))
-      this.transmitWith(network.draw(from, to), type, from, to, message, call)
+  /** Puts a message on its link. */
+  sendOnLink(from: number, to: number, type: MessageType, message: AnyMessage, call: number): void {
+    const { policy, network } = this
+    if (policy === null || !this.tryTransmitPinned(policy, type, from, to, message, call))
+      this.transmitWithDraw(network.draw(from, to), type, from, to, message, call)
   }
 
-  /** The same once its link has drawn. */
-  transmitWith(
+  /** Applies the link's loss, corruption, latency and duplication for the given draw. */
+  transmitWithDraw(
     draw: number,
     type: MessageType,
     from: number,
@@ -121,107 +130,110 @@ export class Transmission {
     message: AnyMessage,
     call: number,
   ): void {
-    const { record, network } = this
-    const { now } = this.list
+    const { recorder, network } = this
+    const { now } = this.eventList
     const isBlocked = network.isBlocked(from, to)
-    const behaviour = network.behaviour(from, to)
-    const latency = isBlocked || record.sent !== null ? -1 : behaviour.plainLatency(draw)
+    const behaviour = network.getBehaviour(from, to)
+    const latency = isBlocked || recorder.sent !== null ? -1 : behaviour.fastPathLatency(draw)
     if (latency >= 0) {
       this.schedule(now + latency, entryKinds.deliver, type, from, to, message, call)
       return
     }
     if (isBlocked || behaviour.loses(draw)) {
-      record.transmitted(from, to, message, [])
-      record.lost(type, isBlocked ? 'partition' : 'loss', from, to, message)
+      recorder.recordTransmission(from, to, message, [])
+      recorder.recordLoss(type, isBlocked ? 'partition' : 'loss', from, to, message)
       return
     }
     let kind: number = entryKinds.deliver
     let sent = message
     if (behaviour.corrupts(draw)) {
-      record.counters.corruptions++
+      recorder.counters.corruptions++
       if (behaviour.corruptionIsSilent) sent = corruptedCopy(message, draw)
       else kind = entryKinds.corrupted
     }
-    const link = network.link(from, to)
-    const size = behaviour.bandwidth === null ? 0 : sizeOf(this.hosts[from]!.spec, message)
-    const arrival = link.arrival(behaviour, now, draw, size)
+    const link = network.getLink(from, to)
+    const size = behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
+    const arrival = link.computeArrival(behaviour, now, draw, size)
     this.schedule(arrival, kind, type, from, to, sent, call)
     const arrivals = [arrival - now]
     if (behaviour.duplicates(draw)) {
-      const copy = record.duplicated(type, from, to, message)
-      const second = link.secondArrival(behaviour, now, draw, size)
+      const copy = recorder.recordDuplicate(type, from, to, message)
+      const second = link.computeDuplicateArrival(behaviour, now, draw, size)
       this.schedule(second, entryKinds.deliver, type, from, to, copy, call)
       arrivals.push(second - now)
     }
     const damage = kind === entryKinds.corrupted ? 'detected' : sent === message ? undefined : draw >>> 0
-    record.transmitted(from, to, message, arrivals, damage)
+    recorder.recordTransmission(from, to, message, arrivals, damage)
   }
 
-  /** Transmits a message whose fate the plan says; false when it leaves it to chance. */
-  private transmitsPinned(
-    pinned: Fates,
+  /** Transmits a message as the policy decides. Returns false if the policy makes no decision. */
+  private tryTransmitPinned(
+    policy: DeliveryPolicy,
     type: MessageType,
     from: number,
     to: number,
     message: AnyMessage,
     call: number,
   ): boolean {
-    const fate = pinned.next(from, to, message, call)
-    if (fate === null) return false
-    if (this.linksDraw) this.drawInVain(from, to, message)
-    this.transmitPinned(fate, type, from, to, message, call)
+    const decision = policy.next(from, to, message, call)
+    if (decision === null) return false
+    if (this.drawsWhenPinned) this.consumeDraw(from, to, message)
+    this.transmitPinned(decision, type, from, to, message, call)
     return true
   }
 
-  /** Lets a link go through what it would have done, so that later messages find it as they would have. */
-  private drawInVain(from: number, to: number, message: AnyMessage): void {
+  /**
+   * Advances a link's random stream and queue as if the message were unpinned, so that later
+   * messages are unaffected.
+   */
+  private consumeDraw(from: number, to: number, message: AnyMessage): void {
     const { network } = this
-    const { now } = this.list
+    const { now } = this.eventList
     const draw = network.draw(from, to)
-    const behaviour = network.behaviour(from, to)
+    const behaviour = network.getBehaviour(from, to)
     if (network.isBlocked(from, to) || behaviour.loses(draw)) return
-    const link = network.link(from, to)
-    const size = behaviour.bandwidth === null ? 0 : sizeOf(this.hosts[from]!.spec, message)
-    link.arrival(behaviour, now, draw, size)
-    if (behaviour.duplicates(draw)) link.secondArrival(behaviour, now, draw, size)
+    const link = network.getLink(from, to)
+    const size = behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
+    link.computeArrival(behaviour, now, draw, size)
+    if (behaviour.duplicates(draw)) link.computeDuplicateArrival(behaviour, now, draw, size)
   }
 
-  /** A message whose fate the plan says; partitions and clogs are as ever. */
+  /** Applies a pinned decision. Partitions and clogs still take effect. */
   private transmitPinned(
-    { arrivals, damage }: Fate,
+    { arrivals, damage }: DeliveryDecision,
     type: MessageType,
     from: number,
     to: number,
     message: AnyMessage,
     call: number,
   ): void {
-    const { record } = this
+    const { recorder } = this
     const isBlocked = this.network.isBlocked(from, to)
-    record.transmitted(from, to, message, isBlocked ? [] : arrivals, damage)
+    recorder.recordTransmission(from, to, message, isBlocked ? [] : arrivals, damage)
     if (isBlocked || arrivals.length === 0) {
-      record.lost(type, isBlocked ? 'partition' : 'loss', from, to, message)
+      recorder.recordLoss(type, isBlocked ? 'partition' : 'loss', from, to, message)
       return
     }
     for (const [copy, after] of arrivals.entries()) {
-      const own = copy > 0 ? record.duplicated(type, from, to, message) : message
+      const delivered = copy > 0 ? recorder.recordDuplicate(type, from, to, message) : message
       const damaged = copy === 0 && damage !== undefined
-      if (damaged) record.counters.corruptions++
+      if (damaged) recorder.counters.corruptions++
       const kind = damaged && damage === 'detected' ? entryKinds.corrupted : entryKinds.deliver
-      const sent = damaged && damage !== 'detected' ? corruptedCopy(message, damage) : own
-      this.schedule(this.list.now + after, kind, type, from, to, sent, call)
+      const sent = damaged && damage !== 'detected' ? corruptedCopy(message, damage) : delivered
+      this.schedule(this.eventList.now + after, kind, type, from, to, sent, call)
     }
   }
 
-  /** Has a message that was sent arrive at another time, µs, too. */
-  repeat(arrival: number, { from, to, message, call }: SentOnce): void {
-    const type = this.record.types.find(message.type)!
-    const copy = this.record.duplicated(type, from, to, message)
+  /** Delivers another copy of a sent message at time `arrival`, in µs. */
+  redeliver(arrival: number, { from, to, message, call }: IndexedMessage): void {
+    const type = this.recorder.types.find(message.type)!
+    const copy = this.recorder.recordDuplicate(type, from, to, message)
     this.schedule(arrival, entryKinds.deliver, type, from, to, copy, call)
   }
 
-  /** Has a message arrive now that its sender has not sent, or not again. */
-  slipIn(type: MessageType, { from, to, message, call }: SentOnce): void {
-    this.schedule(this.list.now, entryKinds.deliver, type, from, to, message, call)
+  /** Delivers a forged or replayed message now. */
+  injectMessage(type: MessageType, { from, to, message, call }: IndexedMessage): void {
+    this.schedule(this.eventList.now, entryKinds.deliver, type, from, to, message, call)
   }
 
   private schedule(
@@ -235,6 +247,6 @@ export class Transmission {
   ): void {
     if (kind === entryKinds.deliver && this.delays?.intercept(arrival, type, { from, to, message, call }))
       return
-    this.list.add(arrival, kind, to, from, call, this.record.current, message, type.number)
+    this.eventList.add(arrival, kind, to, from, call, this.recorder.currentEntry, message, type.number)
   }
 }

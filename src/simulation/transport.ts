@@ -1,257 +1,290 @@
 import type { Micros } from '../kernel/time.ts'
 import { retransmissionTimeout } from '../network/connection-timeouts.ts'
 import type { Network } from '../network/network.ts'
-import { type Disconnected, endedBy } from '../node/connection.ts'
+import { type Disconnected, withDisconnectReason } from '../node/connection.ts'
 import type { Connection } from '../node/context.ts'
-import { sizeOf } from '../node/sizes.ts'
-import type { ConnectionEnd, Load, Segment } from './connection-end.ts'
+import { getMessageSize } from '../node/sizes.ts'
+import type { ConnectionEnd, Segment, SegmentPayload } from './connection-end.ts'
 import { type EventList, entryKinds } from './event-list.ts'
 import type { MessageDelays } from './message-delays.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Traffic } from './traffic.ts'
 
-/** The payload of `segment`: what is due at an end of a connection. */
-interface Due {
-  readonly what: 'arrival' | 'waited' | 'reset' | 'keep-alive' | 'pinned failure'
-  /** The end that sent something, waits, or is told. */
+/** The payload of a `segment` entry: a transport-level event at one end of a connection. */
+interface TransportEvent {
+  readonly kind: 'arrival' | 'waited' | 'reset' | 'keep-alive' | 'pinned failure'
   readonly end: ConnectionEnd
-  /** Its losses when this was scheduled. */
-  readonly losses: number
+  /**
+   * The end's `lossCount` when this was scheduled. An arrival is stale if the count has changed.
+   */
+  readonly lossCount: number
 }
 
-/** The payload of `streamed`: a message that has come over a connection, for the node at its end. */
-export interface Streamed {
+/** The payload of a `connectionDelivery` entry: a message for the node at the receiving end. */
+export interface ConnectionDelivery {
   readonly end: ConnectionEnd
-  readonly load: Load
+  readonly payload: SegmentPayload
 }
 
 /**
- * Brings what is sent over connections from end to end, as TCP does (RFC 9293): what is lost is sent again, and who gets no
- * acknowledgement for too long gives up. Acknowledgements are no events of their own, and windows have no end.
+ * A simplified TCP (RFC 9293). Segments arrive in order, lost ones are retransmitted with
+ * exponential backoff, and a sender that gets no acknowledgement within the timeout disconnects.
+ * Acknowledgements are not separate events, and windows are unlimited.
  */
 export class Transport {
-  /** Both ends of each connection that is not over, that of the maker first. */
-  readonly all = new Map<Connection, readonly [ConnectionEnd, ConnectionEnd]>()
-  /** When the latest segment from a node to another arrives, µs, and their latest connection; by `from · nodes + to`. */
-  private readonly arrivals = new Map<number, Micros>()
-  private readonly latest = new Map<number, number>()
-  /** What holds up what is sent; `null` when nothing does. */
+  /** Both ends of each open connection, the initiator first. */
+  readonly endsByConnection = new Map<Connection, readonly [ConnectionEnd, ConnectionEnd]>()
+  /**
+   * The latest segment arrival time in µs, by `from · nodeCount + to`. `latestSequences` holds each
+   * pair's newest accepted connection.
+   */
+  private readonly latestArrivals = new Map<number, Micros>()
+  private readonly latestSequences = new Map<number, number>()
+  /** The bandwidth model; `null` if bandwidth is not shared. */
   traffic: Traffic | null = null
   /** `null` until the first `delay` fault. */
   delays: MessageDelays | null = null
-  private readonly list: EventList
-  private readonly record: RunRecord
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
   private readonly network: Network
-  private readonly width: number
-  /** How long all messages take, µs, when nothing is left to chance; else `null`. */
+  private readonly nodeCount: number
+  /** The fixed latency of a pinned network in µs; otherwise `null`. */
   private readonly latency: Micros | null
 
-  constructor(list: EventList, record: RunRecord, network: Network, nodes: number, latency: Micros | null) {
-    this.list = list
-    this.record = record
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    network: Network,
+    nodes: number,
+    latency: Micros | null,
+  ) {
+    this.eventList = eventList
+    this.recorder = recorder
     this.network = network
-    this.width = nodes
+    this.nodeCount = nodes
     this.latency = latency
   }
 
-  /** Begins with a connection. */
-  open(near: ConnectionEnd, far: ConnectionEnd): void {
-    this.all.set(near.connection, [near, far])
-    this.bring(near, 'connect')
-    for (const end of [near, far])
+  /** Starts the handshake of a new connection. */
+  open(local: ConnectionEnd, remote: ConnectionEnd): void {
+    this.endsByConnection.set(local.connection, [local, remote])
+    this.sendControl(local, 'connect')
+    for (const end of [local, remote])
       for (const after of end.pinned?.failure?.arrivals ?? []) this.schedule(after, 'pinned failure', end)
-    if (near.pinned?.failure && far.pinned?.failure) return
-    // Real programs ask for keep-alive by themselves, or never find out.
-    if (!near.isSocket) this.schedule(this.network.timeouts.keepAlive, 'keep-alive', near)
+    if (local.pinned?.failure && remote.pinned?.failure) return
+    // Node.js programs must enable keep-alive themselves.
+    if (!local.isSocket) this.schedule(this.network.timeouts.keepAlive, 'keep-alive', local)
   }
 
-  /** Lets happen what is due at an end. */
+  /** Handles a `segment` entry. */
   process(payload: unknown): void {
-    const { what, end, losses } = payload as Due
-    if (what === 'keep-alive') this.keepAlive(end)
-    else if (what === 'reset') this.fail(end, 'reset')
-    else if (what === 'pinned failure') this.end(end, end.pinned!.failure!.fails!)
-    else if (what === 'waited') this.goOn(end)
-    else if (losses === end.losses) this.arrive(end)
+    const { kind, end, lossCount } = payload as TransportEvent
+    if (kind === 'keep-alive') this.keepAlive(end)
+    else if (kind === 'reset') this.fail(end, 'reset')
+    else if (kind === 'pinned failure') this.disconnect(end, end.pinned!.failure!.fails!)
+    else if (kind === 'waited') this.onWaitOver(end)
+    else if (lossCount === end.lossCount) this.onSegmentArrival(end)
   }
 
-  /** So many bytes are left of the message that went through network cards: none, or its link is cut. */
-  passed(end: ConnectionEnd, left: number): void {
-    const { sending } = end
-    end.sending = null
-    if (sending === null || !end.lives) return
-    sending.left = left
+  /** Called when a segment's transfer ends. `bytesLeft` is 0 unless it was interrupted. */
+  onTransferEnd(end: ConnectionEnd, bytesLeft: number): void {
+    const { inTransfer } = end
+    end.inTransfer = null
+    if (inTransfer === null || !end.isAlive) return
+    inTransfer.bytesLeft = bytesLeft
     this.transmit(end)
   }
 
-  /** A message has arrived at a node that will not hear it any more. */
-  lose({ end, load }: Streamed): void {
-    const { type, message, cause } = load
-    this.record.lost(type, 'cut in flight', end.peer.host.index, end.host.index, message, cause)
+  /** Records the loss of a message that will not be delivered to its node. */
+  recordLoss({ end, payload }: ConnectionDelivery): void {
+    const { type, message, cause } = payload
+    this.recorder.recordLoss(
+      type,
+      'cut in flight',
+      end.peer.instance.index,
+      end.instance.index,
+      message,
+      cause,
+    )
   }
 
-  /** Has an end bring something to the other, after all that it has sent. */
-  bring(end: ConnectionEnd, brings: Segment['brings']): void {
-    end.segments.push({ brings, load: null, left: 0, hasArrived: false })
+  /** Queues a segment without a payload, after all earlier segments. */
+  sendControl(end: ConnectionEnd, kind: Segment['kind']): void {
+    end.segments.push({ kind, payload: null, bytesLeft: 0, hasArrived: false })
     this.transmit(end)
   }
 
-  /** Puts on their way all segments that may go. */
+  /** Sends all queued segments that are ready. */
   transmit(end: ConnectionEnd): void {
     const { segments } = end
-    while (!end.isWaiting && end.underWay < segments.length) {
-      const segment = segments[end.underWay]!
-      const { brings, load } = segment
-      // Behind a message that has not left its sender, or before the other end has answered, nothing goes.
-      if (brings === 'message' && load === null) return
-      if (end.underWay > 0 && segments[0]!.brings === 'connect' && end.pinned === null) return
-      if (load !== null && this.isHeldUp(end, segment, load)) return
-      const arrival = this.arrivalOf(end, segment)
-      if (arrival === null) this.wait(end)
+    while (!end.isWaiting && end.inFlightCount < segments.length) {
+      const segment = segments[end.inFlightCount]!
+      const { kind, payload } = segment
+      // Stop at a message that has not left its sender yet, or while the handshake is pending.
+      if (kind === 'message' && payload === null) return
+      if (end.inFlightCount > 0 && segments[0]!.kind === 'connect' && end.pinned === null) return
+      if (payload !== null && this.awaitsTransfer(end, segment, payload)) return
+      const arrival = this.drawArrival(end, segment)
+      if (arrival === null) this.backOff(end)
       else {
-        end.underWay++
+        end.inFlightCount++
         if (arrival === Infinity) continue
-        this.list.schedule(arrival, entryKinds.segment, -1, { what: 'arrival', end, losses: end.losses })
+        this.eventList.schedule(arrival, entryKinds.segment, -1, {
+          what: 'arrival',
+          end,
+          losses: end.lossCount,
+        })
       }
     }
   }
 
-  /** Whether a message has to go through network cards before it is on its way. */
-  private isHeldUp(end: ConnectionEnd, segment: Segment, load: Load): boolean {
-    if (segment.left === 0) return false
-    if (segment === end.sending) return true
-    if (this.isCut(end.host.index, end.peer.host.index)) {
-      this.wait(end)
+  /**
+   * Returns whether a segment must first pass through bandwidth-limited interfaces, and starts that
+   * transfer.
+   */
+  private awaitsTransfer(end: ConnectionEnd, segment: Segment, payload: SegmentPayload): boolean {
+    if (segment.bytesLeft === 0) return false
+    if (segment === end.inTransfer) return true
+    if (this.isCut(end.instance.index, end.peer.instance.index)) {
+      this.backOff(end)
       return true
     }
-    if (this.traffic!.carryOver(end, load, segment.left)) end.sending = segment
-    else segment.left = 0
-    return end.sending !== null
+    if (this.traffic!.enqueueSegment(end, payload, segment.bytesLeft)) end.inTransfer = segment
+    else segment.bytesLeft = 0
+    return end.inTransfer !== null
   }
 
-  /** When a segment sent now arrives, µs; `null` when it is lost. */
-  private arrivalOf(end: ConnectionEnd, { brings, load }: Segment): Micros | null {
-    const from = end.host.index
-    const to = end.peer.host.index
-    const { now } = this.list
+  /** Returns the arrival time in µs of a segment sent now; `null` if it is lost. */
+  private drawArrival(end: ConnectionEnd, { kind, payload }: Segment): Micros | null {
+    const from = end.instance.index
+    const to = end.peer.instance.index
+    const { now } = this.eventList
     const draw = end.random.word()
     if (this.isCut(from, to)) return null
-    if (end.pinned !== null) return end.pinned.arrival(now, brings === 'probe')
-    const behaviour = this.network.behaviour(from, to)
+    if (end.pinned !== null) return end.pinned.nextArrival(now, kind === 'probe')
+    const behaviour = this.network.getBehaviour(from, to)
     let arrival = now + (this.latency ?? behaviour.latency(draw))
     if (this.latency === null) {
-      // Damage is found by a checksum, and the segment thrown away.
-      const fate = behaviour.loses(draw) ? 'loss' : behaviour.corrupts(draw) ? 'corruption' : null
-      if (fate !== null) {
-        this.record.counters.fault(fate)
+      // The checksum detects corruption, so a corrupted segment is dropped.
+      const fault = behaviour.loses(draw) ? 'loss' : behaviour.corrupts(draw) ? 'corruption' : null
+      if (fault !== null) {
+        this.recorder.counters.countFault(fault)
         return null
       }
       if (behaviour.bandwidth !== null)
         arrival = this.network
-          .link(from, to)
-          .arrival(behaviour, now, draw, load === null ? 0 : sizeOf(end.host.spec, load.message))
+          .getLink(from, to)
+          .computeArrival(
+            behaviour,
+            now,
+            draw,
+            payload === null ? 0 : getMessageSize(end.instance.spec, payload.message),
+          )
     }
-    if (this.delays !== null && load !== null) arrival = this.delays.postpone(arrival, { ...load, from, to })
-    const pair = from * this.width + to
-    arrival = Math.max(arrival, this.arrivals.get(pair) ?? 0)
-    this.arrivals.set(pair, arrival)
+    if (this.delays !== null && payload !== null)
+      arrival = this.delays.postpone(arrival, { ...payload, from, to })
+    const pair = from * this.nodeCount + to
+    arrival = Math.max(arrival, this.latestArrivals.get(pair) ?? 0)
+    this.latestArrivals.set(pair, arrival)
     return arrival
   }
 
-  /** The first segment on its way has come to the other end. */
-  private arrive(end: ConnectionEnd): void {
+  /** Handles the arrival of the oldest in-flight segment. */
+  private onSegmentArrival(end: ConnectionEnd): void {
     const { peer, segments } = end
     const segment = segments[0]!
-    const isAnswered = peer.host.up || (segment.brings === 'connect' && end.isSocket)
-    if (this.isCut(end.host.index, peer.host.index) || !isAnswered) {
+    const isReachable = peer.instance.up || (segment.kind === 'connect' && end.isSocket)
+    if (this.isCut(end.instance.index, peer.instance.index) || !isReachable) {
       this.retransmit(end)
       return
     }
-    if (segment.brings === 'connect' && !segment.hasArrived && peer.host.up) this.begin(peer)
-    if (!peer.lives) {
-      this.refuse(end)
+    if (segment.kind === 'connect' && !segment.hasArrived && peer.instance.up) this.accept(peer)
+    if (!peer.isAlive) {
+      this.sendReset(end)
       return
     }
     if (!segment.hasArrived) this.receive(peer, segment)
-    // Its sender has crashed since, and who was told of the end was the last to know the connection.
+    // Receiving a close may have terminated both ends, if the sender has crashed since.
     if (end.isOver) return
     segment.hasArrived = true
-    if (this.isCut(peer.host.index, end.host.index)) this.retransmit(end)
+    if (this.isCut(peer.instance.index, end.instance.index)) this.retransmit(end)
     else this.acknowledge(end)
   }
 
-  private begin(end: ConnectionEnd): void {
-    const { peer, host } = end
-    end.life = host.incarnation
-    // An older one may begin later, as its first segment was lost.
-    const pair = peer.host.index * this.width + host.index
-    this.latest.set(pair, Math.max(end.order, this.latest.get(pair) ?? 0))
+  private accept(end: ConnectionEnd): void {
+    const { peer, instance } = end
+    end.incarnation = instance.incarnation
+    // An older connection may be accepted later, if its handshake was lost.
+    const pair = peer.instance.index * this.nodeCount + instance.index
+    this.latestSequences.set(pair, Math.max(end.sequence, this.latestSequences.get(pair) ?? 0))
   }
 
-  private receive(end: ConnectionEnd, { brings, load }: Segment): void {
-    if (brings === 'close') this.end(end, 'closed')
-    else if (load === null) return
-    else if (this.isOutdated(end)) this.lose({ end, load })
-    else this.tell(end, load)
+  private receive(end: ConnectionEnd, { kind, payload }: Segment): void {
+    if (kind === 'close') this.disconnect(end, 'closed')
+    else if (payload === null) return
+    else if (this.isOutdated(end)) this.recordLoss({ end, payload })
+    else this.deliver(end, payload)
   }
 
-  /** Whether the sender has let go of the connection and has made another since. */
-  private isOutdated({ peer, host, order }: ConnectionEnd): boolean {
+  /** Whether the sender has abandoned this connection and opened a newer one. */
+  private isOutdated({ peer, instance, sequence }: ConnectionEnd): boolean {
     return (
-      !peer.isHeard && !peer.isSocket && this.latest.get(peer.host.index * this.width + host.index)! > order
+      !peer.isReceiving &&
+      !peer.isSocket &&
+      this.latestSequences.get(peer.instance.index * this.nodeCount + instance.index)! > sequence
     )
   }
 
   private acknowledge(end: ConnectionEnd): void {
-    const { brings } = end.segments.shift()!
-    end.underWay--
-    end.patience = retransmissionTimeout
-    end.unanswered = end.isWaiting ? this.list.now : null
-    if (brings === 'close') this.forget(end)
-    else if (brings === 'connect' && end.pinned === null) {
-      // Its first message leaves when the answer to this is back.
+    const { kind } = end.segments.shift()!
+    end.inFlightCount--
+    end.retransmitDelay = retransmissionTimeout
+    end.unackedSince = end.isWaiting ? this.eventList.now : null
+    if (kind === 'close') this.terminate(end)
+    else if (kind === 'connect' && end.pinned === null) {
+      // The first message must wait for the handshake reply.
       end.isWaiting = true
-      const { random, host, peer } = end
-      const behaviour = this.network.behaviour(peer.host.index, host.index)
+      const { random, instance, peer } = end
+      const behaviour = this.network.getBehaviour(peer.instance.index, instance.index)
       this.schedule(this.latency ?? behaviour.latency(random.word()), 'waited', end)
     }
   }
 
-  /** What was on its way is lost: it goes again, if somebody is left to send it. */
+  /** Treats all in-flight segments as lost, and retransmits them if the sender is still alive. */
   private retransmit(end: ConnectionEnd): void {
-    end.losses++
-    end.underWay = 0
-    if (end.lives) this.wait(end)
-    else this.forget(end)
+    end.lossCount++
+    end.inFlightCount = 0
+    if (end.isAlive) this.backOff(end)
+    else this.terminate(end)
   }
 
-  private wait(end: ConnectionEnd): void {
+  private backOff(end: ConnectionEnd): void {
     if (end.isWaiting) return
-    const { now } = this.list
+    const { now } = this.eventList
     end.isWaiting = true
-    end.unanswered ??= now
-    const left = end.unanswered + this.network.timeouts.timeout - now
-    this.schedule(Math.max(0, Math.min(end.patience, left)), 'waited', end)
-    end.patience *= 2
+    end.unackedSince ??= now
+    const timeLeft = end.unackedSince + this.network.timeouts.timeout - now
+    this.schedule(Math.max(0, Math.min(end.retransmitDelay, timeLeft)), 'waited', end)
+    end.retransmitDelay *= 2
   }
 
-  private goOn(end: ConnectionEnd): void {
-    if (!end.lives) return
+  private onWaitOver(end: ConnectionEnd): void {
+    if (!end.isAlive) return
     end.isWaiting = false
-    const { unanswered } = end
-    const isLate = unanswered !== null && this.list.now - unanswered >= this.network.timeouts.timeout
+    const { unackedSince } = end
+    const isLate = unackedSince !== null && this.eventList.now - unackedSince >= this.network.timeouts.timeout
     if (isLate) this.fail(end, 'timed out')
     else this.transmit(end)
   }
 
-  /** Nobody at the other end knows the connection, which is answered by a reset. */
-  private refuse(end: ConnectionEnd): void {
-    const { host, peer, random } = end
-    const from = peer.host.index
-    if (!end.lives || this.isCut(from, host.index)) this.retransmit(end)
+  /** Replies with a reset, because the peer does not know the connection. */
+  private sendReset(end: ConnectionEnd): void {
+    const { instance, peer, random } = end
+    const from = peer.instance.index
+    if (!end.isAlive || this.isCut(from, instance.index)) this.retransmit(end)
     else
       this.schedule(
-        this.latency ?? this.network.behaviour(from, host.index).latency(random.word()),
+        this.latency ?? this.network.getBehaviour(from, instance.index).latency(random.word()),
         'reset',
         end,
       )
@@ -259,67 +292,67 @@ export class Transport {
 
   private keepAlive(end: ConnectionEnd): void {
     const ends = [end, end.peer]
-    if (!ends.some(({ lives }) => lives)) {
-      if (!end.isOver) this.forget(end)
+    if (!ends.some(({ isAlive }) => isAlive)) {
+      if (!end.isOver) this.terminate(end)
       return
     }
-    for (const each of ends) if (each.lives && each.segments.length === 0) this.bring(each, 'probe')
+    for (const each of ends) if (each.isAlive && each.segments.length === 0) this.sendControl(each, 'probe')
     this.schedule(this.network.timeouts.keepAlive, 'keep-alive', end)
   }
 
   private fail(end: ConnectionEnd, reason: Disconnected['reason']): void {
-    if (end.pinned?.failure === undefined) this.end(end, reason)
+    if (end.pinned?.failure === undefined) this.disconnect(end, reason)
   }
 
-  /** An end learns that the connection is over, and its node is told, unless that has closed it. */
-  private end(end: ConnectionEnd, reason: Disconnected['reason']): void {
-    if (!end.lives) return
-    const unanswered = end.segments.find(({ load }) => load !== null)?.load?.cause
-    const cause = reason === 'closed' ? end.peer.closing : (unanswered ?? -1)
-    this.forget(end)
-    if (end.isClosed) return
-    const message = endedBy(end.ending, reason)
-    const type = this.record.types.find(message.type) ?? this.record.types.add(message.type)
+  /** Terminates an end and notifies its node, unless that node closed it. */
+  private disconnect(disconnect: ConnectionEnd, reason: Disconnected['reason']): void {
+    if (!disconnect.isAlive) return
+    const unackedCause = disconnect.segments.find(({ payload }) => payload !== null)?.payload?.cause
+    const cause = reason === 'closed' ? disconnect.peer.closeEntry : (unackedCause ?? -1)
+    this.terminate(disconnect)
+    if (disconnect.isClosed) return
+    const message = withDisconnectReason(disconnect.disconnectNotice, reason)
+    const type = this.recorder.types.find(message.type) ?? this.recorder.types.add(message.type)
     type.sent++
-    this.tell(end, { type, message, call: 0, cause })
+    this.deliver(disconnect, { type, message, call: 0, cause })
   }
 
-  /** An end sends nothing more; what of it was still to arrive is lost. */
-  private forget(end: ConnectionEnd): void {
+  /** Stops an end from sending, and drops its undelivered segments. */
+  private terminate(end: ConnectionEnd): void {
     end.isOver = true
-    end.losses++
-    end.underWay = 0
-    for (const { load, hasArrived } of end.segments.splice(0))
-      if (load !== null && !hasArrived) this.lose({ end: end.peer, load })
+    end.lossCount++
+    end.inFlightCount = 0
+    for (const { payload, hasArrived } of end.segments.splice(0))
+      if (payload !== null && !hasArrived) this.recordLoss({ end: end.peer, payload })
     const { peer } = end
-    if (peer.lives) return
-    this.all.delete(end.connection)
-    if (!peer.isOver) this.forget(peer)
+    if (peer.isAlive) return
+    this.endsByConnection.delete(end.connection)
+    if (!peer.isOver) this.terminate(peer)
   }
 
-  /** Has a node get a message at its end of a connection. */
-  tell(end: ConnectionEnd, load: Load): void {
-    const streamed: Streamed = { end, load }
-    const { list } = this
-    const { index } = end.host
-    list.add(
-      list.now,
-      entryKinds.streamed,
+  /** Schedules the delivery of a message to an end's node. */
+  deliver(end: ConnectionEnd, payload: SegmentPayload): void {
+    const delivery: ConnectionDelivery = { end, payload }
+    const { eventList } = this
+    const { index } = end.instance
+    eventList.add(
+      eventList.now,
+      entryKinds.connectionDelivery,
       index,
-      end.peer.host.index,
+      end.peer.instance.index,
       0,
-      load.cause,
-      streamed,
-      load.type.number,
+      payload.cause,
+      delivery,
+      payload.type.number,
     )
   }
 
-  private schedule(delay: Micros, what: Due['what'], end: ConnectionEnd): void {
-    const due: Due = { what, end, losses: end.losses }
-    this.list.schedule(this.list.now + delay, entryKinds.segment, -1, due)
+  private schedule(delay: Micros, kind: TransportEvent['kind'], end: ConnectionEnd): void {
+    const event: TransportEvent = { kind, end, lossCount: end.lossCount }
+    this.eventList.schedule(this.eventList.now + delay, entryKinds.segment, -1, event)
   }
 
-  /** Whether nothing gets from a node to another now. */
+  /** Whether the link is partitioned or clogged. */
   private isCut(from: number, to: number): boolean {
     return this.network.isBlocked(from, to) || this.network.isClogged(from, to)
   }

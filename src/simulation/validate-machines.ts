@@ -3,51 +3,55 @@ import type { NodeId } from '../node/context.ts'
 import { type MachineOptions, validateMachines } from '../node/machine.ts'
 import { invalid } from '../options/messages.ts'
 
-/** The parts of a scenario that have to do with where nodes stand. */
-export interface Standing {
+/** The settings of a scenario that depend on node placement. */
+export interface PlacementSettings {
   readonly machines?: Readonly<Record<string, MachineOptions>>
   readonly network?: NetworkOptions
   readonly clocks?: Readonly<Record<NodeId, unknown>>
 }
 
-/** @throws UsageError when machines make no sense, or what else is said of their nodes doesn't fit. */
-export function validateStanding(
-  { machines = {}, network = {}, clocks = {} }: Standing,
+/**
+ * @throws UsageError if the machines are invalid, or conflict with the topology, links or clocks.
+ */
+export function validatePlacement(
+  { machines = {}, network = {}, clocks = {} }: PlacementSettings,
   nodes: readonly NodeId[],
-  at: (where: string) => string,
+  pathTo: (where: string) => string,
 ): void {
-  validateMachines(machines, nodes, at('machines'))
+  validateMachines(machines, nodes, pathTo('machines'))
   const { topology, links = {} } = network
-  const names = Object.entries(machines)
+  const machineEntries = Object.entries(machines)
   const siteOfRack = new Map<string, string>()
-  for (const [name, { nodes: together, rack, site }] of names) {
+  for (const [name, { nodes: machineNodes, rack, site }] of machineEntries) {
     if (topology && site !== undefined && !topology.regions.includes(site))
       throw invalid(
-        `Expected ${at(`machines.${name}`)} to stand at a site of network.topology (${topology.regions.join(', ')}), got '${site}'.`,
+        `Expected ${pathTo(`machines.${name}`)} to be at a site of network.topology (${topology.regions.join(', ')}), got '${site}'.`,
       )
-    const told = new Set(together.flatMap((node) => topology?.placement[node] ?? []))
-    if (site !== undefined) told.add(site)
-    if (told.size > 1)
+    const sites = new Set(machineNodes.flatMap((node) => topology?.placement[node] ?? []))
+    if (site !== undefined) sites.add(site)
+    if (sites.size > 1)
       throw invalid(
-        `Expected the machine '${name}' to be in one place, got ${[...told].join(' and ')}; say it with its site, and leave its nodes out of the placement of network.topology.`,
+        `Expected the machine '${name}' to be in one place, got ${[...sites].join(' and ')}; say it with its site, and leave its nodes out of the placement of network.topology.`,
       )
-    const [here] = told
-    if (rack !== undefined && here !== undefined) {
-      if ((siteOfRack.get(rack) ?? here) !== here)
+    const [machineSite] = sites
+    if (rack !== undefined && machineSite !== undefined) {
+      if ((siteOfRack.get(rack) ?? machineSite) !== machineSite)
         throw invalid(
-          `Expected the placement of network.topology to have the rack '${rack}' at one site, got ${siteOfRack.get(rack)} and, for '${name}', ${here}; give each site racks of its own, such as '${here}-${rack}'.`,
+          `Expected the placement of network.topology to have the rack '${rack}' at one site, got ${siteOfRack.get(rack)} and, for '${name}', ${machineSite}; give each site racks of its own, such as '${machineSite}-${rack}'.`,
         )
-      siteOfRack.set(rack, here)
+      siteOfRack.set(rack, machineSite)
     }
-    const timed = together.filter((node) => clocks[node] !== undefined)
-    if (timed.length > 1)
+    const withClocks = machineNodes.filter((node) => clocks[node] !== undefined)
+    if (withClocks.length > 1)
       throw invalid(
-        `Expected ${at('clocks')} to name one of ${timed.join(', ')}, as they share the clock of the machine '${name}'.`,
+        `Expected ${pathTo('clocks')} to name one of ${withClocks.join(', ')}, as they share the clock of the machine '${name}'.`,
       )
   }
   for (const link of Object.keys(links)) {
     const ends = link.split('>')
-    const shared = names.find(([, { nodes: together }]) => ends.every((node) => together.includes(node)))
+    const shared = machineEntries.find(([, { nodes: machineNodes }]) =>
+      ends.every((node) => machineNodes.includes(node)),
+    )
     if (shared)
       throw invalid(
         `Expected network.links to name links between machines, got '${link}' within '${shared[0]}', where messages don't cross the network.`,

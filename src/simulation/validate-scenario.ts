@@ -5,26 +5,26 @@ import { validateNetwork } from '../network/network.ts'
 import { checkClock } from '../node/clock.ts'
 import type { NodeSpec } from '../node/definition.ts'
 import { checkHardware } from '../node/hardware.ts'
-import { locationsOf } from '../node/machine.ts'
+import { resolveLocations } from '../node/machine.ts'
 import { checkNodeSpec } from '../node/validate-definition.ts'
 import type { StorageLatencies } from '../node/world.ts'
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, invalidValue, locate } from '../options/messages.ts'
 import type { MeasureOptions, ScenarioParts } from './scenario.ts'
-import { validateStanding } from './validate-machines.ts'
+import { validatePlacement } from './validate-machines.ts'
 import { validateVerifyBounds } from './verify-bounds.ts'
 
 type Parts = ScenarioParts<Readonly<Record<string, NodeSpec>>>
 
-/** @throws UsageError unless they are the arguments of `scenario(parameters, world)`. */
-export function validateParameters(parameters: unknown, world: unknown): void {
+/** @throws UsageError unless the arguments are a record of default values and a function. */
+export function validateParameters(parameters: unknown, define: unknown): void {
   const isPlain = (value: unknown) => ['number', 'string', 'boolean'].includes(typeof value)
   const values = is.isObject(parameters) ? Object.values(parameters) : []
   if (values.length === 0 || !values.every(isPlain))
     throw invalid(
       `Expected scenario(parameters, world) with default values, such as { servers: 4, policy: 'random' }, got ${formatValue(parameters)}.`,
     )
-  is.callback()(world, 'the second argument of scenario(parameters, world)')
+  is.callback()(define, 'the second argument of scenario(parameters, world)')
 }
 
 /**
@@ -37,20 +37,20 @@ export function validateParts(given: unknown): void {
   const where = typeof title === 'string' && title !== '' ? `the scenario '${title}'` : 'scenario()'
   const parts = checkFields(given, where)
   const ids = validateNodes(parts.nodes)
-  const at = (key: string) => locate(where, key)
+  const pathTo = (key: string) => locate(where, key)
   validateNetwork(parts.network ?? {}, ids)
-  is.record(is.optional(checkClock), is.node(ids))(parts.clocks, at('clocks'))
-  validateStanding(parts, ids, at)
+  is.record(is.optional(checkClock), is.node(ids))(parts.clocks, pathTo('clocks'))
+  validatePlacement(parts, ids, pathTo)
   const { until, healAt = 0, measures: { warmUp = 0 } = {} } = parts
   if (healAt > until)
     throw invalid(
-      `Expected ${at('healAt')} to be before its end (until is ${formatTime(until)}), got ${formatTime(healAt)}.`,
+      `Expected ${pathTo('healAt')} to be before its end (until is ${formatTime(until)}), got ${formatTime(healAt)}.`,
     )
   if (warmUp > 0 && warmUp >= until)
-    throw invalidValue(at('measures.warmUp'), `before the end (until is ${formatTime(until)})`, warmUp)
-  validateFaults(parts, ids, at)
+    throw invalidValue(pathTo('measures.warmUp'), `before the end (until is ${formatTime(until)})`, warmUp)
+  validateFaults(parts, ids, pathTo)
   validateProperties(parts, ids)
-  if (parts.verify) validateVerifyBounds(parts.verify, ids, at('verify'))
+  if (parts.verify) validateVerifyBounds(parts.verify, ids, pathTo('verify'))
 }
 
 /** Checks the keys and the values that do not depend on the scenario's nodes. */
@@ -66,7 +66,7 @@ function checkFields(given: unknown, where: string): Parts {
   return is.options<Parts>(
     {
       title: is.satisfying(
-        "a title that says what one learns, such as 'A leader dies'",
+        "a descriptive title, such as 'A leader dies'",
         (title) => typeof title === 'string' && title !== '',
       ),
       nodes: is.record(checkNodeSpec),
@@ -113,13 +113,13 @@ function checkFaultSource(given: unknown, where: string): unknown {
     : is.options({ when: is.callback(), fault, delay: time }, ['when', 'fault'])(given, where)
 }
 
-function validateFaults(parts: Parts, ids: readonly string[], at: (key: string) => string): void {
+function validateFaults(parts: Parts, ids: readonly string[], pathTo: (key: string) => string): void {
   const { healAt } = parts
   const versions = Object.keys(parts.versions ?? {})
-  const locations = () => locationsOf(ids, parts.machines ?? {}, parts.network?.topology ?? null)
+  const locations = () => resolveLocations(ids, parts.machines ?? {}, parts.network?.topology ?? null)
   for (const [index, source] of (parts.faults ?? []).entries()) {
     if ('generate' in source) continue
-    const where = at(`faults[${index}]`)
+    const where = pathTo(`faults[${index}]`)
     validateFault(source.fault, ids, versions, where, locations)
     if ('at' in source && healAt !== undefined && source.at >= healAt)
       throw invalid(
@@ -142,7 +142,7 @@ function validateNodes(nodes: Parts['nodes']): string[] {
   }
   if (ids.every((id) => nodes[id]!.isLater))
     throw invalid(
-      `Expected some node of a scenario to be there as the run begins, got later(…) for all of them (${ids.join(', ')}).`,
+      `Expected some node of a scenario to be present at the start, got later(…) for all of them (${ids.join(', ')}).`,
     )
   return ids
 }

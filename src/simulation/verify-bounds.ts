@@ -5,101 +5,128 @@ import * as is from '../options/checks.ts'
 import { invalid, invalidValue, locate } from '../options/messages.ts'
 
 /**
- * How messages behave in a search.
- * - `unordered`: each is delivered once, in any order.
- * - `ordered`: each is delivered once, those of one link in the order in which they were sent.
- * - `set`: what was sent stays for ever, and may be delivered at any time, any number of times (as in TLA+).
- * - `duplicating`: the same, but for those that are dropped.
+ * The network model for model checking.
+ * - `unordered`: each message is delivered once, in any order.
+ * - `ordered`: each message is delivered once, in FIFO order per link.
+ * - `set`: sent messages are never removed, and may be delivered any number of times (as in TLA+).
+ * - `duplicating`: like `set`, but messages can be dropped.
  */
 export type VerifyNetwork = 'unordered' | 'ordered' | 'set' | 'duplicating'
 
-/** How time passes in a search; see `VerifyBounds.clock`. */
+/** Discrete time for model checking; see `VerifyBounds.clock`. */
 export interface VerifyClock {
-  /** By how much at once, µs. */
+  /** The time step in µs. */
   readonly tick: Micros
-  /** When it stops, µs. */
+  /** The time at which the clock stops, in µs. */
   readonly until: Micros
 }
 
 /**
- * Within what limits `verify` looks at everything that can happen. The first group belongs to the question: a verdict
- * holds for so many failures. The second bounds the search: if one of them runs out, there is no verdict.
+ * Bounds for model checking with `verify`. Most define the model, such as the number of faults for
+ * which a verdict holds. `depth`, `states` and `memory` limit the search; if one is reached, there
+ * is no verdict.
  */
 export interface VerifyBounds<Id extends string = string, S = States> {
   /**
-   * The states in which everything may begin, each by what is different in it from what `initial` of the nodes'
-   * definitions gives: [{}, { n1: { vote: 'no' } }]. Unless told, there is that one alone. A node that restarts begins
-   * with `initial` and what survived.
+   * The initial states, each as overrides of the nodes' `initial` states:
+   * `[{}, { n1: { vote: 'no' } }]`. A restarting node uses `initial` plus its persistent fields.
+   * @defaultValue `[{}]`
    */
   readonly initial?: readonly { readonly [Node in Id]?: Partial<Node extends keyof S ? S[Node] : unknown> }[]
-  /** `unordered` unless told. */
+  /** @defaultValue `'unordered'` */
   readonly network?: VerifyNetwork
-  /** How many crashes in all; none unless told. A node that is down may restart at any time. */
+  /**
+   * Total number of crashes. A crashed node may restart at any time.
+   * @defaultValue 0
+   */
   readonly crashes?: number
-  /** How many restarts in all; as many as there are crashes unless told. */
+  /**
+   * Total number of restarts.
+   * @defaultValue `crashes`
+   */
   readonly restarts?: number
-  /** The nodes that may crash; all but clients unless told. */
+  /**
+   * The nodes that may crash.
+   * @defaultValue all except clients
+   */
   readonly mayCrash?: readonly Id[]
-  /** How many messages are lost in all; none unless told. */
+  /**
+   * Total number of dropped messages.
+   * @defaultValue 0
+   */
   readonly drops?: number
-  /** How many messages are delivered once more than sent, in all; none unless told. */
+  /**
+   * Total number of duplicated messages.
+   * @defaultValue 0
+   */
   readonly duplicates?: number
   /**
-   * How many connections break in all, besides those that end with a crash: one end gives up, what it has sent and has not
-   * arrived is lost, and the other end finds out at any time. Nodes may connect only where this is told, if only as 0.
+   * Total number of connection failures, apart from those caused by crashes. One end disconnects,
+   * its undelivered messages are lost, and the other end may notice at any time. Must be set, if
+   * only to 0, for nodes to use connections.
    */
   readonly breaks?: number
   /**
-   * How often timers fire at each node, or at those that are named; as often as they are set unless told. Where what
-   * must come to hold waits for another, there is no verdict.
+   * Maximum number of timer firings per node, for all nodes or by id. If a liveness property needs
+   * a further firing, there is no verdict.
+   * @defaultValue unlimited
    */
   readonly timeouts?: number | { readonly [Node in Id]?: number }
   /**
-   * The timers that may fire, by name, those of parts as `part.timer`; all unless told. Heartbeats and retries that only repeat
-   * what is under way multiply states. The others count as having no `timeouts` left.
+   * The names of the timers that may fire, with `part.timer` for nested protocols. The others count
+   * as having no `timeouts` left. Excluding heartbeats and retries greatly reduces the state space.
+   * @defaultValue all
    */
   readonly mayFire?: readonly string[]
   /**
-   * Whether timers are longer than messages take, as in a synchronous system: none fires while a message is under way,
-   * nor while one that was set for a shorter time is set anywhere. Unless told, any timer may fire at any moment. Where
-   * what must come to hold waits for one that has to wait for ever, there is no verdict.
+   * Assume a synchronous system: no timer fires while a message is in flight, or while a timer with
+   * a shorter delay is set on any node. Otherwise any timer may fire at any time. If a liveness
+   * property needs a timer that is blocked forever, there is no verdict.
+   * @defaultValue false
    */
   readonly synchronous?: boolean
   /**
-   * Lets time pass, so that handlers may read `ctx.now`: unless told, they may not, and any timer may fire at any moment.
-   * All clocks show the same, and it passes a tick at a time, at any moment at which no timer is due, up to the end.
-   * So everything happens at whole ticks: a timer fires at one of those within the time that it was set for, before time
-   * passes beyond the last of them; a message takes any number of ticks, or none. A verdict holds for all runs of that kind,
-   * in any order of what happens at one tick. A timer that is due but has no `timeouts` left stops time.
+   * Enables discrete time, which handlers need in order to read `ctx.now`. Without it, any timer
+   * may fire at any time.
+   *
+   * All clocks agree, and may advance by one tick whenever no timer is due, up to `until`. A timer
+   * fires at some tick within its requested range, and a message takes zero or more ticks. A
+   * verdict covers all such runs, with any order of events within a tick. A due timer with no
+   * `timeouts` left stops the clock.
    */
   readonly clock?: VerifyClock
   /**
-   * Which messages nodes are ready to receive, by their own state: one that a node is not ready for stays under way until
-   * it is (a guarded receive), and in a network that is `ordered` holds up those behind it. A node that is not named
-   * receives all. Simulations deliver a message whenever it arrives: what is verified are the runs in which none arrives
-   * too early.
+   * Guarded receives, by node id: a message stays in flight until the predicate accepts it, and in
+   * an `ordered` network blocks those behind it. Other nodes accept all messages. Simulation
+   * ignores these guards, so the verdict covers only runs in which no message arrives too early.
    */
   readonly receives?: {
     readonly [Node in Id]?: (state: Node extends keyof S ? S[Node] : unknown, message: AnyMessage) => boolean
   }
-  /** The states that are looked at; what comes after another is left out (TLC's CONSTRAINT). */
+  /**
+   * A state constraint, like TLC's CONSTRAINT: successors of states that fail it are not explored.
+   */
   readonly within?: (states: S) => boolean
-  /** The states in which everything may come to an end; any unless told. */
+  /**
+   * The states that are acceptable as terminal states.
+   * @defaultValue all
+   */
   readonly mayEnd?: (states: S) => boolean
   /**
-   * Groups of nodes that can be exchanged for each other: what differs in their names alone is looked at once. Handlers
-   * that tell them apart are refused; if a property or a bound does, the search is repeated without symmetry.
+   * Groups of interchangeable nodes, for symmetry reduction. Handlers that distinguish them are
+   * rejected. If a property or a bound does, the search is repeated without symmetry.
    */
   readonly symmetry?: readonly (readonly Id[])[]
 
-  /** How many steps deep to look at most. */
+  /** Maximum search depth in steps. */
   readonly depth?: number
-  /** How many states to visit: once there are so many, no step is taken from those found last. */
+  /** Maximum number of states. Once it is reached, the frontier is not expanded. */
   readonly states?: number
   /**
-   * How much memory for all that the search holds, in megabytes; 1,000 unless told. The states of single nodes, messages,
-   * histories and what handlers make of them are estimated by the length of their texts; what Node itself takes (some
-   * 50 MB for each thread) is not counted.
+   * Memory limit for the search in megabytes. Node states, messages, histories and cached
+   * transitions are estimated by their serialized length. Node.js's own overhead, about 50 MB per
+   * thread, is not counted.
+   * @defaultValue 1000
    */
   readonly memory?: number
 }
@@ -133,28 +160,32 @@ export function validateVerifyBounds(bounds: VerifyBounds, nodes: readonly strin
   validateCombination(bounds, (key) => locate(where, key))
 }
 
-function validateCombination(bounds: VerifyBounds, at: (key: keyof VerifyBounds) => string): void {
+function validateCombination(bounds: VerifyBounds, pathTo: (key: keyof VerifyBounds) => string): void {
   const { network = 'unordered', drops = 0, duplicates = 0, synchronous, clock, symmetry = [] } = bounds
   const redelivers = network === 'set' || network === 'duplicating'
   if (synchronous && redelivers)
     throw invalid(
-      `Expected no ${at('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered'.`,
+      `Expected no ${pathTo('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered'.`,
     )
   if (clock && clock.until < clock.tick)
-    throw invalidValue(at('clock'), 'at least one tick long, such as { tick: ms(50), until: ms(500) }', clock)
+    throw invalidValue(
+      pathTo('clock'),
+      'at least one tick long, such as { tick: ms(50), until: ms(500) }',
+      clock,
+    )
   if (clock && synchronous)
     throw invalid(
-      `Expected no ${at('synchronous')} with a clock, by which timers fire when they are due; leave one of them out.`,
+      `Expected no ${pathTo('synchronous')} with a clock, by which timers fire when they are due; leave one of them out.`,
     )
   if (network === 'set' && drops > 0)
     throw invalid(
-      `Expected no ${at('drops')} in a network that is a set, as a message that is never delivered is as good as lost there; leave drops out, or write network: 'duplicating'.`,
+      `Expected no ${pathTo('drops')} in a network that is a set, as a message that is never delivered is as good as lost there; leave drops out, or write network: 'duplicating'.`,
     )
   if (redelivers && duplicates > 0)
     throw invalid(
-      `Expected no ${at('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or write network: 'unordered'.`,
+      `Expected no ${pathTo('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or write network: 'unordered'.`,
     )
   const symmetric = symmetry.flat()
   if (new Set(symmetric).size < symmetric.length)
-    throw invalidValue(at('symmetry'), 'groups of nodes, each named once', symmetry)
+    throw invalidValue(pathTo('symmetry'), 'groups of nodes, each named once', symmetry)
 }

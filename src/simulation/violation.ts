@@ -1,32 +1,32 @@
 import type { Micros } from '../kernel/time.ts'
 
-/** A property that did not hold. */
+/** A property violation. */
 export interface Violation {
   readonly property: string
-  /** The node whose change showed it; `null` when it showed at the end. */
+  /** The node whose state change revealed it; `null` if it was found at the end of the run. */
   readonly node: string | null
-  /** When, µs of virtual time. */
+  /** Virtual time in µs. */
   readonly at: Micros
-  /** After how many events. */
+  /** Number of events handled up to the violation. */
   readonly event: number
-  /** How it did not hold. */
+  /** A description of the violation. */
   readonly message: string
-  /** Where a handler threw. */
+  /** The stack trace, if a handler threw. */
   readonly stack?: string
 }
 
-/** A violation that finds out what it says when somebody reads that, and only once. */
-export function withMessageLater(violation: Violation, find: () => string): Violation {
+/** Returns a violation whose message is computed on first access. */
+export function withLazyMessage(violation: Violation, computeMessage: () => string): Violation {
   const { property, node, at, event, stack } = violation
-  let known: string | null = null
+  let cached: string | null = null
   return {
     property,
     node,
     at,
     event,
     get message() {
-      known ??= find()
-      return known
+      cached ??= computeMessage()
+      return cached
     },
     ...(stack !== undefined && { stack }),
   }

@@ -1,286 +1,314 @@
 import type { Bytes } from '../kernel/bytes.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../node/context.ts'
-import type { Host } from '../node/host.ts'
-import { type Machine, machinesOf } from '../node/machine.ts'
+import type { NodeInstance } from '../node/host.ts'
+import { assignMachines, type Machine } from '../node/machine.ts'
 import type { Load, Pool } from '../node/work.ts'
-import type { Order, Workers } from '../node/world.ts'
+import type { WorkItem, WorkScheduler } from '../node/world.ts'
 import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
-import type { RunRecord } from './run-record.ts'
+import type { RunRecorder } from './run-record.ts'
 import type { Scenario } from './scenario.ts'
 
-/** A piece of work, from when it was asked for until it is done. */
-export class Piece {
-  readonly workload: Workload
-  readonly order: Order
-  /** The journal's entry of the event that asked for it. */
+/** A submitted work item, until it completes. */
+export class Job {
+  readonly queue: NodeQueue
+  readonly item: WorkItem
+  /** Journal index of the event that submitted it. */
   readonly cause: number
-  /** Counts the pieces of the run. */
-  readonly number: number
-  /** How long it takes yet, µs, while its node is not slow. */
-  left: number
-  /** When it will be done if nothing changes; `null` while nobody is at it. */
+  /** Its position in the run's submission order. */
+  readonly sequence: number
+  /** Remaining time in µs, before any slowdown. */
+  remaining: number
+  /** Its scheduled completion time; `null` while it is not running. */
   due: Micros | null = null
-  /** The fsync that it writes for. */
+  /** The fsync that this disk write belongs to. */
   sync: PendingSync | null = null
 
-  constructor(workload: Workload, order: Order, cause: number, number: number, left: number) {
-    this.workload = workload
-    this.order = order
+  constructor(queue: NodeQueue, item: WorkItem, cause: number, sequence: number, remaining: number) {
+    this.queue = queue
+    this.item = item
     this.cause = cause
-    this.number = number
-    this.left = left
+    this.sequence = sequence
+    this.remaining = remaining
   }
 }
 
-/** The work of a node in one of its lives, for the cores of its machine or for the disk. */
-class Workload {
-  readonly host: Host
-  readonly station: Station
+/** The CPU jobs or the disk jobs of one node incarnation. */
+class NodeQueue {
+  readonly instance: NodeInstance
+  readonly resource: Resource
   readonly pool: Pool
-  readonly running: Piece[] = []
-  readonly waiting: Piece[] = []
-  /** By what the times of its running pieces were multiplied. */
+  readonly running: Job[] = []
+  readonly waiting: Job[] = []
+  /** The slowdown with which its running jobs were scheduled. */
   slowdown: number
-  /** How long pieces have waited and run since the last reading, each for itself, µs; where that is measured. */
-  waited = 0
-  ran = 0
+  /**
+   * Waiting and running time in µs since the last sample, summed over jobs. Tracked only if metrics
+   * are enabled.
+   */
+  waitTime = 0
+  runTime = 0
 
-  constructor(host: Host, station: Station) {
-    const { definition, options } = host.spec
-    this.host = host
-    this.station = station
-    this.pool = station.isDisk ? noBounds : definition.pool(options)
-    this.slowdown = host.slowdown
+  constructor(instance: NodeInstance, resource: Resource) {
+    const { definition, options } = instance.spec
+    this.instance = instance
+    this.resource = resource
+    this.pool = resource.isDisk ? unlimitedPool : definition.pool(options)
+    this.slowdown = instance.slowdown
   }
 
-  /** The piece that could begin next; `undefined` when there is none, or the node has no free slot. */
-  get next(): Piece | undefined {
-    return this.host.paused || this.running.length >= this.slots ? undefined : this.waiting[0]
+  /**
+   * The next job that could start; `undefined` if there is none, or the node is paused or has no
+   * free slot.
+   */
+  get next(): Job | undefined {
+    return this.instance.paused || this.running.length >= this.slots ? undefined : this.waiting[0]
   }
 
-  /** How many pieces it does at once. */
+  /** Maximum number of concurrent jobs. */
   get slots(): number {
-    return this.pool.slots ?? this.station.servers ?? 1
+    return this.pool.slots ?? this.resource.capacity ?? 1
   }
 }
 
-const noBounds: Pool = { slots: Number.POSITIVE_INFINITY }
+const unlimitedPool: Pool = { slots: Number.POSITIVE_INFINITY }
 
-/** The cores of one machine, or its disk, and who has work for them. */
-interface Station {
+/** A machine's CPU or disk, with the queues that share it. */
+interface Resource {
   readonly isDisk: boolean
-  /** How many pieces are done at once; `null` for as many as nodes have slots. */
-  readonly servers: number | null
-  /** How many µs a unit of work takes: a µs of a core, or a byte. */
-  readonly pace: number
-  readonly workloads: Workload[]
-  /** Until when it is counted how long pieces waited and ran, µs. */
-  countedTo: Micros
+  /** Maximum number of concurrent jobs; `null` if only the nodes' slots limit it. */
+  readonly capacity: number | null
+  /** µs per unit of work. The unit is a µs of CPU time, or a byte. */
+  readonly timePerUnit: number
+  readonly queues: NodeQueue[]
+  /** The time up to which waiting and running times have been accumulated. */
+  accountedUntil: Micros
 }
 
 /**
- * The work that nodes have asked for: done by the cores and disks of their machines, first come, first served; only where
- * a node has no free slot do others pass it.
+ * Schedules the nodes' work on their machines' cores and disks. Jobs start in submission order,
+ * except that a node without a free slot is skipped.
  */
-export class Work implements Workers {
-  private readonly list: EventList
-  private readonly record: RunRecord
-  /** By the indexes of their nodes, once these have asked for work. */
-  private readonly ofCores: (Workload | null)[] = []
-  private readonly ofDisks: (Workload | null)[] = []
+export class MachineScheduler implements WorkScheduler {
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  /** By node index; created on first use. */
+  private readonly cpuQueues: (NodeQueue | null)[] = []
+  private readonly diskQueues: (NodeQueue | null)[] = []
   private machines: readonly Machine[] | null = null
-  private pieces = 0
+  private jobCount = 0
   private readonly nodes: readonly NodeId[]
   private readonly scenario: Scenario
-  /** Whether any disk takes time for what it writes. */
+  /** Whether any disk has limited throughput. */
   private readonly hasDisks: boolean
   private isMeasured = false
 
-  constructor(list: EventList, record: RunRecord, nodes: readonly NodeId[], scenario: Scenario) {
-    this.list = list
-    this.record = record
+  constructor(eventList: EventList, recorder: RunRecorder, nodes: readonly NodeId[], scenario: Scenario) {
+    this.eventList = eventList
+    this.recorder = recorder
     this.nodes = nodes
     this.scenario = scenario
     const { hardware, machines } = scenario
     this.hasDisks = [hardware, ...Object.values(machines)].some(({ disk }) => disk !== undefined)
   }
 
-  /** Counts from now on how long pieces wait and run. */
-  measure(): void {
+  enableMetrics(): void {
     this.isMeasured = true
   }
 
-  /** How long pieces of a node's waited and how long its slots were busy since the last reading, µs. */
-  reading({ index }: Host): { waiting: Micros; busy: number } {
-    const workload = this.ofCores[index]
-    if (workload == null) return { waiting: 0, busy: 0 }
-    this.count(workload.station)
-    const { waited, ran, slots, station } = workload
-    workload.waited = 0
-    workload.ran = 0
-    return { waiting: waited, busy: ran / Math.min(slots, station.servers ?? slots) }
+  /** Returns and resets a node's total waiting time and its busy time per slot, in µs. */
+  takeSample({ index }: NodeInstance): { waiting: Micros; busy: number } {
+    const queue = this.cpuQueues[index]
+    if (queue == null) return { waiting: 0, busy: 0 }
+    this.accountTime(queue.resource)
+    const { waitTime, runTime, slots, resource } = queue
+    queue.waitTime = 0
+    queue.runTime = 0
+    return { waiting: waitTime, busy: runTime / Math.min(slots, resource.capacity ?? slots) }
   }
 
-  take(host: Host, order: Order): boolean {
-    const { waiting, pool } = this.add(host, order).workload
+  submit(instance: NodeInstance, item: WorkItem): boolean {
+    const { waiting, pool } = this.add(instance, item).queue
     if (waiting.length <= (pool.queue ?? Number.POSITIVE_INFINITY)) return true
     waiting.pop()
     return false
   }
 
-  /** Writes so many bytes for an fsync; false when the node's disk takes no time for them. */
-  write(host: Host, bytes: Bytes, sync: PendingSync): boolean {
+  /** Queues the disk write of an fsync. Returns false if disk throughput is not modelled. */
+  write(instance: NodeInstance, bytes: Bytes, sync: PendingSync): boolean {
     if (!this.hasDisks) return false
-    this.add(host, { cost: { disk: bytes }, message: null, from: host.index, call: 0, connection: '' }).sync =
-      sync
+    this.add(instance, {
+      cost: { disk: bytes },
+      message: null,
+      from: instance.index,
+      call: 0,
+      connection: '',
+    }).sync = sync
     return true
   }
 
-  load({ index }: Host): Load {
-    const workload = this.ofCores[index]
-    return { running: workload?.running.length ?? 0, waiting: workload?.waiting.length ?? 0 }
+  load({ index }: NodeInstance): Load {
+    const queue = this.cpuQueues[index]
+    return { running: queue?.running.length ?? 0, waiting: queue?.waiting.length ?? 0 }
   }
 
-  cancel(host: Host, isUnwanted: (message: AnyMessage) => boolean): number {
-    const isOff = ({ order }: Piece) => order.message !== null && isUnwanted(order.message)
+  cancel(instance: NodeInstance, isUnwanted: (message: AnyMessage) => boolean): number {
+    const shouldRemove = ({ item }: Job) => item.message !== null && isUnwanted(item.message)
     let count = 0
-    for (const { running, waiting, station } of this.workloadsOf(host)) {
-      this.count(station)
-      count += takeAway(waiting, isOff) + takeAway(running, isOff)
-      this.serve(station)
+    for (const { running, waiting, resource } of this.getQueues(instance)) {
+      this.accountTime(resource)
+      count += removeJobs(waiting, shouldRemove) + removeJobs(running, shouldRemove)
+      this.dispatch(resource)
     }
     return count
   }
 
-  /** Whether a piece is done that is due now, if it still is, and its node waits for it; its core begins with the next. */
-  isDone(piece: Piece): boolean {
-    const { workload, sync, cause } = piece
-    const { now } = this.list
-    if (piece.due !== now) return false
-    this.count(workload.station)
-    takeAway(workload.running, (other) => other === piece)
-    this.serve(workload.station)
+  /**
+   * Completes a job if it is still due now, and starts the next. Returns true if the node must
+   * handle the completion.
+   */
+  tryComplete(job: Job): boolean {
+    const { queue, sync, cause } = job
+    const { now } = this.eventList
+    if (job.due !== now) return false
+    this.accountTime(queue.resource)
+    removeJobs(queue.running, (other) => other === job)
+    this.dispatch(queue.resource)
     if (sync === null) return true
-    const { index, incarnation } = workload.host
-    this.list.schedule(now + this.scenario.storage.fsync, entryKinds.synced, index, sync, incarnation, cause)
+    const { index, incarnation } = queue.instance
+    this.eventList.schedule(
+      now + this.scenario.storage.fsync,
+      entryKinds.synced,
+      index,
+      sync,
+      incarnation,
+      cause,
+    )
     return false
   }
 
-  /** The node has become slower or faster, stands still or goes on. */
-  changePace(host: Host): void {
-    for (const workload of this.workloadsOf(host)) {
-      const { running, slowdown, station } = workload
-      this.count(station)
-      for (const piece of running) if (piece.due !== null) piece.left = (piece.due - this.list.now) / slowdown
-      workload.slowdown = host.slowdown
-      for (const piece of running) this.time(piece)
-      this.serve(station)
+  /** Reschedules a node's jobs after a change of its slowdown or paused status. */
+  updateSpeed(instance: NodeInstance): void {
+    for (const queue of this.getQueues(instance)) {
+      const { running, slowdown, resource } = queue
+      this.accountTime(resource)
+      for (const job of running)
+        if (job.due !== null) job.remaining = (job.due - this.eventList.now) / slowdown
+      queue.slowdown = instance.slowdown
+      for (const job of running) this.scheduleCompletion(job)
+      this.dispatch(resource)
     }
   }
 
-  /** The node has crashed, and its work with it. */
-  end(host: Host): void {
-    for (const workload of this.workloadsOf(host)) {
-      const { running, station } = workload
-      this.count(station)
-      takeAway(running, () => true)
-      station.workloads.splice(station.workloads.indexOf(workload), 1)
-      this.serve(station)
+  /** Discards the jobs of a node that has crashed. */
+  abortAll(instance: NodeInstance): void {
+    for (const queue of this.getQueues(instance)) {
+      const { running, resource } = queue
+      this.accountTime(resource)
+      removeJobs(running, () => true)
+      resource.queues.splice(resource.queues.indexOf(queue), 1)
+      this.dispatch(resource)
     }
-    for (const workloads of [this.ofCores, this.ofDisks])
-      if (host.index < workloads.length) workloads[host.index] = null
+    for (const queues of [this.cpuQueues, this.diskQueues])
+      if (instance.index < queues.length) queues[instance.index] = null
   }
 
-  private add(host: Host, order: Order): Piece {
-    const { cost } = order
+  private add(instance: NodeInstance, item: WorkItem): Job {
+    const { cost } = item
     const isDisk = typeof cost !== 'number'
-    const workload = (isDisk ? this.ofDisks : this.ofCores)[host.index] ?? this.open(host, isDisk)
-    const { waiting, station } = workload
-    this.count(station)
+    const queue =
+      (isDisk ? this.diskQueues : this.cpuQueues)[instance.index] ?? this.createQueue(instance, isDisk)
+    const { waiting, resource } = queue
+    this.accountTime(resource)
     const amount = isDisk ? cost.disk : cost
-    const piece = new Piece(workload, order, this.record.current, this.pieces++, amount * station.pace)
-    waiting.push(piece)
-    this.serve(station)
-    return piece
+    const job = new Job(
+      queue,
+      item,
+      this.recorder.currentEntry,
+      this.jobCount++,
+      amount * resource.timePerUnit,
+    )
+    waiting.push(job)
+    this.dispatch(resource)
+    return job
   }
 
-  private workloadsOf({ index }: Host): Workload[] {
-    return [this.ofCores[index], this.ofDisks[index]].filter((workload) => workload != null)
+  private getQueues({ index }: NodeInstance): NodeQueue[] {
+    return [this.cpuQueues[index], this.diskQueues[index]].filter((queue) => queue != null)
   }
 
-  private open(host: Host, isDisk: boolean): Workload {
-    this.machines ??= machinesOf(this.nodes, this.scenario.machines)
-    const machine = this.machines[host.index]!
-    const workloads = isDisk ? this.ofDisks : this.ofCores
-    const neighbour = machine.nodes.map((index) => workloads[index]).find((workload) => workload)
-    const workload = new Workload(host, neighbour?.station ?? this.stationOf(machine, isDisk))
-    workload.station.workloads.push(workload)
-    while (workloads.length < host.index) workloads.push(null)
-    workloads[host.index] = workload
-    return workload
+  private createQueue(instance: NodeInstance, isDisk: boolean): NodeQueue {
+    this.machines ??= assignMachines(this.nodes, this.scenario.machines)
+    const machine = this.machines[instance.index]!
+    const queues = isDisk ? this.diskQueues : this.cpuQueues
+    const colocated = machine.nodes.map((index) => queues[index]).find((queue) => queue)
+    const queue = new NodeQueue(instance, colocated?.resource ?? this.createResource(machine, isDisk))
+    queue.resource.queues.push(queue)
+    while (queues.length < instance.index) queues.push(null)
+    queues[instance.index] = queue
+    return queue
   }
 
-  private stationOf({ options }: Machine, isDisk: boolean): Station {
+  private createResource({ options }: Machine, isDisk: boolean): Resource {
     const { cores = null, disk = Number.POSITIVE_INFINITY } = { ...this.scenario.hardware, ...options }
     return {
       isDisk,
-      servers: isDisk ? 1 : cores,
-      pace: isDisk ? 1_000_000 / disk : 1,
-      workloads: [],
-      countedTo: this.list.now,
+      capacity: isDisk ? 1 : cores,
+      timePerUnit: isDisk ? 1_000_000 / disk : 1,
+      queues: [],
+      accountedUntil: this.eventList.now,
     }
   }
 
-  /** Counts how long pieces have waited and run since it was last done: before there are others. */
-  private count(station: Station): void {
+  /** Accumulates waiting and running time. Must be called before any change to the queues. */
+  private accountTime(resource: Resource): void {
     if (!this.isMeasured) return
-    const { now } = this.list
-    const time = now - station.countedTo
-    station.countedTo = now
-    for (const workload of station.workloads) {
-      workload.waited += time * workload.waiting.length
-      workload.ran += time * workload.running.length
+    const { now } = this.eventList
+    const time = now - resource.accountedUntil
+    resource.accountedUntil = now
+    for (const queue of resource.queues) {
+      queue.waitTime += time * queue.waiting.length
+      queue.runTime += time * queue.running.length
     }
   }
 
-  /** Has who is free begin with what waits. */
-  private serve({ servers, workloads }: Station): void {
-    let free = servers ?? Number.POSITIVE_INFINITY
-    for (const { running } of workloads) free -= running.length
+  /** Starts waiting jobs while there is free capacity. */
+  private dispatch({ capacity, queues }: Resource): void {
+    let free = capacity ?? Number.POSITIVE_INFINITY
+    for (const { running } of queues) free -= running.length
     for (; free > 0; free--) {
-      const workload = firstInLine(workloads)
-      if (workload === null) return
-      const piece = workload.waiting.shift()!
-      workload.running.push(piece)
-      this.time(piece)
+      const queue = findOldestReady(queues)
+      if (queue === null) return
+      const job = queue.waiting.shift()!
+      queue.running.push(job)
+      this.scheduleCompletion(job)
     }
   }
 
-  /** Finds out when a piece will be done that has begun. */
-  private time(piece: Piece): void {
-    const { paused, slowdown, index } = piece.workload.host
-    piece.due = paused ? null : this.list.now + Math.round(piece.left * slowdown)
-    if (piece.due !== null) this.list.schedule(piece.due, entryKinds.worked, index, piece, 0, piece.cause)
+  private scheduleCompletion(job: Job): void {
+    const { paused, slowdown, index } = job.queue.instance
+    job.due = paused ? null : this.eventList.now + Math.round(job.remaining * slowdown)
+    if (job.due !== null) this.eventList.schedule(job.due, entryKinds.workDone, index, job, 0, job.cause)
   }
 }
 
-/** Who has asked first of those whose next piece could begin. */
-function firstInLine(workloads: readonly Workload[]): Workload | null {
-  let first: Workload | null = null
-  let least = Number.POSITIVE_INFINITY
-  for (const workload of workloads) {
-    const number = workload.next?.number ?? least
-    if (number >= least) continue
-    first = workload
-    least = number
+/** Returns the queue whose next startable job was submitted first. */
+function findOldestReady(queues: readonly NodeQueue[]): NodeQueue | null {
+  let first: NodeQueue | null = null
+  let sequenceMin = Number.POSITIVE_INFINITY
+  for (const queue of queues) {
+    const sequence = queue.next?.sequence ?? sequenceMin
+    if (sequence >= sequenceMin) continue
+    first = queue
+    sequenceMin = sequence
   }
   return first
 }
 
-/** Takes pieces out of a list, so that nobody is at them any more; how many there were. */
-function takeAway(pieces: Piece[], isOff: (piece: Piece) => boolean): number {
-  const before = pieces.length
-  for (let at = before - 1; at >= 0; at--) if (isOff(pieces[at]!)) pieces.splice(at, 1)[0]!.due = null
-  return before - pieces.length
+/** Removes and unschedules the matching jobs. Returns their number. */
+function removeJobs(jobs: Job[], shouldRemove: (job: Job) => boolean): number {
+  const before = jobs.length
+  for (let index = before - 1; index >= 0; index--)
+    if (shouldRemove(jobs[index]!)) jobs.splice(index, 1)[0]!.due = null
+  return before - jobs.length
 }

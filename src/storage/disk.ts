@@ -1,11 +1,11 @@
 import type { Bytes } from '../kernel/bytes.ts'
 import type { Random } from '../kernel/random.ts'
 
-/** What can be wrong with a disk at the moment; more than one may be. */
+/** The kinds of disk fault. Several may be active at once. */
 export const diskFaultKinds = [
-  /** A crash keeps a prefix of what was not synced, cut anywhere, instead of losing all of it. */
+  /** A crash keeps a random prefix of the unsynced writes instead of losing them all. */
   'torn-write',
-  /** Reading a file flips one bit of it, for good. */
+  /** Reading a file permanently flips one of its bits. */
   'bit-rot',
   /** fsync reports an error, and what it should have written is dropped (Rebello et al., USENIX ATC 2020). */
   'fsync-fails',
@@ -15,18 +15,18 @@ export const diskFaultKinds = [
   'full',
 ] as const
 
-/** What can be wrong with a disk. */
+/** A kind of disk fault. */
 export type DiskFaultKind = (typeof diskFaultKinds)[number]
 
-/** What a disk needs of the world around it. */
-export interface DiskWorld {
+/** The services that a disk needs from the simulation. */
+export interface DiskEnvironment {
   random(label: string): Random
-  /** A fault has really done something. */
-  diskFault(kind: DiskFaultKind): void
+  /** Called when a fault has an actual effect. */
+  recordDiskFault(kind: DiskFaultKind): void
 }
 
-/** A file system that keeps its files by itself, and is told what befalls its disk. */
-export interface Mounted {
+/** A file system that stores its own files, and is notified of disk events. */
+export interface MountedFileSystem {
   crash(): void
   writeBack(file: string): boolean
 }
@@ -36,8 +36,8 @@ interface Write {
   readonly bytes: Uint8Array
 }
 
-/** Doubles, so that a file which grows by small writes is not copied for each. */
-function withRoom(bytes: Uint8Array, size: number): Uint8Array {
+/** Grows by doubling, so that small appends take amortized constant time. */
+function ensureCapacity(bytes: Uint8Array, size: number): Uint8Array {
   if (size <= bytes.length) return bytes
   const larger = new Uint8Array(Math.max(size, bytes.length * 2))
   larger.set(bytes)
@@ -45,20 +45,20 @@ function withRoom(bytes: Uint8Array, size: number): Uint8Array {
 }
 
 class File {
-  /** What a read sees: the page cache. */
+  /** The page cache, which reads see. */
   private cache: Uint8Array = new Uint8Array(64)
   size = 0
-  /** What a crash leaves. */
+  /** The contents that survive a crash. */
   private durable: Uint8Array = new Uint8Array(0)
   private durableSize = 0
-  /** Written since, in order. */
+  /** Unsynced writes, oldest first. */
   dirty: Write[] = []
-  /** How many writes were dirty once and are no more. */
-  settled = 0
+  /** Number of writes that have left `dirty`, flushed or not. */
+  retiredCount = 0
 
   write(offset: number, bytes: Uint8Array): void {
     const end = offset + bytes.length
-    this.cache = withRoom(this.cache, end)
+    this.cache = ensureCapacity(this.cache, end)
     this.cache.set(bytes, offset)
     if (end > this.size) this.size = end
     this.dirty.push({ offset, bytes: bytes.slice() })
@@ -74,27 +74,27 @@ class File {
     if (byte < this.durableSize) this.durable[byte] = this.durable[byte]! ^ (1 << (bit % 8))
   }
 
-  /** Takes the writes among the first `count` ever that are still dirty: they are no more. */
-  settle(count: number): Write[] {
-    const settled = this.dirty.splice(0, Math.max(0, count - this.settled))
-    this.settled += settled.length
-    return settled
+  /** Removes and returns the dirty writes among the file's first `count` writes. */
+  retire(count: number): Write[] {
+    const retired = this.dirty.splice(0, Math.max(0, count - this.retiredCount))
+    this.retiredCount += retired.length
+    return retired
   }
 
-  /** Makes the writes among the first `count` ever that are still dirty durable. */
+  /** Makes the dirty writes among the file's first `count` writes durable. */
   flush(count: number): void {
-    for (const { offset, bytes } of this.settle(count)) this.makeDurable(offset, bytes)
+    for (const { offset, bytes } of this.retire(count)) this.makeDurable(offset, bytes)
   }
 
   makeDurable(offset: number, bytes: Uint8Array): void {
     const end = offset + bytes.length
-    this.durable = withRoom(this.durable, end)
+    this.durable = ensureCapacity(this.durable, end)
     this.durable.set(bytes, offset)
     if (end > this.durableSize) this.durableSize = end
   }
 
   crash(): void {
-    this.settle(this.settled + this.dirty.length)
+    this.retire(this.retiredCount + this.dirty.length)
     this.cache = this.durable.slice()
     this.size = this.durableSize
   }
@@ -107,14 +107,14 @@ class File {
 export class DiskImage {
   private readonly files = new Map<string, File>()
   readonly faults = new Set<DiskFaultKind>()
-  mounted: Mounted | null = null
-  private readonly world: DiskWorld
+  mounted: MountedFileSystem | null = null
+  private readonly environment: DiskEnvironment
   private readonly label: string
   private stream: Random | null = null
 
-  /** @param label of the disk's own stream of draws. */
-  constructor(world: DiskWorld, label: string) {
-    this.world = world
+  /** @param label The label of the disk's random stream. */
+  constructor(environment: DiskEnvironment, label: string) {
+    this.environment = environment
     this.label = label
   }
 
@@ -126,7 +126,7 @@ export class DiskImage {
   /** False when the disk is full, and nothing was written. Writing beyond the end fills the gap with zeros. */
   write(file: string, offset: number, bytes: Uint8Array): boolean {
     if (this.faults.has('full')) {
-      this.world.diskFault('full')
+      this.environment.recordDiskFault('full')
       return false
     }
     this.open(file).write(offset, bytes)
@@ -138,45 +138,45 @@ export class DiskImage {
     const opened = this.files.get(file)
     if (!opened) return new Uint8Array(0)
     if (this.faults.has('bit-rot') && opened.size > 0) {
-      opened.flipBit(this.draws.int(0, opened.size * 8 - 1))
-      this.world.diskFault('bit-rot')
+      opened.flipBit(this.random.int(0, opened.size * 8 - 1))
+      this.environment.recordDiskFault('bit-rot')
     }
     return opened.contents()
   }
 
-  /** How many writes the file has had: those that an fsync which starts now covers. */
-  writes(file: string): number {
+  /** Returns the file's total number of writes, all of which an fsync starting now covers. */
+  countWrites(file: string): number {
     const opened = this.files.get(file)
-    return opened ? opened.settled + opened.dirty.length : 0
+    return opened ? opened.retiredCount + opened.dirty.length : 0
   }
 
   /** How many bytes an fsync that starts now has to write. */
-  unsynced(file: string): Bytes {
+  countUnsyncedBytes(file: string): Bytes {
     return (this.files.get(file)?.dirty ?? []).reduce((sum, { bytes }) => sum + bytes.length, 0)
   }
 
   /** Ends an fsync that covered the first `covered` writes of the file; false when it failed. */
-  synced(file: string, covered: number): boolean {
+  completeFsync(file: string, covered: number): boolean {
     const opened = this.files.get(file)
     if (this.faults.has('fsync-fails')) {
-      this.world.diskFault('fsync-fails')
-      opened?.settle(covered)
+      this.environment.recordDiskFault('fsync-fails')
+      opened?.retire(covered)
       return false
     }
     if (this.faults.has('fsync-lies')) {
-      this.world.diskFault('fsync-lies')
+      this.environment.recordDiskFault('fsync-lies')
       return true
     }
     opened?.flush(covered)
     return true
   }
 
-  /** What was written to a file reaches the disk; false when all of it has. */
+  /** Flushes a file without an fsync. Returns false if it had no dirty writes. */
   writeBack(file: string): boolean {
     if (this.mounted?.writeBack(file)) return true
     const opened = this.files.get(file)
     if (opened === undefined || opened.dirty.length === 0) return false
-    opened.flush(this.writes(file))
+    opened.flush(this.countWrites(file))
     return true
   }
 
@@ -184,18 +184,17 @@ export class DiskImage {
     this.mounted?.crash()
     for (const file of this.files.values()) {
       if (file.dirty.length > 0 && this.faults.has('torn-write')) {
-        this.world.diskFault('torn-write')
-        const kept = this.draws.int(0, file.dirty.length - 1)
-        const torn = file.dirty[kept]!
-        file.flush(file.settled + kept)
-        file.makeDurable(torn.offset, torn.bytes.slice(0, this.draws.int(0, torn.bytes.length)))
+        this.environment.recordDiskFault('torn-write')
+        const tornIndex = this.random.int(0, file.dirty.length - 1)
+        const torn = file.dirty[tornIndex]!
+        file.flush(file.retiredCount + tornIndex)
+        file.makeDurable(torn.offset, torn.bytes.slice(0, this.random.int(0, torn.bytes.length)))
       }
       file.crash()
     }
   }
 
-  /** Takes its draws from another stream from now on. */
-  drawFrom(stream: Random): void {
+  setRandom(stream: Random): void {
     this.stream = stream
   }
 
@@ -204,9 +203,9 @@ export class DiskImage {
     this.mounted = null
   }
 
-  /** Made when first needed: most disks never fail. */
-  get draws(): Random {
-    this.stream ??= this.world.random(this.label)
+  /** Created lazily, because most disks never fail. */
+  get random(): Random {
+    this.stream ??= this.environment.random(this.label)
     return this.stream
   }
 

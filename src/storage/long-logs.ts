@@ -1,14 +1,17 @@
-import { classify, listParts } from '../data/kind.ts'
-import { originalOf } from '../data/stand-in.ts'
-import { type Entries, sizeOf, WatchedLog } from './watched-log.ts'
+import { classify, listChildren } from '../data/kind.ts'
+import { unwrapProxy } from '../data/stand-in.ts'
+import { countEntries, type Entries, WatchedLog } from './watched-log.ts'
 
-/** The names that lead from a state to something in it; `*` is any. */
+/** The keys that lead from a state to a nested value; `*` matches any key. */
 export type Path = readonly string[]
 
 type Fields = Record<string, unknown>
 
-/** Frozen, so that a copy of a run takes it as it is; it then finds another log at the path, and drops it. */
-class Watch {
+/**
+ * A watched log and its path. Frozen, so that a copy of a run shares it; the copy then finds a
+ * different object at the path and drops the binding.
+ */
+class LogBinding {
   readonly path: Path
   readonly log: WatchedLog
 
@@ -19,99 +22,109 @@ class Watch {
   }
 }
 
-/** Below this many entries a walk costs less than a proxy. */
-const long = 64
-/** After how many snapshots a state is searched for long logs again. */
-const searchEvery = 32
+/** Below this many entries, a full comparison is cheaper than a proxy. */
+const longLogSizeMin = 64
+/** The state is searched for long logs once per this many snapshots. */
+const searchInterval = 32
 
 /**
- * The long logs of one node's state. Handlers find proxies in their places; between handlers the state is plain data.
- * No write goes past a proxy: a log is watched only if the state has it in one place, and only while it stays there.
+ * Tracks writes to the long logs in one node's state. During a handler each log is replaced by a
+ * proxy; between handlers the state is plain data. Invariant: no write bypasses a proxy, because a
+ * log is watched only while the state holds exactly one reference to it, at the same path.
  */
 export class LongLogs {
-  private watches: Watch[] = []
-  private snapshots = 0
+  private bindings: LogBinding[] = []
+  private snapshotCount = 0
 
-  get areWatched(): boolean {
-    return this.watches.length > 0
+  get hasWatchedLogs(): boolean {
+    return this.bindings.length > 0
   }
 
-  /** Runs a handler. */
-  writing<Result>(state: Fields, handle: () => Result): Result {
-    return this.replacing(state, (log) => log.proxy, handle)
+  /** Runs a handler with each watched log replaced by its proxy. */
+  withProxies<Result>(state: Fields, handle: () => Result): Result {
+    return this.withReplacements(state, (log) => log.proxy, handle)
   }
 
-  /** Takes a snapshot, for which each watched log is replaced by its version. */
-  reading<Result>(state: Fields, paths: readonly Path[], read: () => Result): Result {
-    if (++this.snapshots % searchEvery === 0) this.search(state, paths)
-    return this.areWatched ? this.replacing(state, (log) => log.version(), read) : read()
+  /** Runs `read` with each watched log replaced by its current version. */
+  withVersions<Result>(state: Fields, paths: readonly Path[], read: () => Result): Result {
+    if (++this.snapshotCount % searchInterval === 0) this.search(state, paths)
+    return this.hasWatchedLogs ? this.withReplacements(state, (log) => log.getVersion(), read) : read()
   }
 
-  private replacing<Result>(state: Fields, by: (log: WatchedLog) => object, body: () => Result): Result {
-    this.watches = this.watches.filter((watch) => isInPlace(state, watch))
-    const places = this.watches.map(({ path, log }) => ({
-      holder: holderOf(state, path)!,
+  private withReplacements<Result>(
+    state: Fields,
+    getReplacement: (log: WatchedLog) => object,
+    body: () => Result,
+  ): Result {
+    this.bindings = this.bindings.filter((binding) => isInPlace(state, binding))
+    const slots = this.bindings.map(({ path, log }) => ({
+      parent: getParent(state, path)!,
       name: path.at(-1)!,
       log,
-      instead: by(log),
+      replacement: getReplacement(log),
     }))
-    for (const { holder, name, instead } of places) holder[name] = instead
+    for (const { parent, name, replacement } of slots) parent[name] = replacement
     try {
       return body()
     } finally {
-      // A holder that was frozen meanwhile keeps the proxy.
-      for (const { holder, name, log, instead } of places)
-        if (holder[name] === instead) Reflect.set(holder, name, log.entries)
+      // A parent object that was frozen meanwhile keeps the proxy.
+      for (const { parent, name, log, replacement } of slots)
+        if (parent[name] === replacement) Reflect.set(parent, name, log.entries)
     }
   }
 
   private search(state: Fields, patterns: readonly Path[]): void {
-    const watched = new Set<object>(this.watches.map(({ log }) => log.entries))
+    const watched = new Set<object>(this.bindings.map(({ log }) => log.entries))
     let shared: Set<object> | undefined
-    for (const path of patterns.flatMap((pattern) => matches(state, pattern))) {
-      const holder = holderOf(state, path)!
-      const entries = originalOf(holder[path.at(-1)!] as object) as Entries
+    for (const path of patterns.flatMap((pattern) => expandPattern(state, pattern))) {
+      const parent = getParent(state, path)!
+      const entries = unwrapProxy(parent[path.at(-1)!] as object) as Entries
       // Writes to a Map or a Set would bypass the proxy.
       const kind = classify(entries)
-      if ((kind !== 'array' && kind !== 'record') || watched.has(entries) || sizeOf(entries) < long) continue
-      shared ??= sharedIn(state)
-      if (shared.has(entries) || !Reflect.set(holder, path.at(-1)!, entries)) continue
+      if (
+        (kind !== 'array' && kind !== 'record') ||
+        watched.has(entries) ||
+        countEntries(entries) < longLogSizeMin
+      )
+        continue
+      shared ??= findSharedObjects(state)
+      if (shared.has(entries) || !Reflect.set(parent, path.at(-1)!, entries)) continue
       watched.add(entries)
-      this.watches.push(new Watch(path, new WatchedLog(entries)))
+      this.bindings.push(new LogBinding(path, new WatchedLog(entries)))
     }
   }
 }
 
-function isInPlace(state: Fields, { path, log }: Watch): boolean {
-  const holder = holderOf(state, path)
-  return !log.isSpent && holder?.[path.at(-1)!] === log.entries && Object.isExtensible(holder)
+function isInPlace(state: Fields, { path, log }: LogBinding): boolean {
+  const parent = getParent(state, path)
+  return !log.isExpired && parent?.[path.at(-1)!] === log.entries && Object.isExtensible(parent)
 }
 
-function holderOf(state: Fields, path: Path): Fields | undefined {
-  let holder: Fields | undefined = state
-  for (let at = 0; at < path.length - 1; at++) holder = holder?.[path[at]!] as Fields | undefined
-  return holder
+function getParent(state: Fields, path: Path): Fields | undefined {
+  let parent: Fields | undefined = state
+  for (let index = 0; index < path.length - 1; index++) parent = parent?.[path[index]!] as Fields | undefined
+  return parent
 }
 
-/** The paths without `*` that a pattern stands for, as far as they lead to objects. */
-function matches(value: unknown, [first, ...rest]: Path): Path[] {
+/** Expands a pattern into the concrete paths that lead to objects. */
+function expandPattern(value: unknown, [first, ...rest]: Path): Path[] {
   if (typeof value !== 'object' || value === null) return []
   if (first === undefined) return [[]]
   return (first === '*' ? Object.keys(value) : [first]).flatMap((name) =>
-    matches((value as Fields)[name], rest).map((path) => [name, ...path]),
+    expandPattern((value as Fields)[name], rest).map((path) => [name, ...path]),
   )
 }
 
-/** The objects that a state has in more than one place. */
-function sharedIn(state: object): Set<object> {
-  const met = new Set([state])
+/** Finds the objects that a state references more than once. */
+function findSharedObjects(state: object): Set<object> {
+  const visited = new Set([state])
   const shared = new Set<object>()
-  for (const value of met) {
-    for (const part of listParts(value)) {
-      if (typeof part !== 'object' || part === null) continue
-      const original = originalOf(part)
-      if (met.has(original)) shared.add(original)
-      else met.add(original)
+  for (const value of visited) {
+    for (const child of listChildren(value)) {
+      if (typeof child !== 'object' || child === null) continue
+      const original = unwrapProxy(child)
+      if (visited.has(original)) shared.add(original)
+      else visited.add(original)
     }
   }
   return shared

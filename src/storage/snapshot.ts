@@ -9,10 +9,18 @@
 import { clone } from '../data/clone.ts'
 import { identical } from '../data/equal.ts'
 import { deepFreeze, isImmutable } from '../data/freeze.ts'
-import { classify, createEmpty, type Fields, isObject, type Kind, listParts, setField } from '../data/kind.ts'
+import {
+  classify,
+  createEmpty,
+  type Fields,
+  isObject,
+  type Kind,
+  listChildren,
+  setField,
+} from '../data/kind.ts'
 import { describeUnreadable } from '../data/validate.ts'
 import type { Path } from './long-logs.ts'
-import { readVisible } from './unreadable.ts'
+import { readPublicContents } from './unreadable.ts'
 import { LogVersion } from './watched-log.ts'
 
 /**
@@ -47,29 +55,34 @@ export class Snapshot {
 }
 
 /**
- * A snapshot of {@link fieldsOf} a record. It is `earlier` if nothing has changed since.
+ * Takes a snapshot of the given fields of a record. Returns `earlier` if nothing has changed.
  *
  * @param entries The fields that hold immutable entries, which are frozen when first seen.
- * @param logs The paths of further such lists and records.
+ * @param logs The paths of further such arrays and records.
  */
-export function snapshotOfFields(
+export function snapshotFields(
   record: Readonly<Fields>,
   fields: readonly string[],
   entries: readonly string[],
   earlier: Snapshot | null = null,
-  logs: readonly Path[] = plain,
+  logs: readonly Path[] = noPaths,
 ): Snapshot {
   if (earlier !== null && areFieldsUnchanged(record, fields, earlier)) return earlier
   const names = fields.filter((field) => field in record)
   const values = names.map((field) => {
     const before = earlier?.values[earlier.names!.indexOf(field)]
-    return take(entries.includes(field) ? ofEntries : roleOfPart(logs, field), record[field], before, [])
+    return takeSnapshot(
+      entries.includes(field) ? entryContainer : getChildEntryPaths(logs, field),
+      record[field],
+      before,
+      [],
+    )
   })
   return new Snapshot('record', {}, names, values)
 }
 
-/** The given fields of a record, as far as it has them. Their values are not copied. */
-export function fieldsOf(record: Readonly<Fields>, fields: readonly string[]): Fields {
+/** Picks the given fields of a record, skipping absent ones. The values are not copied. */
+export function pickFields(record: Readonly<Fields>, fields: readonly string[]): Fields {
   const selected: Fields = {}
   for (const field of fields) if (field in record) selected[field] = record[field]
   return selected
@@ -86,29 +99,35 @@ export function needsWrite(latest: Snapshot, earlier: Snapshot): boolean {
 /** Returns what replaces an object that cannot be copied, given a copy of its visible contents. */
 export type Substitute = (source: object, visible: unknown) => unknown
 
-/** The fields as they were. Immutable objects, such as entries, are the same objects again. */
-export function revive(snapshot: Snapshot, substitute: Substitute = (_, visible) => visible): Fields {
-  return revivePart(snapshot, new Map(), substitute) as Fields
+/**
+ * Rebuilds the fields from a snapshot. Immutable objects, such as entries, are shared rather than
+ * copied.
+ */
+export function restoreSnapshot(
+  snapshot: Snapshot,
+  substitute: Substitute = (_, visible) => visible,
+): Fields {
+  return restoreValue(snapshot, new Map(), substitute) as Fields
 }
 
-function revivePart(part: unknown, revived: Map<object, unknown>, substitute: Substitute): unknown {
+function restoreValue(part: unknown, restored: Map<object, unknown>, substitute: Substitute): unknown {
   if (!isObject(part)) return part
   const snapshot = expand(part)
   const { kind, source, names, values } = snapshot
-  const known = revived.get(source)
-  if (known !== undefined || kind === 'cycle') return known
+  const existing = restored.get(source)
+  if (existing !== undefined || kind === 'cycle') return existing
   if (kind === 'entry') return source
   if (kind === 'opaque') {
     const isShared = describeUnreadable(source, kind) === null
-    revived.set(source, isShared ? source : substitute(source, clone(values[0])))
-    return revived.get(source)
+    restored.set(source, isShared ? source : substitute(source, clone(values[0])))
+    return restored.get(source)
   }
   if (isImmutable(source) && isUnchanged(source, snapshot)) return source
   const isLeaf = kind === 'binary' || kind === 'date'
   const object = isLeaf ? clone(values[0] as object) : createEmpty(source, kind)
-  revived.set(source, object)
+  restored.set(source, object)
   if (isLeaf) return object
-  const parts = values.map((value) => revivePart(value, revived, substitute))
+  const parts = values.map((value) => restoreValue(value, restored, substitute))
   // The contents come first, then the fields: an instance of a subclass of Map has both.
   const count = parts.length - (names?.length ?? 0)
   for (let index = 0; index < count; index++)
@@ -117,38 +136,50 @@ function revivePart(part: unknown, revived: Map<object, unknown>, substitute: Su
     else if (index in parts) (object as unknown[])[index] = parts[index]
   if (kind === 'array') (object as unknown[]).length = count
   for (const [index, name] of names?.entries() ?? []) setField(object as Fields, name, parts[count + index])
-  if (describeUnreadable(object, kind) !== null) revived.set(source, substitute(source, readVisible(object)))
-  return revived.get(source)
+  if (describeUnreadable(object, kind) !== null)
+    restored.set(source, substitute(source, readPublicContents(object)))
+  return restored.get(source)
 }
 
-/** What a value is: an entry, or something with these paths to lists and records of entries. */
-type Role = 'entry' | readonly Path[]
+/**
+ * Either `'entry'` for an immutable entry, or the relative paths to the containers of entries
+ * within a value.
+ */
+type EntryPaths = 'entry' | readonly Path[]
 
-const plain: readonly Path[] = []
-const ofEntries: Role = [[]]
+const noPaths: readonly Path[] = []
+const entryContainer: EntryPaths = [[]]
 const noValues: readonly unknown[] = Object.freeze([])
 
-function roleOfPart(role: Role, name: string | number): Role {
-  if (role === 'entry' || role.length === 0) return plain
-  if (role.some((path) => path.length === 0)) return 'entry'
-  return role.filter(([first]) => first === '*' || first === `${name}`).map((path) => path.slice(1))
+function getChildEntryPaths(entryPaths: EntryPaths, name: string | number): EntryPaths {
+  if (entryPaths === 'entry' || entryPaths.length === 0) return noPaths
+  if (entryPaths.some((path) => path.length === 0)) return 'entry'
+  return entryPaths.filter(([first]) => first === '*' || first === `${name}`).map((path) => path.slice(1))
 }
 
 const expanded = new WeakMap<LogVersion, Snapshot>()
 
-/** A snapshot as it is, or the version of a log entry by entry. */
+/** Expands a log version into a snapshot of its entries. Snapshots are returned unchanged. */
 function expand(part: object): Snapshot {
   if (!(part instanceof LogVersion)) return part as Snapshot
   if (!expanded.has(part))
-    expanded.set(part, take(ofEntries, part.log.entriesAfter(part.writes), undefined, []) as Snapshot)
+    expanded.set(
+      part,
+      takeSnapshot(entryContainer, part.log.entriesAfter(part.writes), undefined, []) as Snapshot,
+    )
   return expanded.get(part)!
 }
 
-/** The snapshot of a part of the fields, given that of what was in its place before. */
-function take(role: Role, value: unknown, earlier: unknown, ancestors: object[]): unknown {
+/** Takes a snapshot of a value, reusing `earlier`, the previous snapshot at the same position. */
+function takeSnapshot(
+  entryPaths: EntryPaths,
+  value: unknown,
+  earlier: unknown,
+  ancestors: object[],
+): unknown {
   if (!isObject(value) || value instanceof LogVersion) return value
   if (isUnchanged(value, earlier)) return earlier
-  if (role === 'entry') {
+  if (entryPaths === 'entry') {
     deepFreeze(value)
     return new Snapshot('entry', value, null, noValues)
   }
@@ -156,15 +187,18 @@ function take(role: Role, value: unknown, earlier: unknown, ancestors: object[])
   if (level >= 0) return new Snapshot('cycle', value, null, [ancestors.length - level])
   const kind = classify(value)
   if (kind === 'binary' || kind === 'date') return new Snapshot(kind, value, null, [clone(value)])
-  if (kind === 'opaque') return new Snapshot(kind, value, null, [clone(readVisible(value))])
+  if (kind === 'opaque') return new Snapshot(kind, value, null, [clone(readPublicContents(value))])
   const before = isObject(earlier) ? expand(earlier) : null
   const previous = before === null || !hasParts(before.kind) ? noValues : before.values
   const values: unknown[] = []
   ancestors.push(value)
   if (kind !== 'record' && kind !== 'instance') {
-    const parts = listParts(value, kind)
+    const parts = listChildren(value, kind)
     for (let index = 0; index < parts.length; index++)
-      if (index in parts) values.push(take(roleOfPart(role, index), parts[index], previous[index], ancestors))
+      if (index in parts)
+        values.push(
+          takeSnapshot(getChildEntryPaths(entryPaths, index), parts[index], previous[index], ancestors),
+        )
       else values.length++
   }
   const names = kind === 'array' ? null : Object.keys(value)
@@ -173,8 +207,10 @@ function take(role: Role, value: unknown, earlier: unknown, ancestors: object[])
     // Names mostly keep their order, so the search continues where the last one was found.
     const index = before?.names?.indexOf(name, next) ?? -1
     if (index >= 0) next = index + 1
-    const was = index < 0 ? undefined : previous[previous.length - before!.names!.length + index]
-    values.push(take(roleOfPart(role, name), (value as Fields)[name], was, ancestors))
+    const previousValue = index < 0 ? undefined : previous[previous.length - before!.names!.length + index]
+    values.push(
+      takeSnapshot(getChildEntryPaths(entryPaths, name), (value as Fields)[name], previousValue, ancestors),
+    )
   }
   ancestors.pop()
   return new Snapshot(kind, value, names, values)
@@ -189,14 +225,14 @@ function areFieldsUnchanged(
   fields: readonly string[],
   { names, values }: Snapshot,
 ): boolean {
-  let at = 0
+  let index = 0
   for (const field of fields) {
     const part = record[field]
     if (part === undefined && !(field in record)) continue
-    if (at === names!.length || field !== names![at] || !isUnchanged(part, values[at])) return false
-    at++
+    if (index === names!.length || field !== names![index] || !isUnchanged(part, values[index])) return false
+    index++
   }
-  return at === names!.length
+  return index === names!.length
 }
 
 /** Whether a value is the one that a snapshot was taken from, and still has the same contents. */
@@ -215,7 +251,7 @@ function isUnchanged(value: unknown, earlier: unknown): boolean {
       return areOwnFieldsUnchanged(value as Fields, earlier, 0)
     case 'map':
     case 'set': {
-      const parts = listParts(value, kind)
+      const parts = listChildren(value, kind)
       return (
         parts.length + earlier.names!.length === values.length &&
         arePartsUnchanged(parts, values) &&
@@ -226,8 +262,8 @@ function isUnchanged(value: unknown, earlier: unknown): boolean {
     case 'date':
       return identical(value, values[0])
     case 'opaque':
-      return identical(readVisible(value), values[0])
-    // Its target may have moved. Taking the snapshot again finds that out.
+      return identical(readPublicContents(value), values[0])
+    // The target may have moved, so the snapshot must be retaken.
     case 'cycle':
       return false
   }
@@ -243,13 +279,17 @@ function arePartsUnchanged(parts: readonly unknown[], values: readonly unknown[]
 }
 
 function areOwnFieldsUnchanged(fields: Fields, { names, values }: Snapshot, offset: number): boolean {
-  let at = 0
+  let index = 0
   for (const name in fields) {
-    if (at === names!.length || name !== names![at] || !isUnchanged(fields[name], values[offset + at]))
+    if (
+      index === names!.length ||
+      name !== names![index] ||
+      !isUnchanged(fields[name], values[offset + index])
+    )
       return false
-    at++
+    index++
   }
-  return at === names!.length
+  return index === names!.length
 }
 
 function haveSameContents(latest: unknown, earlier: unknown): boolean {
@@ -276,7 +316,7 @@ function isUnchangedSubstitute(latest: Snapshot, earlier: Snapshot): boolean {
   if (latest.kind !== 'record' && latest.kind !== 'instance') return false
   if (earlier.kind !== 'opaque' && earlier.kind !== 'instance') return false
   if (describeUnreadable(earlier.source, earlier.kind) === null) return false
-  return identical({ ...revive(latest) }, revive(earlier))
+  return identical({ ...restoreSnapshot(latest) }, restoreSnapshot(earlier))
 }
 
 function withoutUndefinedFields(snapshot: Snapshot): Pick<Snapshot, 'names' | 'values'> {
@@ -293,5 +333,7 @@ function isSameLog({ log, size }: LogVersion, earlier: object): boolean {
   const sizeBefore =
     earlier instanceof LogVersion ? earlier.size : withoutUndefinedFields(earlier as Snapshot).values.length
   if (size !== sizeBefore) return false
-  return log.isSameAs(earlier, () => haveSameContents(take(ofEntries, log.entries, earlier, []), earlier))
+  return log.isSameAs(earlier, () =>
+    haveSameContents(takeSnapshot(entryContainer, log.entries, earlier, []), earlier),
+  )
 }

@@ -1,14 +1,14 @@
 /**
- * What a disk keeps of an object that cannot be copied: one with `#private` fields or with functions
- * in its fields, a `WeakMap`, a `Promise`. The object itself cannot come back after a crash, because
- * it holds writes that never reached the disk.
+ * Persistence of objects that cannot be copied, such as a `WeakMap`, a `Promise`, or an instance
+ * with `#private` or function-valued fields. The original object cannot be reused after a crash,
+ * because it may hold writes that never reached the disk.
  */
-import { type Fields, reveal } from '../data/kind.ts'
+import { type Fields, readOpaqueContents } from '../data/kind.ts'
 
 /** The result of an object's `toJSON`, or else its public fields without functions. Not a deep copy. */
-export function readVisible(value: object): unknown {
+export function readPublicContents(value: object): unknown {
   const fields = () => Object.entries(value).filter(([, field]) => typeof field !== 'function')
-  return reveal(value) ?? Object.fromEntries(fields())
+  return readOpaqueContents(value) ?? Object.fromEntries(fields())
 }
 
 /** The public fields of `source`, in an object that calls `refuse` when any other member is read. */

@@ -1,9 +1,9 @@
 import { identical } from '../data/equal.ts'
 import { deepFreeze } from '../data/freeze.ts'
 import { setField } from '../data/kind.ts'
-import { standIn } from '../data/stand-in.ts'
+import { createTrackedProxy } from '../data/stand-in.ts'
 
-/** A list, or a record, of entries that never change. */
+/** An array or record of immutable entries. */
 export type Entries = Record<string, unknown>
 
 interface Write {
@@ -14,13 +14,13 @@ interface Write {
 }
 
 /** The number of entries. A record's `undefined` fields do not count. */
-export function sizeOf(entries: Entries): number {
+export function countEntries(entries: Entries): number {
   return Array.isArray(entries)
     ? entries.length
     : Object.values(entries).filter((entry) => entry !== undefined).length
 }
 
-/** A watched log as it was after so many writes. Frozen, so that copies of a run share it. */
+/** A watched log as of a given number of writes. Frozen, so that copies of a run share it. */
 export class LogVersion {
   readonly log: WatchedLog
   readonly writes: number
@@ -34,50 +34,61 @@ export class LogVersion {
   }
 }
 
-/** A log whose writes go through a proxy, which lists them: a version of it costs as much as what was written. */
+/**
+ * A log whose writes are recorded by a proxy, so that a snapshot costs time proportional to the
+ * writes rather than the length.
+ */
 export class WatchedLog {
   readonly entries: Entries
   readonly proxy: Entries
-  /** It has many more writes than entries, and lists no further ones: a walk over it is paid for. */
-  isSpent = false
+  /**
+   * Set once writes far outnumber entries. Recording then stops, since a full comparison is
+   * amortized.
+   */
+  isExpired = false
   private readonly base: Entries
   private readonly writes: Write[] = []
   private size: number
   private latest: LogVersion
-  /** The snapshot that it was last found to be the same as, and after how many writes. */
-  private same: { readonly kept: object; readonly writes: number } | null = null
+  /** The last snapshot found equal to the log, and the write count at that time. */
+  private lastMatch: { readonly snapshot: object; readonly writes: number } | null = null
 
   constructor(entries: Entries) {
     this.entries = entries
     this.base = shallowCopy(entries)
     for (const entry of Object.values(entries)) deepFreeze(entry)
-    this.size = sizeOf(entries)
+    this.size = countEntries(entries)
     this.latest = new LogVersion(this, 0, this.size)
-    // Every assignment and every method of arrays ends in one of these two.
-    this.proxy = standIn(entries, {
+    // Every assignment and array method goes through one of these two traps.
+    this.proxy = createTrackedProxy(entries, {
       defineProperty: (_, key, property) => {
         if (key === 'length' && Array.isArray(entries))
-          for (let at = property.value; at < entries.length; at++) this.list(`${at}`, entries[at], null, true)
-        const before = this.at(key)
-        return Reflect.defineProperty(entries, key, property) && this.list(key, before, this.at(key), false)
+          for (let index = property.value; index < entries.length; index++)
+            this.recordWrite(`${index}`, entries[index], null, true)
+        const before = this.getEntry(key)
+        return (
+          Reflect.defineProperty(entries, key, property) &&
+          this.recordWrite(key, before, this.getEntry(key), false)
+        )
       },
       deleteProperty: (_, key) => {
-        const before = this.at(key)
-        return Reflect.deleteProperty(entries, key) && this.list(key, before, undefined, true)
+        const before = this.getEntry(key)
+        return Reflect.deleteProperty(entries, key) && this.recordWrite(key, before, undefined, true)
       },
     })
   }
 
-  /** As it is now; its new entries are frozen. */
-  version(): LogVersion {
+  /** Returns the current version, and freezes the new entries. */
+  getVersion(): LogVersion {
     const { writes, latest } = this
     if (latest.writes === writes.length) return latest
-    for (let at = latest.writes; at < writes.length; at++) deepFreeze(this.at(writes[at]!.key))
+    for (let index = latest.writes; index < writes.length; index++)
+      deepFreeze(this.getEntry(writes[index]!.key))
     this.latest = new LogVersion(this, writes.length, this.size)
     return this.latest
   }
 
-  /** What it held after so many writes. */
+  /** Reconstructs the contents after the given number of writes. */
   entriesAfter(writes: number): Entries {
     const entries = shallowCopy(this.base)
     for (const { key, after, deletes } of this.writes.slice(0, writes))
@@ -87,45 +98,45 @@ export class WatchedLog {
   }
 
   /**
-   * Whether it is now what a snapshot of as many entries has kept.
-   * @param walk compares them all, where the writes do not tell
+   * Whether the log equals a snapshot of the same size.
+   * @param compareAll A full comparison, used if the recorded writes are inconclusive.
    */
-  isSameAs(kept: object, walk: () => boolean): boolean {
-    const own = kept instanceof LogVersion && kept.log === this ? kept : null
-    const known = this.same?.kept === kept ? this.same : own
-    const isSame = (known && this.isUnchangedSince(known.writes)) ?? walk()
-    if (isSame) this.same = { kept, writes: this.writes.length }
+  isSameAs(snapshot: object, compareAll: () => boolean): boolean {
+    const ownVersion = snapshot instanceof LogVersion && snapshot.log === this ? snapshot : null
+    const baseline = this.lastMatch?.snapshot === snapshot ? this.lastMatch : ownVersion
+    const isSame = (baseline && this.isUnchangedSince(baseline.writes)) ?? compareAll()
+    if (isSame) this.lastMatch = { snapshot, writes: this.writes.length }
     return isSame
   }
 
-  /** `null` when only the order of a record's names may have changed. */
+  /** Returns `null` if only the order of a record's keys may have changed. */
   private isUnchangedSince(first: number): boolean | null {
     if (first === this.writes.length) return true
     const isList = Array.isArray(this.entries)
-    const met = new Set<string>()
+    const seenKeys = new Set<string>()
     let isInOrder = true
-    for (let at = first; at < this.writes.length; at++) {
-      const { key, before, deletes } = this.writes[at]!
+    for (let index = first; index < this.writes.length; index++) {
+      const { key, before, deletes } = this.writes[index]!
       if (isList && !(Number(key) >= 0)) continue
-      const now = this.at(key)
-      if (!met.has(key) && !identical(before, now)) return false
-      met.add(key)
-      if (deletes && !isList && now !== undefined) isInOrder = false
+      const current = this.getEntry(key)
+      if (!seenKeys.has(key) && !identical(before, current)) return false
+      seenKeys.add(key)
+      if (deletes && !isList && current !== undefined) isInOrder = false
     }
     return isInOrder || null
   }
 
-  private at(key: string | symbol): unknown {
+  private getEntry(key: string | symbol): unknown {
     return Object.hasOwn(this.entries, key) ? this.entries[key as string] : undefined
   }
 
-  private list(key: string | symbol, before: unknown, after: unknown, deletes: boolean): true {
-    if (this.isSpent || typeof key === 'symbol') return true
+  private recordWrite(key: string | symbol, before: unknown, after: unknown, deletes: boolean): true {
+    if (this.isExpired || typeof key === 'symbol') return true
     if (Array.isArray(this.entries)) this.size = this.entries.length
     else this.size += Number(after !== undefined) - Number(before !== undefined)
-    // A push sets the length that the list has by then.
+    // Skip no-op writes, such as `push` setting `length` to its current value.
     if (deletes || before !== after || after === undefined) this.writes.push({ key, before, after, deletes })
-    this.isSpent = this.writes.length > 16 * this.size
+    this.isExpired = this.writes.length > 16 * this.size
     return true
   }
 }

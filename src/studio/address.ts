@@ -2,28 +2,28 @@ import { deserialize, serialize } from '../data/serialize.ts'
 import type { AxisKind } from './model/axis.ts'
 import type { Change } from './model/changes.ts'
 
-/** What of the page's state its address carries, after the `#`. */
-export interface Address {
+/** The part of the viewer's state that is stored in the URL fragment. */
+export interface UrlState {
   readonly event?: number
   readonly panel?: string
   readonly axis?: AxisKind
-  /** From where to where the diagram shows, in units of its axis. */
+  /** The diagram's visible range, in axis units. */
   readonly view?: readonly [from: number, to: number]
   readonly cone?: boolean
   readonly changes?: readonly Change[]
-  /** What is searched for. */
+  /** The search query. */
   readonly find?: string
-  /** The nodes whose lanes come first, and those that have none. */
+  /** Nodes whose lanes are pinned to the top. */
   readonly lanes?: readonly string[]
   readonly hidden?: readonly string[]
-  /** Whether letters are large, for a projector. */
+  /** Whether the large font for projectors is on. */
   readonly isLarge?: boolean
-  /** Which run is looked at. */
+  /** The displayed run. */
   readonly run?: 'original' | 'branch'
 }
 
-/** `#event=812&axis=order&change={…}`, each change one parameter. */
-export function addressOf({
+/** Formats as `#event=812&axis=order&change={…}`, with one parameter per change. */
+export function formatUrlState({
   event,
   panel,
   axis,
@@ -35,7 +35,7 @@ export function addressOf({
   changes = [],
   run,
   find,
-}: Address): string {
+}: UrlState): string {
   const parameters = new URLSearchParams()
   if (event !== undefined) parameters.set('event', String(event + 1))
   if (run === 'branch') parameters.set('run', run)
@@ -51,17 +51,17 @@ export function addressOf({
   return `#${parameters}`
 }
 
-/** Whether two addresses show the same of a run, though perhaps more or less of what is around it. */
-export function isSamePlace(one: string, other: string): boolean {
-  const placeOf = (hash: string) => {
-    const { event, panel, run, changes } = parseAddress(hash)
+/** Whether two fragments select the same run, event and panel, ignoring zoom and layout. */
+export function isSameLocation(first: string, second: string): boolean {
+  const toLocationKey = (hash: string) => {
+    const { event, panel, run, changes } = parseUrlState(hash)
     return serialize([event, panel, run, changes])
   }
-  return placeOf(one) === placeOf(other)
+  return toLocationKey(first) === toLocationKey(second)
 }
 
-/** What an address says; what it says wrongly is left out. */
-export function parseAddress(hash: string): Address {
+/** Parses a URL fragment, ignoring invalid parameters. */
+export function parseUrlState(hash: string): UrlState {
   const parameters = new URLSearchParams(hash.replace(/^#/, ''))
   const event = Number(parameters.get('event'))
   const [from = Number.NaN, to = Number.NaN] = (parameters.get('view') ?? '').split('..').map(Number)

@@ -1,30 +1,32 @@
-import { addressNow } from './keep-address.ts'
-import type { Studio } from './studio.ts'
+import { getCurrentFragment } from './keep-address.ts'
+import type { Viewer } from './studio.ts'
 
-/** Copies the address of what one sees, and says so. */
-export async function copyAddress(studio: Studio): Promise<void> {
-  const address = location.href.replace(/#.*$/, '') + addressNow(studio)
-  const whose = location.protocol === 'file:' ? 'Whoever has this file sees the same there.' : ''
-  await copy(studio, address, `The address is copied. ${whose}`)
+/** Copies a link to the current view and shows a notice. */
+export async function copyLink(viewer: Viewer): Promise<void> {
+  const url = location.href.replace(/#.*$/, '') + getCurrentFragment(viewer)
+  const hint = location.protocol === 'file:' ? 'The link works for anyone who has this file.' : ''
+  await copy(viewer, url, `The address is copied. ${hint}`)
 }
 
-/** Copies a text, and says so, or that the browser does not let it be. */
-export async function copy(studio: Studio, text: string, done: string): Promise<void> {
-  const isCopied = await written(text)
-  studio.notice.value = { text: isCopied ? done : 'The browser lets nothing be copied from this page.' }
+/** Copies text and shows a notice of success or failure. */
+export async function copy(viewer: Viewer, text: string, successMessage: string): Promise<void> {
+  const isCopied = await writeToClipboard(text)
+  viewer.notice.value = {
+    text: isCopied ? successMessage : 'The browser does not allow copying from this page.',
+  }
 }
 
-async function written(text: string): Promise<boolean> {
+async function writeToClipboard(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text)
     return true
   } catch {
-    return writtenBySelection(text)
+    return copyViaSelection(text)
   }
 }
 
-/** For pages that come over plain HTTP, which have no clipboard. */
-function writtenBySelection(text: string): boolean {
+/** Fallback for plain HTTP, where the Clipboard API is unavailable. */
+function copyViaSelection(text: string): boolean {
   const focused = document.activeElement
   const field = document.createElement('textarea')
   field.value = text

@@ -1,4 +1,7 @@
-/** A whole number with its digits in groups of three; `toLocaleString` takes a tenth of a second to begin. */
-export function grouped(count: number): string {
+/**
+ * Formats an integer with thousands separators. Avoids `toLocaleString`, whose first call takes
+ * about 100 ms.
+ */
+export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',')
 }

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import type { Arrangement } from './diagram/lanes.ts'
+import type { LaneArrangement } from './diagram/lanes.ts'
 
 export const panels = ['cluster', 'state', 'events', 'why', 'branch', 'history'] as const
 
@@ -18,16 +18,16 @@ export const panelTitles: Readonly<Record<Panel, string>> = {
 export class DisplayOptions {
   readonly showsCone = signal(false)
   readonly showsLegend = signal(true)
-  /** Whether letters are large, for a projector. */
+  /** Whether the large font for projectors is on. */
   readonly isLarge = signal(false)
-  readonly arrangement = signal<Arrangement>({ first: [], hidden: new Set() })
-  /** What of the run is drawn folded: 1 for such an entry, 2 for the first of its fold. */
+  readonly arrangement = signal<LaneArrangement>({ first: [], hidden: new Set() })
+  /** Per entry: 1 if it is folded into a group, 2 if it is the first of its group. */
   readonly folded = signal<Uint8Array | null>(null)
   readonly hidesOutside = signal(false)
-  /** Types of message that are not drawn. */
+  /** Message types that the user has hidden. */
   readonly hiddenTypes = signal<ReadonlySet<string>>(new Set())
   readonly panel = signal<Panel>('cluster')
-  /** Which of the history's pictures is drawn: of the property, and which object or cycle of it. */
-  readonly picture = signal({ property: 0, part: 0 })
+  /** The selection in the History panel: a property, and one of its objects or cycles. */
+  readonly historySelection = signal({ property: 0, part: 0 })
   readonly helpIsOpen = signal(false)
 }

@@ -1,41 +1,46 @@
 import type { Plan } from '../simulation/plan.ts'
 
-const answering = `
+const messageHandler = `
 globalThis.onmessage = ({ data: { plans, property } }) =>
   globalThis.postMessage(plans.map((plan) => globalThis.lightconeLive.fails(plan, property)))
 `
 
 /**
- * A thread of the browser that runs plans beside the page. It has the code that the page carries, from a blob: a page
- * from disk may load no other.
+ * A Web Worker that runs plans in the background. It loads the page's embedded code from a blob,
+ * because a `file:` page can load nothing else.
  */
-export class FuturesThread {
+export class FuturesWorker {
   private readonly worker: Worker
   private readonly url: string
-  private giveUp = (_: Error): void => {}
+  private rejectPending = (_: Error): void => {}
 
   constructor() {
     const code = document.getElementById('lightcone-live')!.textContent!
-    // As a script, which is as strict as a module: browsers start no module for a page from disk.
-    this.url = URL.createObjectURL(new Blob(["'use strict';", code, answering], { type: 'text/javascript' }))
+    // A classic script in strict mode: browsers refuse module workers on `file:` pages.
+    this.url = URL.createObjectURL(
+      new Blob(["'use strict';", code, messageHandler], { type: 'text/javascript' }),
+    )
     this.worker = new Worker(this.url)
   }
 
-  /** Which of the plans violate a property. @throws Error when the browser runs no such thread, or it is ended. */
-  fails(plans: readonly Plan[], property: string): Promise<readonly boolean[]> {
+  /**
+   * Returns, for each plan, whether it violates `property`.
+   * @throws Error if the worker cannot start or is terminated.
+   */
+  checkPlans(plans: readonly Plan[], property: string): Promise<readonly boolean[]> {
     const { worker } = this
     return new Promise((resolve, reject) => {
-      this.giveUp = reject
+      this.rejectPending = reject
       worker.onmessage = ({ data }: MessageEvent<readonly boolean[]>) => resolve(data)
       worker.onerror = ({ message }) =>
-        reject(new Error(message || 'This browser lets no page run beside itself.'))
+        reject(new Error(message || 'This browser does not allow Web Workers on this page.'))
       worker.postMessage({ plans, property })
     })
   }
 
-  end(): void {
+  terminate(): void {
     this.worker.terminate()
     URL.revokeObjectURL(this.url)
-    this.giveUp(new Error('The thread is ended.'))
+    this.rejectPending(new Error('The worker was terminated.'))
   }
 }

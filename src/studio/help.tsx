@@ -1,12 +1,12 @@
 import { useEffect, useRef } from 'preact/hooks'
 import { keyBindings } from './keys.ts'
-import { useStudio } from './studio-context.ts'
+import { useViewer } from './studio-context.ts'
 
-/** The list of keys. */
+/** The dialog that lists keyboard shortcuts. */
 export function Help() {
-  const studio = useStudio()
+  const viewer = useViewer()
   const dialog = useRef<HTMLDialogElement>(null)
-  const isOpen = studio.display.helpIsOpen.value
+  const isOpen = viewer.display.helpIsOpen.value
   useEffect(() => {
     if (isOpen) dialog.current?.showModal()
     else dialog.current?.close()
@@ -16,17 +16,17 @@ export function Help() {
       ref={dialog}
       aria-label="Keys"
       onClose={() => {
-        studio.display.helpIsOpen.value = false
+        viewer.display.helpIsOpen.value = false
       }}
     >
       <h2>Keys</h2>
       <dl>
-        {keyBindings.map(({ shown, does }) => (
-          <div key={shown}>
+        {keyBindings.map(({ label, description }) => (
+          <div key={label}>
             <dt>
-              <kbd>{shown}</kbd>
+              <kbd>{label}</kbd>
             </dt>
-            <dd>{does}</dd>
+            <dd>{description}</dd>
           </div>
         ))}
       </dl>

@@ -7,7 +7,7 @@ const paths = {
   previousStop: 'M13 3 L6.5 8 L13 13 Z M5 3 H3 V13 H5 Z',
 } as const
 
-/** A small picture in a button, in the colour of its text. */
+/** A button icon in the current text colour. */
 export function Icon({ name }: { name: keyof typeof paths }) {
   return (
     <svg class="icon" width="14" height="14" viewBox="0 0 16 16" aria-hidden="true">

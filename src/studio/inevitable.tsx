@@ -1,29 +1,36 @@
-import { entryOf, futures, leapOf, type Prospect, turnInWords, turnOf } from './model/outlook.ts'
-import { OutlookCurve } from './outlook-curve.tsx'
-import { useStudio } from './studio-context.ts'
+import {
+  describeTurningPoint,
+  type FailureSample,
+  findSteepestRise,
+  findTurningPoint,
+  futuresPerSample,
+  getTransitionEntry,
+} from './model/outlook.ts'
+import { ForecastCurve } from './outlook-curve.tsx'
+import { useViewer } from './studio-context.ts'
 
-/** From when on the failure was inevitable: asked, tried out in the background, and told. */
-export function Inevitable() {
-  const studio = useStudio()
-  const run = studio.run.value
-  const { live } = studio.carried
-  const { ahead } = studio
-  const outlook = ahead.outlook.value
+/** Estimates, on request and in the background, when the failure became inevitable. */
+export function InevitabilityPanel() {
+  const viewer = useViewer()
+  const run = viewer.run.value
+  const { live } = viewer.embedded
+  const { forecaster } = viewer
+  const forecast = forecaster.forecast.value
   if (live === null || run.recording.violations.length === 0) return null
-  if (outlook === null || outlook.run !== run)
+  if (forecast === null || forecast.run !== run)
     return (
       <p class="inevitable asks">
-        <button type="button" onClick={() => ahead.begin(run, live)}>
+        <button type="button" onClick={() => forecaster.start(run, live)}>
           When did it become inevitable?
         </button>
       </p>
     )
-  const { prospects, state, problem } = outlook
+  const { samples, state, error } = forecast
   if (state === 'running')
     return (
       <p class="inevitable">
-        <OutlookCurve isByEvent /> {prospects.length * futures} futures tried{' '}
-        <button type="button" onClick={() => ahead.stop()}>
+        <ForecastCurve isByEvent /> {samples.length * futuresPerSample} futures tried{' '}
+        <button type="button" onClick={() => forecaster.stop()}>
           Stop
         </button>
       </p>
@@ -31,34 +38,34 @@ export function Inevitable() {
   if (state === 'stopped')
     return (
       <p class="inevitable">
-        {problem ?? `Stopped after ${prospects.length * futures} futures.`}{' '}
-        <button type="button" onClick={() => ahead.begin(run, live)}>
+        {error ?? `Stopped after ${samples.length * futuresPerSample} futures.`}{' '}
+        <button type="button" onClick={() => forecaster.start(run, live)}>
           Try again
         </button>
       </p>
     )
-  const { before } = turnOf(prospects)
+  const { before } = findTurningPoint(samples)
   return (
     <p class="inevitable" role="status">
-      <OutlookCurve isByEvent />
+      <ForecastCurve isByEvent />
       <button
         type="button"
         class="told"
-        title="Go to what did most"
-        onClick={() => studio.go(entryOf(leapOf(prospects)))}
+        title="Go to the event that raised the failure probability most"
+        onClick={() => viewer.select(getTransitionEntry(findSteepestRise(samples)))}
       >
-        {turnInWords(run, prospects)}
+        {describeTurningPoint(run, samples)}
       </button>
-      {before?.saved && <Saved {...before} saved={before.saved} />}
+      {before?.passingSeed && <PassingFutureButton {...before} passingSeed={before.passingSeed} />}
     </p>
   )
 }
 
-/** Leads to a future in which it went well. */
-function Saved({ at, saved }: Prospect & { saved: string }) {
-  const studio = useStudio()
+/** Branches to an alternative future in which the property holds. */
+function PassingFutureButton({ at, passingSeed }: FailureSample & { passingSeed: string }) {
+  const viewer = useViewer()
   return (
-    <button type="button" onClick={() => studio.change({ type: 'chances', at, seed: saved })}>
+    <button type="button" onClick={() => viewer.addChange({ type: 'chances', at, seed: passingSeed })}>
       See it go well
     </button>
   )

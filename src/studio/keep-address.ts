@@ -1,83 +1,86 @@
 import { effect } from '@preact/signals'
 import { equal } from '../data/equal.ts'
-import { addressOf, isSamePlace, parseAddress } from './address.ts'
+import { formatUrlState, isSameLocation, parseUrlState } from './address.ts'
 import { type Panel, panels } from './display-options.ts'
-import type { Studio } from './studio.ts'
+import type { Viewer } from './studio.ts'
 
-/** How long the page must rest before its address follows, ms of real time. */
-const rest = 150
-/** How long one must have looked at something for Back to lead there, ms of real time. */
-const looked = 1_000
+/** How long the state must be unchanged before the URL is updated. */
+const debounceMs = 150
+/** How long a location must be viewed to get its own browser history entry. */
+const historyDwellMs = 1_000
 
-/** The address of what one sees. */
-export function addressNow(studio: Studio): string {
-  const { from, to } = studio.viewport.view.value
-  return addressOf({
-    event: studio.cursor.value,
-    panel: studio.display.panel.value,
-    axis: studio.viewport.axisKind.value,
+export function getCurrentFragment(viewer: Viewer): string {
+  const { from, to } = viewer.viewport.view.value
+  return formatUrlState({
+    event: viewer.cursor.value,
+    panel: viewer.display.panel.value,
+    axis: viewer.viewport.axisKind.value,
     view: [from, to],
-    cone: studio.display.showsCone.value,
-    find: studio.query.value,
-    lanes: studio.display.arrangement.value.first,
-    hidden: [...studio.display.arrangement.value.hidden],
-    isLarge: studio.display.isLarge.value,
-    changes: studio.runs.changes.value,
-    run: studio.runs.looksAtBranch.value ? 'branch' : 'original',
+    cone: viewer.display.showsCone.value,
+    find: viewer.query.value,
+    lanes: viewer.display.arrangement.value.first,
+    hidden: [...viewer.display.arrangement.value.hidden],
+    isLarge: viewer.display.isLarge.value,
+    changes: viewer.runs.changes.value,
+    run: viewer.runs.showsBranch.value ? 'branch' : 'original',
   })
 }
 
-/** Takes the page to what its address says, then lets the address follow the page, so that Back leads to what one saw. */
-export function keepAddress(studio: Studio): () => void {
-  takeFrom(location.hash)
-  let shown = location.hash
-  let since = performance.now()
-  /** When one began to leave what the address says; `null` while one looks at it. */
-  let left: number | null = null
+/**
+ * Applies the URL fragment to the viewer, then keeps the two in sync so that Back works. Returns a
+ * function that stops syncing.
+ */
+export function syncUrl(viewer: Viewer): () => void {
+  applyFragment(location.hash)
+  let currentHash = location.hash
+  let enteredAt = performance.now()
+  /** When the state first differed from the URL; `null` while they match. */
+  let leftAt: number | null = null
   let timer = 0
-  const stop = effect(() => {
-    const hash = addressNow(studio)
+  const dispose = effect(() => {
+    const hash = getCurrentFragment(viewer)
     clearTimeout(timer)
-    if (hash !== shown) left ??= performance.now()
-    timer = window.setTimeout(() => follow(hash), rest)
+    if (hash !== currentHash) leftAt ??= performance.now()
+    timer = window.setTimeout(() => updateUrl(hash), debounceMs)
   })
   const onHash = () => {
-    shown = location.hash
-    since = performance.now()
-    left = null
-    takeFrom(shown)
+    currentHash = location.hash
+    enteredAt = performance.now()
+    leftAt = null
+    applyFragment(currentHash)
   }
   addEventListener('hashchange', onHash)
   return () => {
-    stop()
+    dispose()
     clearTimeout(timer)
     removeEventListener('hashchange', onHash)
   }
 
-  function follow(hash: string): void {
-    const isLeft = left !== null && left - since >= looked && !isSamePlace(shown, hash)
-    if (isLeft) history.pushState(null, '', hash)
-    else if (hash !== shown) history.replaceState(null, '', hash)
-    if (hash !== shown) since = performance.now()
-    shown = hash
-    left = null
+  function updateUrl(hash: string): void {
+    const isNewHistoryEntry =
+      leftAt !== null && leftAt - enteredAt >= historyDwellMs && !isSameLocation(currentHash, hash)
+    if (isNewHistoryEntry) history.pushState(null, '', hash)
+    else if (hash !== currentHash) history.replaceState(null, '', hash)
+    if (hash !== currentHash) enteredAt = performance.now()
+    currentHash = hash
+    leftAt = null
   }
 
-  function takeFrom(hash: string): void {
+  function applyFragment(hash: string): void {
     if (hash === '') return
-    const address = parseAddress(hash)
-    const { event, panel, axis = 'time', view, cone = false, changes = [], run, find = '' } = address
-    const isSame = equal(changes, studio.runs.changes.value)
-    if (!isSame || (run === 'branch') !== studio.runs.looksAtBranch.value)
-      studio.become(changes, run === 'branch')
-    if (studio.viewport.axisKind.value !== axis) studio.viewport.switchAxis()
-    if (view) studio.viewport.setView(...view)
-    if (event !== undefined) studio.go(event)
-    studio.display.panel.value = isPanel(panel) ? panel : 'cluster'
-    studio.display.showsCone.value = cone
-    studio.query.value = find
-    studio.display.arrangement.value = { first: address.lanes ?? [], hidden: new Set(address.hidden) }
-    studio.display.isLarge.value = address.isLarge ?? false
+    const urlState = parseUrlState(hash)
+    const { event, panel, axis = 'time', view, cone = false, changes = [], run, find = '' } = urlState
+    const isSame = equal(changes, viewer.runs.changes.value)
+    if (!isSame || (run === 'branch') !== viewer.runs.showsBranch.value)
+      viewer.setChanges(changes, run === 'branch')
+    if (viewer.viewport.axisKind.value !== axis) viewer.viewport.switchAxis()
+    if (view) viewer.viewport.setView(...view)
+    if (event !== undefined) viewer.select(event)
+    viewer.display.panel.value = isPanel(panel) ? panel : 'cluster'
+    viewer.display.showsCone.value = cone
+    viewer.query.value = find
+    viewer.display.arrangement.value = { first: urlState.lanes ?? [], hidden: new Set(urlState.hidden) }
+    viewer.display.isLarge.value = urlState.isLarge ?? false
   }
 }
 

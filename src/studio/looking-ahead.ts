@@ -1,50 +1,51 @@
 import { signal } from '@preact/signals'
 import type { LiveScenario } from '../explore/recording/live-scenario.ts'
-import { FuturesThread } from './futures-thread.ts'
-import { outlookOf, type Prospect } from './model/outlook.ts'
+import { FuturesWorker } from './futures-thread.ts'
+import { type FailureSample, sampleFailureProbability } from './model/outlook.ts'
 import type { ShownRun } from './model/shown-run.ts'
 
-/** How likely the failure of a run was from when on, as far as that is known. */
-export interface Outlook {
+/** The estimated failure probability over the course of a run, possibly still incomplete. */
+export interface Forecast {
   readonly run: ShownRun
-  readonly prospects: readonly Prospect[]
+  readonly samples: readonly FailureSample[]
   readonly state: 'running' | 'whole' | 'stopped'
-  /** Why no more can be found out. */
-  readonly problem?: string
+  /** The error that stopped the estimation. */
+  readonly error?: string
 }
 
-/** Tries the futures of a failing run, beside the page. */
-export class LookingAhead {
-  /** Of the run that was asked about last; `null` when none was. */
-  readonly outlook = signal<Outlook | null>(null)
-  private thread: FuturesThread | null = null
+/** Samples alternative futures of a failing run in a worker. */
+export class Forecaster {
+  /** The most recently requested forecast; `null` before the first. */
+  readonly forecast = signal<Forecast | null>(null)
+  private worker: FuturesWorker | null = null
 
-  async begin(run: ShownRun, live: LiveScenario): Promise<void> {
+  async start(run: ShownRun, live: LiveScenario): Promise<void> {
     this.stop()
     const { property } = run.recording.violations[0]!
-    const thread = new FuturesThread()
-    this.thread = thread
-    let outlook: Outlook = { run, prospects: [], state: 'running' }
-    const show = (next: Partial<Outlook>) => {
-      outlook = { ...outlook, ...next }
-      if (this.thread === thread) this.outlook.value = outlook
+    const worker = new FuturesWorker()
+    this.worker = worker
+    let forecast: Forecast = { run, samples: [], state: 'running' }
+    const update = (next: Partial<Forecast>) => {
+      forecast = { ...forecast, ...next }
+      if (this.worker === worker) this.forecast.value = forecast
     }
-    show({})
+    update({})
     try {
-      const fails: Parameters<typeof outlookOf>[2] = (plans) => thread.fails(plans, property)
-      for await (const prospects of outlookOf(run, live, fails)) show({ prospects })
-      show({ state: 'whole' })
+      const fails: Parameters<typeof sampleFailureProbability>[2] = (plans) =>
+        worker.checkPlans(plans, property)
+      for await (const samples of sampleFailureProbability(run, live, fails)) update({ samples })
+      update({ state: 'whole' })
     } catch (error) {
-      show({ state: 'stopped', problem: (error as Error).message })
+      update({ state: 'stopped', error: (error as Error).message })
     }
-    if (this.thread === thread) this.stop()
+    if (this.worker === worker) this.stop()
   }
 
   stop(): void {
-    const { thread } = this
-    this.thread = null
-    thread?.end()
-    const { value } = this.outlook
-    if (value?.state === 'running') this.outlook.value = { ...value, state: 'stopped' }
+    const { worker } = this
+    this.worker = null
+    worker?.terminate()
+    const { value } = this.forecast
+    if (value?.state === 'running') this.forecast.value = { ...value, state: 'stopped' }
   }
 }

@@ -1,14 +1,14 @@
 import { render } from 'preact'
-import { readCarried } from './carried.ts'
+import { readEmbeddedData } from './carried.ts'
 import { Page } from './page.tsx'
-import { Studio } from './studio.ts'
+import { Viewer } from './studio.ts'
 import './style/page.css'
 
-const place = document.getElementById('page')!
+const root = document.getElementById('page')!
 try {
-  const studio = new Studio(await readCarried())
-  render(<Page studio={studio} />, place)
+  const viewer = new Viewer(await readEmbeddedData())
+  render(<Page viewer={viewer} />, root)
 } catch (error) {
-  place.textContent = `This page cannot be shown: ${error instanceof Error ? error.message : String(error)}`
+  root.textContent = `This page cannot be shown: ${error instanceof Error ? error.message : String(error)}`
   throw error
 }

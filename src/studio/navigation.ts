@@ -1,26 +1,26 @@
 import type { EventKind } from '../trace/journal.ts'
-import { isOfNode, type Timeline } from './model/timeline.ts'
+import { isNodeEvent, type Timeline } from './model/timeline.ts'
 
-/** What one can go from one to the next of. */
-export type Stop = 'event' | 'same node' | 'fault' | 'violation'
+/** The kinds of event that the user can step between. */
+export type StopKind = 'event' | 'same node' | 'fault' | 'violation'
 
-const faults: ReadonlySet<EventKind> = new Set(['fault', 'fault-end', 'heal', 'crash'])
+const faultKinds: ReadonlySet<EventKind> = new Set(['fault', 'fault-end', 'heal', 'crash'])
 
-/** The next entry of a kind after the cursor, or before it; the cursor itself when there is none. */
-export function nextStop(
+/** The nearest matching journal entry in `direction`, or `cursor` if there is none. */
+export function findNextStop(
   timeline: Timeline,
   cursor: number,
-  stop: Stop,
+  stop: StopKind,
   direction: 1 | -1,
   folded: Uint8Array | null = null,
 ): number {
-  const node = timeline.nodeOf[cursor]!
+  const node = timeline.entryNodes[cursor]!
   const isStop = (entry: number): boolean => {
     const kind = timeline.kind(entry)
-    if (stop === 'fault') return faults.has(kind)
+    if (stop === 'fault') return faultKinds.has(kind)
     if (stop === 'violation') return kind === 'violation'
-    if (stop === 'same node') return timeline.nodeOf[entry] === node && isOfNode(kind)
-    // What is drawn as one thing is one stop.
+    if (stop === 'same node') return timeline.entryNodes[entry] === node && isNodeEvent(kind)
+    // A group of folded messages counts as one stop.
     return folded?.[entry] !== 1
   }
   for (let entry = cursor + direction; entry >= 0 && entry < timeline.length; entry += direction)

@@ -1,22 +1,21 @@
 import { useSignalEffect } from '@preact/signals'
-import { useStudio } from './studio-context.ts'
+import { useViewer } from './studio-context.ts'
 
-/** How long a notice stays, ms of real time. */
-const stays = 4_000
+const displayMs = 4_000
 
-/** A sentence on what was just done, for a while. */
+/** A toast that confirms the last action. */
 export function Notice() {
-  const studio = useStudio()
+  const viewer = useViewer()
   useSignalEffect(() => {
-    if (studio.notice.value === null) return
+    if (viewer.notice.value === null) return
     const timer = setTimeout(() => {
-      studio.notice.value = null
-    }, stays)
+      viewer.notice.value = null
+    }, displayMs)
     return () => clearTimeout(timer)
   })
   return (
     <output class="notice" aria-live="polite">
-      {studio.notice.value?.text}
+      {viewer.notice.value?.text}
     </output>
   )
 }

@@ -1,23 +1,24 @@
 import { describeChange } from './model/changes.ts'
-import { differenceInWords } from './model/difference.ts'
+import { describeDifference } from './model/difference.ts'
 import type { ShownRun } from './model/shown-run.ts'
 import { RunSwitch } from './run-switch.tsx'
-import { useStudio } from './studio-context.ts'
+import { useViewer } from './studio-context.ts'
 
-/** What was changed, in what the run came out otherwise for it, and which of the two one looks at. */
-export function OtherFuture() {
-  const studio = useStudio()
-  const branch = studio.runs.branch.value
+/** Lists the what-if changes, summarizes their effect and switches between the two runs. */
+export function BranchBanner() {
+  const viewer = useViewer()
+  const branch = viewer.runs.branch.value
   if (branch === null) return null
-  const changes = studio.runs.changes.value
-  const own = changes.filter(({ type }) => type !== 'shrunk')
-  const basis = studio.runs.basis.value.recording
+  const changes = viewer.runs.changes.value
+  const userChanges = changes.filter(({ type }) => type !== 'shrunk')
+  const baseline = viewer.runs.baseline.value.recording
   return (
-    <section class="other-future" aria-label="The other future">
+    <section class="other-future" aria-label="What-if branch">
       <RunSwitch />
-      {own.length > 0 && (
+      {userChanges.length > 0 && (
         <p role="status">
-          What if {own.map((change) => describeChange(change, studio.runs.begunPlan, basis)).join('; ')}?{' '}
+          What if{' '}
+          {userChanges.map((change) => describeChange(change, viewer.runs.basePlan, baseline)).join('; ')}?{' '}
           {'problem' in branch ? (
             <b class="violated">{branch.problem}</b>
           ) : (
@@ -25,10 +26,10 @@ export function OtherFuture() {
           )}{' '}
           <button
             type="button"
-            title="Take the last change back"
-            onClick={() => studio.become(changes.slice(0, -1), true)}
+            title="Undo the last change"
+            onClick={() => viewer.setChanges(changes.slice(0, -1), true)}
           >
-            Take it back
+            Undo
           </button>
         </p>
       )}
@@ -37,13 +38,13 @@ export function OtherFuture() {
 }
 
 function Difference({ branch }: { branch: ShownRun }) {
-  const studio = useStudio()
-  const parting = studio.runs.parting.value
-  if (parting === null) return <b>It is the same run, to the last event.</b>
-  const marked = (run: ShownRun) => ({ run, marks: studio.colours.marks.value.get(run) ?? null })
+  const viewer = useViewer()
+  const divergence = viewer.runs.divergence.value
+  if (divergence === null) return <b>It is the same run, to the last event.</b>
+  const withMarks = (run: ShownRun) => ({ run, marks: viewer.colours.marks.value.get(run) ?? null })
   const { times } = branch.timeline
-  const at = times[Math.min(parting, times.length - 1)]!
-  const [first, ...more] = differenceInWords(marked(branch), marked(studio.runs.basis.value), at)
+  const at = times[Math.min(divergence, times.length - 1)]!
+  const [first, ...more] = describeDifference(withMarks(branch), withMarks(viewer.runs.baseline.value), at)
   return (
     <>
       <b class={branch.recording.verdict}>{first}</b> {more.join(' ')}

@@ -1,18 +1,18 @@
 import { useSignal, useSignalEffect } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
-import { coloursOf } from './diagram/colours.ts'
-import { OutlookCurve } from './outlook-curve.tsx'
-import { useStudio } from './studio-context.ts'
+import { readColours } from './diagram/colours.ts'
+import { ForecastCurve } from './outlook-curve.tsx'
+import { useViewer } from './studio-context.ts'
 
-/** px */
+/** In pixels. */
 const height = 34
 
-/** The whole run in a strip: how much happens when, what is wrong when, and which part of it is in view. */
+/** A minimap of the run: event density, faults, search matches and the visible range. */
 export function Overview() {
-  const studio = useStudio()
+  const viewer = useViewer()
   const canvas = useRef<HTMLCanvasElement>(null)
   const width = useSignal(0)
-  const scheme = useSignal(0)
+  const schemeVersion = useSignal(0)
   useEffect(() => {
     const element = canvas.current!
     const observer = new ResizeObserver(() => {
@@ -21,7 +21,7 @@ export function Overview() {
     observer.observe(element)
     width.value = element.clientWidth
     const repaint = () => {
-      scheme.value++
+      schemeVersion.value++
     }
     const themes = new MutationObserver(repaint)
     themes.observe(document.documentElement, { attributes: true, attributeFilter: ['data-scheme'] })
@@ -35,18 +35,18 @@ export function Overview() {
   }, [])
   useSignalEffect(() => {
     const element = canvas.current
-    if (element === null || width.value === 0 || scheme.value < 0) return
-    const colours = coloursOf(element)
+    if (element === null || width.value === 0 || schemeVersion.value < 0) return
+    const colours = readColours(element)
     const ratio = devicePixelRatio || 1
     Object.assign(element, { width: Math.round(width.value * ratio), height: Math.round(height * ratio) })
     const context = element.getContext('2d')!
     context.scale(ratio, ratio)
-    const { timeline, bands } = studio.run.value
+    const { timeline, bands } = viewer.run.value
     const { end } = timeline
     const columns = new Float64Array(Math.ceil(width.value / 2))
     for (const time of timeline.times)
       columns[Math.min(columns.length - 1, Math.floor((time / end) * columns.length))]!++
-    const most = columns.reduce((a, b) => Math.max(a, b), 1)
+    const maxCount = columns.reduce((a, b) => Math.max(a, b), 1)
     for (const { from, to, kind } of bands) {
       context.globalAlpha = kind === 'cut' || kind === 'down' ? 0.28 : 0.14
       context.fillStyle = colours.muted
@@ -57,28 +57,28 @@ export function Overview() {
     context.fillStyle = colours.muted
     for (const [column, count] of columns.entries())
       if (count > 0) {
-        const bar = Math.max(1.5, Math.sqrt(count / most) * (height - 12))
+        const bar = Math.max(1.5, Math.sqrt(count / maxCount) * (height - 12))
         context.fillRect(column * 2, height - 5 - bar, 1.5, bar)
       }
     context.globalAlpha = 1
     context.fillStyle = colours.accent
-    for (const entry of studio.found.value ?? [])
+    for (const entry of viewer.matches.value ?? [])
       context.fillRect((timeline.times[entry]! / end) * width.value - 0.5, 0, 1.5, 5)
     context.fillStyle = colours.bad
     const violation = timeline.kinds.indexOf('violation')
     for (let entry = 0; entry < timeline.length; entry++)
-      if (timeline.kindOf[entry] === violation)
+      if (timeline.entryKinds[entry] === violation)
         context.fillRect((timeline.times[entry]! / end) * width.value - 1, 0, 2.5, height)
   })
-  const { end } = studio.run.value.timeline
-  const share = (position: number) =>
-    `${Math.max(0, Math.min(1, studio.viewport.axis.value.timeAt(position) / end)) * 100}%`
-  const { from, to } = studio.viewport.view.value
-  const left = share(from)
+  const { end } = viewer.run.value.timeline
+  const toPercent = (position: number) =>
+    `${Math.max(0, Math.min(1, viewer.viewport.axis.value.timeAt(position) / end)) * 100}%`
+  const { from, to } = viewer.viewport.view.value
+  const left = toPercent(from)
   const goTo = (event: PointerEvent) => {
     const box = canvas.current!.getBoundingClientRect()
     const time = ((event.clientX - box.left) / box.width) * end
-    studio.go(studio.run.value.timeline.lastAt(time))
+    viewer.select(viewer.run.value.timeline.lastAt(time))
   }
   return (
     <div
@@ -93,9 +93,9 @@ export function Overview() {
       }}
     >
       <canvas ref={canvas} style={{ height: `${height}px` }} />
-      <OutlookCurve />
-      <i class="window" style={{ left, right: `calc(100% - ${share(to)})` }} />
-      <i class="playhead" style={{ left: `${(studio.playhead.value / end) * 100}%` }} />
+      <ForecastCurve />
+      <i class="window" style={{ left, right: `calc(100% - ${toPercent(to)})` }} />
+      <i class="playhead" style={{ left: `${(viewer.playhead.value / end) * 100}%` }} />
     </div>
   )
 }

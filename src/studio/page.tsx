@@ -2,43 +2,43 @@ import { useSignalEffect } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { Diagram } from './diagram/diagram.tsx'
 import { Help } from './help.tsx'
-import { keepAddress } from './keep-address.ts'
+import { syncUrl } from './keep-address.ts'
 import { listenToKeys } from './keys.ts'
-import { OtherFuture } from './other-future.tsx'
-import { OfferMenu } from './panels/offer-menu.tsx'
+import { BranchBanner } from './other-future.tsx'
+import { WhatIfMenu } from './panels/offer-menu.tsx'
 import { SidePanel } from './panels/side-panel.tsx'
-import { playAlong } from './playing.ts'
-import type { Studio } from './studio.ts'
-import { StudioContext } from './studio-context.ts'
-import { Tale } from './tale.tsx'
+import { startPlayback } from './playing.ts'
+import type { Viewer } from './studio.ts'
+import { ViewerContext } from './studio-context.ts'
+import { FailureSummary } from './tale.tsx'
 import { TopBar } from './top-bar.tsx'
-import { Transport } from './transport.tsx'
+import { PlaybackControls } from './transport.tsx'
 
-/** The page. */
-export function Page({ studio }: { studio: Studio }) {
+/** The viewer's root component. */
+export function Page({ viewer }: { viewer: Viewer }) {
   useEffect(() => {
-    const stops = [listenToKeys(studio), playAlong(studio), keepAddress(studio)]
+    const disposers = [listenToKeys(viewer), startPlayback(viewer), syncUrl(viewer)]
     return () => {
-      for (const stop of stops) stop()
+      for (const dispose of disposers) dispose()
     }
-  }, [studio])
+  }, [viewer])
   useSignalEffect(() => {
-    document.documentElement.dataset.size = studio.display.isLarge.value ? 'large' : 'usual'
+    document.documentElement.dataset.size = viewer.display.isLarge.value ? 'large' : 'usual'
   })
   return (
-    <StudioContext.Provider value={studio}>
+    <ViewerContext.Provider value={viewer}>
       <TopBar />
-      <Tale />
-      <OtherFuture />
+      <FailureSummary />
+      <BranchBanner />
       <main>
         <div class="stage">
           <Diagram />
-          <Transport />
+          <PlaybackControls />
         </div>
         <SidePanel />
       </main>
-      <OfferMenu />
+      <WhatIfMenu />
       <Help />
-    </StudioContext.Provider>
+    </ViewerContext.Provider>
   )
 }

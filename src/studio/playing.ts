@@ -1,54 +1,57 @@
 import { batch, effect } from '@preact/signals'
-import { nextMoment } from './model/moments.ts'
-import type { Studio } from './studio.ts'
+import { findNextPlaybackStep } from './model/moments.ts'
+import type { Viewer } from './studio.ts'
 
 export const speeds = [0.5, 1, 2, 4, 16] as const
 
-/** How long a moment is shown at speed 1, and how much of that it takes to get there; ms of real time. */
-const [beat, glide] = [1_000, 450]
+/** At 1× speed: the wall-clock time per event, and the part of it spent animating. */
+const [stepMs, transitionMs] = [1_000, 450]
 
-/** Goes from event to event at a pace that a viewer can follow, however long nothing happens in between. */
-export function playAlong(studio: Studio): () => void {
+/**
+ * Plays events at a constant rate, regardless of the simulated time between them. Returns a
+ * function that stops it.
+ */
+export function startPlayback(viewer: Viewer): () => void {
   let frame = 0
-  // Who wants little motion sees the run go from event to event, and nothing glide.
-  const isCalm = matchMedia('(prefers-reduced-motion: reduce)')
-  const stop = effect(() => {
+  // With reduced motion, the playhead jumps instead of sliding.
+  const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
+  const dispose = effect(() => {
     cancelAnimationFrame(frame)
-    if (!studio.isPlaying.value) return
-    const { timeline } = studio.run.peek()
-    if (studio.cursor.peek() >= timeline.length - 1) studio.cursor.value = 0
-    let next = nextMoment(timeline, studio.cursor.peek(), studio.display.folded.peek())
-    let begun = performance.now()
+    if (!viewer.isPlaying.value) return
+    const { timeline } = viewer.run.peek()
+    if (viewer.cursor.peek() >= timeline.length - 1) viewer.cursor.value = 0
+    let next = findNextPlaybackStep(timeline, viewer.cursor.peek(), viewer.display.folded.peek())
+    let startedAt = performance.now()
     const tick = (now: number) => {
-      const spent = (now - begun) * studio.speed.peek()
-      const cursor = studio.cursor.peek()
+      const elapsed = (now - startedAt) * viewer.speed.peek()
+      const cursor = viewer.cursor.peek()
       const [from, to] = [timeline.times[cursor]!, timeline.times[next]!]
-      const share = isCalm.matches ? 0 : Math.min(1, Math.max(0, spent / glide))
+      const progress = reducedMotion.matches ? 0 : Math.min(1, Math.max(0, elapsed / transitionMs))
       batch(() => {
-        if (spent >= glide && cursor !== next) studio.cursor.value = next
-        studio.playhead.value =
-          cursor === next ? to : Math.round(from + (to - from) * share * share * (3 - 2 * share))
-        follow(studio)
-        if (spent < beat) return
-        begun = now
-        next = nextMoment(timeline, next, studio.display.folded.peek())
-        if (next === studio.cursor.peek()) studio.isPlaying.value = false
+        if (elapsed >= transitionMs && cursor !== next) viewer.cursor.value = next
+        viewer.playhead.value =
+          cursor === next ? to : Math.round(from + (to - from) * progress * progress * (3 - 2 * progress))
+        followPlayhead(viewer)
+        if (elapsed < stepMs) return
+        startedAt = now
+        next = findNextPlaybackStep(timeline, next, viewer.display.folded.peek())
+        if (next === viewer.cursor.peek()) viewer.isPlaying.value = false
       })
-      if (studio.isPlaying.peek()) frame = requestAnimationFrame(tick)
+      if (viewer.isPlaying.peek()) frame = requestAnimationFrame(tick)
     }
     frame = requestAnimationFrame(tick)
   })
   return () => {
     cancelAnimationFrame(frame)
-    stop()
+    dispose()
   }
 }
 
-/** Keeps the playhead in view, with more room before it than behind. */
-function follow(studio: Studio): void {
-  const { from, to } = studio.viewport.view.peek()
+/** Scrolls to keep the playhead in view. */
+function followPlayhead(viewer: Viewer): void {
+  const { from, to } = viewer.viewport.view.peek()
   const width = to - from
-  const position = studio.viewport.axis.peek().ofTime(studio.playhead.peek())
+  const position = viewer.viewport.axis.peek().timePosition(viewer.playhead.peek())
   if (position > to - width / 6 || position < from)
-    studio.viewport.setView(position - (width * 5) / 6, position + width / 6)
+    viewer.viewport.setView(position - (width * 5) / 6, position + width / 6)
 }

@@ -1,97 +1,102 @@
 import { computed, signal } from '@preact/signals'
 import { serialize } from '../data/serialize.ts'
 import type { LiveScenario } from '../explore/recording/live-scenario.ts'
-import type { NodeMoment } from '../explore/recording/rewinder.ts'
+import type { NodeSnapshot } from '../explore/recording/rewinder.ts'
 import type { Plan } from '../simulation/plan.ts'
-import type { Carried } from './carried.ts'
-import { begunPlan, type Change, changedPlan } from './model/changes.ts'
+import type { EmbeddedData } from './carried.ts'
+import { applyChanges, type Change, selectBasePlan } from './model/changes.ts'
 import type { Flight } from './model/messages.ts'
-import { partingOf } from './model/parting.ts'
-import { type ShownRun, shownRun } from './model/shown-run.ts'
+import { findDivergence } from './model/parting.ts'
+import { createShownRun, type ShownRun } from './model/shown-run.ts'
 
-/** The run of other changes, or why there is none. */
+/** The run with the what-if changes applied, or the error that prevented it. */
 type Branch = { readonly run: ShownRun } | { readonly problem: string }
 
-/** How many branches are kept, for who goes back to one. */
-const remembered = 4
+/** Size of the LRU cache of branches. */
+const maxCachedBranches = 4
 
 /** The original run, the what-if branch made from it, and which of the two is shown. */
 export class RunSelection {
-  private readonly carried: Carried
+  private readonly embedded: EmbeddedData
   readonly original: ShownRun
   private readonly branches = new Map<string, Branch>()
-  /** How the run is to go on otherwise. */
+  /** The what-if changes that define the branch. */
   readonly changes = signal<readonly Change[]>([])
-  readonly looksAtBranch = signal(false)
-  /** The run with the changes, or why there is none; `null` without changes. */
-  readonly branch = computed(() => this.branchOf(this.changes.value))
-  /** The run that the branch is held against: the original, or the shrunk failure when that is what was changed. */
-  readonly basis = computed(() => {
+  readonly showsBranch = signal(false)
+  /** `null` if there are no changes. */
+  readonly branch = computed(() => this.getBranch(this.changes.value))
+  /**
+   * The run that the branch is compared with: the original, or the shrunk run if the changes apply
+   * to that.
+   */
+  readonly baseline = computed(() => {
     const [first, ...more] = this.changes.value
-    const shrunk = first?.type === 'shrunk' && more.length > 0 ? this.branchOf([first]) : null
+    const shrunk = first?.type === 'shrunk' && more.length > 0 ? this.getBranch([first]) : null
     return shrunk !== null && 'run' in shrunk ? shrunk.run : this.original
   })
-  /** The run that one looks at. */
+  /** The displayed run. */
   readonly run = computed(() => {
     const branch = this.branch.value
-    return this.looksAtBranch.value && branch !== null && 'run' in branch ? branch.run : this.basis.value
+    return this.showsBranch.value && branch !== null && 'run' in branch ? branch.run : this.baseline.value
   })
-  /** The other run, when there are two. */
-  readonly beside = computed(() => {
+  /** The run that is not selected; `null` without a branch. */
+  readonly otherRun = computed(() => {
     const branch = this.branch.value
     if (branch === null || !('run' in branch)) return null
-    return this.run.value === branch.run ? this.basis.value : branch.run
+    return this.run.value === branch.run ? this.baseline.value : branch.run
   })
-  /** The first entry that the original and the branch do not have in common. */
-  readonly parting = computed(() => {
-    const beside = this.beside.value
-    return beside === null ? null : partingOf(this.run.value.timeline, beside.timeline)
+  /** The first entry at which the baseline and the branch differ. */
+  readonly divergence = computed(() => {
+    const otherRun = this.otherRun.value
+    return otherRun === null ? null : findDivergence(this.run.value.timeline, otherRun.timeline)
   })
-  private readonly flightsByEntry = computed(() => flightsByEntry(this.run.value))
+  private readonly flightsByEntry = computed(() => indexFlightsByEntry(this.run.value))
 
-  constructor(carried: Carried) {
-    this.carried = carried
-    this.original = shownRun('original', carried.recording, carried.live)
+  constructor(embedded: EmbeddedData) {
+    this.embedded = embedded
+    this.original = createShownRun('original', embedded.recording, embedded.live)
   }
 
-  /** The plan whose faults the changes count. */
-  get begunPlan(): Plan {
-    const { live, recording, origin } = this.carried
-    const own = recording.plan
-    return live === null ? own : begunPlan(own, this.changes.value, live, origin.told?.plan ?? null)
+  /** The plan that the changes' fault indices refer to. */
+  get basePlan(): Plan {
+    const { live, recording, origin } = this.embedded
+    const originalPlan = recording.plan
+    return live === null
+      ? originalPlan
+      : selectBasePlan(originalPlan, this.changes.value, live, origin.told?.plan ?? null)
   }
 
-  /** The message that an entry delivers or loses. */
+  /** The message that an entry delivers or drops. */
   flightEndingAt(entry: number): Flight | null {
     return this.flightsByEntry.value.ending.get(entry) ?? null
   }
 
-  /** The messages that were sent as an entry was handled. */
+  /** The messages sent while an entry was handled. */
   flightsFrom(entry: number): readonly Flight[] {
     return this.flightsByEntry.value.from.get(entry) ?? []
   }
 
-  momentAfter(step: number): readonly NodeMoment[] | null {
-    return this.run.value.rewinder?.after(step) ?? null
+  getStatesAfter(step: number): readonly NodeSnapshot[] | null {
+    return this.run.value.rewinder?.getSnapshots(step) ?? null
   }
 
-  private branchOf(changes: readonly Change[]): Branch | null {
-    const { live } = this.carried
+  private getBranch(changes: readonly Change[]): Branch | null {
+    const { live } = this.embedded
     if (changes.length === 0 || live === null) return null
     const key = serialize(changes)
-    const known = this.branches.get(key) ?? this.newBranch(changes, live)
+    const cached = this.branches.get(key) ?? this.createBranch(changes, live)
     this.branches.delete(key)
-    this.branches.set(key, known)
-    if (this.branches.size > remembered) this.branches.delete(this.branches.keys().next().value!)
-    return known
+    this.branches.set(key, cached)
+    if (this.branches.size > maxCachedBranches) this.branches.delete(this.branches.keys().next().value!)
+    return cached
   }
 
-  private newBranch(changes: readonly Change[], live: LiveScenario): Branch {
-    const { recording, origin } = this.carried
+  private createBranch(changes: readonly Change[], live: LiveScenario): Branch {
+    const { recording, origin } = this.embedded
     const isShrunk = changes.length === 1 && changes[0]!.type === 'shrunk'
     try {
-      const plan = changedPlan(recording.plan, changes, live, origin.told?.plan ?? null)
-      return { run: shownRun(isShrunk ? 'shrunk' : 'branch', live.record(plan), live) }
+      const plan = applyChanges(recording.plan, changes, live, origin.told?.plan ?? null)
+      return { run: createShownRun(isShrunk ? 'shrunk' : 'branch', live.record(plan), live) }
     } catch (error) {
       if (error instanceof Error) return { problem: error.message }
       throw error
@@ -99,7 +104,7 @@ export class RunSelection {
   }
 }
 
-function flightsByEntry({ flights }: ShownRun) {
+function indexFlightsByEntry({ flights }: ShownRun) {
   const ending = new Map<number, Flight>()
   const from = new Map<number, Flight[]>()
   for (const flight of flights) {

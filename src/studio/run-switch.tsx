@@ -1,21 +1,21 @@
 import type { ShownRun } from './model/shown-run.ts'
-import { useStudio } from './studio-context.ts'
+import { useViewer } from './studio-context.ts'
 
-/** Chooses between the original run and the branch. */
+/** Switches between the baseline run and the what-if branch. */
 export function RunSwitch() {
-  const studio = useStudio()
-  const branch = studio.runs.branch.value
+  const viewer = useViewer()
+  const branch = viewer.runs.branch.value
   if (branch === null) return null
   return (
     <div class="run-switch" role="radiogroup" aria-label="Which run">
-      <Choice run={studio.runs.basis.value} isBranch={false} />
-      {'run' in branch && <Choice run={branch.run} isBranch />}
+      <RunOption run={viewer.runs.baseline.value} isBranch={false} />
+      {'run' in branch && <RunOption run={branch.run} isBranch />}
     </div>
   )
 }
 
-function Choice({ run, isBranch }: { run: ShownRun; isBranch: boolean }) {
-  const studio = useStudio()
+function RunOption({ run, isBranch }: { run: ShownRun; isBranch: boolean }) {
+  const viewer = useViewer()
   const { recording, name } = run
   const verdict = recording.violations[0]?.property
   return (
@@ -23,8 +23,8 @@ function Choice({ run, isBranch }: { run: ShownRun; isBranch: boolean }) {
       <input
         type="radio"
         name="run"
-        checked={studio.run.value === run}
-        onChange={() => studio.lookAt(isBranch)}
+        checked={viewer.run.value === run}
+        onChange={() => viewer.switchRun(isBranch)}
       />
       <b>{name}</b> {verdict === undefined ? recording.verdict : `✗ ${verdict}`}
     </label>

@@ -1,12 +1,12 @@
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { Studio } from './studio.ts'
+import type { Viewer } from './studio.ts'
 
-export const StudioContext = createContext<Studio | null>(null)
+export const ViewerContext = createContext<Viewer | null>(null)
 
-/** The studio that the component is a part of. */
-export function useStudio(): Studio {
-  const studio = useContext(StudioContext)
-  if (studio === null) throw new Error('Expected the component to stand inside the page.')
-  return studio
+/** The `Viewer` of the enclosing page. */
+export function useViewer(): Viewer {
+  const viewer = useContext(ViewerContext)
+  if (viewer === null) throw new Error('useViewer() must be called inside <Page>.')
+  return viewer
 }

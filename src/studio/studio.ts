@@ -1,206 +1,210 @@
 import { batch, computed, effect, type ReadonlySignal, signal } from '@preact/signals'
-import type { StoryLine } from '../explore/recording/page-origin.ts'
+import type { CausalTraceLine } from '../explore/recording/page-origin.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { Carried } from './carried.ts'
+import type { EmbeddedData } from './carried.ts'
 import { Colouring, whenIdle } from './colouring.ts'
 import { DisplayOptions } from './display-options.ts'
-import { LookingAhead } from './looking-ahead.ts'
+import { Forecaster } from './looking-ahead.ts'
 import type { Change } from './model/changes.ts'
-import { coneOf } from './model/cone.ts'
-import type { Pointed } from './model/offers.ts'
-import { entriesWith } from './model/search.ts'
+import { computeCone } from './model/cone.ts'
+import type { MenuTarget } from './model/offers.ts'
+import { searchEntries } from './model/search.ts'
 import type { ShownRun } from './model/shown-run.ts'
 import { RunSelection } from './run-selection.ts'
 import { Viewport } from './viewport.ts'
 
-interface PointedAt {
-  readonly what: Pointed
-  /** Where on the screen, px. */
+interface MenuAnchor {
+  readonly target: MenuTarget
+  /** Screen position in pixels. */
   readonly x: number
   readonly y: number
-  readonly isByKey?: boolean
+  readonly isFromKeyboard?: boolean
 }
 
-/** How many events are shown with a step of the story. */
-const eventsAround = 40
+/** Events shown around a step of the causal trace. */
+const traceContextEvents = 40
 
-/** Up to so many steps are shown event by event. */
-const fewSteps = 100
+/** Runs with up to this many steps open with evenly spaced events. */
+const maxOrderAxisSteps = 100
 
-/** All that can be chosen on the page, and what follows from it. */
-export class Studio {
-  readonly carried: Carried
+/**
+ * The viewer's state, as signals: the user's choices and the values derived from them. An "entry"
+ * is an index into the run's event journal; a "branch" is a re-run with what-if changes.
+ */
+export class Viewer {
+  readonly embedded: EmbeddedData
   readonly runs: RunSelection
   /** The run that is shown; short for `runs.run`. */
   readonly run: ReadonlySignal<ShownRun>
   readonly viewport: Viewport
   readonly colours: Colouring
   readonly display = new DisplayOptions()
-  /** The entry of the journal at which one looks. */
+  /** The selected journal entry. */
   readonly cursor = signal(0)
-  /** While playing, the time in between. */
+  /** The displayed time; between events during playback. */
   readonly playhead = signal<Micros>(0)
-  /** What is searched for among the events. */
+  /** The event search query. */
   readonly query = signal('')
-  /** Whether the keyboard is to go to where one searches. */
+  /** Set to move the focus to the search box. */
   readonly isSearching = signal(false)
-  /** The events that the search has found; `null` without one. */
-  readonly found = computed(() =>
-    this.query.value.trim() === '' ? null : entriesWith(this.run.value.timeline, this.query.value),
+  /** Entries that match the query; `null` without a query. */
+  readonly matches = computed(() =>
+    this.query.value.trim() === '' ? null : searchEntries(this.run.value.timeline, this.query.value),
   )
-  /** What was pointed at in the picture: there one is offered what could have been otherwise. */
-  readonly pointed = signal<PointedAt | null>(null)
-  /** How likely the failure was from when on. */
-  readonly ahead = new LookingAhead()
-  /** What was just done, in a sentence. */
+  /** The target and position of the open what-if menu. */
+  readonly menuAnchor = signal<MenuAnchor | null>(null)
+  /** Estimates the failure probability over time. */
+  readonly forecaster = new Forecaster()
+  /** The current toast. */
   readonly notice = signal<{ readonly text: string } | null>(null)
   readonly isPlaying = signal(false)
   readonly speed = signal(1)
-  /** Another moment, to which the states are compared; `null` for the moment just before. */
+  /** The entry to diff states against; `null` for the previous step. */
   readonly comparedTo = signal<number | null>(null)
   readonly cone = computed(() =>
-    this.display.showsCone.value ? coneOf(this.run.value.timeline, this.cursor.value) : null,
+    this.display.showsCone.value ? computeCone(this.run.value.timeline, this.cursor.value) : null,
   )
-  readonly step = computed(() => this.run.value.timeline.stepOf[this.cursor.value] ?? 0)
-  /** The states at the chosen moment; `null` without code. */
-  readonly moment = computed(() => this.runs.momentAfter(this.step.value))
-  /** The states to compare them to. */
-  readonly earlier = computed(() => {
+  readonly step = computed(() => this.run.value.timeline.entrySteps[this.cursor.value] ?? 0)
+  /** Node states at the cursor; `null` if the page does not embed the scenario's code. */
+  readonly nodeStates = computed(() => this.runs.getStatesAfter(this.step.value))
+  /** The states to diff against. */
+  readonly comparisonStates = computed(() => {
     const other = this.comparedTo.value
-    const step = other === null ? this.step.value - 1 : this.run.value.timeline.stepOf[other]!
-    return step < 0 ? null : this.runs.momentAfter(step)
+    const step = other === null ? this.step.value - 1 : this.run.value.timeline.entrySteps[other]!
+    return step < 0 ? null : this.runs.getStatesAfter(step)
   })
 
-  /** The hash of the original run in this very browser; `null` until it is known. */
-  readonly ownHash = signal<string | null>(null)
+  /** The original run's trace hash as recomputed in this browser; `null` until computed. */
+  readonly replayHash = signal<string | null>(null)
 
-  /** What is drawn of the history, while its panel is open. */
-  readonly drawn = computed(() => {
-    const { property, part } = this.display.picture.value
+  /** The linearization or cycle drawn over the diagram while the History panel is open. */
+  readonly historyOverlay = computed(() => {
+    const { property, part } = this.display.historySelection.value
     const { pictures } = this.run.value.recording
     const picture = this.display.panel.value === 'history' ? pictures[property]?.picture : undefined
     return picture ? { linearization: picture.linearizations[part], cycle: picture.cycles[part] } : null
   })
-  /** The steps in which the failure is told, in the run that it was shrunk to. */
-  readonly steps: readonly StoryLine[]
-  /** Whether that run is looked at. */
-  readonly looksAtTold = computed(() => {
-    const { told } = this.carried.origin
+  /** The causal trace of the failure, in the shrunk run. */
+  readonly traceSteps: readonly CausalTraceLine[]
+  /** Whether the displayed run is the one that `traceSteps` refers to. */
+  readonly showsExplainedRun = computed(() => {
+    const { told } = this.embedded.origin
     const [first, ...more] = this.runs.changes.value
     if (told?.plan === null) return this.run.value === this.runs.original
-    return first?.type === 'shrunk' && this.runs.looksAtBranch.value === (more.length === 0)
+    return first?.type === 'shrunk' && this.runs.showsBranch.value === (more.length === 0)
   })
-  /** The step at which one looks; `null` when it is none. */
-  readonly stepOfTale = computed(() => {
-    const step = this.steps.findIndex(({ entry }) => entry === this.cursor.value)
-    return step < 0 || !this.looksAtTold.value ? null : step
+  /** The trace step at the cursor, if any. */
+  readonly currentTraceStep = computed(() => {
+    const step = this.traceSteps.findIndex(({ entry }) => entry === this.cursor.value)
+    return step < 0 || !this.showsExplainedRun.value ? null : step
   })
 
-  constructor(carried: Carried) {
-    this.carried = carried
-    this.runs = new RunSelection(carried)
+  constructor(embedded: EmbeddedData) {
+    this.embedded = embedded
+    this.runs = new RunSelection(embedded)
     this.run = this.runs.run
     this.viewport = new Viewport(this.run, this.cursor)
     this.colours = new Colouring(this.runs)
     const { timeline } = this.runs.original
     const violation = timeline.kinds.indexOf('violation')
-    const violated = timeline.kindOf.indexOf(violation)
+    const violated = timeline.entryKinds.indexOf(violation)
     this.cursor.value = violated >= 0 ? violated : 0
-    this.steps = carried.origin.told?.steps ?? []
-    // A short run has room for every event, but most of its time nothing happens.
-    if (timeline.recording.steps.length <= fewSteps) this.viewport.axisKind.value = 'order'
+    this.traceSteps = embedded.origin.told?.steps ?? []
+    // In a short run, a time scale would be mostly empty.
+    if (timeline.recording.steps.length <= maxOrderAxisSteps) this.viewport.axisKind.value = 'order'
     this.viewport.fit()
     if (timeline.length > 300) this.viewport.showAround(this.cursor.value, 120)
-    if (carried.origin.told?.plan === null) this.tellStep(this.contradiction)
+    if (embedded.origin.told?.plan === null) this.showTraceStep(this.violationStep)
     effect(() => {
       if (!this.isPlaying.value) this.playhead.value = this.run.value.timeline.times[this.cursor.value] ?? 0
     })
-    const { live, recording } = carried
+    const { live, recording } = embedded
     if (live !== null)
       whenIdle(() => {
-        this.ownHash.value = live.hash(recording.plan)
+        this.replayHash.value = live.hash(recording.plan)
       })
     this.colours.trackMarks()
   }
 
-  /** Chooses an entry, and makes sure that it is seen. */
-  go(entry: number): void {
+  /** Moves the cursor to an entry and scrolls it into view. */
+  select(entry: number): void {
     const last = this.run.value.timeline.length - 1
     batch(() => {
-      this.pointed.value = null
+      this.menuAnchor.value = null
       this.isPlaying.value = false
       this.cursor.value = Math.max(0, Math.min(last, entry))
       this.viewport.reveal()
     })
   }
 
-  /** Goes to the next event that was found, or back, round and round. */
-  goToFound(direction: 1 | -1): void {
-    const found = this.found.value ?? []
+  /** Selects the next or previous search match, wrapping around. */
+  goToMatch(direction: 1 | -1): void {
+    const matches = this.matches.value ?? []
     const cursor = this.cursor.value
     const next =
-      direction > 0 ? found.find((entry) => entry > cursor) : found.findLast((entry) => entry < cursor)
-    const around = next ?? found.at(direction > 0 ? 0 : -1)
-    if (around !== undefined) this.go(around)
+      direction > 0 ? matches.find((entry) => entry > cursor) : matches.findLast((entry) => entry < cursor)
+    const wrapped = next ?? matches.at(direction > 0 ? 0 : -1)
+    if (wrapped !== undefined) this.select(wrapped)
   }
 
-  /** The step that shows the failure: the last thing that happened to a node. */
-  get contradiction(): number {
+  /** The trace step that shows the failure: the last one that occurs at a node. */
+  get violationStep(): number {
     const { timeline } = this.runs.original
-    const violation = this.steps.at(-1)
-    const isOfNode = violation !== undefined && (timeline.nodeOf[violation.entry] ?? -1) >= 0
-    return this.steps.length - (isOfNode ? 1 : 2)
+    const violation = this.traceSteps.at(-1)
+    const occursAtNode = violation !== undefined && (timeline.entryNodes[violation.entry] ?? -1) >= 0
+    return this.traceSteps.length - (occursAtNode ? 1 : 2)
   }
 
-  /** Looks at the run that the failure was shrunk to. */
-  showTold(): void {
-    if (this.looksAtTold.value) return
-    if (this.carried.origin.told?.plan === null) this.become([], false)
-    else this.become([{ type: 'shrunk' }], true)
+  /** Switches to the shrunk run. */
+  showExplainedRun(): void {
+    if (this.showsExplainedRun.value) return
+    if (this.embedded.origin.told?.plan === null) this.setChanges([], false)
+    else this.setChanges([{ type: 'shrunk' }], true)
   }
 
-  /** Tells a step: event by event, with all that led to it lit. */
-  tellStep(step: number): void {
-    const told = this.steps[step]
-    if (told === undefined || (this.carried.live === null && this.carried.origin.told?.plan !== null)) return
+  /** Selects a step of the causal trace and highlights its causal past. */
+  showTraceStep(step: number): void {
+    const traceStep = this.traceSteps[step]
+    if (traceStep === undefined || (this.embedded.live === null && this.embedded.origin.told?.plan !== null))
+      return
     batch(() => {
-      this.showTold()
+      this.showExplainedRun()
       if (this.viewport.axisKind.value === 'time') this.viewport.switchAxis()
       this.display.showsCone.value = true
-      this.go(told.entry)
-      this.viewport.showAround(told.entry, eventsAround)
+      this.select(traceStep.entry)
+      this.viewport.showAround(traceStep.entry, traceContextEvents)
     })
   }
 
-  /** Adds a change, and looks at what becomes of it, at the same moment. */
-  change(change: Change): void {
-    this.become([...this.runs.changes.value, change], true)
+  /** Adds a change and shows the resulting branch at the same simulated time. */
+  addChange(newChange: Change): void {
+    this.setChanges([...this.runs.changes.value, addChange], true)
   }
 
-  /** Takes other changes instead, and looks at the branch or at the original. */
-  become(changes: readonly Change[], looksAtBranch: boolean): void {
+  /** Replaces the changes and shows either the branch or the baseline. */
+  setChanges(changes: readonly Change[], showsBranch: boolean): void {
     const time = this.playhead.value
     batch(() => {
       this.runs.changes.value = changes
-      this.runs.looksAtBranch.value = looksAtBranch && changes.length > 0
+      this.runs.showsBranch.value = showsBranch && changes.length > 0
       this.goToTime(time)
     })
   }
 
-  /** Offers what could have been otherwise with a node at the chosen moment. */
-  pointAtNode(node: number, { currentTarget, detail }: MouseEvent, run = this.run.value): void {
-    if (run !== this.run.value) this.lookAt(run !== this.runs.basis.value)
+  /** Opens the what-if menu for a node at the current time. */
+  openNodeMenu(node: number, { currentTarget, detail }: MouseEvent, run = this.run.value): void {
+    if (run !== this.run.value) this.switchRun(run !== this.runs.baseline.value)
     const { right, bottom } = (currentTarget as Element).getBoundingClientRect()
-    const what = { type: 'moment', at: this.playhead.value, node } as const
-    this.pointed.value = { what, x: right, y: bottom, isByKey: detail === 0 }
+    const target = { type: 'moment', at: this.playhead.value, node } as const
+    this.menuAnchor.value = { target, x: right, y: bottom, isFromKeyboard: detail === 0 }
   }
 
-  /** Looks at the other run, at the same moment. */
-  lookAt(branch: boolean): void {
-    this.become(this.runs.changes.value, branch)
+  /** Shows the branch or the baseline at the same simulated time. */
+  switchRun(branch: boolean): void {
+    this.setChanges(this.runs.changes.value, branch)
   }
 
   goToTime(time: Micros): void {
-    this.go(this.run.value.timeline.lastAt(time))
+    this.select(this.run.value.timeline.lastAt(time))
   }
 }

@@ -1,44 +1,44 @@
-import { Inevitable } from './inevitable.tsx'
-import { useStudio } from './studio-context.ts'
+import { InevitabilityPanel } from './inevitable.tsx'
+import { useViewer } from './studio-context.ts'
 
-/** What went wrong in one sentence, and the steps that led there, to be walked through. */
-export function Tale() {
-  const studio = useStudio()
-  const [violation] = studio.runs.original.recording.violations
+/** The violation's message and a stepper through its causal trace. */
+export function FailureSummary() {
+  const viewer = useViewer()
+  const [violation] = viewer.runs.original.recording.violations
   if (violation === undefined) return null
-  const { steps } = studio
-  const at = studio.stepOfTale.value
-  const [sentence = '', ...rest] = violation.message.split('\n')
+  const { traceSteps } = viewer
+  const current = viewer.currentTraceStep.value
+  const [headline = '', ...rest] = violation.message.split('\n')
   return (
     <section class="tale" aria-label="What went wrong">
       <p class="contradiction">
         <button
           type="button"
-          title={[sentence, ...rest].join('\n')}
-          onClick={() => studio.tellStep(studio.contradiction)}
+          title={[headline, ...rest].join('\n')}
+          onClick={() => viewer.showTraceStep(viewer.violationStep)}
         >
-          ✗ {sentence}
+          ✗ {headline}
         </button>
       </p>
-      {steps.length > 0 && (
+      {traceSteps.length > 0 && (
         <div class="steps">
           <button
             type="button"
             aria-label="Previous step"
-            disabled={at === 0}
-            onClick={() => studio.tellStep(at === null ? steps.length - 1 : at - 1)}
+            disabled={current === 0}
+            onClick={() => viewer.showTraceStep(current === null ? traceSteps.length - 1 : current - 1)}
           >
             ◀
           </button>
           <ol>
-            {steps.map(({ entry, text }, index) => (
+            {traceSteps.map(({ entry, text }, index) => (
               <li key={entry}>
                 <button
                   type="button"
                   title={text}
                   aria-label={`Step ${index + 1}: ${text}`}
-                  aria-current={index === at ? 'step' : undefined}
-                  onClick={() => studio.tellStep(index)}
+                  aria-current={index === current ? 'step' : undefined}
+                  onClick={() => viewer.showTraceStep(index)}
                 >
                   {index + 1}
                 </button>
@@ -49,17 +49,19 @@ export function Tale() {
             type="button"
             aria-label="Next step"
             title="Next step (S)"
-            disabled={at === steps.length - 1}
-            onClick={() => studio.tellStep(at === null ? 0 : at + 1)}
+            disabled={current === traceSteps.length - 1}
+            onClick={() => viewer.showTraceStep(current === null ? 0 : current + 1)}
           >
             ▶
           </button>
           <p aria-live="polite">
-            {at === null ? `How it came about, in ${steps.length} steps` : steps[at]!.text}
+            {current === null
+              ? `How it came about, in ${traceSteps.length} steps`
+              : traceSteps[current]!.text}
           </p>
         </div>
       )}
-      <Inevitable />
+      <InevitabilityPanel />
     </section>
   )
 }

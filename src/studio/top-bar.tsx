@@ -1,14 +1,14 @@
 import { formatTime } from '../kernel/time.ts'
-import { copyAddress } from './copying.ts'
-import { grouped } from './digits.ts'
+import { copyLink } from './copying.ts'
+import { formatCount } from './digits.ts'
 import { Notice } from './notice.tsx'
-import { useStudio } from './studio-context.ts'
+import { useViewer } from './studio-context.ts'
 
-/** What the run shows, how it ended, and how to see it again. */
+/** The run's title, verdict, seed and hash, and the global buttons. */
 export function TopBar() {
-  const studio = useStudio()
-  const { recording } = studio.run.value
-  const { origin, live } = studio.carried
+  const viewer = useViewer()
+  const { recording } = viewer.run.value
+  const { origin, live } = viewer.embedded
   const [first] = recording.violations
   const verdict = first ? `✗ ${first.property}` : recording.verdict === 'passed' ? '✓ passed' : '? undecided'
   return (
@@ -22,21 +22,17 @@ export function TopBar() {
             seed <b>{recording.plan.seed}</b>
           </span>
           <span>
-            {grouped(recording.events)} events in {formatTime(recording.endedAt)}
+            {formatCount(recording.events)} events in {formatTime(recording.endedAt)}
           </span>
-          <span title="Sixteen digits over all events: equal hashes, equal runs">
+          <span title="Trace hash over all events: equal hashes mean identical runs">
             hash <code>{recording.hash}</code>
           </span>
-          <Reproduced />
+          <ReplayBadge />
           {live === null && <span class="badge">recording only</span>}
         </p>
       </div>
       <div class="actions">
-        <button
-          type="button"
-          title="Copy the address of what you see (Y)"
-          onClick={() => copyAddress(studio)}
-        >
+        <button type="button" title="Copy a link to this view (Y)" onClick={() => copyLink(viewer)}>
           Copy link
         </button>
         <SchemeSwitch />
@@ -44,9 +40,9 @@ export function TopBar() {
           type="button"
           title="Big letters, for a projector (B)"
           aria-label="Big letters"
-          aria-pressed={studio.display.isLarge.value}
+          aria-pressed={viewer.display.isLarge.value}
           onClick={() => {
-            studio.display.isLarge.value = !studio.display.isLarge.value
+            viewer.display.isLarge.value = !viewer.display.isLarge.value
           }}
         >
           A
@@ -55,7 +51,7 @@ export function TopBar() {
           type="button"
           title="Keys (?)"
           onClick={() => {
-            studio.display.helpIsOpen.value = true
+            viewer.display.helpIsOpen.value = true
           }}
         >
           ?
@@ -66,12 +62,12 @@ export function TopBar() {
   )
 }
 
-/** Whether this browser comes to the same run as the engine that recorded it. */
-function Reproduced() {
-  const studio = useStudio()
-  const own = studio.ownHash.value
-  if (own === null) return null
-  if (own === studio.runs.original.recording.hash)
+/** Shows whether replaying in this browser reproduces the recorded trace hash. */
+function ReplayBadge() {
+  const viewer = useViewer()
+  const replayHash = viewer.replayHash.value
+  if (replayHash === null) return null
+  if (replayHash === viewer.runs.original.recording.hash)
     return (
       <span class="reproduced" title="This browser has run it again and come to the same hash">
         ✓ run again here
@@ -79,7 +75,8 @@ function Reproduced() {
     )
   return (
     <span class="badge bad" role="alert">
-      this browser comes to another run, {own}: the recording is shown, its states are not to be trusted
+      this browser comes to another run, {replayHash}: the recording is shown, its states are not to be
+      trusted
     </span>
   )
 }

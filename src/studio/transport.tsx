@@ -1,21 +1,21 @@
 import { formatTime } from '../kernel/time.ts'
 import { describeEvent } from '../trace/transcript.ts'
-import { grouped } from './digits.ts'
+import { formatCount } from './digits.ts'
 import { Icon } from './icon.tsx'
-import { nextStop, type Stop } from './navigation.ts'
+import { findNextStop, type StopKind } from './navigation.ts'
 import { Overview } from './overview.tsx'
 import { speeds } from './playing.ts'
-import { useStudio } from './studio-context.ts'
+import { useViewer } from './studio-context.ts'
 
-/** The scrubber, and the buttons that go from event to event and play. */
-export function Transport() {
-  const studio = useStudio()
-  const { timeline } = studio.run.value
-  const cursor = studio.cursor.value
+/** The scrubber and the step, play and zoom buttons. */
+export function PlaybackControls() {
+  const viewer = useViewer()
+  const { timeline } = viewer.run.value
+  const cursor = viewer.cursor.value
   const event = timeline.event(cursor)
-  const to = (stop: Stop, direction: 1 | -1) => () =>
-    studio.go(nextStop(timeline, cursor, stop, direction, studio.display.folded.value))
-  const isPlaying = studio.isPlaying.value
+  const stepTo = (stop: StopKind, direction: 1 | -1) => () =>
+    viewer.select(findNextStop(timeline, cursor, stop, direction, viewer.display.folded.value))
+  const isPlaying = viewer.isPlaying.value
   return (
     <section class="transport" aria-label="Time">
       <div class="scrubber">
@@ -27,7 +27,7 @@ export function Transport() {
           max={timeline.length - 1}
           value={cursor}
           aria-valuetext={`${formatTime(event.at)}, event ${cursor + 1} of ${timeline.length}: ${describeEvent(event)}`}
-          onInput={(input) => studio.go(Number(input.currentTarget.value))}
+          onInput={(input) => viewer.select(Number(input.currentTarget.value))}
         />
       </div>
       <div class="buttons">
@@ -35,7 +35,7 @@ export function Transport() {
           type="button"
           title="Previous fault (Shift+F)"
           aria-label="Previous fault"
-          onClick={to('fault', -1)}
+          onClick={stepTo('fault', -1)}
         >
           <Icon name="previousStop" />
           <span> fault</span>
@@ -44,7 +44,7 @@ export function Transport() {
           type="button"
           title="Previous event (←)"
           aria-label="Previous event"
-          onClick={to('event', -1)}
+          onClick={stepTo('event', -1)}
         >
           <Icon name="previous" />
         </button>
@@ -54,24 +54,24 @@ export function Transport() {
           title="Play (space)"
           aria-label={isPlaying ? 'Pause' : 'Play'}
           onClick={() => {
-            studio.isPlaying.value = !isPlaying
+            viewer.isPlaying.value = !isPlaying
           }}
         >
           <Icon name={isPlaying ? 'pause' : 'play'} />
         </button>
-        <button type="button" title="Next event (→)" aria-label="Next event" onClick={to('event', 1)}>
+        <button type="button" title="Next event (→)" aria-label="Next event" onClick={stepTo('event', 1)}>
           <Icon name="next" />
         </button>
-        <button type="button" title="Next fault (F)" aria-label="Next fault" onClick={to('fault', 1)}>
+        <button type="button" title="Next fault (F)" aria-label="Next fault" onClick={stepTo('fault', 1)}>
           <span>fault </span>
           <Icon name="nextStop" />
         </button>
         <label class="speed" title="At 1×, one event a second, however long nothing happens in between">
-          <span>Pace</span>
+          <span>Speed</span>
           <select
-            value={studio.speed.value}
+            value={viewer.speed.value}
             onChange={(change) => {
-              studio.speed.value = Number(change.currentTarget.value)
+              viewer.speed.value = Number(change.currentTarget.value)
             }}
           >
             {speeds.map((speed) => (
@@ -82,9 +82,9 @@ export function Transport() {
           </select>
         </label>
         <output class="now">
-          <b>{formatTime(studio.playhead.value)}</b>
+          <b>{formatTime(viewer.playhead.value)}</b>
           <small>
-            event {grouped(cursor + 1)} of {grouped(timeline.length)}
+            event {formatCount(cursor + 1)} of {formatCount(timeline.length)}
           </small>
         </output>
         <span class="zooms">
@@ -92,7 +92,7 @@ export function Transport() {
             type="button"
             title="Zoom out (−)"
             aria-label="Zoom out"
-            onClick={() => studio.viewport.zoomBy(0.5)}
+            onClick={() => viewer.viewport.zoomBy(0.5)}
           >
             −
           </button>
@@ -100,20 +100,20 @@ export function Transport() {
             type="button"
             title="Zoom in (+)"
             aria-label="Zoom in"
-            onClick={() => studio.viewport.zoomBy(2)}
+            onClick={() => viewer.viewport.zoomBy(2)}
           >
             +
           </button>
-          <button type="button" title="Show the whole run (0)" onClick={() => studio.viewport.fit()}>
+          <button type="button" title="Show the whole run (0)" onClick={() => viewer.viewport.fit()}>
             All
           </button>
           <button
             type="button"
             title="Draw time to scale, or give every event the same room (O)"
-            aria-pressed={studio.viewport.axisKind.value === 'order'}
-            onClick={() => studio.viewport.switchAxis()}
+            aria-pressed={viewer.viewport.axisKind.value === 'order'}
+            onClick={() => viewer.viewport.switchAxis()}
           >
-            {studio.viewport.axisKind.value === 'time' ? 'to scale' : 'event by event'}
+            {viewer.viewport.axisKind.value === 'time' ? 'to scale' : 'event by event'}
           </button>
         </span>
       </div>

@@ -2,8 +2,8 @@ import { batch, computed, type ReadonlySignal, signal } from '@preact/signals'
 import { Axis, type AxisKind } from './model/axis.ts'
 import type { ShownRun } from './model/shown-run.ts'
 
-/** What the diagram shows from left to right, in units of its axis. */
-export interface View {
+/** The diagram's visible range, in axis units. */
+export interface VisibleRange {
   readonly from: number
   readonly to: number
 }
@@ -13,7 +13,7 @@ export class Viewport {
   private readonly run: ReadonlySignal<ShownRun>
   private readonly cursor: ReadonlySignal<number>
   readonly axisKind = signal<AxisKind>('time')
-  readonly view = signal<View>({ from: 0, to: 1 })
+  readonly view = signal<VisibleRange>({ from: 0, to: 1 })
   readonly axis = computed(() => new Axis(this.run.value.timeline, this.axisKind.value))
 
   constructor(run: ReadonlySignal<ShownRun>, cursor: ReadonlySignal<number>) {
@@ -21,16 +21,16 @@ export class Viewport {
     this.cursor = cursor
   }
 
-  /** Shifts the view as little as needed to see the cursor. */
+  /** Scrolls as little as needed to show the cursor. */
   reveal(): void {
     const { from, to } = this.view.value
-    const at = this.axis.value.ofEntry(this.cursor.value)
+    const at = this.axis.value.entryPosition(this.cursor.value)
     const margin = (to - from) / 12
     if (at < from + margin) this.setView(at - margin, at - margin + (to - from))
     else if (at > to - margin) this.setView(at + margin - (to - from), at + margin)
   }
 
-  /** Shows from one position to another, within the run. */
+  /** Sets the visible range, clamped to the run. */
   setView(from: number, to: number): void {
     const { end, kind } = this.axis.value
     const width = Math.min(end * 1.04, Math.max(to - from, kind === 'time' ? 20 : 4))
@@ -44,19 +44,19 @@ export class Viewport {
     this.setView(-end * 0.02, end * 1.02)
   }
 
-  /** Brings the cursor into the middle of so many entries. */
+  /** Zooms to `count` entries around `entry`. */
   showAround(entry: number, count: number): void {
     const last = this.run.value.timeline.length - 1
     const first = Math.max(0, Math.min(entry - Math.round(count * 0.8), last - count))
-    const from = this.axis.value.ofEntry(first)
-    const to = this.axis.value.ofEntry(Math.min(last, first + count))
+    const from = this.axis.value.entryPosition(first)
+    const to = this.axis.value.entryPosition(Math.min(last, first + count))
     const margin = (to - from) * 0.06
     this.setView(from - margin, to + margin)
   }
 
   zoomBy(factor: number): void {
     const { from, to } = this.view.value
-    const at = this.axis.value.ofEntry(this.cursor.value)
+    const at = this.axis.value.entryPosition(this.cursor.value)
     const centre = at >= from && at <= to ? at : (from + to) / 2
     this.setView(centre - (centre - from) / factor, centre + (to - centre) / factor)
   }
@@ -66,7 +66,7 @@ export class Viewport {
     const times = [this.axis.value.timeAt(from), this.axis.value.timeAt(to)] as const
     batch(() => {
       this.axisKind.value = this.axisKind.value === 'time' ? 'order' : 'time'
-      this.setView(this.axis.value.ofTime(times[0]), this.axis.value.ofTime(times[1]))
+      this.setView(this.axis.value.timePosition(times[0]), this.axis.value.timePosition(times[1]))
       this.reveal()
     })
   }

@@ -7,7 +7,7 @@ const ownFolder = fileURLToPath(new URL('..', import.meta.url))
 const stackFrame = /^\s*at (?:async )?(?:.*? \((.+):\d+:\d+\)|(.+):\d+:\d+)$/gm
 
 /** The innermost file on the stack that belongs to the user: usually the test. */
-export function callerFile(stack = new Error('caller').stack ?? ''): string | undefined {
+export function findCallerFile(stack = new Error('caller').stack ?? ''): string | undefined {
   for (const [, named, anonymous] of stack.matchAll(stackFrame)) {
     const location = named ?? anonymous!
     const path = location.startsWith('file:') ? fileURLToPath(location) : location

@@ -1,9 +1,10 @@
 /**
  * Decides which saved failures a test replays.
  *
- * A saved failure names its scenario by a file, but a test has only the scenario object. To make
- * sure that no failure is skipped silently, a failure is left out only on evidence that it belongs
- * to another scenario. If there is no evidence either way, it is replayed on trial.
+ * A saved failure names its scenario by file, but a test has only the scenario object. So that no
+ * failure is skipped silently, one is left out only on evidence that it belongs to another
+ * scenario. Without evidence either way it is replayed tentatively: it counts only if it
+ * reproduces.
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
@@ -13,9 +14,9 @@ import type { Scenario } from '../simulation/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
 
-/** A saved failure that belongs to the scenario under test, or may. */
+/** A saved failure that belongs, or may belong, to the scenario under test. */
 export interface SelectedFailure extends SavedFailure {
-  /** False for one that is replayed on trial. */
+  /** False if the failure may belong to another scenario and is replayed tentatively. */
   readonly isCertain: boolean
   /** The default export of the file that it names, if that file is loaded. */
   readonly exported: Scenario | undefined
@@ -39,9 +40,9 @@ export function selectSavedFailures(
   const unreadable: UnreadableFile[] = []
   const allRoots = listProjectRoots(location)
   const loaded = findExportedScenarios()
-  const { file: given } = location
+  const { file: fileOption } = location
   const givenPaths =
-    given === undefined ? [] : allRoots.flatMap((root) => findScenarioFile(root, given) ?? [])
+    fileOption === undefined ? [] : allRoots.flatMap((root) => findScenarioFile(root, fileOption) ?? [])
   const ownPaths = [...location.paths, ...givenPaths]
 
   const isForeign = (path: string): boolean => {
@@ -63,15 +64,16 @@ export function selectSavedFailures(
       return { path, isCertain, isSelected: isCertain || path === undefined || !isForeign(path) }
     }
     const contents = readCorpus(folder)
-    for (const one of contents.saved) {
-      const { path, isCertain, isSelected } = classify(one.failure.scenario)
-      if (isSelected) saved.push({ ...one, isCertain, exported: loaded.get(path ?? '') })
+    for (const entry of contents.saved) {
+      const { path, isCertain, isSelected } = classify(entry.failure.scenario)
+      if (isSelected) saved.push({ ...entry, isCertain, exported: loaded.get(path ?? '') })
     }
-    // An unreadable file has only its folder to go by. It may also be no saved failure at all.
-    for (const one of contents.unreadable) {
-      const { path, isSelected } = classify(relative(folder, dirname(one.path)).split(sep).join('/'))
-      const isInOwnFolder = ownName !== null && dirname(one.path) === corpusSubfolder(folder, ownName)
-      if (isInOwnFolder || (isSelected && path !== undefined)) unreadable.push(one)
+    // An unreadable file can be attributed only by its folder, and may not be a saved failure at
+    // all.
+    for (const entry of contents.unreadable) {
+      const { path, isSelected } = classify(relative(folder, dirname(entry.path)).split(sep).join('/'))
+      const isInOwnFolder = ownName !== null && dirname(entry.path) === corpusSubfolder(folder, ownName)
+      if (isInOwnFolder || (isSelected && path !== undefined)) unreadable.push(entry)
     }
   }
   return { saved, unreadable }

@@ -1,13 +1,13 @@
 import * as is from '../options/checks.ts'
 
-/** Checks for the options that say how a failure is explained. */
+/** Validators for the options that control how a failure is explained. */
 export const explanationChecks = { budget: is.time(undefined, 0), file: is.name() }
 
-/** Checks for the options that say where failures are saved. */
+/** Validators for the options that control where failures are saved. */
 export const corpusChecks = {
   corpus: is.satisfying<unknown>(
     'a folder, or false',
-    (given) => given === false || (typeof given === 'string' && given !== ''),
+    (value) => value === false || (typeof value === 'string' && value !== ''),
   ),
   save: is.boolean(),
 }

@@ -1,4 +1,4 @@
-// What `lightcone/fast-check` exports, exports only.
+// The public exports of `lightcone/fast-check`.
 export { type CheckOptions, check } from './fast-check/check.ts'
 export { drawnFaults } from './fast-check/drawn-faults.ts'
 export { type FaultScheduleConstraints, faultSchedules } from './fast-check/fault-schedules.ts'

@@ -5,43 +5,52 @@ import { noCrash } from '../simulation/judge.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import type { Run } from '../simulation/simulation.ts'
 
-/** The property itself, or the one of that name that the scenario declares. @throws UsageError when it is none. */
-export function propertyOf({ title, holds, violates }: Scenario, wanted: Property | string): Property {
-  if (typeof wanted === 'string') {
+/**
+ * Returns the given property, or the scenario's property with that name.
+ * @throws UsageError if it is not a property that a single run can uphold.
+ */
+export function resolveProperty(
+  { title, holds, violates }: Scenario,
+  propertyOrName: Property | string,
+): Property {
+  if (typeof propertyOrName === 'string') {
     const declared = [...holds, ...violates, noCrash]
-    const found = declared.find(({ name }) => name === wanted)
+    const found = declared.find(({ name }) => name === propertyOrName)
     if (found) return found
     const names = [...new Set(declared.map(({ name }) => name))]
     throw new UsageError(
-      `Expected a property of the scenario '${title}' (${names.join(', ')}), got '${wanted}'.${didYouMean(wanted, names)}`,
+      `Expected a property of the scenario '${title}' (${names.join(', ')}), got '${propertyOrName}'.${didYouMean(propertyOrName, names)}`,
     )
   }
-  if (typeof wanted?.monitor !== 'function')
+  if (typeof propertyOrName?.monitor !== 'function')
     throw new UsageError(
-      `Expected a property, made by always(…), eventually(…), linearizable(…), …, or its name, got ${JSON.stringify(wanted)}.`,
+      `Expected a property, made by always(…), eventually(…), linearizable(…), …, or its name, got ${JSON.stringify(propertyOrName)}.`,
     )
-  if (wanted.type === 'sometimes')
+  if (propertyOrName.type === 'sometimes')
     throw new UsageError(
-      `Expected a property that each run must uphold, got sometimes('${wanted.name}'), which some run must reach; write toHaveExercised('${wanted.name}').`,
+      `Expected a property that each run must uphold, got sometimes('${propertyOrName.name}'), which some run must reach; write toHaveExercised('${propertyOrName.name}').`,
     )
-  return wanted
+  return propertyOrName
 }
 
-/** Whether a scenario has the property by itself, so that the command line can ask for it as well. */
-export function declares({ holds, violates }: Scenario, { name }: Property): boolean {
+/** Whether the scenario declares the property, so that the command line can check it too. */
+export function declaresProperty({ holds, violates }: Scenario, { name }: Property): boolean {
   return [...holds, ...violates, noCrash].some((property) => property.name === name)
 }
 
-/** The scenario with this property alone to uphold; a handler that throws ends a run still, unless that was declared. */
-export function judgedBy(scenario: Scenario, property: Property): Scenario {
+/**
+ * A copy of the scenario that checks only this property. A handler that throws still fails the run,
+ * unless the scenario expects that.
+ */
+export function withOnlyProperty(scenario: Scenario, property: Property): Scenario {
   const crashes = scenario.violates.filter(({ name }) => name === noCrash.name && name !== property.name)
   return { ...scenario, holds: [property], violates: crashes, reaches: [] }
 }
 
-/** What a run says of the property by which alone it was judged. */
-export type Finding = 'upheld' | 'violated' | 'undecided'
+/** The result of a run that checked a single property. */
+export type PropertyOutcome = 'upheld' | 'violated' | 'undecided'
 
-export function findingOf({ violations, verdict }: Run): Finding {
+export function getPropertyOutcome({ violations, verdict }: Run): PropertyOutcome {
   if (violations.length > 0) return 'violated'
   return verdict === 'passed' ? 'upheld' : 'undecided'
 }

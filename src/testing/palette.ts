@@ -1,13 +1,13 @@
-/** How the parts of a text are set off from each other: by colours in a terminal, by nothing elsewhere. */
+/** Text styles for a report: colours in a terminal, none elsewhere. */
 export interface Palette {
-  /** What went wrong. */
+  /** Style of violations. */
   readonly violated: (text: string) => string
   readonly heading: (text: string) => string
-  /** What one may leave unread. */
+  /** Style of secondary details. */
   readonly faint: (text: string) => string
 }
 
-const asItIs = (text: string): string => text
+const identity = (text: string): string => text
 
 /** Text without colours. */
-export const plain: Palette = { violated: asItIs, heading: asItIs, faint: asItIs }
+export const plainPalette: Palette = { violated: identity, heading: identity, faint: identity }

@@ -1,8 +1,8 @@
 import { relative } from 'node:path'
-import { commandText } from '../corpus/command-text.ts'
+import { formatCommand } from '../corpus/command-text.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { judgedAsSaved, replay } from '../explore/replay/replay.ts'
+import { replay, restrictToFailure } from '../explore/replay/replay.ts'
 import { faultLabel } from '../faults/label.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { noCrash } from '../simulation/judge.ts'
@@ -10,40 +10,46 @@ import type { Scenario } from '../simulation/scenario.ts'
 import type { Run } from '../simulation/simulation.ts'
 import { contradictsFixedParameters } from '../simulation/swarm.ts'
 import { type SelectedFailure, selectSavedFailures } from './corpus-selection.ts'
-import type { SavedAs } from './explained-failure.ts'
-import { type Finding, findingOf } from './judged-property.ts'
+import type { SavedFile } from './explained-failure.ts'
+import { getPropertyOutcome, type PropertyOutcome } from './judged-property.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
-/** What came of a saved failure now. */
+/** The result of replaying a saved failure. */
 export interface ReplayedPlan {
   readonly failure: FailureRecord
   readonly run: Run
-  readonly finding: Finding
+  readonly finding: PropertyOutcome
 }
 
-/** Runs a saved failure again. @throws UsageError when its plan does not fit the scenario any more. */
-export function replayedPlan(scenario: Scenario, failure: FailureRecord): ReplayedPlan {
+/**
+ * Replays a saved failure.
+ * @throws UsageError if its plan no longer fits the scenario.
+ */
+export function replaySavedFailure(scenario: Scenario, failure: FailureRecord): ReplayedPlan {
   const { run } = replay(scenario, failure)
-  return { failure, run, finding: findingOf(run) }
+  return { failure, run, finding: getPropertyOutcome(run) }
 }
 
-/** A saved failure that does not pass: it has a run, or a message that says why it has none. */
-export type FailingSaved =
-  | (ReplayedPlan & { readonly saved: SavedAs; readonly found: string })
+/**
+ * A saved failure that does not pass: either its run, or a message that says why it could not be
+ * run or decided.
+ */
+export type FailingSavedFailure =
+  | (ReplayedPlan & { readonly saved: SavedFile; readonly found: string })
   | { readonly message: string }
 
 /**
- * Replays the saved failures of the properties that `scenario` holds, and those of handlers that
+ * Replays the saved failures of the properties in `scenario.holds`, and those of handlers that
  * threw. Returns the first that does not pass, or `null`.
  * @param corpus the user's `corpus` option
- * @param counts whether a run that does not pass is a failure of the test
+ * @param failsTest whether a run that does not pass should fail the test
  */
-export function findFailingSaved(
+export function findFailingSavedFailure(
   scenario: Scenario,
   location: ScenarioLocation,
   corpus: string | false | undefined,
-  counts: (replayed: ReplayedPlan) => boolean = () => true,
-): FailingSaved | null {
+  failsTest: (replayed: ReplayedPlan) => boolean = () => true,
+): FailingSavedFailure | null {
   if (corpus === false) return null
   const { saved, unreadable } = selectSavedFailures(scenario, location, corpus)
   for (const selected of saved) {
@@ -51,16 +57,16 @@ export function findFailingSaved(
     if (contradictsFixedParameters(scenario, failure.plan)) continue
     let replayed: ReplayedPlan | null
     try {
-      replayed = isCertain ? replayOwn(scenario, selected) : replayOnTrial(scenario, failure)
+      replayed = isCertain ? replayOwn(scenario, selected) : replayTentatively(scenario, failure)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       if (!isCertain) continue
-      const advice = `To remove saved failures that do not fit their scenario any more:\n  ${commandText('corpus', 'prune')}`
+      const advice = `To remove saved failures that do not fit their scenario any more:\n  ${formatCommand('corpus', 'prune')}`
       return { message: `The saved failure ${path} cannot be replayed: ${error.message}\n${advice}` }
     }
-    if (replayed === null || replayed.finding === 'upheld' || !counts(replayed)) continue
+    if (replayed === null || replayed.finding === 'upheld' || !failsTest(replayed)) continue
     if (replayed.finding === 'undecided')
-      return { message: undecidedText(failure.property, `The saved failure ${path}`) }
+      return { message: formatUndecided(failure.property, `The saved failure ${path}`) }
     const caveat = isCertain
       ? ''
       : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
@@ -75,17 +81,17 @@ export function findFailingSaved(
 
 /** @throws UsageError if the plan does not fit, or if its property was renamed or removed. */
 function replayOwn(scenario: Scenario, { failure, exported }: SelectedFailure): ReplayedPlan | null {
-  if (isUnderTest(scenario, failure.property)) return replayedPlan(scenario, failure)
-  if (exported !== undefined) judgedAsSaved(exported, failure)
+  if (isUnderTest(scenario, failure.property)) return replaySavedFailure(scenario, failure)
+  if (exported !== undefined) restrictToFailure(exported, failure)
   return null
 }
 
 /** A plan that may be another scenario's counts only if it is possible here and fails the same way. */
-function replayOnTrial(scenario: Scenario, failure: FailureRecord): ReplayedPlan | null {
+function replayTentatively(scenario: Scenario, failure: FailureRecord): ReplayedPlan | null {
   if (!isUnderTest(scenario, failure.property)) return null
   const allowed = allowedFaults(scenario)
   const isPossible = failure.plan.faults.every(({ fault }) => allowed.includes(faultLabel(fault)))
-  const replayed = replayedPlan(scenario, failure)
+  const replayed = replaySavedFailure(scenario, failure)
   const { violations, hash } = replayed.run
   const failsAgain = violations.some(({ property }) => property === failure.property)
   return failsAgain && (isPossible || hash === failure.hash) ? replayed : null
@@ -96,26 +102,28 @@ function isUnderTest({ holds, violates }: Scenario, property: string): boolean {
   return [...holds, noCrash].some(({ name }) => name === property)
 }
 
-/** The replay command needs the scenario's file if the saved name means nothing from here. */
+/** The replay command needs the scenario's file if the saved name does not resolve from here. */
 function nameScenarioFile({ scenario }: FailureRecord, { name, paths: [path] }: ScenarioLocation) {
   return scenario === name || path === undefined ? {} : { scenarioFile: relative(process.cwd(), path) }
 }
 
-/** Why a run tells nothing of a property. */
-export function undecidedText(property: string, what: string): string {
-  return `${what} could not be decided: '${property}' was not violated, but the run was ended before its time, or the property needed more than its budget.`
+/** Explains why a run is inconclusive for a property. */
+export function formatUndecided(property: string, subject: string): string {
+  return `${subject} could not be decided: '${property}' was not violated, but the run stopped early or the checker ran out of budget.`
 }
 
-/** What a failure that is saved must be found by. */
-export interface Named {
+/** What the command line needs in order to find and replay a saved failure. */
+export interface SaveTarget {
   readonly scenario: Scenario
   readonly name: string | null
   readonly isDeclared: boolean
 }
 
-/** @throws UsageError unless the command line would find what is saved, and know its property. */
+/**
+ * @throws UsageError unless the command line could find the saved failure's scenario and property.
+ */
 export function requireCorpus(
-  { scenario, name, isDeclared }: Named,
+  { scenario, name, isDeclared }: SaveTarget,
   corpus: string | false | undefined,
 ): void {
   const { title } = scenario
@@ -123,10 +131,10 @@ export function requireCorpus(
     throw new UsageError('Expected a corpus to save failures in, got corpus: false with save: true.')
   if (name === null)
     throw new UsageError(
-      `Expected the name of a file that exports '${title}' by default, to save its failures by: { file: 'my-scenario.ts', save: true }.`,
+      `Expected the name of a file that exports '${title}' by default, so that its failures can be saved: { file: 'my-scenario.ts', save: true }.`,
     )
   if (!isDeclared)
     throw new UsageError(
-      `Expected a property that '${title}' has among what it holds, so that what is saved can be replayed by name; add it there.`,
+      `Expected a property that '${title}' lists under holds, so that a saved failure can be replayed by name; add it there.`,
     )
 }

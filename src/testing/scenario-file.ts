@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { isFile, isFolder, nameOfScenarioFile, nameWithin, scenarioFolder } from '../corpus/project.ts'
+import { getScenarioName, isFile, isFolder, nameWithin, scenarioFolder } from '../corpus/project.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 
@@ -28,10 +28,10 @@ export interface ScenarioLocation extends ScenarioHints {
 export function locateScenario(scenario: Scenario, hints: ScenarioHints): ScenarioLocation {
   const { file, test } = hints
   const loaded = searchLoadedModules(scenario)
-  if (file !== undefined) return { ...hints, name: nameOfScenarioFile(file), paths: loaded }
+  if (file !== undefined) return { ...hints, name: getScenarioName(file), paths: loaded }
   const paths = loaded.length > 0 ? loaded : searchSourceText(scenario, test)
-  const path = paths.find((one) => nameWithin(scenarioFolder(), one) !== null) ?? paths[0]
-  return { ...hints, name: path === undefined ? null : nameOfScenarioFile(path), paths }
+  const path = paths.find((candidate) => nameWithin(scenarioFolder(), candidate) !== null) ?? paths[0]
+  return { ...hints, name: path === undefined ? null : getScenarioName(path), paths }
 }
 
 /** Copies (`{ ...scenario }`) keep their `nodes`; variants (`withParameters`) keep only the title. */

@@ -4,9 +4,10 @@ import type { PoolOptions, PoolRunnerInitializer, PoolWorker, TestProject, Worke
 const name = 'lightcone'
 
 /**
- * A `pool` for vitest whose threads stay from one save to the next in watch mode, with the engine compiled. The project's
- * own files are run anew each time; globals and installed packages stay as tests have left them. Outside watch mode, and
- * with coverage, no thread is kept.
+ * A vitest `pool` that reuses its worker threads in watch mode, so that lightcone stays
+ * JIT-compiled between saves. The project's own files are re-evaluated each time; globals and
+ * installed packages keep the state that tests left. Threads are not reused outside watch mode or
+ * with coverage.
  */
 export const warmThreads: PoolRunnerInitializer = {
   name,
@@ -15,43 +16,46 @@ export const warmThreads: PoolRunnerInitializer = {
 
 const projects = new Map<string, { readonly project: TestProject; readonly idle: Set<Worker> }>()
 
-function idleThreadsOf(project: TestProject): Set<Worker> {
-  const known = projects.get(project.name)
-  if (known?.project === project) return known.idle
-  // The configuration has changed, and vitest has begun anew.
-  for (const thread of known?.idle ?? []) thread.terminate().catch(() => undefined)
+function getIdleThreads(project: TestProject): Set<Worker> {
+  const entry = projects.get(project.name)
+  if (entry?.project === project) return entry.idle
+  // The configuration has changed and vitest has restarted, so the old threads are obsolete.
+  for (const thread of entry?.idle ?? []) thread.terminate().catch(() => undefined)
   const idle = new Set<Worker>()
   projects.set(project.name, { project, idle })
   return idle
 }
 
-/** A thread for as long as vitest has it. */
+/** Wraps a worker thread while vitest is using it. */
 class WarmThread implements PoolWorker {
   readonly name = name
   private readonly options: PoolOptions
   private readonly idle: Set<Worker>
-  private readonly mayStay: boolean
+  private readonly isReusable: boolean
   private readonly listeners: Parameters<PoolWorker['on']>[] = []
   private thread: Worker | undefined
-  /** One that is stopped by force may be in the middle of a test. */
+  /**
+   * Whether the thread stopped cleanly. One that was stopped by force may be in the middle of a
+   * test.
+   */
   private hasStopped = false
 
   constructor(options: PoolOptions) {
     const { watch, coverage } = options.project.vitest.config
     this.options = options
-    this.idle = idleThreadsOf(options.project)
-    // The first releases of vitest 4 give the name alone.
+    this.idle = getIdleThreads(options.project)
+    // Early releases of vitest 4 pass only the name.
     const environment = options.environment.name ?? options.environment
-    this.mayStay = watch && !coverage.enabled && environment === 'node'
+    this.isReusable = watch && !coverage.enabled && environment === 'node'
   }
 
   start(): Promise<void> {
-    // The latest is the warmest.
-    this.thread ??= (this.mayStay && [...this.idle].at(-1)) || this.newThread()
+    // Prefer the most recently used thread.
+    this.thread ??= (this.isReusable && [...this.idle].at(-1)) || this.createThread()
     this.idle.delete(this.thread)
     this.thread.ref()
-    this.on('message', (answer) => {
-      if (answer?.type === 'stopped' && !answer.error) this.hasStopped = true
+    this.on('message', (response) => {
+      if (response?.type === 'stopped' && !response.error) this.hasStopped = true
     })
     return Promise.resolve()
   }
@@ -60,7 +64,7 @@ class WarmThread implements PoolWorker {
     const { thread } = this
     if (thread === undefined) return
     for (const [event, listener] of this.listeners) thread.off(event, listener)
-    if (this.mayStay && this.hasStopped) {
+    if (this.isReusable && this.hasStopped) {
       thread.unref()
       this.idle.add(thread)
     } else await thread.terminate()
@@ -83,10 +87,10 @@ class WarmThread implements PoolWorker {
     return data
   }
 
-  private newThread(): Worker {
+  private createThread(): Worker {
     const { env, execArgv } = this.options
     const thread = new Worker(new URL('../testing/vitest-worker.js', import.meta.url), { env, execArgv })
-    // What a test has left running may end it while it is idle.
+    // Work left running by a test may terminate an idle thread.
     for (const event of ['error', 'exit']) thread.on(event, () => this.idle.delete(thread))
     return thread
   }

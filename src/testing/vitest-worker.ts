@@ -2,33 +2,35 @@ import { parentPort } from 'node:worker_threads'
 import type { WorkerGlobalState } from 'vitest'
 import * as vitest from 'vitest/worker'
 
-// A thread of `warmThreads`: as vitest's own, but it goes on listening once it was told to stop.
+// The worker entry point of `warmThreads`. Like vitest's own, but it keeps listening after a stop
+// request.
 const port = parentPort!
 const listeners: ((message: unknown) => void)[] = []
-let latest: WorkerGlobalState | undefined
+let latestState: WorkerGlobalState | undefined
 
-function running(method: 'run' | 'collect'): Parameters<typeof vitest.init>[0]['runTests'] {
+function createRunner(method: 'run' | 'collect'): Parameters<typeof vitest.init>[0]['runTests'] {
   return (state, traces) => {
-    latest = state
+    latestState = state
     return vitest.runBaseTests(method, state, traces)
   }
 }
 
 vitest.init({
-  post: (answer) => port.postMessage(answer),
+  post: (response) => port.postMessage(response),
   on(listener) {
     listeners.push(listener)
     port.on('message', listener)
   },
   off: (listener) => port.off('message', listener),
   setup: vitest.setupEnvironment,
-  runTests: running('run'),
-  collectTests: running('collect'),
+  runTests: createRunner('run'),
+  collectTests: createRunner('collect'),
   teardown() {
-    // The first hears when to start again; each start adds others.
+    // Keep the first listener, which receives the next start request. Each start adds the others
+    // again.
     for (const listener of listeners.splice(1)) port.off('message', listener)
-    // Nobody tells an idle thread which files are saved.
-    const modules = latest?.evaluatedModules
+    // An idle thread gets no file change notifications, so invalidate all modules.
+    const modules = latestState?.evaluatedModules
     for (const module of modules?.idToModuleMap.values() ?? []) modules!.invalidateModule(module)
   },
 })

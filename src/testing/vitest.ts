@@ -16,25 +16,37 @@ type Asymmetric = ReturnType<ExpectStatic['anything']>
 
 interface LightconeMatchers {
   /**
-   * A run upholds a property, or all seeds of a scenario do, some of which must have put it at risk. A failure
-   * arrives explained. With a `token`, the saved failure is run instead of seeds.
+   * Asserts that a property holds in a run, or in all seeds of a scenario, at least one of which
+   * must exercise it. A failure is shrunk and explained. With `token`, that saved failure is
+   * replayed instead of seeds.
+   *
+   * @example
+   * ```ts
+   * expect(lock).toUphold('mutual exclusion', { seeds: 200 })
+   * ```
    */
   toUphold: (property: Property | string, options?: UpholdOptions) => MatcherResult<this>
-  /** What the clients of a run saw can be explained by a single copy that serves one operation at a time. */
+  /** Asserts that a run's history, or a plain history, is linearizable with respect to `model`. */
   toBeLinearizable: <State, Input, Output>(
     model: Model<State, Input, Output>,
     options?: ExplainedOptions,
   ) => MatcherResult<this>
-  /** A run, a batch, or some seed of a scenario reached a `sometimes`, put a property at risk, or met a kind of fault. */
+  /**
+   * Asserts that a run, a batch or some seed of a scenario reached a `sometimes`, exercised a
+   * property or injected a kind of fault.
+   */
   toHaveExercised: (what: Property | string, options?: { readonly seeds?: number }) => MatcherResult<this>
-  /** A run, or a scenario with a seed, is the same to the byte when it is run again: plain, immutable and recorded. */
+  /**
+   * Asserts determinism: a run, or a scenario with a seed, has the same trace hash when repeated in
+   * plain, immutable and recorded mode.
+   */
   toReplayIdentically: () => MatcherResult<this>
 }
 
 declare module 'vitest' {
   // Without type parameters, this merges with vitest 4's `Matchers<T>` and 5's `Matchers<R, T>`.
   interface Matchers extends LightconeMatchers {}
-  /** As a part of what is expected: `toEqual({ run: expect.not.toUphold(…) })`. */
+  /** For use as asymmetric matchers: `toEqual({ run: expect.not.toUphold(…) })`. */
   interface AsymmetricMatchersContaining extends LightconeMatchers {}
 }
 

@@ -1,7 +1,7 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Micros } from '../kernel/time.ts'
 
-/** What an entry of the journal is about. */
+/** The kinds of journal entry. */
 export const eventKinds = [
   'boot',
   'deliver',
@@ -22,10 +22,10 @@ export const eventKinds = [
   'worked',
 ] as const
 
-/** What tells events apart. */
+/** The kind of a trace event. */
 export type EventKind = (typeof eventKinds)[number]
 
-/** The number of each kind: its place among {@link eventKinds}. */
+/** Each kind's index in {@link eventKinds}. */
 export const kindNumbers = Object.fromEntries(eventKinds.map((kind, index) => [kind, index])) as Record<
   EventKind,
   number
@@ -36,58 +36,57 @@ export interface TraceEvent {
   readonly index: number
   readonly at: Micros
   readonly kind: EventKind
-  /** The node it happened at; `null` for what concerns the whole cluster. */
+  /** The node where it occurred; `null` for a cluster-wide event. */
   readonly node: string | null
   /** The other end of a message. */
   readonly peer: string | null
-  /** The index of the entry that brought this one about; `null` for the scenario's own doing. */
+  /** The index of the entry that caused this one; `null` if the scenario did. */
   readonly cause: number | null
-  /** The message, the timer's name, the fault, the label, … */
+  /** The message, timer name, fault or label, depending on the kind. */
   readonly detail: unknown
 }
 
-const partBits = 12
-/** How many entries a part of the journal takes. */
-const partLength = 1 << partBits
-const partMask = partLength - 1
-// A word has room for the node and its peer, each counted from 1.
+const chunkBits = 12
+/** Entries per chunk. */
+const chunkLength = 1 << chunkBits
+const chunkMask = chunkLength - 1
+// The node and peer indexes, each plus 1, are packed into one 32-bit word.
 const nodeBits = 16
 const nodeMask = (1 << nodeBits) - 1
 
-/** What fits into a word of time, µs: 71 minutes. */
-const wordOfTime = 4_294_967_295
+/** The largest time offset that fits in 32 bits: about 71 minutes. */
+const uint32Max = 4_294_967_295
 
-/** A stretch of the journal: columns of 13 bytes an entry, besides what it is about. */
-class Part {
+/** A fixed-size block of entries in columnar form: 13 bytes each, plus the detail reference. */
+class Chunk {
   /** The earliest time, µs. */
   readonly start: Micros
-  /** How long after that. */
-  times: Uint32Array | Float64Array = new Uint32Array(partLength)
-  readonly kinds = new Uint8Array(partLength)
-  /** Node and peer. */
-  readonly words = new Int32Array(partLength)
-  readonly causes = new Int32Array(partLength)
-  readonly details = new Array<unknown>(partLength)
+  /** Offsets from `start`. */
+  times: Uint32Array | Float64Array = new Uint32Array(chunkLength)
+  readonly kinds = new Uint8Array(chunkLength)
+  /** The packed node and peer. */
+  readonly endpoints = new Int32Array(chunkLength)
+  readonly causes = new Int32Array(chunkLength)
+  readonly details = new Array<unknown>(chunkLength)
 
   constructor(start: Micros) {
     this.start = start
   }
 
-  /** Takes times of any length from now on, as in a run of hours in which little happens. */
+  /** Switches to 64-bit offsets, for chunks that span more than 71 minutes. */
   widen(): void {
     if (this.times instanceof Uint32Array) this.times = Float64Array.from(this.times)
   }
 }
 
-/** What happened in a run, in order. */
+/** The ordered log of a run's events. */
 export class Journal {
   length = 0
   private readonly nodes: readonly string[]
-  private readonly parts: Part[] = []
-  /** The part that is written to. */
-  private last = this.open(0)
+  private readonly chunks: Chunk[] = []
+  private currentChunk = this.addChunk(0)
 
-  /** @throws UsageError when there are too many nodes for a word. */
+  /** @throws UsageError if there are 65,535 nodes or more. */
   constructor(nodes: readonly string[]) {
     if (nodes.length >= nodeMask)
       throw new UsageError(
@@ -96,53 +95,52 @@ export class Journal {
     this.nodes = nodes
   }
 
-  /** Adds an entry and returns its index; −1 stands for no node, no peer, no cause. */
+  /** Adds an entry and returns its index. Pass −1 for no node, peer or cause. */
   add(kind: EventKind, time: Micros, node: number, peer: number, cause: number, detail: unknown): number {
     return this.write(kindNumbers[kind], time, node, peer, cause, detail)
   }
 
-  /** The same by the kind's number, for what happens all the time. */
+  /** Like `add`, but takes the kind's number, for the hot path. */
   write(kind: number, time: Micros, node: number, peer: number, cause: number, detail: unknown): number {
     const index = this.length++
-    const at = index & partMask
-    if (at === 0 && index > 0) this.last = this.open(time)
-    const { last } = this
-    const after = time - last.start
-    if (after > wordOfTime) last.widen()
-    last.times[at] = after
-    last.kinds[at] = kind
-    last.words[at] = ((node + 1) << nodeBits) | (peer + 1)
-    last.causes[at] = cause
-    last.details[at] = detail
+    const offset = index & chunkMask
+    if (offset === 0 && index > 0) this.currentChunk = this.addChunk(time)
+    const { currentChunk } = this
+    const elapsed = time - currentChunk.start
+    if (elapsed > uint32Max) currentChunk.widen()
+    currentChunk.times[offset] = elapsed
+    currentChunk.kinds[offset] = kind
+    currentChunk.endpoints[offset] = ((node + 1) << nodeBits) | (peer + 1)
+    currentChunk.causes[offset] = cause
+    currentChunk.details[offset] = detail
     return index
   }
 
-  /** The event of that number, from 0. */
+  /** Returns the event at a 0-based index. */
   at(index: number): TraceEvent | undefined {
     if (!(index >= 0 && index < this.length) || !Number.isInteger(index)) return undefined
-    const { start, times, kinds, words, causes, details } = this.parts[index >> partBits]!
-    const at = index & partMask
-    const word = words[at]!
-    const cause = causes[at]!
+    const { start, times, kinds, endpoints, causes, details } = this.chunks[index >> chunkBits]!
+    const offset = index & chunkMask
+    const word = endpoints[offset]!
+    const cause = causes[offset]!
     return {
       index,
-      at: start + times[at]!,
-      kind: eventKinds[kinds[at]!]!,
+      at: start + times[offset]!,
+      kind: eventKinds[kinds[offset]!]!,
       node: this.nodes[(word >>> nodeBits) - 1] ?? null,
       peer: this.nodes[(word & nodeMask) - 1] ?? null,
       cause: cause < 0 ? null : cause,
-      detail: details[at],
+      detail: details[offset],
     }
   }
 
-  /** All events, in their order. */
   *[Symbol.iterator](): Generator<TraceEvent> {
     for (let index = 0; index < this.length; index++) yield this.at(index)!
   }
 
-  private open(start: Micros): Part {
-    const part = new Part(start)
-    this.parts.push(part)
-    return part
+  private addChunk(start: Micros): Chunk {
+    const chunk = new Chunk(start)
+    this.chunks.push(chunk)
+    return chunk
   }
 }

@@ -1,18 +1,21 @@
 import { shortJson } from './short-json.ts'
 
-/** A message as people write it: `appendEntries {term: 3}`; one from a part to a part of another node: `ranges.appendEntries a-m {term: 3}`. */
-export function messageText(message: unknown, most?: number): string {
+/**
+ * Formats a message: `appendEntries {term: 3}`, or `ranges.appendEntries a-m {term: 3}` for a
+ * nested protocol.
+ */
+export function formatMessage(message: unknown, lengthMax?: number): string {
   const { type, ...payload } = message as { type: string; part?: unknown; message?: unknown }
   const { part, message: inner } = payload
-  const isOfPart =
+  const isEnvelope =
     typeof inner === 'object' &&
     inner !== null &&
     type.endsWith(`.${(inner as typeof payload & { type?: string }).type}`)
-  if (!isOfPart) return withPayload(type, payload, most)
+  if (!isEnvelope) return formatWithPayload(type, payload, lengthMax)
   const { type: _, ...innerPayload } = inner as { type: string }
-  return withPayload(part === undefined ? type : `${type} ${part}`, innerPayload, most)
+  return formatWithPayload(part === undefined ? type : `${type} ${part}`, innerPayload, lengthMax)
 }
 
-function withPayload(type: string, payload: object, most?: number): string {
-  return Object.keys(payload).length === 0 ? type : `${type} ${shortJson(payload, most)}`
+function formatWithPayload(type: string, payload: object, lengthMax?: number): string {
+  return Object.keys(payload).length === 0 ? type : `${type} ${shortJson(payload, lengthMax)}`
 }

@@ -1,39 +1,42 @@
 import { formatValue } from '../data/format.ts'
 import { classify, isObject } from '../data/kind.ts'
 
-/** A value as people write it, on one line: `{term: 3, entries: [2 items]}`; cut at about `most` characters. */
-export function shortJson(value: unknown, most = 100): string {
-  const text = written(value)
-  if (text.length <= most) return text
-  const shorter = written(value, 2)
-  return shorter.length <= most ? shorter : `${shorter.slice(0, most - 1)}…`
+/**
+ * Formats a value compactly on one line, such as `{term: 3, entries: [2 items]}`, truncated to
+ * `lengthMax` characters.
+ */
+export function shortJson(value: unknown, lengthMax = 100): string {
+  const text = formatCompact(value)
+  if (text.length <= lengthMax) return text
+  const shorter = formatCompact(value, 2)
+  return shorter.length <= lengthMax ? shorter : `${shorter.slice(0, lengthMax - 1)}…`
 }
 
-/** Collections of more than `longest` items are only counted. */
-function written(
+/** Collections with more than `itemsMax` items are shown as a count. */
+function formatCompact(
   value: unknown,
-  longest = Number.POSITIVE_INFINITY,
+  itemsMax = Number.POSITIVE_INFINITY,
   ancestors: readonly object[] = [],
 ): string {
-  // Bytes as Latin-1 have control characters that JSON does not escape, and terminals obey.
+  // Escape C1 control characters: JSON does not, and terminals would interpret them.
   if (typeof value === 'string')
     return JSON.stringify(value).replace(/[\x7f-\x9f]/g, (char) => `\\u00${char.charCodeAt(0).toString(16)}`)
   if (!isObject(value)) return formatValue(value)
   if (ancestors.includes(value)) return '(cycle)'
   const inside = [...ancestors, value]
-  const write = (part: unknown) => written(part, longest, inside)
-  const list = <Item>(items: readonly Item[], writeItem: (item: Item) => string) =>
-    items.length > longest ? `${items.length} items` : items.map(writeItem).join(', ')
+  const write = (child: unknown) => formatCompact(child, itemsMax, inside)
+  const formatItems = <Item>(items: readonly Item[], writeItem: (item: Item) => string) =>
+    items.length > itemsMax ? `${items.length} items` : items.map(writeItem).join(', ')
   switch (classify(value)) {
     case 'array':
-      return `[${list(value as unknown[], write)}]`
+      return `[${formatItems(value as unknown[], write)}]`
     case 'set':
-      return `Set {${list([...(value as Set<unknown>)], write)}}`
+      return `Set {${formatItems([...(value as Set<unknown>)], write)}}`
     case 'map':
-      return `Map {${list([...(value as Map<unknown, unknown>)], (entry) => entry.map(write).join(' => '))}}`
+      return `Map {${formatItems([...(value as Map<unknown, unknown>)], (entry) => entry.map(write).join(' => '))}}`
     case 'record':
     case 'instance': {
-      const fields = Object.entries(value).map(([key, part]) => `${key}: ${write(part)}`)
+      const fields = Object.entries(value).map(([key, child]) => `${key}: ${write(child)}`)
       return `{${fields.join(', ')}}`
     }
     case 'binary':

@@ -2,52 +2,52 @@ import { describeFault } from '../faults/describe.ts'
 import type { Fault } from '../faults/fault.ts'
 import { formatTime } from '../kernel/time.ts'
 import type { TraceEvent } from './journal.ts'
-import { messageText } from './message-text.ts'
+import { formatMessage } from './message-text.ts'
 import { shortJson } from './short-json.ts'
 
-/** One line for each event of a run, made as it is read: `  412.3 ms  n2 ← n1  appendEntries {term: 3}`. */
-export function* transcriptOf(events: Iterable<TraceEvent>): Generator<string> {
+/** Lazily formats one line per event: `412.3 ms  n2 ← n1  appendEntries {term: 3}`. */
+export function* formatTranscript(events: Iterable<TraceEvent>): Generator<string> {
   for (const event of events) yield `${formatTime(event.at).padStart(13)}  ${describeEvent(event)}`
 }
 
-/** Who had a node come or go, if it was another one. */
-export function by(peer: string | null): string {
+/** Names the node that requested a membership change, if any. */
+export function formatRequester(peer: string | null): string {
   return peer === null ? '' : ` by ${peer}`
 }
 
-/** An event in words. */
+/** Formats an event without its time. */
 export function describeEvent({ kind, node, peer, detail }: TraceEvent): string {
   switch (kind) {
     case 'deliver':
-      return `${node} ← ${peer}  ${messageText(detail)}`
+      return `${node} ← ${peer}  ${formatMessage(detail)}`
     case 'corrupted':
-      return `${node} ← ${peer}  damaged: ${messageText(detail)}`
+      return `${node} ← ${peer}  damaged: ${formatMessage(detail)}`
     case 'lost': {
       const { reason, message } = detail as { reason: string; message: unknown }
       const link = node === null ? '' : `${peer} ⇢ ${node}  `
-      return `${link}lost (${reason})${message === null ? '' : `: ${messageText(message)}`}`
+      return `${link}lost (${reason})${message === null ? '' : `: ${formatMessage(message)}`}`
     }
     case 'held':
-      return `${peer} ⇢ ${node}  held: ${messageText(detail)}`
+      return `${peer} ⇢ ${node}  held: ${formatMessage(detail)}`
     case 'duplicate':
-      return `${peer} ⇢ ${node}  sent twice: ${messageText(detail)}`
+      return `${peer} ⇢ ${node}  sent twice: ${formatMessage(detail)}`
     case 'timeout':
       return `${node}  timeout ${String(detail)}`
     case 'synced':
       return `${node}  ${String(detail)} is synced`
     case 'worked':
-      return `${node}  has done ${detail === null ? 'its work' : messageText(detail)}`
+      return `${node}  has done ${detail === null ? 'its work' : formatMessage(detail)}`
     case 'boot':
-      return `${node}  ${detail === 'added' ? `is added${by(peer)}` : 'starts'}`
+      return `${node}  ${detail === 'added' ? `is added${formatRequester(peer)}` : 'starts'}`
     case 'crash':
-      if (detail === 'removed') return `${node}  is removed${by(peer)}`
+      if (detail === 'removed') return `${node}  is removed${formatRequester(peer)}`
       return `${node}  crashes${detail === true ? ', its disk is lost' : ''}`
     case 'fault':
       return `✂ ${describeFault(detail as Fault)}`
     case 'fault-end':
       return `✂ over: ${describeFault(detail as Fault)}`
     case 'heal':
-      return '✂ all is healed'
+      return '✂ all faults healed'
     case 'note':
       return `${node}  note: ${String(detail)}`
     case 'invoke':

@@ -1,51 +1,54 @@
 import type { Micros } from '../kernel/time.ts'
-import { type Disconnected, peerOf } from '../node/connection.ts'
+import { type Disconnected, getPeer } from '../node/connection.ts'
 import type { Connection, NodeId } from '../node/context.ts'
 import type { Pin } from '../simulation/pinned-network.ts'
 import type { Step } from './step.ts'
 
-/** What goes to one end of a connection. */
+/** The traffic towards one end of a connection. */
 interface Stream {
   readonly from: NodeId
   readonly to: NodeId
   readonly over: Connection
-  readonly madeAt: Micros
-  /** When each segment was sent, and when the first ones arrived. */
+  readonly openedAt: Micros
+  /** The send time of each segment, and the arrival times of those delivered so far. */
   readonly sent: Micros[]
   readonly arrived: Micros[]
   failure: { readonly at: Micros; readonly reason: NonNullable<Pin['fails']> } | null
 }
 
-/** The pins by which connections do in a run what they did in the steps of a path. */
+/**
+ * Builds the pins (scripted deliveries and failures) that make a simulation's connections follow a
+ * path.
+ */
 export class ConnectionPins {
   private readonly streams = new Map<string, Stream>()
 
-  get all(): Pin[] {
-    return [...this.streams.values()].flatMap(({ madeAt, sent, arrived, failure, ...way }) => [
+  get pins(): Pin[] {
+    return [...this.streams.values()].flatMap(({ openedAt, sent, arrived, failure, ...endpoints }) => [
       ...sent.map((at, index) => ({
-        ...way,
+        ...endpoints,
         nth: index + 1,
         arrivals: index < arrived.length ? [arrived[index]! - at] : [],
       })),
       {
-        ...way,
+        ...endpoints,
         nth: 1,
         fails: failure?.reason ?? 'timed out',
-        arrivals: failure ? [failure.at - madeAt] : [],
+        arrivals: failure ? [failure.at - openedAt] : [],
       },
     ])
   }
 
   send(from: NodeId, to: NodeId, over: Connection, now: Micros): void {
-    // Both ends are made at once.
-    this.streamTo(from, over, now)
-    this.streamTo(to, over, now).sent.push(now)
+    // Both directions are created together.
+    this.getStream(from, over, now)
+    this.getStream(to, over, now).sent.push(now)
   }
 
-  /** Something happens at an end. */
+  /** Records a step at one end of a connection. */
   add({ type, node, over, message, isLost }: Step, now: Micros): void {
     if (isLost) return
-    const stream = this.streamTo(node, over!, now)
+    const stream = this.getStream(node, over!, now)
     const { sent, arrived } = stream
     if (type === 'accept' || type === 'deliver') {
       arrived.push(now)
@@ -53,18 +56,18 @@ export class ConnectionPins {
     }
     const reason = type === 'break' ? 'timed out' : (message as Disconnected).reason
     if (reason !== 'closed') stream.failure = { at: now, reason }
-    // What a newer connection has outdated arrives before the end of this one, and is not heard.
+    // Segments superseded by a newer connection arrive before the close, and are discarded.
     else while (arrived.length < sent.length) arrived.push(now)
   }
 
-  private streamTo(to: NodeId, over: Connection, now: Micros): Stream {
+  private getStream(to: NodeId, over: Connection, now: Micros): Stream {
     const key = `${over} ${to}`
     if (!this.streams.has(key))
       this.streams.set(key, {
-        from: peerOf(over, to),
+        from: getPeer(over, to),
         to,
         over,
-        madeAt: now,
+        openedAt: now,
         sent: [],
         arrived: [],
         failure: null,

@@ -5,73 +5,81 @@ import type { Scenario } from '../simulation/scenario.ts'
 import { simulate } from '../simulation/simulate.ts'
 import { Simulation } from '../simulation/simulation.ts'
 import type { Fingerprint } from './order/fingerprints.ts'
-import { type Path, pathTo } from './path.ts'
-import { planOfPath, replayOf } from './plan-of-path.ts'
-import { deadlock, type JudgedSystem } from './states/judged-system.ts'
-import type { Breach } from './states/local-state.ts'
+import { type Path, reconstructPath } from './path.ts'
+import { createPlanForPath, createReplay } from './plan-of-path.ts'
+import { type CheckedModel, deadlock } from './states/judged-system.ts'
+import type { StepViolation } from './states/local-state.ts'
 import type { Step } from './step.ts'
 
 /**
- * A violation that a search found, and a way to it: a shortest one in the orders `breadth` and `deepening`. Of what never
- * comes to hold it is, in any order, a way and a cycle that together have the fewest steps of all that were
- * looked at; only if telling so takes more than a million looks, the fewest that were found until then.
+ * A violation found by the model checker, with a trace that leads to it. The trace is shortest in
+ * the orders `breadth` and `deepening`. For a liveness property it is, in any order, the shortest
+ * lasso (stem plus cycle) among the explored states, or the shortest found within a million edge
+ * visits.
  */
 export interface Counterexample {
   readonly property: string
   readonly message: string
-  /** How many steps it takes. */
+  /** The number of steps. */
   readonly depth: number
   readonly steps: readonly Step[]
-  /** A plan whose run goes the same way; it shrinks, replays and explains as any. */
+  /**
+   * A plan that reproduces the trace in the simulator. It can be shrunk, replayed and explained
+   * like any other.
+   */
   readonly plan: Plan
   /**
-   * Of a run without end in which something never comes to hold: the index of the step from which on it repeats its
-   * steps for ever; `null` where nothing more has to happen. Its plan takes three turns.
+   * For a liveness violation: the index of the first step of the cycle that repeats forever, or
+   * `null` if the run can simply stop. The plan runs the cycle three times.
    */
   readonly cycle?: number | null
   /**
-   * Whether the plan's run violates the property too. It does not for `deadlock`, which runs do not
-   * check; for a liveness property that the scenario's healing fulfils; and with a clock, if a handler
-   * tells whole ticks from times that are some microseconds off. Any other failure to replay is refused.
+   * Whether running the plan also violates the property. It does not for `deadlock`, which
+   * simulations do not check; for a liveness property that the scenario's healing satisfies; or,
+   * with a clock, if a handler distinguishes whole ticks from times a few microseconds off. Any
+   * other failure to replay is an error.
    */
   readonly replays: boolean
-  /** Where a handler threw. */
+  /** The stack trace, if a handler threw. */
   readonly stack?: string
 }
 
-/** The way to a violation through states, as a plan. */
-export function counterexample(
+/** Builds a counterexample from the fingerprints of the states that lead to a violation. */
+export function createCounterexample(
   scenario: Scenario,
-  judged: JudgedSystem,
-  found: Breach,
+  model: CheckedModel,
+  found: StepViolation,
   states: readonly Fingerprint[],
   seed: string,
   operations: Plan['operations'],
 ): Counterexample {
   const { property } = found
-  const path = pathTo(judged, states, property)
+  const path = reconstructPath(model, states, property)
   const { steps } = path
-  // The search may have seen it under other names than the nodes have on this way.
-  const { message, stack } = judged.symmetry === null ? found : (breachAt(path, judged, property) ?? found)
+  // Under symmetry, the search's message may use other node names than this path.
+  const { message, stack } =
+    model.symmetry === null ? found : (findViolationAtEnd(path, model, property) ?? found)
   const depth = states.length - 1
   const isViolated = (plan: Plan) => violates(scenario, plan, property)
-  const replay = replayOf(scenario, seed, operations, steps, isViolated)
+  const replay = createReplay(scenario, seed, operations, steps, isViolated)
   return { property, message, depth, steps, ...replay, ...(stack !== undefined && { stack }) }
 }
 
-/** What a property says at the end of a path, if it has words for it. */
-function breachAt(
-  { vector, breaches }: Path,
-  { always }: JudgedSystem,
+/** Returns the property's violation at the end of a path, if it has a message. */
+function findViolationAtEnd(
+  { vector, violations }: Path,
+  { invariants }: CheckedModel,
   property: string,
-): Breach | undefined {
-  const message = always.find(({ name }) => name === property)?.violation(vector, -1)
-  return message ? { property, message } : breaches.find((one) => one.property === property && one.message)
+): StepViolation | undefined {
+  const message = invariants.find(({ name }) => name === property)?.check(vector, -1)
+  return message
+    ? { property, message }
+    : violations.find((candidate) => candidate.property === property && candidate.message)
 }
 
-/** Whether the run of a plan violates a property, whatever else it violates on the way. */
+/** Whether running a plan violates a property, regardless of other violations. */
 export function violates(scenario: Scenario, plan: Plan, property: string): boolean {
-  const { violations } = simulate(expectingAll(scenario), { plan })
+  const { violations } = simulate(expectAllViolations(scenario), { plan })
   return violations.some((violation) => violation.property === property)
 }
 
@@ -86,8 +94,8 @@ export function isConfirmed(
   // The simulator cannot put several events at one tick.
   if (replays || scenario.verify?.clock !== undefined) return true
   if (property !== deadlock && cycle === undefined) return false
-  const simulation = new Simulation(expectingAll(scenario), {
-    plan: planOfPath(scenario, plan.seed, plan.operations, steps),
+  const simulation = new Simulation(expectAllViolations(scenario), {
+    plan: createPlanForPath(scenario, plan.seed, plan.operations, steps),
   })
   simulation.run()
   return simulation.hosts.every(({ id, state }) =>
@@ -95,8 +103,8 @@ export function isConfirmed(
   )
 }
 
-/** The scenario with its violations expected, so that none ends a run. */
-function expectingAll(scenario: Scenario): Scenario {
+/** Returns the scenario with all properties expected to fail, so that no violation ends a run. */
+function expectAllViolations(scenario: Scenario): Scenario {
   const properties = [...scenario.holds, ...scenario.violates].filter(({ name }) => name !== noCrash.name)
   return { ...scenario, holds: [], violates: [...properties, noCrash] }
 }

@@ -1,13 +1,12 @@
 import type { VerifyBounds } from '../simulation/verify-bounds.ts'
 
-/** Why a search ended before it had seen everything. */
-export type Exhausted = 'depth' | 'walks' | 'states' | 'memory' | 'time' | 'stopped'
+/** Why a search ended before it had explored all states. */
+export type ExhaustedBound = 'depth' | 'walks' | 'states' | 'memory' | 'time' | 'stopped'
 
-/** How much memory a search takes at most unless told, megabytes. */
-const usualMemory = 1_000
+const defaultMemoryMegabytes = 1_000
 
-/** Whether the verdict is certain: a property that had to hold does not, or all that had to be shown was. */
-export function isEnough(
+/** Whether the search can stop: it has found an unexpected violation, or all expected ones. */
+export function isVerdictCertain(
   violations: readonly { readonly property: string }[],
   expected: ReadonlySet<string>,
 ): boolean {
@@ -16,7 +15,7 @@ export function isEnough(
   return violations.length === expected.size
 }
 
-/** Whether a search takes more memory than it may. */
-export function isOutOfMemory({ memory = usualMemory }: VerifyBounds, bytes: number): boolean {
+/** Whether a search has exceeded its memory bound. */
+export function isOutOfMemory({ memory = defaultMemoryMegabytes }: VerifyBounds, bytes: number): boolean {
   return bytes > memory * 1_000_000
 }

@@ -1,51 +1,54 @@
-import type { Fingerprint } from './order/fingerprints.ts'
-import { type Action, isOfMessage, isOfTimer } from './states/action.ts'
-import type { JudgedSystem } from './states/judged-system.ts'
-import { type Breach, bootInput } from './states/local-state.ts'
-import type { NextState, Successors } from './states/next-state.ts'
-import { isFailure } from './states/segments.ts'
-import type { Beginning, TransitionSystem } from './states/transition-system.ts'
-import { type Happening, happeningOf, type Step } from './step.ts'
+// Reconstructs readable traces. A search stores only fingerprints, so the path is re-executed from
+// the initial state, at each step choosing the successor with the next fingerprint.
 
-/** A way to what was found. */
+import type { Fingerprint } from './order/fingerprints.ts'
+import { type Action, isMessageStep, isTimerStep } from './states/action.ts'
+import type { CheckedModel } from './states/judged-system.ts'
+import { bootInput, type StepViolation } from './states/local-state.ts'
+import type { NextState, SuccessorVisitor } from './states/next-state.ts'
+import { isFailure } from './states/segments.ts'
+import type { InitialOverrides, TransitionSystem } from './states/transition-system.ts'
+import { decodeAction, type Happening, type Step } from './step.ts'
+
+/** A trace from the initial state to a finding. */
 export interface Path {
-  /** First each node's boot. */
+  /** Starts with the boot of each node. */
   readonly steps: readonly Step[]
-  /** The state at its end, and what the last step violates. */
+  /** The final state, and the violations of the last step. */
   readonly vector: Int32Array
-  readonly breaches: readonly Breach[]
+  readonly violations: readonly StepViolation[]
 }
 
-/** The way through states to what was found in the step to the last. */
-export function pathTo(judged: JudgedSystem, states: readonly Fingerprint[], property: string): Path {
-  const finder = new PathFinder(judged)
+/** Reconstructs the trace through `states` whose last step violates or reaches `property`. */
+export function reconstructPath(model: CheckedModel, states: readonly Fingerprint[], property: string): Path {
+  const finder = new PathFinder(model)
   finder.follow(states, property)
   return finder
 }
 
-/** A run that goes on for ever: its steps, the first of those that it repeats, and its state then. */
+/** An infinite run: its steps, the index at which its cycle starts, and the state at that point. */
 export interface LassoPath {
   readonly steps: readonly Step[]
-  /** `null` where nothing more has to happen. */
+  /** `null` if the run can simply stop. */
   readonly cycle: number | null
   readonly vector: Int32Array
   /** Every state that it passes through. */
   readonly vectors: readonly Int32Array[]
 }
 
-/** The steps that lead through states, and then on by what is done, first once and then over and over. */
-export function pathOf(
-  judged: JudgedSystem,
+/** Reconstructs the trace through `states`, followed by the actions of a stem and a cycle. */
+export function reconstructLasso(
+  model: CheckedModel,
   states: readonly Fingerprint[],
   stem: readonly Action[],
   cycle: readonly Action[],
 ): LassoPath {
-  const finder = new PathFinder(judged)
+  const finder = new PathFinder(model)
   finder.follow(states, null)
-  for (const action of stem) finder.do(action)
+  for (const action of stem) finder.perform(action)
   const { vector } = finder
   const repeatsFrom = finder.steps.length
-  for (const action of cycle) finder.do(action)
+  for (const action of cycle) finder.perform(action)
   return {
     steps: finder.steps,
     cycle: cycle.length > 0 ? repeatsFrom : null,
@@ -54,66 +57,69 @@ export function pathOf(
   }
 }
 
-interface Chosen {
-  readonly rank: string
-  readonly breaches: readonly Breach[]
+interface ChosenStep {
+  readonly sortKey: string
+  readonly violations: readonly StepViolation[]
   readonly action: Action
   readonly transition: number
-  /** Of a beginning: which. */
-  readonly beginning: Beginning
+  /** For an initial state: the overrides that produced it. */
+  readonly overrides: InitialOverrides
   readonly vector: Int32Array
   readonly high: number
   readonly low: number
 }
 
-const nothingDone = { sent: [], settings: [] }
+const noEffects = { sent: [], settings: [] }
 
-class PathFinder implements Successors {
-  private readonly judged: JudgedSystem
+class PathFinder implements SuccessorVisitor {
+  private readonly model: CheckedModel
   private readonly system: TransitionSystem
   readonly steps: Step[] = []
   readonly vectors: Int32Array[] = []
   vector: Int32Array = new Int32Array(0)
-  breaches: readonly Breach[] = []
+  violations: readonly StepViolation[] = []
   private high = 0
   private low = 0
-  /** Where the next step leads, and what it has to violate, if anything. */
+  /** The state that the next step must reach, and the property that it must violate, if any. */
   private target: Fingerprint = { high: 0, low: 0 }
   private property: string | null = null
-  /** What it has to do; `null` if that is told by where it leads. */
+  /** The action that the next step must perform; `null` to match by `target` instead. */
   private action: Action | null = null
-  /** Of the steps that lead there, the first by what they do: their order in the system depends on its history. */
-  private chosen: Chosen | null = null
+  /**
+   * The best matching step so far. Ties are broken by content, because ids depend on search
+   * history.
+   */
+  private chosen: ChosenStep | null = null
 
-  constructor(judged: JudgedSystem) {
-    this.judged = judged
-    this.system = judged.system
+  constructor(model: CheckedModel) {
+    this.model = model
+    this.system = model.system
   }
 
   follow(states: readonly Fingerprint[], property: string | null): void {
     this.target = states[0]!
-    this.system.initial(this)
-    this.begin(this.chosen!.beginning)
-    this.take()
+    this.system.visitInitial(this)
+    this.addBootSteps(this.chosen!.overrides)
+    this.takeChosen()
     for (const [index, state] of states.entries()) {
       if (index === 0) continue
-      // Of the last steps that lead to the same state, perhaps only one violates the property.
+      // Several steps may lead to the last state, and perhaps only one violates the property.
       const isLast = index === states.length - 1
       if (!isLast || !this.move(state, property)) this.move(state, null)
     }
   }
 
-  private begin(beginning: Beginning): void {
+  private addBootSteps(overrides: InitialOverrides): void {
     const { local } = this.system
     for (const [node, id] of local.ids.entries()) {
-      const initial = beginning[id]
-      const unborn = local.unborn(node, initial)
+      const initial = overrides[id]
+      const initialState = local.getInitialState(node, initial)
       const happening = { type: 'begin', node: id, ...(initial && { initial }) } as const
-      this.add(happening, unborn, local.transition(unborn, bootInput))
+      this.addStep(happening, initialState, local.transition(initialState, bootInput))
     }
   }
 
-  do(action: Action): void {
+  perform(action: Action): void {
     this.action = action
     this.move(this.target, null)
   }
@@ -123,69 +129,69 @@ class PathFinder implements Successors {
     this.property = property
     const { vector, high, low } = this
     this.system.expand(vector, 0, high, low, this)
-    return this.take()
+    return this.takeChosen()
   }
 
-  /** A shortest path never stays. */
+  /** A shortest path has no self-loops. */
   stayed(): void {}
 
   found(next: NextState): void {
-    const { judged, target, property, system, chosen, action: wanted } = this
-    judged.fingerprint(next)
+    const { model, target, property, system, chosen, action: wanted } = this
+    model.fingerprint(next)
     if (wanted !== null) {
       const { type, node, detail } = system.action
       if (type !== wanted.type || node !== wanted.node || detail !== wanted.detail) return
-    } else if (judged.high !== target.high || judged.low !== target.low) return
-    if (property !== null && system.breaches.every((breach) => breach.property !== property)) return
-    const { action, transition, beginning } = system
-    const rank = this.rankOf(action)
-    if (chosen !== null && chosen.rank <= rank) return
+    } else if (model.high !== target.high || model.low !== target.low) return
+    if (property !== null && system.violations.every((violation) => violation.property !== property)) return
+    const { action, transition, overrides } = system
+    const sortKey = this.createSortKey(action)
+    if (chosen !== null && chosen.sortKey <= sortKey) return
     const { high, low } = next
     const vector = next.vector.slice()
-    const breaches = [...system.breaches]
-    this.chosen = { rank, breaches, action: { ...action }, transition, beginning, vector, high, low }
+    const violations = [...system.violations]
+    this.chosen = { sortKey, violations, action: { ...action }, transition, overrides, vector, high, low }
   }
 
-  private rankOf({ type, node, detail }: Action): string {
+  private createSortKey({ type, node, detail }: Action): string {
     const { local } = this.system
-    const text = isOfMessage(type)
+    const text = isMessageStep(type)
       ? local.envelopes.toText(local.envelopes.values[detail]!)
-      : isOfTimer(type)
+      : isTimerStep(type)
         ? local.timers.values[detail]!
         : ''
     return `${type} ${String(node).padStart(4)} ${text}`
   }
 
-  /** Takes the step that was chosen; false when there was none. */
-  private take(): boolean {
+  /** Takes the chosen step. Returns false if there is none. */
+  private takeChosen(): boolean {
     const { chosen } = this
     this.chosen = null
     if (chosen === null) return false
     const { action, transition, vector, high, low } = chosen
     const { local, configurations } = this.system
     if (action.node >= 0) {
-      const before = configurations.localOf(this.vector[action.node]!)
-      this.add(happeningOf(local, action), before, transition)
+      const before = configurations.getLocal(this.vector[action.node]!)
+      this.addStep(decodeAction(local, action), before, transition)
     } else if (this.vector.length > 0)
-      this.steps.push({ ...happeningOf(local, action), before: null, after: null, ...nothingDone })
+      this.steps.push({ ...decodeAction(local, action), before: null, after: null, ...noEffects })
     this.vector = vector
     this.vectors.push(vector)
-    this.breaches = chosen.breaches
+    this.violations = chosen.violations
     this.high = high
     this.low = low
     return true
   }
 
-  private add(happening: Happening, before: number, transition: number): void {
+  private addStep(happening: Happening, before: number, transition: number): void {
     const { local } = this.system
     const after = transition < 0 ? before : local.transitions.next(transition)
-    const { sent, settings } = transition < 0 ? nothingDone : local.consequences[transition]!
+    const { sent, settings } = transition < 0 ? noEffects : local.transitionEffects[transition]!
     const isArrival = happening.type === 'deliver' || happening.type === 'accept'
     this.steps.push({
       ...happening,
-      ...(isArrival && !local.locals.viewOf(before).up && { isLost: true as const }),
-      before: local.locals.viewOf(before).state,
-      after: local.locals.viewOf(after).state,
+      ...(isArrival && !local.locals.toView(before).up && { isLost: true as const }),
+      before: local.locals.toView(before).state,
+      after: local.locals.toView(after).state,
       sent: sent
         .map((id) => local.envelopes.values[id]!)
         .filter((envelope) => !isFailure(envelope))

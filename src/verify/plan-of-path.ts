@@ -13,29 +13,31 @@ import { ConnectionPins } from './connection-pins.ts'
 import type { Step } from './step.ts'
 
 /**
- * The plan in whose run the steps happen, and whether that shows what they lead to. With a clock, nodes read times there
- * that are some microseconds more than whole ticks apart, or, where that makes a difference, less.
+ * Builds a plan that reproduces the steps, and tests whether its run has the same outcome. With a
+ * clock, ticks come out a few microseconds too long; if that changes the outcome, slightly short
+ * ticks are tried.
  */
-export function replayOf(
+export function createReplay(
   scenario: Scenario,
   seed: string,
   operations: Plan['operations'],
   steps: readonly Step[],
-  isShown: (plan: Plan) => boolean,
+  isReproduced: (plan: Plan) => boolean,
 ): { readonly plan: Plan; readonly replays: boolean } {
-  const plan = planOfPath(scenario, seed, operations, steps)
-  if (isShown(plan)) return { plan, replays: true }
+  const plan = createPlanForPath(scenario, seed, operations, steps)
+  if (isReproduced(plan)) return { plan, replays: true }
   if (!steps.some(({ type }) => type === 'tick')) return { plan, replays: false }
-  const shorter = planOfPath(scenario, seed, operations, steps, { hasShortTicks: true })
-  return isShown(shorter) ? { plan: shorter, replays: true } : { plan, replays: false }
+  const shorter = createPlanForPath(scenario, seed, operations, steps, { hasShortTicks: true })
+  return isReproduced(shorter) ? { plan: shorter, replays: true } : { plan, replays: false }
 }
 
 /**
- * The plan in whose run the steps happen one after another, a millisecond apart (less, if the scenario is too short
- * for that; with a clock, at its ticks, and at one tick a microsecond apart): the fate of every message and timer is pinned, and nodes crash and restart at their times. A run without
- * end is silent from there to the end of the scenario.
+ * Builds a plan whose run performs the steps in order. Every message and timer is pinned, and
+ * crashes and restarts are scheduled. Steps are 1 ms apart, or less if the scenario is too short;
+ * with a clock, they are 1 µs apart within a tick. An endless run is idle from its last step to the
+ * end of the scenario.
  */
-export function planOfPath(
+export function createPlanForPath(
   scenario: Scenario,
   seed: string,
   operations: Plan['operations'],
@@ -43,14 +45,14 @@ export function planOfPath(
   { isEndless = false, hasShortTicks = false } = {},
 ): Plan {
   const clock = scenario.verify?.clock ?? null
-  const last = steps.filter(({ type }) => type !== 'begin').length
-  const room = (scenario.healAt ?? scenario.until) / (last + 2)
-  const pace = clock === null ? Math.max(1, Math.min(ms(1), Math.floor(room))) : 1
-  const script = new Script()
+  const stepCount = steps.filter(({ type }) => type !== 'begin').length
+  const timePerStep = (scenario.healAt ?? scenario.until) / (stepCount + 2)
+  const stepInterval = clock === null ? Math.max(1, Math.min(ms(1), Math.floor(timePerStep))) : 1
+  const script = new PinScript()
   let now = 0
   for (const step of steps) {
-    if (step.type === 'tick') now += clock!.tick - (hasShortTicks ? last : 0)
-    else if (step.type !== 'begin') now += pace
+    if (step.type === 'tick') now += clock!.tick - (hasShortTicks ? stepCount : 0)
+    else if (step.type !== 'begin') now += stepInterval
     if (step.type !== 'tick') script.add(step, now)
   }
   const initial = steps.flatMap(({ node, initial: fields }) => (fields === undefined ? [] : [[node, fields]]))
@@ -60,21 +62,21 @@ export function planOfPath(
     faults: script.faults,
     conditions: [],
     operations,
-    // What must come to hold is asked for at the end of the whole scenario only.
+    // Liveness is checked only at the end of the full scenario.
     ...(!isEndless && { until: now }),
-    network: { latency: ms(1), pins: [...script.messages.map(({ pin }) => pin), ...script.connections.all] },
-    timers: script.timers(isEndless ? scenario.until + 1 : now + pace),
+    network: { latency: ms(1), pins: [...script.messages.map(({ pin }) => pin), ...script.connections.pins] },
+    timers: script.timers(isEndless ? scenario.until + 1 : now + stepInterval),
   }
 }
 
-interface Sent {
+interface SentMessage {
   readonly text: string
   readonly at: Micros
   readonly pin: Pin & { readonly arrivals: Micros[] }
-  isGone: boolean
+  isConsumed: boolean
 }
 
-interface Setting {
+interface TimerSetting {
   readonly node: NodeId
   readonly label: string
   readonly nth: number
@@ -82,12 +84,12 @@ interface Setting {
   firesAt: Micros | null
 }
 
-/** Which message of a link and which setting of a timer each step is about. */
-class Script {
+/** Matches each step to the message or timer that it refers to, and collects the pins. */
+class PinScript {
   readonly faults: TimedFault[] = []
-  readonly messages: Sent[] = []
+  readonly messages: SentMessage[] = []
   readonly connections = new ConnectionPins()
-  private readonly settings: Setting[] = []
+  private readonly settings: TimerSetting[] = []
   private readonly counts = new Map<string, number>()
 
   add(step: Step, now: Micros): void {
@@ -97,37 +99,39 @@ class Script {
     else if (type === 'restart') this.faults.push({ at: now, fault: restart(node) })
     else if (type === 'writeBack') this.faults.push({ at: now, fault: writeBack(node, step.file!) })
     else if (type === 'timeout') {
-      const setting = this.settings.findLast((one) => one.node === node && one.label === step.timer)
+      const setting = this.settings.findLast(
+        (candidate) => candidate.node === node && candidate.label === step.timer,
+      )
       if (setting) setting.firesAt = now
     } else if (type === 'synced') {
-      // A timer that is set again is one, but fsyncs of a file are several, which end in their order.
+      // Setting a timer again replaces it, but the fsyncs of a file queue up and complete in order.
       const label = `${fsyncTimer}\n${step.file}`
       const setting = this.settings.find(
-        (one) => one.node === node && one.label === label && one.firesAt === null,
+        (candidate) => candidate.node === node && candidate.label === label && candidate.firesAt === null,
       )
       if (setting) setting.firesAt = now
     } else if (type !== 'begin') {
       const sent = this.find(step)
       if (sent && type !== 'drop') sent.pin.arrivals.push(now - sent.at)
-      // What stays in the network may arrive again, but is found by its text as well.
-      if (sent && type !== 'duplicate') sent.isGone = true
+      // In a network that keeps messages, `find` can still match a consumed one.
+      if (sent && type !== 'duplicate') sent.isConsumed = true
     }
     for (const { to, message, over } of step.sent) {
       if (over !== undefined) {
         this.connections.send(node, to, over, now)
         continue
       }
-      const nth = this.count(`${node}>${to}`)
-      const text = textOf(node, to, message)
-      this.messages.push({ text, at: now, pin: { from: node, to, nth, arrivals: [] }, isGone: false })
+      const nth = this.increment(`${node}>${to}`)
+      const text = toMessageKey(node, to, message)
+      this.messages.push({ text, at: now, pin: { from: node, to, nth, arrivals: [] }, isConsumed: false })
     }
     for (const label of step.settings) {
-      const nth = this.count(`${node}\n${label}`)
+      const nth = this.increment(`${node}\n${label}`)
       this.settings.push({ node, label, nth, at: now, firesAt: null })
     }
   }
 
-  /** The timers of all settings; those that do not fire run beyond `end`. */
+  /** Returns a pin for each time a timer was set. Those that never fire are due at `end`. */
   timers(end: Micros): TimerPin[] {
     return this.settings.map(({ node, label, nth, at, firesAt }) => {
       const [timer, key] = label.split('\n') as [string, string?]
@@ -135,22 +139,22 @@ class Script {
     })
   }
 
-  /** The message that arrives: one that has not yet, or else, in a network that keeps them, any. */
-  private find({ from, node, message }: Step): Sent | undefined {
-    const text = textOf(from!, node, message)
+  /** Finds the sent message for a step: preferably an undelivered copy, or else any copy. */
+  private find({ from, node, message }: Step): SentMessage | undefined {
+    const text = toMessageKey(from!, node, message)
     return (
-      this.messages.find((sent) => !sent.isGone && sent.text === text) ??
+      this.messages.find((sent) => !sent.isConsumed && sent.text === text) ??
       this.messages.find((sent) => sent.text === text)
     )
   }
 
-  private count(label: string): number {
+  private increment(label: string): number {
     const count = (this.counts.get(label) ?? 0) + 1
     this.counts.set(label, count)
     return count
   }
 }
 
-function textOf(from: NodeId, to: NodeId, message: unknown): string {
+function toMessageKey(from: NodeId, to: NodeId, message: unknown): string {
   return `${from}>${to} ${stateFingerprint(message, () => 'a message')} ${describeLayout(message)}`
 }

@@ -1,23 +1,25 @@
-/** How far a search is. */
+/** The progress counters of a model-checking search. */
 export interface VerifyProgress {
-  /** Steps looked at, the beginning included. */
+  /** The number of transitions examined, including those into initial states. */
   readonly generated: number
   /**
-   * Of these, how many lead back to the state that they are taken from, as a message that its receiver ignores. TLC
-   * generates a state for such a step where an action is enabled, and none where it is not. `null` where the search was
-   * kept by a version that did not count them.
+   * How many of those are self-loops, such as the delivery of an ignored message. (TLC counts such
+   * a step only if an action is enabled.) `null` if the search was resumed from a checkpoint
+   * without this count.
    */
   readonly unchanged: number | null
-  /** Different states. */
+  /** The number of distinct states. */
   readonly states: number
-  /** States that wait to be expanded. */
+  /** The number of states waiting to be expanded. */
   readonly queued: number
-  /** How many steps the farthest state is away from the beginning. */
+  /** The greatest depth reached, in steps. */
   readonly depth: number
-  /** Of all that the search holds: an estimate as to the states of single nodes, messages and what is known of them. */
+  /** The memory used, in bytes. The share of node states, messages and caches is estimated. */
   readonly bytes: number
-  /** How many random walks have begun; `null` in other orders. */
+  /** The number of random walks started; `null` in other orders. */
   readonly walks: number | null
-  /** How many states are so many steps away, by number of steps, as far as all are found; `null` in other orders. */
+  /**
+   * The number of states at each fully explored depth; `null` in orders that do not go by depth.
+   */
   readonly levels: readonly number[] | null
 }

@@ -15,16 +15,16 @@ export function requireBounds({ verify: bounds, title }: Scenario): VerifyBounds
   return bounds
 }
 
-/** @throws UsageError for what a search within these bounds would miss. */
+/** @throws UsageError if the scenario uses a feature that the model checker cannot explore. */
 export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): void {
-  requireOpenEnd(scenario, bounds)
-  requireQueues(scenario, bounds)
+  requireClockSupport(scenario, bounds)
+  requireConnectionSupport(scenario, bounds)
   requireTimers(scenario, bounds)
   const { title, nodes, machines, storage, handling, clocks } = scenario
   for (const [id, { kind, definition, isLater }] of Object.entries(nodes)) {
     if (isLater)
       throw new UsageError(
-        `Expected the nodes of '${title}' to be there from the beginning when it is verified, as none comes or goes in a search, but ${id} is declared with later(…); leave it out, or declare it without.`,
+        `Expected the nodes of '${title}' to be there from the beginning when it is verified, because the model checker cannot add or remove nodes, but ${id} is declared with later(…); leave it out, or declare it without.`,
       )
     if (definition.isReal)
       throw new UsageError(
@@ -35,10 +35,10 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
         `Expected the nodes of '${title}' to be made by defineNode when it is verified, but ${id} (${kind}) is a program, which can't be copied where it waits; write its steps as handlers.`,
       )
   }
-  const shared = Object.entries(machines).find(([, { nodes: together }]) => together.length > 1)
+  const shared = Object.entries(machines).find(([, { nodes: colocated }]) => colocated.length > 1)
   if (shared)
     throw new UsageError(
-      `Expected each node of '${title}' to have a machine of its own when it is verified, as crashes and messages are searched there for each by itself, but ${shared[1].nodes.join(' and ')} share '${shared[0]}'; leave that machine out.`,
+      `Expected each node of '${title}' to have a machine of its own when it is verified, because the model checker explores faults for each node separately, but ${shared[1].nodes.join(' and ')} share '${shared[0]}'; leave that machine out.`,
     )
   for (const [name, isSet] of [
     ['storage', Object.values(storage).some((time) => time > 0)],
@@ -47,26 +47,31 @@ export function requireSearchable(scenario: Scenario, bounds: VerifyBounds): voi
   ] as const)
     if (isSet)
       throw new UsageError(
-        `Expected the scenario '${title}' to do without ${name} when it is verified, as handlers happen at once there and clocks are true; leave ${name} out.`,
+        `Expected the scenario '${title}' to do without ${name} when it is verified, because the model checker assumes instant handlers and exact clocks; leave ${name} out.`,
       )
   for (const property of [...scenario.holds, ...scenario.violates, ...scenario.reaches])
     requireRule(property, title)
 }
 
-/** A name that is misspelt would leave a timer out unnoticed. */
+/** A misspelt name in `mayFire` would silently disable a timer. */
 function requireTimers({ title, nodes }: Scenario, { mayFire = [] }: VerifyBounds): void {
   const timers = [
     ...new Set(Object.values(nodes).flatMap(({ definition }) => [...definition.timeout.keys()])),
   ]
-  const wrong: unknown = Array.isArray(mayFire) ? mayFire.find((name) => !timers.includes(name)) : mayFire
-  if (wrong !== undefined)
+  const unknownTimer: unknown = Array.isArray(mayFire)
+    ? mayFire.find((name) => !timers.includes(name))
+    : mayFire
+  if (unknownTimer !== undefined)
     throw new UsageError(
-      `Expected verify.mayFire of '${title}' to be a list of its timers (${timers.join(', ')}), got '${String(wrong)}'.${Array.isArray(mayFire) ? didYouMean(String(wrong), timers) : ''}`,
+      `Expected verify.mayFire of '${title}' to be a list of its timers (${timers.join(', ')}), got '${String(unknownTimer)}'.${Array.isArray(mayFire) ? didYouMean(String(unknownTimer), timers) : ''}`,
     )
 }
 
-/** Connections deliver once, and their names tell nodes apart. */
-function requireQueues({ title }: Scenario, { breaks, network, symmetry = [] }: VerifyBounds): void {
+/** Connections need at-most-once delivery, and their names break symmetry. */
+function requireConnectionSupport(
+  { title }: Scenario,
+  { breaks, network, symmetry = [] }: VerifyBounds,
+): void {
   if (breaks === undefined) return
   if (network === 'set' || network === 'duplicating')
     throw new UsageError(
@@ -78,15 +83,16 @@ function requireQueues({ title }: Scenario, { breaks, network, symmetry = [] }: 
     )
 }
 
-/** Where time ends, nothing can be said of what comes later. */
-function requireOpenEnd(scenario: Scenario, { clock, mayEnd }: VerifyBounds): void {
+/** A bounded clock cuts runs short, so liveness and deadlock cannot be checked. */
+function requireClockSupport(scenario: Scenario, { clock, mayEnd }: VerifyBounds): void {
   if (clock === undefined) return
   const { title, holds, violates, healAt, until } = scenario
-  const awaited = [...holds, ...violates].find(({ type }) => type === 'eventually')
-  const what = awaited === undefined ? (mayEnd === undefined ? null : 'mayEnd') : `'${awaited.name}'`
-  if (what !== null)
+  const livenessProperty = [...holds, ...violates].find(({ type }) => type === 'eventually')
+  const subject =
+    livenessProperty === undefined ? (mayEnd === undefined ? null : 'mayEnd') : `'${livenessProperty.name}'`
+  if (subject !== null)
     throw new UsageError(
-      `Expected no ${what} where '${title}' is verified with a clock, as time ends there before everything has happened; leave one of them out.`,
+      `Expected no ${subject} where '${title}' is verified with a clock, because the clock cuts runs short; leave one of them out.`,
     )
   const end = healAt ?? until
   if (clock.until + clock.tick > end)
@@ -99,6 +105,6 @@ function requireRule({ name, rule }: Property, title: string): void {
   if (name === noCrash.name) return
   if (rule === undefined)
     throw new UsageError(
-      `Expected the properties of '${title}' to be made by always, alwaysStep, alwaysWithMemory, eventually, sometimes, linearizable or serializable when it is verified, but '${name}' keeps what it remembers to itself, where a search would miss it; leave it out, or write it with alwaysWithMemory.`,
+      `Expected the properties of '${title}' to be made by always, alwaysStep, alwaysWithMemory, eventually, sometimes, linearizable or serializable when it is verified, but '${name}' keeps private state that the model checker cannot track; leave it out, or write it with alwaysWithMemory.`,
     )
 }

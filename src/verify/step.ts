@@ -1,12 +1,12 @@
 import type { AnyMessage, Connection, NodeId } from '../node/context.ts'
 import { fsyncTimer } from '../simulation/timer-pins.ts'
-import { type Action, actions, isOfMessage } from './states/action.ts'
+import { type Action, actions, isMessageStep } from './states/action.ts'
 import type { LocalStates } from './states/local-states.ts'
 
 /**
- * What a step of a search does, in the words of simulations; with a `tick`, time passes, and with a `writeBack` the system
- * writes to the disk what no fsync has asked for. With `accept` a connection reaches the node that it is made to, with `break` a
- * node gives one up, and with `disconnect` it hears that one has ended.
+ * The kind of a model-checker step. `tick`: time advances. `writeBack`: the OS flushes a file
+ * without an fsync. `accept`: a connection reaches its target. `break`: a node's connection times
+ * out. `disconnect`: a node learns that a connection has ended.
  */
 export type StepType =
   | 'begin'
@@ -23,7 +23,7 @@ export type StepType =
   | 'break'
   | 'disconnect'
 
-/** The types of steps, by the numbers that the transition system gives them; what disks do has two. */
+/** Step types by their number in `actions`. Disk steps and breaks are decoded separately. */
 export const stepTypes: readonly StepType[] = [
   'deliver',
   'duplicate',
@@ -34,53 +34,55 @@ export const stepTypes: readonly StepType[] = [
   'tick',
 ]
 
-/** What happens in a step, and where. */
+/**
+ * The event of one step: its type, its node, and the message, timer, file or connection involved.
+ */
 export interface Happening {
   readonly type: StepType
-  /** Of a tick, which is of all nodes, ''. */
+  /** '' for a tick, which applies to all nodes. */
   readonly node: NodeId
-  /** Of messages: who sent it. */
+  /** For a message: its sender. */
   readonly from?: NodeId
   readonly message?: AnyMessage
-  /** Of timeouts: the timer's name and, behind a line break, its key. */
+  /** For a timeout: the timer's name, then a newline and its key if it has one. */
   readonly timer?: string
-  /** Of disks: the file. */
+  /** For a disk step: the file. */
   readonly file?: string
-  /** The connection that it is about, or that its message goes over. */
+  /** The connection that the step concerns, or that carries its message. */
   readonly over?: Connection
 }
 
-/** One step of a path through the states, and what the node that took it did. */
+/** One step of a trace, with its effects on the node. */
 export interface Step extends Happening {
-  /** Of a beginning: what is different in the node's first state from what its definition says. */
+  /** For a `begin` step: the overridden fields of the node's initial state. */
   readonly initial?: Readonly<Record<string, unknown>>
-  /** Of a message to a node that is down. */
+  /** Set if the message arrived at a node that is down. */
   readonly isLost?: true
   readonly before: unknown
   readonly after: unknown
   readonly sent: readonly { readonly to: NodeId; readonly message: AnyMessage; readonly over?: Connection }[]
-  /** The timers that were set, in their order. */
+  /** The timers that the handler set, in order. */
   readonly settings: readonly string[]
 }
 
-/** What an action does, with all numbers read. */
-export function happeningOf(
+/** Decodes an action's ids into names and values. */
+export function decodeAction(
   { ids, envelopes, timers }: LocalStates,
   { type, node, detail }: Action,
 ): Happening {
   const to = ids[node] ?? ''
   if (type === actions.disk) {
-    const [what, file] = timers.values[detail]!.split('\n') as [string, string]
-    return { type: what === fsyncTimer ? 'synced' : 'writeBack', node: to, file }
+    const [timerName, file] = timers.values[detail]!.split('\n') as [string, string]
+    return { type: timerName === fsyncTimer ? 'synced' : 'writeBack', node: to, file }
   }
   if (type === actions.break) return { type: 'break', node: to, over: timers.values[detail]!.split('\n')[1]! }
   const name = stepTypes[type]!
-  if (isOfMessage(type)) {
+  if (isMessageStep(type)) {
     const { from, message, over, brings } = envelopes.values[detail]!
-    const way = { node: to, from: ids[from]! }
-    if (over === undefined) return { type: name, ...way, message }
-    if (brings === 'connect') return { type: 'accept', ...way, over }
-    return { type: brings === 'message' ? name : 'disconnect', ...way, message, over }
+    const endpoints = { node: to, from: ids[from]! }
+    if (over === undefined) return { type: name, ...endpoints, message }
+    if (brings === 'connect') return { type: 'accept', ...endpoints, over }
+    return { type: brings === 'message' ? name : 'disconnect', ...endpoints, message, over }
   }
   if (name === 'timeout') return { type: name, node: to, timer: timers.values[detail]! }
   return { type: name, node: to }

@@ -1,75 +1,75 @@
 import { planOf, type Seed } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
-import { stateChanges } from '../trace/state-changes.ts'
+import { describeStateChanges } from '../trace/state-changes.ts'
 import { requireBounds, requireSearchable } from './requirements.ts'
-import type { Breach } from './states/local-state.ts'
-import type { NextState, Successors } from './states/next-state.ts'
-import { type StateProperty, stateProperties } from './states/state-properties.ts'
+import type { StepViolation } from './states/local-state.ts'
+import type { NextState, SuccessorVisitor } from './states/next-state.ts'
+import { compileStateProperties, type StateProperty } from './states/state-properties.ts'
 import { TransitionSystem } from './states/transition-system.ts'
-import { type Happening, happeningOf } from './step.ts'
-import { messagesOf, type NodeStates, nodeStates } from './visited-state.ts'
+import { decodeAction, type Happening } from './step.ts'
+import { decodeNodeStates, listInFlight, type NodeStates } from './visited-state.ts'
 
-/** Something that can happen next, and what it would change. */
+/** A possible next step, and its effects. */
 export interface Choice extends Happening {
-  /** What changes in the node's state, a line for each field. */
+  /** The changes to the node's state, one line per field. */
   readonly changes: readonly string[]
-  /** How many messages are under way then. */
+  /** The number of messages in flight afterwards. */
   readonly messages: number
-  /** Which properties it violates, and how. */
+  /** The properties that the step violates. */
   readonly violations: readonly { readonly property: string; readonly message: string }[]
 }
 
-interface Moment {
+interface StateSnapshot {
   readonly vector: Int32Array
   readonly high: number
   readonly low: number
 }
 
-/** A walk through the states of a scenario, a step at a time: forth by choice, and back. */
-export class Stepper implements Successors {
+/** Explores a scenario's state space interactively, one step at a time, with undo. */
+export class Stepper implements SuccessorVisitor {
   private readonly system: TransitionSystem
-  private readonly always: readonly StateProperty[]
-  private readonly past: Moment[] = []
-  private current: Moment = { vector: new Int32Array(0), high: 0, low: 0 }
-  private next: { readonly choice: Choice; readonly moment: Moment }[] = []
+  private readonly invariants: readonly StateProperty[]
+  private readonly past: StateSnapshot[] = []
+  private current: StateSnapshot = { vector: new Int32Array(0), high: 0, low: 0 }
+  private next: { readonly choice: Choice; readonly snapshot: StateSnapshot }[] = []
 
-  /** @throws UsageError for a scenario that can't be searched. */
+  /** @throws UsageError if the scenario cannot be model-checked. */
   constructor(scenario: Scenario, seed: Seed = 1) {
     const bounds = requireBounds(scenario)
     requireSearchable(scenario, bounds)
     const properties = [...scenario.holds, ...scenario.violates]
     const { operations } = planOf({ ...scenario, swarm: {} }, seed)
     this.system = new TransitionSystem(scenario, bounds, operations, properties, { layout: false })
-    this.always = stateProperties(properties, this.system.configurations)
-    this.system.initial(this)
-    this.enter(this.next[0]!.moment)
+    this.invariants = compileStateProperties(properties, this.system.configurations)
+    this.system.visitInitial(this)
+    this.enter(this.next[0]!.snapshot)
   }
 
-  /** How many steps have been taken. */
+  /** The number of steps taken. */
   get depth(): number {
     return this.past.length
   }
 
-  /** What can happen next, in an order that never changes. */
+  /** The possible next steps, in a deterministic order. */
   get choices(): readonly Choice[] {
     return this.next.map(({ choice }) => choice)
   }
 
   /** The states of the nodes, by name. */
   get states(): NodeStates {
-    return nodeStates(this.system, this.current.vector)
+    return decodeNodeStates(this.system, this.current.vector)
   }
 
-  /** Takes a step, by its index among the choices; false when there is none. */
+  /** Takes the step at an index of `choices`. Returns false if there is none. */
   take(index: number): boolean {
     const chosen = this.next[index]
     if (chosen === undefined) return false
     this.past.push(this.current)
-    this.enter(chosen.moment)
+    this.enter(chosen.snapshot)
     return true
   }
 
-  /** Takes the last step back; false at the beginning. */
+  /** Undoes the last step. Returns false in the initial state. */
   back(): boolean {
     const before = this.past.pop()
     if (before === undefined) return false
@@ -79,36 +79,36 @@ export class Stepper implements Successors {
 
   found({ vector, length, high, low }: NextState): void {
     const { system } = this
-    const { local, configurations, action, transition, breaches } = system
+    const { local, configurations, action, transition, violations: stepViolations } = system
     const { node } = action
-    const view = (of: Int32Array) => local.locals.viewOf(configurations.localOf(of[node]!))
+    const view = (stateVector: Int32Array) => local.locals.toView(configurations.getLocal(stateVector[node]!))
     const before = node < 0 || transition < 0 ? null : view(this.current.vector)
     const after = before === null ? null : view(vector)
-    const told: Breach[] = [...breaches]
-    for (const property of this.always) {
-      const message = property.violation(vector, -1)
-      if (message !== null) told.push({ property: property.name, message })
+    const found: StepViolation[] = [...stepViolations]
+    for (const property of this.invariants) {
+      const message = property.check(vector, -1)
+      if (message !== null) found.push({ property: property.name, message })
     }
     this.next.push({
-      moment: { vector: vector.slice(0, length), high, low },
+      snapshot: { vector: vector.slice(0, length), high, low },
       choice: {
         ...(this.current.vector.length === 0
           ? { type: 'begin', node: local.ids[0]! }
-          : happeningOf(local, action)),
-        changes: before === null ? [] : stateChanges(before.state, after!.state),
-        messages: messagesOf(system, vector).length,
-        violations: told.map(({ property, message }) => ({ property, message })),
+          : decodeAction(local, action)),
+        changes: before === null ? [] : describeStateChanges(before.state, after!.state),
+        messages: listInFlight(system, vector).length,
+        violations: found.map(({ property, message }) => ({ property, message })),
       },
     })
   }
 
-  /** What leads back to the same state is no choice. */
+  /** Self-loops are not offered as choices. */
   stayed(): void {}
 
-  private enter(moment: Moment): void {
-    this.current = moment
+  private enter(snapshot: StateSnapshot): void {
+    this.current = snapshot
     this.next = []
-    const { vector, high, low } = moment
+    const { vector, high, low } = snapshot
     this.system.expand(vector, 0, high, low, this)
   }
 }

@@ -1,67 +1,71 @@
 import { UsageError } from '../kernel/errors.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import type { Counterexample } from './counterexample.ts'
-import type { Exhausted } from './ending.ts'
-import type { HinderingBound } from './liveness/fair-components.ts'
+import type { ExhaustedBound } from './ending.ts'
+import type { BlockingBound } from './liveness/fair-components.ts'
 import type { VerifyProgress } from './progress.ts'
 import { deadlock } from './states/judged-system.ts'
 import type { Reductions } from './states/transition-system.ts'
 import type { Witness } from './witness.ts'
 
-/** What a search came to. */
+/** The result of model checking a scenario. */
 export interface Verification extends VerifyProgress {
   /**
-   * - `verified`: everything within the bounds was seen, and no property is violated.
-   * - `violated`: a property that had to hold does not, or, of what the scenario declares to be violated or reached,
-   *   something is not within the bounds.
-   * - `shown`: what the scenario declares to be violated is, and nothing else was seen to be.
-   * - `undecided`: a bound of the search ran out before.
+   * - `verified`: all states within the bounds were explored, and no property is violated.
+   * - `violated`: a property in `holds` is violated, or something in `violates` or `reaches` does
+   *   not occur within the bounds.
+   * - `shown`: every property in `violates` is violated as expected, and no other violation was
+   *   found.
+   * - `undecided`: a search limit was reached first.
    */
   readonly verdict: 'verified' | 'violated' | 'shown' | 'undecided'
   /** The properties that were checked. If there are none, `verified` only means that no handler throws. */
   readonly properties: readonly string[]
-  /** Which bound ran out. */
-  readonly exhausted: Exhausted | HinderingBound | null
-  /** What may come to hold or not, for the bound that ran out: all else was decided. */
-  readonly unsettled: Readonly<Record<string, Exhausted | HinderingBound>>
+  /** The limit that was reached, if any. */
+  readonly exhausted: ExhaustedBound | BlockingBound | null
+  /** The liveness properties left undecided, each with the limit that caused it. */
+  readonly unsettled: Readonly<Record<string, ExhaustedBound | BlockingBound>>
   readonly violations: readonly Counterexample[]
-  /** After how many steps each situation of `reaches` was reached first; `null` when it was not. */
+  /** The depth at which each entry of `reaches` was first reached; `null` if it was not. */
   readonly reached: Readonly<Record<string, number | null>>
-  /** The ways on which they were reached. */
+  /** A trace to each reached entry of `reaches`. */
   readonly witnesses: readonly Witness[]
-  /** Of `violates`, what was not shown. */
+  /** The properties in `violates` for which no violation was found. */
   readonly notShown: readonly string[]
-  /** Which reductions were made: with each, fewer states or steps are counted, and the verdict is the same. */
+  /** The state-space reductions used. They lower the counts but do not change the verdict. */
   readonly reductions: readonly (keyof Reductions)[]
-  /** How many states lead nowhere else. */
+  /** The number of terminal states. */
   readonly ends: number
-  /** How often handlers ran; all else was looked up. */
+  /** The number of handler executions. All other steps used memoized results. */
   readonly handlerRuns: number
-  /** At most so likely were two states taken for one: n²/2⁶⁵ for n states with fingerprints of 64 bits. */
+  /** An upper bound on the probability of a fingerprint collision: n²/2⁶⁵ for n states. */
   readonly collision: number
   readonly seed: string
   /**
-   * Why a first search was discarded and repeated with fewer reductions, for people; absent if it
-   * was not. The counts are those of the last search.
+   * Why a first search was discarded and repeated with fewer reductions; absent if it was not. The
+   * counts are those of the last search.
    */
   readonly repeated?: string
-  /** What the verdict `verified` relies on that was not checked, for people; absent if nothing. */
+  /**
+   * Descriptions of the unchecked assumptions behind a `verified` verdict; absent if there are
+   * none.
+   */
   readonly assumptions?: readonly string[]
 }
 
-/** What a search has counted and found when it ends. */
-interface Outcome {
+/** The counts and findings of a finished search. */
+interface SearchOutcome {
   readonly progress: VerifyProgress
-  readonly exhausted: Exhausted | null
+  readonly exhausted: ExhaustedBound | null
   readonly reached: readonly { readonly property: string; readonly depth: number }[]
   readonly ends: number
   readonly handlerRuns: number
 }
 
-/** What the verdict is. */
-export function verificationOf(
+/** Computes the verdict and assembles the result. */
+export function createVerification(
   scenario: Scenario,
-  outcome: Outcome,
+  outcome: SearchOutcome,
   reductions: Verification['reductions'],
   violations: readonly Counterexample[],
   witnesses: readonly Witness[],

@@ -8,25 +8,35 @@ import type { VerifyProgress } from './progress.ts'
 import type { Reductions } from './states/transition-system.ts'
 import type { VisitedState } from './visited-state.ts'
 
-/** How to search; none of it changes what is verified, unless it is stopped. */
+/** Options of `verify`. */
 export interface VerifyOptions {
-  /** What clients do is drawn from it; 1 unless told. */
+  /**
+   * The seed that generates the clients' operations.
+   * @defaultValue 1
+   */
   readonly seed?: Seed
-  /** Other bounds than the scenario's, one by one. */
+  /** Overrides individual fields of the scenario's `verify` bounds. */
   readonly bounds?: VerifyBounds
-  /** In which order; `breadth` unless told. */
+  /**
+   * The search order.
+   * @defaultValue `'breadth'`
+   */
   readonly order?: OrderName
-  /** How many random walks to take; 1,000 unless told. Each takes as many steps as the bound `depth` says, or 1,000. */
+  /**
+   * The number of walks in the order `random`. Each takes up to `depth` steps, or 1,000 if that is
+   * unbounded.
+   * @defaultValue 1,000
+   */
   readonly walks?: number
-  /** Which reductions to do without. */
+  /** Turns individual state-space reductions on or off. */
   readonly reductions?: Reductions
-  /** Asked now and then; what it names, unless `null`, ends the search with what is known. */
+  /** Polled periodically. Return a reason to end the search with a partial result. */
   readonly stop?: () => 'time' | 'stopped' | null
-  /** Told now and then. */
+  /** Called periodically. */
   readonly progress?: (progress: VerifyProgress) => void
-  /** Where another thread can see that the search goes on: `[how much was done, -1]`. */
+  /** Shared progress counters for a watchdog thread: `[work done, running node or -1]`. */
   readonly vitals?: Int32Array
-  /** Told of every state that is visited, by the names of the nodes; slow. */
+  /** Called for every visited state. This slows the search down. */
   readonly visit?: (state: VisitedState) => void
 }
 

@@ -3,36 +3,39 @@ import type { TransitionSystem } from './states/transition-system.ts'
 /** The states of nodes, by name. */
 export type NodeStates = Readonly<Record<string, { readonly up: boolean; readonly state: unknown }>>
 
-/** A state of the whole, as visitors see it. */
+/** A global state, as passed to the `visit` callback. */
 export interface VisitedState {
   readonly nodes: NodeStates
-  /** The messages under way. */
+  /** The messages in flight. */
   readonly messages: readonly { readonly from: string; readonly to: string; readonly message: unknown }[]
 }
 
-/** The state whose vector this is. */
-export function visitedState(system: TransitionSystem, vector: Int32Array): VisitedState {
+/** Decodes a state vector. */
+export function decodeState(system: TransitionSystem, vector: Int32Array): VisitedState {
   const { local } = system
-  const messages = messagesOf(system, vector).map((envelope) => {
+  const messages = listInFlight(system, vector).map((envelope) => {
     const { from, to, message } = local.envelopes.values[envelope]!
     return { from: local.ids[from]!, to: local.ids[to]!, message }
   })
-  return { nodes: nodeStates(system, vector), messages }
+  return { nodes: decodeNodeStates(system, vector), messages }
 }
 
-/** The states of the nodes in the state whose vector this is. */
-export function nodeStates({ local, configurations }: TransitionSystem, vector: Int32Array): NodeStates {
+/** Decodes the node states of a state vector. */
+export function decodeNodeStates(
+  { local, configurations }: TransitionSystem,
+  vector: Int32Array,
+): NodeStates {
   return Object.fromEntries(
     local.ids.map((id, node) => {
-      const { up, state } = local.locals.viewOf(configurations.localOf(vector[node]!))
+      const { up, state } = local.locals.toView(configurations.getLocal(vector[node]!))
       return [id, { up, state }]
     }),
   )
 }
 
-/** The messages under way in the state whose vector this is, in the order in which they would be looked at. */
-export function messagesOf({ local, configurations }: TransitionSystem, vector: Int32Array): number[] {
+/** Returns the ids of the in-flight messages of a state vector, in exploration order. */
+export function listInFlight({ local, configurations }: TransitionSystem, vector: Int32Array): number[] {
   return local.ids
-    .flatMap((_, node) => [...configurations.messagesOf(vector[node]!)])
+    .flatMap((_, node) => [...configurations.getMessages(vector[node]!)])
     .sort((a, b) => configurations.compare(a, b))
 }

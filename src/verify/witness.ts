@@ -2,32 +2,33 @@ import type { Plan } from '../simulation/plan.ts'
 import type { Scenario } from '../simulation/scenario.ts'
 import { simulate } from '../simulation/simulate.ts'
 import type { Fingerprint } from './order/fingerprints.ts'
-import { pathTo } from './path.ts'
-import { replayOf } from './plan-of-path.ts'
-import type { JudgedSystem } from './states/judged-system.ts'
+import { reconstructPath } from './path.ts'
+import { createReplay } from './plan-of-path.ts'
+import type { CheckedModel } from './states/judged-system.ts'
 import type { Step } from './step.ts'
 
-/** A way to a situation that was to be reached: a shortest one in the orders `breadth` and `deepening`. */
+/** A trace to an entry of `reaches`. It is shortest in the orders `breadth` and `deepening`. */
 export interface Witness {
+  /** The name of the `sometimes` property. */
   readonly situation: string
   readonly steps: readonly Step[]
-  /** A plan whose run goes the same way. */
+  /** A plan that reproduces the trace in the simulator. */
   readonly plan: Plan
-  /** Whether the plan's run reaches the situation too. */
+  /** Whether running the plan also reaches the situation. */
   readonly replays: boolean
 }
 
-/** The way through states, of which the last is the situation, or the one in which it is noted. */
-export function witnessOf(
+/** Builds a witness from the states that lead to the situation, or to the step that notes it. */
+export function createWitness(
   scenario: Scenario,
-  judged: JudgedSystem,
+  model: CheckedModel,
   situation: string,
   states: readonly Fingerprint[],
   seed: string,
   operations: Plan['operations'],
 ): Witness {
-  const { steps } = pathTo(judged, states, situation)
+  const { steps } = reconstructPath(model, states, situation)
   const isReached = (plan: Plan) =>
     simulate(scenario, { plan }).properties.some(({ name, exercised }) => name === situation && exercised > 0)
-  return { situation, steps, ...replayOf(scenario, seed, operations, steps, isReached) }
+  return { situation, steps, ...createReplay(scenario, seed, operations, steps, isReached) }
 }

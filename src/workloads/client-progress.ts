@@ -3,17 +3,17 @@ import type { Property } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
 import type { NodeId, NodeKind } from '../node/context.ts'
 
-/** How far a client is with what it is to do. */
+/** A client's progress through its planned operations. */
 export interface ClientProgress {
-  /** The server that it asks. */
+  /** The server that the client currently sends requests to. */
   favourite: NodeId
-  /** How many operations are over: returned, or given up. */
+  /** The number of finished operations, whether completed or abandoned. */
   over: number
   planned: number
 }
 
-/** Once the cluster is whole again, every operation of the clients returns. */
-export function everyOperationOf<State extends ClientProgress>(
+/** Creates the liveness property that, after healing, every operation of these clients returns. */
+export function createOperationsReturnProperty<State extends ClientProgress>(
   kind: NodeKind<State>,
   options: { readonly within?: Micros } = {},
 ): Property {

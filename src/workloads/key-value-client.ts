@@ -1,58 +1,73 @@
 import type { RegisterInput } from '../checkers/models/register.ts'
 import type { Property } from '../checkers/property.ts'
 import { type Micros, ms } from '../kernel/time.ts'
-import { configured } from '../node/configured.ts'
+import { withParsedOptions } from '../node/configured.ts'
 import type { NodeId, ProgramContext, Wait } from '../node/context.ts'
 import { defineProgram } from '../node/define-node.ts'
 import * as is from '../options/checks.ts'
 import type { KeyValueRequest, KeyValueResponse } from '../problems/key-value.ts'
-import { type ClientProgress, everyOperationOf } from './client-progress.ts'
+import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from './pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
 import type { Workload } from './workload.ts'
 import { checkWorkload } from './workload.ts'
 
 export interface KeyValueClientOptions extends PaceOptions {
-  /** Whom to ask. */
+  /** The servers to send requests to. */
   readonly servers: readonly NodeId[]
-  /** What to ask for; `registerWorkload()` unless told. */
+  /**
+   * The operation generator.
+   * @defaultValue `registerWorkload()`
+   */
   readonly workload?: Workload<RegisterInput>
-  /** How many operations; 10 unless told. */
+  /**
+   * The number of operations.
+   * @defaultValue 10
+   */
   readonly operations?: number
-  /** How long to wait for an answer before another server is asked, µs; 300 ms unless told. */
+  /**
+   * How long to wait for a response before trying the next server, in µs.
+   * @defaultValue 300 ms
+   */
   readonly timeout?: Micros
-  /** After how long an operation is left indeterminate and the next one begun, µs; never unless told. */
+  /**
+   * How long to retry an operation before leaving it indeterminate and moving on, in µs. By default
+   * it retries forever.
+   */
   readonly giveUpAfter?: Micros
 }
 
-/** What a client of a key-value store will do next, and after how long a pause, µs. */
+/** A planned operation, with the think time before it in µs. */
 export interface KeyValueClientOperation {
   readonly after: Micros
   readonly input: RegisterInput
 }
 
-/** A client, as properties see it. */
+/** The state of a key-value client. */
 export interface KeyValueClient extends ClientProgress {
-  /** The counter of the client's latest version, lest two of its writes share one. */
+  /**
+   * The counter of the client's latest write. Persistent, so that no two of its writes share a
+   * version.
+   */
   counter: number
 }
 
 type Message = KeyValueRequest | KeyValueResponse
 type Ctx = ProgramContext<Message, KeyValueClientOptions>
 
-const usualWorkload: Workload<RegisterInput> = registerWorkload()
+const defaultWorkload: Workload<RegisterInput> = registerWorkload()
 
 const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>('key-value-client', {
   client: true,
   persistent: ['counter'],
   initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
   operations(options, random, { self }) {
-    const { workload = usualWorkload } = options
-    const pause = pauseDrawer(options)
+    const { workload = defaultWorkload } = options
+    const drawThinkTime = createThinkTimeSampler(options)
     return Array.from(
       { length: options.operations ?? 10 },
       (_, index): KeyValueClientOperation => ({
-        after: pause(random),
+        after: drawThinkTime(random),
         input: workload.next(random, self, index + 1),
       }),
     )
@@ -66,7 +81,7 @@ const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>
     for (const { after, input } of operations) {
       yield* ctx.sleep(after)
       const operation = ctx.invoke(input)
-      const output = yield* perform(state, ctx, input, ctx.now + giveUpAfter)
+      const output = yield* executeOperation(state, ctx, input, ctx.now + giveUpAfter)
       state.over++
       if (output !== null) ctx.complete(operation, output.value)
     }
@@ -86,15 +101,15 @@ const checkOptions = is.options<KeyValueClientOptions>(
 )
 
 /**
- * A client of a key-value store: it asks server after server until one answers. It chooses the version of what it
- * writes, above all it could read, before it writes; so that a retry is the same write.
+ * A key-value store client that tries each server in turn until one responds. For a write, it first
+ * reads the latest version and picks a higher one, so that retries are idempotent.
  */
-export const keyValueClient = configured(definition, (options: KeyValueClientOptions) =>
+export const keyValueClient = withParsedOptions(definition, (options: KeyValueClientOptions) =>
   checkOptions(options, 'keyValueClient()'),
 )
 
-/** What the operation returned; `null` when it was given up. */
-function* perform(
+/** Returns the operation's output, or `null` if the deadline passed. */
+function* executeOperation(
   state: KeyValueClient,
   ctx: Ctx,
   input: RegisterInput,
@@ -102,19 +117,22 @@ function* perform(
 ): Wait<{ value: unknown } | null> {
   const key = `${input.key ?? ''}`
   if (input.f === 'read') {
-    const got = yield* ask(state, ctx, { type: 'get', key }, deadline)
-    return got?.type === 'got' ? { value: got.value } : null
+    const response = yield* callWithRetries(state, ctx, { type: 'get', key }, deadline)
+    return response?.type === 'got' ? { value: response.value } : null
   }
-  const latest = yield* ask(state, ctx, { type: 'version', key }, deadline)
+  const latest = yield* callWithRetries(state, ctx, { type: 'version', key }, deadline)
   if (latest?.type !== 'versionRead') return null
   state.counter = Math.max(state.counter, latest.counter) + 1
   const put = { type: 'put', key, counter: state.counter, writer: ctx.self, value: input.value } as const
-  const written = yield* ask(state, ctx, put, deadline)
+  const written = yield* callWithRetries(state, ctx, put, deadline)
   return written === null ? null : { value: null }
 }
 
-/** Asks until a server answers, or until the client's clock shows `deadline` (then `null`). */
-function* ask(
+/**
+ * Tries each server in turn until one responds. Returns `null` once the client's clock reaches
+ * `deadline`.
+ */
+function* callWithRetries(
   state: KeyValueClient,
   ctx: Ctx,
   request: KeyValueRequest,
@@ -130,7 +148,7 @@ function* ask(
   return null
 }
 
-/** Once the cluster is whole again, every operation of a key-value client returns. */
+/** After healing, every operation of a key-value client returns. */
 export function everyKeyValueOperationReturns(options: { readonly within?: Micros } = {}): Property {
-  return everyOperationOf(keyValueClient, options)
+  return createOperationsReturnProperty(keyValueClient, options)
 }

@@ -1,7 +1,7 @@
 import { eventually } from '../checkers/eventually.ts'
 import type { Property } from '../checkers/property.ts'
 import { type Micros, ms } from '../kernel/time.ts'
-import { configured } from '../node/configured.ts'
+import { withParsedOptions } from '../node/configured.ts'
 import type { Context, NodeId } from '../node/context.ts'
 import { defineNode } from '../node/define-node.ts'
 import type { NodeFactory } from '../node/definition.ts'
@@ -10,73 +10,92 @@ import * as is from '../options/checks.ts'
 import type { GuardedWrite, LockAnswer } from '../problems/locks.ts'
 import { paceShape } from './pace.ts'
 
-/** How a worker is set up that takes turns with others under a lock. */
+/** Options for a lock worker. */
 export interface LockWorkerOptions<Service> {
-  /** How the client of the lock service is set up. */
+  /** Options for the lock service's client. */
   readonly service: Service
   /** The `guardedStore` that it writes to. */
   readonly store: NodeId
-  /** The lock; `store` unless told. */
+  /**
+   * The lock's name.
+   * @defaultValue 'store'
+   */
   readonly lock?: string
-  /** How often it takes the lock; 3 times unless told. */
+  /**
+   * The number of times to acquire the lock.
+   * @defaultValue 3
+   */
   readonly turns?: number
-  /** How often it writes each time, and how long after each other, µs; 3 times, 50 ms unless told. */
+  /**
+   * The number of writes per acquisition.
+   * @defaultValue 3
+   */
   readonly writes?: number
+  /**
+   * The interval between writes, in µs.
+   * @defaultValue 50 ms
+   */
   readonly every?: Micros
-  /** The pause before it asks for the lock, µs; from 0 to 200 ms unless told. */
+  /**
+   * The range of the delay before each lock request, in µs.
+   * @defaultValue 0–200 ms
+   */
   readonly thinkTime?: readonly [min: Micros, max: Micros]
 }
 
-/** Somebody who works under a lock. */
+/** The state of a lock worker. A *turn* is one critical section. */
 export interface LockWorker {
-  /** How often it has been given the lock. */
+  /** The number of times that it has acquired the lock. */
   begun: number
-  /** How often it has had the lock, to the end of its work or to the loss of the lock. */
+  /** The number of finished turns, whether completed or ended by losing the lock. */
   over: number
   planned: number
-  /** What it is doing with the lock; `null` while it has none. */
+  /** The current turn, with its fencing token and remaining writes; `null` without the lock. */
   turn: { readonly name: string; readonly token: number | null; left: number } | null
 }
 
 type Message = GuardedWrite | { readonly type: 'written' | 'refused' }
 type Timeout = 'begin' | 'write'
 
-/** Workers that take turns with a store, under a lock of any service that solves the problem. */
+/**
+ * Creates a kind of worker that repeatedly acquires a lock from `service` and writes to a
+ * `guardedStore`.
+ */
 export function lockWorker<Client, Service>(
   service: NodeFactory<Client, Service>,
 ): NodeFactory<LockWorker, LockWorkerOptions<Service>> {
   type Options = LockWorkerOptions<Service>
   type Ctx = Context<Message, Options, Timeout>
-  const nameOf = ({ lock = 'store' }: Options) => lock
-  const rest = (state: LockWorker, ctx: Ctx) => {
+  const getLockName = ({ lock = 'store' }: Options) => lock
+  const scheduleNextTurn = (state: LockWorker, ctx: Ctx) => {
     state.turn = null
     if (state.over < state.planned) ctx.after(ctx.options.thinkTime ?? [0, ms(200)], 'begin')
   }
   const lock = part('lock', service, {
     options: ({ service: options }: Options) => options,
-    answered(state: LockWorker, answer: LockAnswer, ctx: Ctx) {
-      if (answer.type === 'locked') {
+    answered(state: LockWorker, response: LockAnswer, ctx: Ctx) {
+      if (response.type === 'locked') {
         ctx.note('a worker has the lock')
         const { writes = 3 } = ctx.options
-        state.turn = { name: `${ctx.self}.${++state.begun}`, token: answer.token, left: writes }
+        state.turn = { name: `${ctx.self}.${++state.begun}`, token: response.token, left: writes }
         write(state, ctx)
-      } else if (answer.type === 'lost' && state.turn !== null) {
+      } else if (response.type === 'lost' && state.turn !== null) {
         ctx.note('a worker loses the lock')
-        end(state, ctx)
-      } else if (answer.type === 'unlocked') rest(state, ctx)
+        endTurn(state, ctx)
+      } else if (response.type === 'unlocked') scheduleNextTurn(state, ctx)
     },
   })
-  const end = (state: LockWorker, ctx: Ctx) => {
+  const endTurn = (state: LockWorker, ctx: Ctx) => {
     state.turn = null
     state.over++
     ctx.cancel('write')
-    lock.ask(state, ctx, { type: 'unlock', name: nameOf(ctx.options) })
+    lock.ask(state, ctx, { type: 'unlock', name: getLockName(ctx.options) })
   }
   const write = (state: LockWorker, ctx: Ctx) => {
     const { turn } = state
     if (turn === null) return
     if (turn.left-- === 0) {
-      end(state, ctx)
+      endTurn(state, ctx)
       return
     }
     ctx.send(ctx.options.store, { type: 'write', turn: turn.name, token: turn.token })
@@ -86,10 +105,10 @@ export function lockWorker<Client, Service>(
     initial: ({ turns = 3 }) => ({ begun: 0, over: 0, planned: turns, turn: null }),
     persistent: ['begun', 'over'],
     parts: [lock],
-    boot: rest,
+    boot: scheduleNextTurn,
     on: { written() {}, refused() {} },
     timeout: {
-      begin: (state, ctx) => lock.ask(state, ctx, { type: 'lock', name: nameOf(ctx.options) }),
+      begin: (state, ctx) => lock.ask(state, ctx, { type: 'lock', name: getLockName(ctx.options) }),
       write,
     },
     steady: ['begin', 'write'],
@@ -106,10 +125,10 @@ export function lockWorker<Client, Service>(
     },
     ['store'],
   )
-  return configured(definition, (options: Options) => checkOptions(options, 'lockWorker()'))
+  return withParsedOptions(definition, (options: Options) => checkOptions(options, 'lockWorker()'))
 }
 
-/** Once all is whole again, every worker gets the lock as often as it wants. */
+/** After healing, every worker finishes all its planned turns. */
 export function everyWorkerHasItsTurns(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'every worker has its turns',

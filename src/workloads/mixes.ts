@@ -8,34 +8,34 @@ import type { RegisterInput } from '../checkers/models/register.ts'
 import type { SetInput } from '../checkers/models/set.ts'
 import * as is from '../options/checks.ts'
 import type { BankInput } from '../problems/machines/bank.ts'
-import { type KeyOptions, keyChooser, keysShape } from './keys.ts'
+import { createKeyChooser, type KeyOptions, keysShape } from './keys.ts'
 import type { Workload } from './workload.ts'
 
 /** Reads and writes of registers, each value written only once. */
 export function registerWorkload(options: KeyOptions = {}): Workload<RegisterInput> {
   is.options(keysShape)(options, 'registerWorkload()')
-  const keyOf = keyChooser(options)
+  const chooseKey = createKeyChooser(options)
   return {
     name: 'register',
     next(random, client, number) {
-      const key = keyOf(random)
+      const key = chooseKey(random)
       return random.chance(1, 2) ? { f: 'read', key } : { f: 'write', key, value: `${client}.${number}` }
     },
     isRead: ({ f }) => f === 'read',
   }
 }
 
-/** Reads, writes and compare-and-sets of registers that hold small numbers, so that many a comparison succeeds. */
+/** Reads, writes and compare-and-sets of small numbers, so that comparisons often succeed. */
 export function casWorkload(
   options: KeyOptions & { readonly values?: number } = {},
 ): Workload<CasRegisterInput> {
   is.options({ ...keysShape, values: is.integer() })(options, 'casWorkload()')
   const { values = 5 } = options
-  const keyOf = keyChooser(options)
+  const chooseKey = createKeyChooser(options)
   return {
     name: 'cas-register',
     next(random) {
-      const key = keyOf(random)
+      const key = chooseKey(random)
       const value = () => random.int(1, values)
       const kind = random.int(1, 4)
       if (kind === 1) return { f: 'write', key, value: value() }
@@ -45,14 +45,14 @@ export function casWorkload(
   }
 }
 
-/** Reads, appends and now and then a write of the whole list; each value is written only once. */
+/** Reads, appends and occasional overwrites of lists. Each value is written only once. */
 export function keyValueWorkload(options: KeyOptions = {}): Workload<KeyValueInput> {
   is.options(keysShape)(options, 'keyValueWorkload()')
-  const keyOf = keyChooser(options)
+  const chooseKey = createKeyChooser(options)
   return {
     name: 'key-value',
     next(random, client, number) {
-      const key = keyOf(random)
+      const key = chooseKey(random)
       const value = `${client}.${number}`
       const kind = random.int(1, 10)
       if (kind <= 5) return { f: 'read', key }
@@ -65,38 +65,38 @@ export function keyValueWorkload(options: KeyOptions = {}): Workload<KeyValueInp
 /** Additions of small numbers, and reads. */
 export function counterWorkload(options: KeyOptions = {}): Workload<CounterInput> {
   is.options(keysShape)(options, 'counterWorkload()')
-  const keyOf = keyChooser({ keys: 1, ...options })
+  const chooseKey = createKeyChooser({ keys: 1, ...options })
   return {
     name: 'counter',
     next(random) {
-      const key = keyOf(random)
+      const key = chooseKey(random)
       return random.chance(2, 3) ? { f: 'add', key, value: random.int(1, 9) } : { f: 'read', key }
     },
     isRead: ({ f }) => f === 'read',
   }
 }
 
-/** As many enqueues, each of a new value, as dequeues. */
+/** An even mix of enqueues of unique values and dequeues. */
 export function queueWorkload(options: KeyOptions = {}): Workload<QueueInput> {
   is.options(keysShape)(options, 'queueWorkload()')
-  const keyOf = keyChooser({ keys: 1, ...options })
+  const chooseKey = createKeyChooser({ keys: 1, ...options })
   return {
     name: 'queue',
     next(random, client, number) {
-      const key = keyOf(random)
+      const key = chooseKey(random)
       return random.chance(1, 2) ? { f: 'enqueue', key, value: `${client}.${number}` } : { f: 'dequeue', key }
     },
     isRead: () => false,
   }
 }
 
-/** Each client acquires a lock, releases it, and so on; who was refused releases in vain. */
+/** Each client alternates acquire and release. After a refused acquire, the release fails. */
 export function lockWorkload(options: KeyOptions = {}): Workload<MutexInput> {
   is.options(keysShape)(options, 'lockWorkload()')
   const { keys = 1 } = options
   return {
     name: 'lock',
-    // A client takes the locks in turn, so that a release is of the lock that it acquired just before.
+    // Cycle through the locks, so that each release matches the preceding acquire.
     next: (_random, owner, number) => ({
       f: number % 2 === 1 ? 'acquire' : 'release',
       key: `k${(Math.floor((number - 1) / 2) % keys) + 1}`,
@@ -107,15 +107,15 @@ export function lockWorkload(options: KeyOptions = {}): Workload<MutexInput> {
   }
 }
 
-/** Elements added, removed and asked for, and the whole set read now and then. */
+/** Adds, removes and membership tests, with occasional reads of the whole set. */
 export function setWorkload(options: KeyOptions & { readonly values?: number } = {}): Workload<SetInput> {
   is.options({ ...keysShape, values: is.integer() })(options, 'setWorkload()')
   const { values = 8 } = options
-  const keyOf = keyChooser({ keys: 1, ...options })
+  const chooseKey = createKeyChooser({ keys: 1, ...options })
   return {
     name: 'set',
     next(random) {
-      const key = keyOf(random)
+      const key = chooseKey(random)
       if (random.chance(1, 6)) return { f: 'read', key }
       return {
         f: random.pick(['add', 'add', 'remove', 'contains'] as const),
@@ -133,12 +133,12 @@ export function listAppendWorkload(
 ): Workload<Transaction<ListAppend>> {
   is.options({ ...keysShape, length: is.integer() })(options, 'listAppendWorkload()')
   const { length = 4 } = options
-  const keyOf = keyChooser({ keys: 3, ...options })
+  const chooseKey = createKeyChooser({ keys: 3, ...options })
   return {
     name: 'list-append',
     next(random, client, number) {
       const value = Array.from({ length: random.int(1, length) }, (_, step): ListAppend => {
-        const key = keyOf(random)
+        const key = chooseKey(random)
         return random.chance(1, 2) ? ['r', key, null] : ['append', key, `${client}.${number}.${step}`]
       })
       return { f: 'txn', value }

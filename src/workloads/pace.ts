@@ -1,14 +1,19 @@
-import { exponentialOf } from '../kernel/logarithm.ts'
+import { sampleExponential } from '../kernel/logarithm.ts'
 import type { Random } from '../kernel/random.ts'
 import { type Micros, ms } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
 import { invalid } from '../options/messages.ts'
 
-/** How fast a client asks: its pauses lie between two bounds, or follow a rate. */
+/** A client's request rate, given as either a think time range or a rate. */
 export interface PaceOptions {
-  /** The pause before each operation, µs; from 0 to 200 ms unless told. */
+  /**
+   * The range of the delay before each operation, in µs.
+   * @defaultValue 0–200 ms
+   */
   readonly thinkTime?: readonly [min: Micros, max: Micros]
-  /** Operations a second, as long as answers come at once: pauses are exponential (a Poisson process). */
+  /**
+   * Operations per second, not counting response time. Delays are exponential (a Poisson process).
+   */
   readonly rate?: number
 }
 
@@ -20,12 +25,15 @@ export const paceShape: is.Shape<PaceOptions> = {
   ),
 }
 
-/** Returns a function that draws pauses, µs. @throws UsageError if both ways to set the pace are given. */
-export function pauseDrawer(options: PaceOptions): (random: Random) => Micros {
+/**
+ * Creates a function that samples think times, in µs.
+ * @throws UsageError if both `thinkTime` and `rate` are given.
+ */
+export function createThinkTimeSampler(options: PaceOptions): (random: Random) => Micros {
   if (options.thinkTime !== undefined && options.rate !== undefined)
     throw invalid('Expected either thinkTime or rate of a client, got both.')
   const { thinkTime: [min, max] = [0, ms(200)], rate } = options
   if (rate === undefined) return (random) => random.int(min, max)
   const mean = 1_000_000 / rate
-  return (random) => Math.round(mean * exponentialOf(random.bits()))
+  return (random) => Math.round(mean * sampleExponential(random.bits()))
 }

@@ -5,15 +5,21 @@ import type { NodeParts } from '../node/definition-fields.ts'
 import * as is from '../options/checks.ts'
 import type { ClientProgress } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from './pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
 import type { Workload } from './workload.ts'
 import { checkWorkload } from './workload.ts'
 
-/** What a client of registers asks for, and how fast. */
+/** Options for a client of read/write registers. */
 export interface RegisterClientOptions extends PaceOptions {
-  /** Reads and writes of registers; `registerWorkload()` unless told. */
+  /**
+   * The operation generator.
+   * @defaultValue `registerWorkload()`
+   */
   readonly workload?: Workload<RegisterInput>
-  /** How many operations; 10 unless told. */
+  /**
+   * The number of operations.
+   * @defaultValue 10
+   */
   readonly operations?: number
 }
 
@@ -23,12 +29,12 @@ export const registerClientShape: is.Shape<RegisterClientOptions> = {
   operations: is.integer(undefined, 0),
 }
 
-/** A client of registers, as properties see it. */
+/** The state of a register client. */
 export interface RegisterClient extends ClientProgress {
   current: { readonly operation: number; readonly input: RegisterInput } | null
 }
 
-interface Planned {
+interface PlannedOperation {
   readonly after: Micros
   readonly input: RegisterInput
 }
@@ -36,52 +42,53 @@ interface Planned {
 type Ctx<Options> = Context<never, Options, 'next'>
 
 /**
- * What clients have in common that read and write the files of some system, one after the other, through a part that speaks
- * with it: `ask` has the part do the current operation, whose answer ends in `endOperation`.
+ * Returns the node definition shared by clients that run register operations one at a time through
+ * a system's nested client protocol. `startOperation` issues the current operation, and its
+ * response handler must call `endOperation`.
  */
 export function registerClient<Options extends RegisterClientOptions>(
-  serversOf: (options: Options) => readonly NodeId[],
-  ask: (state: RegisterClient, input: RegisterInput, ctx: Ctx<Options>) => void,
+  getServers: (options: Options) => readonly NodeId[],
+  startOperation: (state: RegisterClient, input: RegisterInput, ctx: Ctx<Options>) => void,
 ) {
   return {
     client: true,
     initial: (options) => ({
-      favourite: serversOf(options)[0] ?? '',
+      favourite: getServers(options)[0] ?? '',
       over: 0,
       planned: options.operations ?? 10,
       current: null,
     }),
     operations(options, random, { self }) {
       const { workload = registerWorkload(), operations = 10 } = options
-      const pause = pauseDrawer(options)
-      return Array.from({ length: operations }, (_, index): Planned => {
-        const after = pause(random)
+      const drawThinkTime = createThinkTimeSampler(options)
+      return Array.from({ length: operations }, (_, index): PlannedOperation => {
+        const after = drawThinkTime(random)
         return { after, input: workload.next(random, self, index + 1) }
       })
     },
     boot(state, ctx) {
       state.planned = ctx.operations.length
-      begin(state, ctx)
+      scheduleNextOperation(state, ctx)
     },
     timeout: {
       next(state, ctx) {
-        const { input } = ctx.operations[state.over] as Planned
+        const { input } = ctx.operations[state.over] as PlannedOperation
         state.current = { operation: ctx.invoke(input), input }
-        ask(state, input, ctx)
+        startOperation(state, input, ctx)
       },
     },
     steady: ['next'],
   } satisfies Partial<NodeParts<RegisterClient, never, Options, 'next', never>>
 }
 
-/** The current operation is over, however it ended. */
+/** Finishes the current operation, whatever its outcome, and schedules the next. */
 export function endOperation<Options>(state: RegisterClient, ctx: Ctx<Options>): void {
   state.current = null
   state.over++
-  begin(state, ctx)
+  scheduleNextOperation(state, ctx)
 }
 
-function begin<Options>(state: RegisterClient, ctx: Ctx<Options>): void {
-  const planned = ctx.operations[state.over] as Planned | undefined
+function scheduleNextOperation<Options>(state: RegisterClient, ctx: Ctx<Options>): void {
+  const planned = ctx.operations[state.over] as PlannedOperation | undefined
   if (planned !== undefined) ctx.after(planned.after, 'next')
 }

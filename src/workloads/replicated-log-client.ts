@@ -1,48 +1,63 @@
 import type { Property } from '../checkers/property.ts'
 import { type Micros, ms } from '../kernel/time.ts'
-import { configured } from '../node/configured.ts'
+import { withParsedOptions } from '../node/configured.ts'
 import type { NodeId, ProgramContext, Wait } from '../node/context.ts'
 import { defineProgram } from '../node/define-node.ts'
 import * as is from '../options/checks.ts'
 import type { LogRequest, LogResponse } from '../problems/replicated-log.ts'
-import { type ClientProgress, everyOperationOf } from './client-progress.ts'
+import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { keyValueWorkload } from './mixes.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from './pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
 import type { Workload } from './workload.ts'
 import { checkWorkload } from './workload.ts'
 
 export interface LogClientOptions extends PaceOptions {
-  /** Whom to ask. */
+  /** The servers to send requests to. */
   readonly servers: readonly NodeId[]
-  /** What to ask for; `keyValueWorkload()` unless told. It must fit the state machine of the servers. */
+  /**
+   * The operation generator. It must match the servers' state machine.
+   * @defaultValue `keyValueWorkload()`
+   */
   readonly workload?: Workload
-  /** How many operations; 10 unless told. */
+  /**
+   * The number of operations.
+   * @defaultValue 10
+   */
   readonly operations?: number
-  /** How long to wait for an answer before another server is asked, µs; 300 ms unless told. */
+  /**
+   * How long to wait for a response before trying the next server, in µs.
+   * @defaultValue 300 ms
+   */
   readonly timeout?: Micros
-  /** After how long an operation is left indeterminate and the next one begun, µs; never unless told. */
+  /**
+   * How long to retry an operation before leaving it indeterminate and moving on, in µs. By default
+   * it retries forever.
+   */
   readonly giveUpAfter?: Micros
-  /** Whether reads are queries, which take no place in the log, or commands; queries unless told. */
+  /**
+   * Whether reads bypass the log (`query`) or go through it (`command`).
+   * @defaultValue 'query'
+   */
   readonly reads?: 'query' | 'command'
 }
 
-/** What a client of a replicated log will do next, and after how long a pause, µs. */
+/** A planned operation, with the think time before it in µs. */
 export interface LogClientOperation {
   readonly after: Micros
   readonly input: unknown
 }
 
-/** A client, as properties see it. */
+/** The state of a replicated log client. */
 export interface LogClient extends ClientProgress {
   session: string | null
-  /** The number of the session's latest command. */
+  /** The sequence number of the session's latest command. */
   sequence: number
 }
 
 type Message = LogRequest | LogResponse
 type Ctx = ProgramContext<Message, LogClientOptions>
 
-const usualWorkload: Workload = keyValueWorkload()
+const defaultWorkload: Workload = keyValueWorkload()
 
 const definition = defineProgram<LogClient, Message, LogClientOptions>('log-client', {
   client: true,
@@ -54,17 +69,21 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
     planned: 0,
   }),
   operations(options, random, { self }) {
-    const { workload = usualWorkload } = options
-    const pause = pauseDrawer(options)
-    const drawn: LogClientOperation[] = []
-    // `Array.from({ length })` asks for each of the elements that are not there.
+    const { workload = defaultWorkload } = options
+    const drawThinkTime = createThinkTimeSampler(options)
+    const plannedOperations: LogClientOperation[] = []
+    // A plain loop is faster than `Array.from({ length })`, which looks up each missing element.
     for (let number = 1; number <= (options.operations ?? 10); number++)
-      drawn.push({ after: pause(random), input: workload.next(random, self, number) })
-    return drawn
+      plannedOperations.push({ after: drawThinkTime(random), input: workload.next(random, self, number) })
+    return plannedOperations
   },
   *run(state, ctx) {
     const operations = ctx.operations as readonly LogClientOperation[]
-    const { workload = usualWorkload, giveUpAfter = Number.POSITIVE_INFINITY, reads = 'query' } = ctx.options
+    const {
+      workload = defaultWorkload,
+      giveUpAfter = Number.POSITIVE_INFINITY,
+      reads = 'query',
+    } = ctx.options
     state.planned = operations.length
     for (const { after, input } of operations) {
       yield* ctx.sleep(after)
@@ -74,13 +93,14 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
         reads === 'query' && workload.isRead(input)
           ? { type: 'query', command: input }
           : { type: 'command', session: state.session, sequence: ++state.sequence, command: input }
-      const response = yield* ask(state, ctx, request, ctx.now + giveUpAfter)
+      const response = yield* callWithRetries(state, ctx, request, ctx.now + giveUpAfter)
       state.over++
       if (response?.type === 'result') {
         if (workload.isRefused?.(input, response.output)) ctx.fail(operation, response.output)
         else ctx.complete(operation, response.output)
       }
-      // Whether an earlier attempt took effect before the session expired, nobody can tell: it stays open.
+      // The session expired. An earlier attempt may have taken effect, so the operation stays
+      // indeterminate.
       else if (response !== null) state.session = null
     }
   },
@@ -100,29 +120,42 @@ const checkOptions = is.options<LogClientOptions>(
 )
 
 /**
- * A client of a replicated log: it asks server after server until one answers, within a session that makes retries
- * harmless (Ongaro 2014, §6.3).
+ * A client for any replicated log, such as Raft or Multi-Paxos. It tries each server in turn until
+ * one responds, and uses a session to make retries safe (Ongaro 2014, §6.3). Its operations are
+ * recorded in the history.
+ * @throws UsageError for invalid options.
+ * @example
+ * const servers = ['n1', 'n2', 'n3']
+ * const nodes = {
+ *   ...cluster(3, raft()),
+ *   ...cluster(2, logClient({ servers, operations: 20 }), 'c'), // c1 and c2
+ * }
  */
-export const logClient = configured(definition, (options: LogClientOptions) =>
+export const logClient = withParsedOptions(definition, (options: LogClientOptions) =>
   checkOptions(options, 'logClient()'),
 )
 
 function* openSession(state: LogClient, ctx: Ctx): Wait<void> {
-  const response = yield* ask(state, ctx, { type: 'register' }, Number.POSITIVE_INFINITY)
+  const response = yield* callWithRetries(state, ctx, { type: 'register' }, Number.POSITIVE_INFINITY)
   if (response?.type !== 'registered') return
   state.session = response.session
   state.sequence = 0
 }
 
 /**
- * Asks until a server serves, or until the client's clock shows `deadline` (then `null`); a server that does not know
- * who may serve, or does not answer, is followed by the next.
+ * Sends a request until a server serves it, following leader hints and otherwise trying each server
+ * in turn. Returns `null` once the client's clock reaches `deadline`.
  */
-function* ask(state: LogClient, ctx: Ctx, request: LogRequest, deadline: Micros): Wait<LogResponse | null> {
+function* callWithRetries(
+  state: LogClient,
+  ctx: Ctx,
+  request: LogRequest,
+  deadline: Micros,
+): Wait<LogResponse | null> {
   const { servers, timeout = ms(300) } = ctx.options
   while (ctx.now < deadline) {
     const response = (yield* ctx.call(state.favourite, request, timeout)) as LogResponse | null
-    if (response !== null && answers(request, response)) return response
+    if (response !== null && isResponseTo(request, response)) return response
     const hint = response?.type === 'notLeader' ? response.leader : null
     if (hint !== null && hint !== state.favourite) state.favourite = hint
     else {
@@ -133,12 +166,14 @@ function* ask(state: LogClient, ctx: Ctx, request: LogRequest, deadline: Micros)
   return null
 }
 
-/** Whether it is served: sessions are opened for who asks for one, and nobody else. */
-function answers({ type }: LogRequest, response: LogResponse): boolean {
+/**
+ * Returns whether `response` completes the request. `registered` matches only a `register` request.
+ */
+function isResponseTo({ type }: LogRequest, response: LogResponse): boolean {
   return response.type !== 'notLeader' && (response.type === 'registered') === (type === 'register')
 }
 
-/** Once the cluster is whole again, every operation returns. */
+/** After healing, every operation of a `logClient` returns. */
 export function everyOperationReturns(options: { readonly within?: Micros } = {}): Property {
-  return everyOperationOf(logClient, options)
+  return createOperationsReturnProperty(logClient, options)
 }

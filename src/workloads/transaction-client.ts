@@ -1,48 +1,54 @@
 import type { Random } from '../kernel/random.ts'
 import { type Micros, ms, seconds } from '../kernel/time.ts'
-import { configured } from '../node/configured.ts'
+import { withParsedOptions } from '../node/configured.ts'
 import type { NodeId } from '../node/context.ts'
 import { defineProgram } from '../node/define-node.ts'
 import * as is from '../options/checks.ts'
 import type { CommitRequest, CommitResponse } from '../problems/atomic-commit.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from './pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from './pace.ts'
 import { checkWorkload } from './workload.ts'
 
-/** What clients ask of participants together. */
+/** A generator of distributed transactions. */
 export interface TransactionWorkload<Input = unknown> {
   readonly name: string
-  /** Draws a client's next transaction; `number` counts that client's transactions from 1. */
+  /** Generates a client's next transaction. `number` counts that client's transactions from 1. */
   next(random: Random, client: NodeId, number: number): Input
-  /** What each participant has to do for it. */
+  /** Splits a transaction into each participant's work. */
   work(input: Input): Readonly<Record<NodeId, unknown>>
-  /** What the client gets back, from what each participant read. */
+  /** Combines the participants' reads into the transaction's output. */
   output(input: Input, results: Readonly<Record<NodeId, unknown>>): unknown
 }
 
 export interface TransactionClientOptions extends PaceOptions {
-  /** Whom to ask; each transaction goes to one of them. */
+  /** The coordinators. Each transaction goes to a random one. */
   readonly coordinators: readonly NodeId[]
   readonly workload: TransactionWorkload
-  /** How many transactions; 10 unless told. */
+  /**
+   * The number of transactions.
+   * @defaultValue 10
+   */
   readonly operations?: number
-  /** How long to wait for the outcome before it is left open, µs; 1 s unless told. */
+  /**
+   * How long to wait for the outcome before leaving it indeterminate, in µs.
+   * @defaultValue 1 s
+   */
   readonly timeout?: Micros
 }
 
-/** What a client will do next, and after how long a pause, µs. */
+/** A planned transaction, with the think time before it in µs. */
 export interface TransactionClientOperation<Input = unknown> {
   readonly after: Micros
   readonly coordinator: NodeId
   readonly input: Input
 }
 
-/** A client of transactions, as properties see it. */
+/** The state of a transaction client. */
 export interface TransactionClient {
   /** The number of its latest request. */
   request: number
   committed: number
   aborted: number
-  /** Transactions whose outcome it never learnt. */
+  /** The number of transactions with an unknown outcome. */
   open: number
 }
 
@@ -54,13 +60,13 @@ const definition = defineProgram<TransactionClient, CommitRequest | CommitRespon
     initial: () => ({ request: 0, committed: 0, aborted: 0, open: 0 }),
     operations(options, random, { self }) {
       const { workload, coordinators, operations = 10 } = options
-      const pause = pauseDrawer(
+      const drawThinkTime = createThinkTimeSampler(
         options.rate === undefined ? { thinkTime: [0, ms(100)], ...options } : options,
       )
       return Array.from(
         { length: operations },
         (_, index): TransactionClientOperation => ({
-          after: pause(random),
+          after: drawThinkTime(random),
           coordinator: random.pick(coordinators),
           input: workload.next(random, self, index + 1),
         }),
@@ -101,7 +107,10 @@ const checkOptions = is.options<TransactionClientOptions>(
   ['coordinators', 'workload'],
 )
 
-/** A client that asks for one transaction after another and tries none again: an aborted one did nothing. */
-export const transactionClient = configured(definition, (options: TransactionClientOptions) =>
+/**
+ * A client that runs transactions one at a time, without retries. An abort is recorded as a failed
+ * operation.
+ */
+export const transactionClient = withParsedOptions(definition, (options: TransactionClientOptions) =>
   checkOptions(options, 'transactionClient()'),
 )

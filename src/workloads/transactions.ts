@@ -8,21 +8,24 @@ import type { BankInput } from '../problems/machines/bank.ts'
 import type { TransactionWorkload } from './transaction-client.ts'
 
 /**
- * Transfers between accounts that different participants hold, and now and then all balances read together.
+ * Transfers between accounts on different participants, with occasional reads of all balances.
  * @throws UsageError for fewer than two accounts.
  */
 export function transfers(
   /** The accounts that each participant holds. */
   accountsOf: Readonly<Record<NodeId, readonly string[]>>,
-  /** The most that one transfer moves; 20 unless told. */
+  /**
+   * The maximum amount of one transfer.
+   * @defaultValue 20
+   */
   most = 20,
 ): TransactionWorkload<BankInput> {
   is.record(is.list(is.name()))(accountsOf, 'accounts of transferTransactions(…)')
   is.integer()(most, 'most of transferTransactions(…)')
-  const holderOf = new Map(
+  const participantByAccount = new Map(
     Object.entries(accountsOf).flatMap(([node, accounts]) => accounts.map((id) => [id, node] as const)),
   )
-  const accounts = [...holderOf.keys()]
+  const accounts = [...participantByAccount.keys()]
   if (accounts.length < 2)
     throw invalid(`Expected transfers({ … }) between two accounts or more, got ${accounts.length}.`)
   return {
@@ -38,7 +41,7 @@ export function transfers(
           Object.entries(accountsOf).map(([node, held]) => [node, { f: 'read', accounts: held }]),
         )
       const { from, to, amount } = input
-      const [source, target] = [holderOf.get(from)!, holderOf.get(to)!]
+      const [source, target] = [participantByAccount.get(from)!, participantByAccount.get(to)!]
       if (source === target) return { [source]: { f: 'move', by: { [from]: -amount, [to]: amount } } }
       return {
         [source]: { f: 'move', by: { [from]: -amount } },
@@ -50,15 +53,15 @@ export function transfers(
 }
 
 /**
- * Transactions of two micro-operations, reads and appends of unique values, on keys k1, k2, … that are dealt to
- * the participants in turn.
+ * Transactions of two micro-operations, each a read or an append of a unique value. Keys k1, k2, …
+ * are assigned to the participants round-robin.
  */
 export function listAppendTransactions(
   participants: readonly NodeId[],
   keys = 4,
 ): TransactionWorkload<Transaction<ListAppend>> {
-  const holderOf = (key: number) => participants[(key - 1) % participants.length]!
-  const draw = (random: Random, client: NodeId, number: string): ListAppend => {
+  const getParticipant = (key: number) => participants[(key - 1) % participants.length]!
+  const drawMicroOperation = (random: Random, client: NodeId, number: string): ListAppend => {
     const key = `k${random.int(1, keys)}`
     return random.chance(1, 2) ? ['r', key, null] : ['append', key, `${client}.${number}`]
   }
@@ -66,16 +69,24 @@ export function listAppendTransactions(
     name: 'list-append transactions',
     next: (random, client, number) => ({
       f: 'txn',
-      value: [draw(random, client, `${number}a`), draw(random, client, `${number}b`)],
+      value: [
+        drawMicroOperation(random, client, `${number}a`),
+        drawMicroOperation(random, client, `${number}b`),
+      ],
     }),
     work({ value }) {
       const work: Record<NodeId, ListAppend[]> = {}
-      for (const micro of value) (work[holderOf(Number(String(micro[1]).slice(1)))] ??= []).push(micro)
+      for (const operation of value)
+        (work[getParticipant(Number(String(operation[1]).slice(1)))] ??= []).push(operation)
       return work
     },
     output({ value }, results) {
-      const left = new Map(Object.entries(results).map(([id, list]) => [id, [...(list as ListAppend[])]]))
-      return value.map((micro) => left.get(holderOf(Number(String(micro[1]).slice(1))))!.shift()!)
+      const remainingResults = new Map(
+        Object.entries(results).map(([id, list]) => [id, [...(list as ListAppend[])]]),
+      )
+      return value.map(
+        (operation) => remainingResults.get(getParticipant(Number(String(operation[1]).slice(1))))!.shift()!,
+      )
     },
   }
 }

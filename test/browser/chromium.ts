@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 
 /**
- * Where a Chromium is looked for, in this order, unless `LIGHTCONE_CHROMIUM` names its file. One without windows shows a
- * page in half the processor time.
+ * Paths to try in order, unless `LIGHTCONE_CHROMIUM` is set. The headless shell comes first because
+ * it renders a page in half the CPU time.
  */
-const places = [
+const candidatePaths = [
   '/usr/bin/chromium-headless-shell',
   '/usr/bin/chromium',
   '/usr/bin/chromium-browser',
@@ -15,6 +15,6 @@ const places = [
 
 /** The path of a Chromium on this machine; undefined where there is none. */
 export function findChromium(): string | undefined {
-  const named = process.env.LIGHTCONE_CHROMIUM
-  return (named === undefined ? places : [named]).find((place) => existsSync(place))
+  const configured = process.env.LIGHTCONE_CHROMIUM
+  return (configured === undefined ? candidatePaths : [configured]).find((path) => existsSync(path))
 }

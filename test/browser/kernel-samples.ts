@@ -6,8 +6,10 @@ import { TraceHash } from '../../src/kernel/trace-hash.ts'
 
 const count = 2_000
 
-/** What every host must compute alike, to the last bit: all of the kernel that computes with fractions. */
-export function kernelSamples(): Record<string, string | number[]> {
+/**
+ * Samples of all floating-point code in the kernel, which must be bit-identical on every platform.
+ */
+export function computeKernelSamples(): Record<string, string | number[]> {
   const random = new Random('hello./browser')
   const fractions = Array.from({ length: count }, () => (random.bits() + 0.5) / 4_294_967_296)
   const hash = new TraceHash()

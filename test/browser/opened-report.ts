@@ -3,50 +3,55 @@ import { pathToFileURL } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import type { BuiltCommand } from '../cli/built-command.ts'
 
-/** A report in Chromium, opened from disk, and all that it complained of or asked the network for. */
+/**
+ * A report opened from disk in Chromium, with its console messages, errors and network requests.
+ */
 export interface OpenedReport {
   readonly page: Page
-  readonly complaints: readonly string[]
-  /** What the command printed as it wrote the report. */
+  readonly problems: readonly string[]
+  /** The command's standard output. */
   readonly out: string
 }
 
-/** Has the command write a report, and opens it. @throws Error when it was not written. */
+/**
+ * Runs the command to write a report, and opens it.
+ * @throws Error if no report was written.
+ */
 export async function openReport(
   browser: Browser,
   command: BuiltCommand,
   args: readonly string[],
   { hash = '', width = 1280, height = 800 } = {},
 ): Promise<OpenedReport> {
-  const { file, out } = await writtenReport(command, args)
-  // A page in a context that has had one opens in half the time.
+  const { file, out } = await writeReport(command, args)
+  // Reusing a context halves the time to open a page.
   const context = browser.contexts()[0] ?? (await browser.newContext({ offline: true }))
   const page = await context.newPage()
   await page.setViewportSize({ width, height })
-  const complaints: string[] = []
-  page.on('console', (message) => complaints.push(message.text()))
-  page.on('pageerror', (error) => complaints.push(String(error)))
+  const problems: string[] = []
+  page.on('console', (message) => problems.push(message.text()))
+  page.on('pageerror', (error) => problems.push(String(error)))
   const report = pathToFileURL(join(command.folder, file)).href
   page.on('request', (request) => {
     const url = request.url()
-    if (!url.startsWith(report) && !/^(?:data|blob):/.test(url)) complaints.push(url)
+    if (!url.startsWith(report) && !/^(?:data|blob):/.test(url)) problems.push(url)
   })
   await page.goto(`${report}${hash}`)
   await page.waitForSelector('h1')
-  return { page, complaints, out }
+  return { page, problems, out }
 }
 
-/** What the command printed for the reports that it has written, by its arguments. */
-const written = new Map<string, { readonly file: string; readonly out: string }>()
+/** Reports already written, by command arguments. */
+const reportCache = new Map<string, { readonly file: string; readonly out: string }>()
 
-async function writtenReport(command: BuiltCommand, args: readonly string[]) {
+async function writeReport(command: BuiltCommand, args: readonly string[]) {
   const key = args.join(' ')
-  const known = written.get(key)
-  if (known) return known
-  const file = `report-${written.size + 1}.html`
+  const cached = reportCache.get(key)
+  if (cached) return cached
+  const file = `report-${reportCache.size + 1}.html`
   const { out, err } = await command.run([...args, '--report', file])
   if (!out.includes(file)) throw new Error(`Expected a report, got ${out}${err}`)
   const report = { file, out }
-  written.set(key, report)
+  reportCache.set(key, report)
   return report
 }

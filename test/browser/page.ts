@@ -2,7 +2,7 @@ import { type Browser, chromium, type Page } from 'playwright-core'
 import { rolldown } from 'rolldown'
 import { findChromium } from './chromium.ts'
 
-/** A headless Chromium without a network; to be closed by whoever opens it. */
+/** Launches a headless Chromium without network access. The caller must close it. */
 export async function openChromium(): Promise<Browser> {
   const executablePath = findChromium()
   if (executablePath === undefined)

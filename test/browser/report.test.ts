@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { liveScenario } from '../../src/explore/recording/live-scenario.ts'
 import { planOf } from '../../src/simulation/plan.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
-import { parseAddress } from '../../src/studio/address.ts'
-import { changedPlan } from '../../src/studio/model/changes.ts'
+import { parseUrlState } from '../../src/studio/address.ts'
+import { applyChanges } from '../../src/studio/model/changes.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { openReport } from './opened-report.ts'
 import { openChromium } from './page.ts'
@@ -24,7 +24,7 @@ afterAll(async () => {
   await browser.close()
 })
 
-const hashOf = (out: string) => /hash ([0-9a-f]{16})/.exec(out)![1]!
+const extractHash = (out: string) => /hash ([0-9a-f]{16})/.exec(out)![1]!
 
 test.each([
   ['raft/leader-crashes', '1', 'passed'],
@@ -33,28 +33,28 @@ test.each([
   ['three-phase-commit/partition-splits-the-decision', '1', 'AC1 agreement'],
   ['paxos/leader-dies-and-gaps-become-no-ops', '1', 'passed'],
   ['consistent-hashing/a-node-joins', '1', 'passed'],
-])('a run of %s opens from disk, without a complaint and without a request', async (name, seed, verdict) => {
-  const { page, complaints, out } = await openReport(browser, command, ['replay', name, '--seed', seed])
-  expect(await page.locator('header code').textContent()).toBe(hashOf(out))
+])('a report of %s opens from disk without errors or network requests', async (name, seed, verdict) => {
+  const { page, problems, out } = await openReport(browser, command, ['replay', name, '--seed', seed])
+  expect(await page.locator('header code').textContent()).toBe(extractHash(out))
   expect(await page.locator('.verdict').textContent()).toContain(verdict)
   expect(await page.locator('.lane-names li').count()).toBeGreaterThan(1)
   expect(await page.locator('.member').count()).toBeGreaterThan(1)
   expect(await page.evaluate('lightconeViews.length')).toBe(1)
   expect(await page.locator('.protocol').count()).toBe(1)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('the scrubber goes from event to event by keyboard and by mouse, and the states follow', async () => {
+test('the scrubber steps through events by keyboard and mouse, and the states follow', async () => {
   const args = ['replay', 'raft/leader-crashes', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   const scrubber = page.getByRole('slider', { name: 'Event' })
-  const said = () => scrubber.getAttribute('aria-valuetext')
+  const valueText = () => scrubber.getAttribute('aria-valuetext')
   await page.getByRole('tab', { name: 'State' }).click()
   const states = () => page.locator('#panel').textContent()
-  expect(await said()).toContain('event 1 of')
+  expect(await valueText()).toContain('event 1 of')
   await page.keyboard.press('ArrowRight')
-  expect(await said()).toContain('event 2 of')
+  expect(await valueText()).toContain('event 2 of')
   await page.keyboard.press('End')
   const atEnd = await states()
   await page.keyboard.press('Home')
@@ -66,13 +66,13 @@ test('the scrubber goes from event to event by keyboard and by mouse, and the st
   expect(shareOf(await shown())).toBeCloseTo(50, -1)
   await page.locator('.overview').click({ position: { x: 5, y: 10 } })
   expect(shareOf(await shown())).toBeLessThan(2)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('what was measured is drawn, and leads to its moments', async () => {
+test('metrics are charted, and clicking a chart seeks to that time', async () => {
   const args = ['replay', 'queues/a-retry-storm-outlives-its-cause', '--seed', '1', '--until', '20s']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   const chart = page.getByRole('button', { name: 'latency of patient over time' })
   const width = await chart
     .getByRole('img')
@@ -82,14 +82,14 @@ test('what was measured is drawn, and leads to its moments', async () => {
   await chart.click({ position: { x: box.width / 2, y: box.height / 2 } })
   const style = (await page.locator('.overview .playhead').getAttribute('style'))!
   expect(Number(/left: ([\d.]+)%/.exec(style)![1])).toBeCloseTo(46, -1)
-  expect(await page.getByRole('img', { name: /how many per cent take no more/ }).count()).toBe(2)
-  expect(complaints).toEqual([])
+  expect(await page.getByRole('img', { name: /cumulative distribution/ }).count()).toBe(2)
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('a violation is where the page opens, and its light cones leave out what can have nothing to do with it', async () => {
+test('a report opens at the violation, and its light cones exclude concurrent events', async () => {
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   await page.getByRole('tab', { name: 'State' }).click()
   expect(await page.locator('.event-line').textContent()).toContain('✗ election safety')
   await page.getByRole('tab', { name: 'Why' }).click()
@@ -115,13 +115,13 @@ test('a violation is where the page opens, and its light cones leave out what ca
   expect(await place()).toBe(`${Number(at) + 1} of ${count}`)
   await page.keyboard.press('Escape')
   expect(await rows()).toBe(all)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('a shrunk failure tells its story, each line leading to its event', async () => {
+test('a shrunk failure shows its causal trace, with each line linking to its event', async () => {
   const args = ['explain', 'raft/bugs/forgets-its-vote', '--seed', '1', '--budget', '20s']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   await page.getByRole('tab', { name: 'Why' }).click()
   const lines = page.locator('.told .story').getByRole('button')
   expect(await lines.count()).toBeGreaterThan(3)
@@ -129,13 +129,13 @@ test('a shrunk failure tells its story, each line leading to its event', async (
   expect(await lines.first().getAttribute('class')).toBe('chosen')
   await page.getByRole('tab', { name: 'State' }).click()
   expect(await page.locator('.event-line').textContent()).not.toContain('✗')
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('a page of a failing seed tells the same failure shrunk, and shows it beside the seed', async () => {
+test('the report of a failing seed also contains the shrunk failure', async () => {
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   await page.getByRole('tab', { name: 'Why' }).click()
   const events = async () => {
     const text = await page.locator('header p span', { hasText: 'events in' }).textContent()
@@ -147,14 +147,14 @@ test('a page of a failing seed tells the same failure shrunk, and shows it besid
   expect(await events()).toBeLessThan(ofSeed)
   await page.getByRole('tab', { name: 'State' }).click()
   expect(await page.locator('.event-line').textContent()).toContain('✗ election safety')
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('a branch goes on otherwise, with the hash that Node gives for its plan, and its address brings it back', async () => {
+test('a what-if branch has the same hash as in Node.js, and its URL restores it', async () => {
   const name = 'raft/leader-crashes'
   const args = ['replay', name, '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   const original = await page.locator('header code').textContent()
   await page.locator('.overview').click({ position: { x: 150, y: 10 } })
   await page.getByRole('tab', { name: 'What if' }).click()
@@ -170,10 +170,10 @@ test('a branch goes on otherwise, with the hash that Node gives for its plan, an
   expect(await page.locator('[data-run]').count()).toBe(2)
 
   await page.waitForURL(/pin/)
-  const address = parseAddress(new URL(page.url()).hash)
+  const address = parseUrlState(new URL(page.url()).hash)
   const { default: scenario } = await import(resolve(`scenarios/${name}.ts`))
   const live = liveScenario(scenario, null)
-  const plan = changedPlan(planOf(scenario, 1), address.changes!, live)
+  const plan = applyChanges(planOf(scenario, 1), address.changes!, live)
   expect(plan.faults.length + plan.pins!.length).toBe(planOf(scenario, 1).faults.length + 2)
   expect(simulate(scenario, { plan }).hash).toBe(hash)
 
@@ -186,13 +186,13 @@ test('a branch goes on otherwise, with the hash that Node gives for its plan, an
   await page.getByRole('button', { name: 'Back to the original' }).click()
   expect(await page.locator('header code').textContent()).toBe(original)
   expect(await page.locator('[data-run]').count()).toBe(1)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('a click into the picture offers what could have been otherwise, and words tell in what it is', async () => {
+test("clicking the diagram offers what-if changes, and the branch's differences are described", async () => {
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   const menu = page.getByRole('dialog', { name: 'What else could have happened' })
   const mark = (await page.locator('.overlay circle.chosen').boundingBox())!
   await page.mouse.click(mark.x + mark.width / 2, mark.y + mark.height / 2)
@@ -202,25 +202,25 @@ test('a click into the picture offers what could have been otherwise, and words 
   await page.keyboard.press('c')
   await page.keyboard.press('e')
   await page.keyboard.press('Enter')
-  const told = page.getByRole('region', { name: 'The other future' })
-  expect(await told.textContent()).toContain('What if n3 → n2 requestVote is lost?')
-  expect(await told.textContent()).toContain(
+  const banner = page.getByRole('region', { name: 'What-if branch' })
+  expect(await banner.textContent()).toContain('What if n3 → n2 requestVote is lost?')
+  expect(await banner.textContent()).toContain(
     'Still election safety is violated, at 2.138928 s instead of 252.6 ms',
   )
-  await page.getByRole('button', { name: 'Take it back' }).click()
-  expect(await told.count()).toBe(0)
+  await page.getByRole('button', { name: 'Undo' }).click()
+  expect(await banner.count()).toBe(0)
 
   await page.getByRole('button', { name: 'When did it become inevitable?' }).click()
   await page.getByRole('button', { name: 'From 249.755 ms on, 19 of 20 futures fail.' }).waitFor()
   await page.getByRole('button', { name: 'See it go well' }).click()
-  expect(await told.textContent()).toContain('Nothing is violated any more.')
-  expect(complaints).toEqual([])
+  expect(await banner.textContent()).toContain('Nothing is violated any more.')
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('Back leads to what one has looked at, and the address can be copied at any time', async () => {
+test('Back returns to the previous view, and the link can be copied at any time', async () => {
   const args = ['replay', 'raft/leader-crashes', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
   const event = () => page.getByRole('slider', { name: 'Event' }).getAttribute('aria-valuetext')
   await page.waitForURL(/event=1&/)
@@ -233,16 +233,16 @@ test('Back leads to what one has looked at, and the address can be copied at any
   await page.waitForURL(copied)
   await page.goBack()
   await expect.poll(event).toContain('event 1 of')
-  // The address follows once the page rests.
+  // The URL is updated after a debounce delay.
   await page.waitForTimeout(1_000)
   await page.goForward()
   await expect.poll(event).toBe(atEnd)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('what the clients saw is drawn: a point for each operation, and where every order gets stuck', async () => {
-  // A kind of node that a protocol has, too, whose view can't show this one.
+test('the client history is drawn with its linearization points and the operation that cannot be linearized', async () => {
+  // Reuses the kind name of a built-in protocol, whose view cannot render this state.
   command.write(
     'scenarios/register/reads-are-stale.ts',
     [
@@ -270,14 +270,14 @@ test('what the clients saw is drawn: a point for each operation, and where every
     ].join('\n'),
   )
   const args = ['replay', 'register/reads-are-stale', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   expect(await page.locator('.message-charts').count()).toBe(1)
   expect(await page.locator('.protocol').count()).toBe(0)
   await page.getByRole('tab', { name: 'History' }).click()
   expect(await page.locator('.history-drawing .point').count()).toBe(3)
   await page.locator('.stuck button').click()
   expect(await page.locator('.history-drawing .stuck').count()).toBe(1)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
@@ -296,7 +296,7 @@ test('a scenario that needs Node is shown as a recording, and says why', async (
     ].join('\n'),
   )
   const args = ['replay', 'clock/needs-node', '--seed', '1']
-  const { page, complaints, out } = await openReport(browser, command, args)
+  const { page, problems, out } = await openReport(browser, command, args)
   expect(out).toContain('it imports node:os, which no browser has')
   expect(await page.locator('h1').textContent()).toBe('</script><!-- A clock ticks')
   expect(await page.locator('header').textContent()).toContain('recording only')
@@ -305,7 +305,7 @@ test('a scenario that needs Node is shown as a recording, and says why', async (
   await page.keyboard.press('End')
   await page.getByRole('tab', { name: 'Events' }).click()
   expect(await page.locator('tr.chosen').textContent()).toContain('tick')
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
@@ -319,9 +319,9 @@ test('a page without its recording is under 170 kB compressed, whatever protocol
   }
 })
 
-test('playing goes on by itself, and stops where it is told to', async () => {
+test('playback advances by itself and stops on request', async () => {
   const args = ['replay', 'raft/leader-crashes', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   const time = () => page.locator('.now b').textContent()
   await page.getByRole('button', { name: 'Play' }).click()
   await expect.poll(time).not.toBe('0 µs')
@@ -331,13 +331,13 @@ test('playing goes on by itself, and stops where it is told to', async () => {
   expect(await time()).toBe(stopped)
   await page.locator('body').press('?')
   expect(await page.getByRole('dialog').textContent()).toContain('play and pause')
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })
 
-test('lanes are ordered and hidden by keys, letters grow for a projector, and the address keeps it', async () => {
+test('keys reorder and hide lanes and enlarge the font, and the URL keeps these settings', async () => {
   const args = ['replay', 'raft/leader-crashes', '--seed', '1']
-  const { page, complaints } = await openReport(browser, command, args)
+  const { page, problems } = await openReport(browser, command, args)
   const lanes = () => page.locator('.lane-names li b').allTextContents()
   const all = await lanes()
   await page.keyboard.press('.')
@@ -358,6 +358,6 @@ test('lanes are ordered and hidden by keys, letters grow for a projector, and th
   const top = async (name: string) => (await page.locator(name).boundingBox())!.y
   expect(await top('.diagram')).toBeLessThan(await top('.side'))
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
   await page.close()
 })

@@ -69,7 +69,10 @@ const listener = defineProgram<{ asked: number }, Message>('listener', {
   },
 })
 
-/** A run that goes through every part of the engine that computes: all latencies, losses, clocks, disks and faults. */
+/**
+ * Exercises all floating-point code in the engine: every latency distribution, loss, clocks, disks
+ * and faults.
+ */
 export const rumourWorld = scenario({
   title: 'A rumour spreads through a bad network',
   nodes: { ...cluster(3, gossip()), listener: listener() },
@@ -95,7 +98,7 @@ export const rumourWorld = scenario({
   faults: [
     at(ms(400), crash('n2', { lasts: ms(150) })),
     at(ms(600), diskFault('n3', 'fsync-fails', { lasts: ms(300) })),
-    // A node whose `persistent` fields can't be made durable stops, as one should; someone must start it again.
+    // A node halts if its `persistent` fields cannot be made durable, so it must be restarted.
     at(ms(950), restart('n3')),
     at(ms(700), partitionOneWay(['n1'], ['n3'], { lasts: ms(200) })),
     at(ms(1_000), pause('n1', { lasts: ms(100) })),

@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { beforeAll, expect, test } from 'vitest'
 import { scenarioPaths } from '../scenarios/scenario-paths.ts'
-import { outcomes } from './outcome.ts'
+import { computeOutcomes } from './outcome.ts'
 import { openChromium, openPage } from './page.ts'
 import { rumourWorld } from './rumour-world.ts'
 
@@ -28,17 +28,17 @@ beforeAll(async () => {
   return () => browser.close()
 })
 
-function inChromium(name: string): Promise<unknown> {
+function runInChromium(name: string): Promise<unknown> {
   return page.evaluate(`bundled.run(${JSON.stringify(name)}, ${JSON.stringify(seeds)})`)
 }
 
-test('a run through every part of the engine that computes is the same in Chromium as in Node', async () => {
-  const inNode = outcomes(rumourWorld, seeds)
-  expect(await inChromium('rumourWorld')).toEqual(inNode)
+test('a run that exercises all floating-point code is identical in Chromium and Node.js', async () => {
+  const inNode = computeOutcomes(rumourWorld, seeds)
+  expect(await runInChromium('rumourWorld')).toEqual(inNode)
   expect(new Set(inNode.map(({ hash }) => hash)).size).toBe(seeds.length)
 })
 
 test.each(scenarios)('%s is the same in Chromium as in Node', async (path) => {
   const { default: scenario } = await import(resolve(path))
-  expect(await inChromium(path)).toEqual(outcomes(scenario, seeds))
+  expect(await runInChromium(path)).toEqual(computeOutcomes(scenario, seeds))
 })

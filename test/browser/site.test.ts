@@ -44,7 +44,7 @@ const course = {
 let browser: Browser
 let command: BuiltCommand
 let page: Page
-const complaints: string[] = []
+const problems: string[] = []
 beforeAll(async () => {
   command = new BuiltCommand()
   for (const [path, text] of Object.entries(course)) command.write(`course/${path}`, text)
@@ -54,11 +54,11 @@ beforeAll(async () => {
   browser = await openChromium()
 })
 beforeEach(async () => {
-  complaints.length = 0
+  problems.length = 0
   const context = await browser.newContext({ offline: true })
   page = await context.newPage()
-  page.on('console', (message) => complaints.push(message.text()))
-  page.on('pageerror', (error) => complaints.push(String(error)))
+  page.on('console', (message) => problems.push(message.text()))
+  page.on('pageerror', (error) => problems.push(String(error)))
   await page.goto(pathToFileURL(join(command.folder, 'site/index.html')).href)
   return () => context.close()
 })
@@ -67,13 +67,16 @@ afterAll(async () => {
   await browser.close()
 })
 
-/** By keys: `fill` selects behind the editor's back, which may put its own selection back before the text comes. */
+/**
+ * Uses key presses: `fill` bypasses the editor, which may restore its own selection before the text
+ * arrives.
+ */
 async function emptyEditor(): Promise<void> {
   await page.getByLabel('Your file').press('ControlOrMeta+a')
   await page.keyboard.press('Backspace')
 }
 
-async function answer(text: string): Promise<string> {
+async function submitAnswer(text: string): Promise<string> {
   await emptyEditor()
   await page.keyboard.insertText(text)
   await page.keyboard.press('Control+Enter')
@@ -81,24 +84,24 @@ async function answer(text: string): Promise<string> {
   return (await page.locator('.verdict h2').textContent())!
 }
 
-test('a course opens from disk, and judges answers in the page', async () => {
+test('a course opens from disk and grades answers in the page', async () => {
   await page.getByRole('link', { name: 'Begin: Two ways' }).click()
-  expect(await answer('export const takes: number = 3')).toContain('takes is not 3')
+  expect(await submitAnswer('export const takes: number = 3')).toContain('takes is not 3')
   expect(await page.getByText('round trip').count()).toBe(0)
-  expect(await answer('export const takes = ')).toContain('Unexpected token (line 1, column 22)')
-  expect(await answer("import 'node:fs'")).toContain("an answer imports 'lightcone', and nothing else")
-  expect(await answer('export const takes: number = 6')).toContain('So it happens')
-  await page.getByRole('button', { name: 'Look into this run' }).click()
+  expect(await submitAnswer('export const takes = ')).toContain('Unexpected token (line 1, column 22)')
+  expect(await submitAnswer("import 'node:fs'")).toContain("an answer imports 'lightcone', and nothing else")
+  expect(await submitAnswer('export const takes: number = 6')).toContain('So it happens')
+  await page.getByRole('button', { name: 'Inspect this run' }).click()
   await page.frameLocator('iframe').getByRole('heading', { name: 'A question' }).waitFor()
   await page.getByRole('button', { name: 'Back to the exercise' }).click()
   expect(await page.getByText('round trip').count()).toBe(1)
   await page.getByRole('link', { name: 'A small course' }).click()
   await page.reload()
   await expect.poll(() => page.getByText('All is done').count()).toBe(1)
-  expect(complaints).toEqual([])
+  expect(problems).toEqual([])
 })
 
-test('the editor offers what lightcone has, and says what it is for', async () => {
+test("the editor completes lightcone's names and shows their documentation", async () => {
   await page.getByRole('link', { name: 'Begin: Two ways' }).click()
   await emptyEditor()
   await page.getByLabel('Your file').pressSequentially('ctx.sen')
@@ -106,7 +109,7 @@ test('the editor offers what lightcone has, and says what it is for', async () =
   await page.getByText('Sends a message to a node').waitFor()
 })
 
-test('a site is written over an older one, and over nothing else', async () => {
+test('a site overwrites an older site, but no other files', async () => {
   const write = (folder: string) => command.run(['learn', '--course', 'course', '--site', folder])
   expect(await write('site')).toMatchObject({ code: 0 })
   expect(await write('course')).toMatchObject({ code: 64, err: expect.stringContaining('has other files') })

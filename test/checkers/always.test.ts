@@ -7,7 +7,7 @@ import { counter, views } from './properties.ts'
 
 const other = { kind: 'other', id: 'x', index: 2, up: true, state: { count: 99 } }
 
-it('always asks about all nodes of its kind, each time one has changed', () => {
+it('always evaluates all nodes of its kind after each change', () => {
   const nodes = views(1, 2)
   const property = always('sum', counter, (states) => {
     const sum = states.reduce((total, { count }) => total + count, 0)
@@ -21,7 +21,7 @@ it('always asks about all nodes of its kind, each time one has changed', () => {
   expect(monitor.exercised()).toBe(2)
 })
 
-it('always of several kinds gets the states by the names they were given', () => {
+it('always over several kinds receives the states under the given keys', () => {
   const nodes = views(1, 2)
   const property = always('x', { counters: counter, others: { kind: 'other' } }, ({ counters, others }) => {
     return counters.length === 2 && others.length === 1
@@ -31,7 +31,7 @@ it('always of several kinds gets the states by the names they were given', () =>
   expect(property.monitor(nodes).changed!(nodes[0]!, 0)).toBe('')
 })
 
-it('alwaysStep compares what a node was with what it is, each node with itself', () => {
+it("alwaysStep compares each node's state with its own previous state", () => {
   const nodes = views(5, 1)
   const property = alwaysStep(
     'grows',
@@ -48,7 +48,7 @@ it('alwaysStep compares what a node was with what it is, each node with itself',
   expect(monitor.exercised()).toBe(3)
 })
 
-it('alwaysWithMemory remembers over the changes of one run, and nothing of another', () => {
+it('alwaysWithMemory keeps its memory within a run, but not across runs', () => {
   const nodes = views(7, 7)
   const property = alwaysWithMemory(
     'each count at one node',
@@ -65,7 +65,7 @@ it('alwaysWithMemory remembers over the changes of one run, and nothing of anoth
   expect(property.monitor(nodes).changed!(nodes[1]!, 0)).toBeNull()
 })
 
-it('sometimes tells whether a state was reached, or how often a label was noted', () => {
+it('sometimes reports whether a state was reached, or how often a label was noted', () => {
   const nodes = views(1, 2)
   const reached = sometimes('both alike', counter, ([a, b]) => a!.count === b!.count).monitor(nodes)
   expect(reached.changed!(nodes[0]!, 0)).toBeNull()

@@ -24,7 +24,7 @@ const counter = defineNode('counter', {
   },
 })
 
-const checking = (...holds) =>
+const createScenario = (...holds) =>
   scenario({ title: 'Counters', nodes: cluster(2, counter()), until: ms(10), holds, verify: {} })
 
 describe.each([
@@ -42,15 +42,15 @@ describe.each([
       code: 'invalid-value',
       message: expect.stringContaining("'safe'"),
     })
-    expect(() => simulate(checking(property), { seed: 1 })).toThrow(refusal)
-    expect(() => verify(checking(property))).toThrow(refusal)
+    expect(() => simulate(createScenario(property), { seed: 1 })).toThrow(refusal)
+    expect(() => verify(createScenario(property))).toThrow(refusal)
   })
 })
 
-it.each([undefined, null])('a goal that returns %s is not met, and the violation says so', (answer) => {
-  const world = checking(eventually('done', counter, () => answer))
-  expect(simulate(world, { seed: 1 }).violations[0].message).toContain('the predicate returned')
-  expect(verify(world).verdict).toBe('violated')
+it.each([undefined, null])('a goal that returns %s is not met, and the violation says so', (result) => {
+  const model = createScenario(eventually('done', counter, () => result))
+  expect(simulate(model, { seed: 1 }).violations[0].message).toContain('the predicate returned')
+  expect(verify(model).verdict).toBe('violated')
 })
 
 it.each([
@@ -65,7 +65,7 @@ it.each([
   )
 })
 
-it('verify lists the properties that it checked, so that none is told from some', () => {
-  expect(verify(checking())).toMatchObject({ verdict: 'verified', properties: [] })
-  expect(verify(checking(always('safe', counter, () => true))).properties).toEqual(['safe'])
+it('verify lists the properties that it checked, even if there are none', () => {
+  expect(verify(createScenario())).toMatchObject({ verdict: 'verified', properties: [] })
+  expect(verify(createScenario(always('safe', counter, () => true))).properties).toEqual(['safe'])
 })

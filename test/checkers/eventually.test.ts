@@ -10,7 +10,7 @@ import { counter, views } from './properties.ts'
 
 const notes = new Map<string, number>()
 
-function started(within?: number) {
+function startMonitor(within?: number) {
   const nodes = views(0)
   const property = eventually(
     'counts to three',
@@ -56,7 +56,7 @@ describe('a goal of eventually that holds in the initial state', () => {
     ['at once', [1, 0], undefined],
     ['after events that change nothing', [1, 1, 1, 0], undefined],
     ['only after healAt', [1, 1, 1, 0], ms(15)],
-  ])('is violated if it becomes false for good %s', (_when, counts, healAt) => {
+  ])('is violated if it becomes permanently false %s', (_when, counts, healAt) => {
     expect(runThrough(counts, goal, healAt).violations).toMatchObject([{ property: 'is one' }])
   })
 
@@ -72,7 +72,7 @@ describe('a goal of eventually that holds in the initial state', () => {
     expect(runThrough([1], goal).properties).toMatchObject([{ violated: false, exercised: 0 }])
   })
 
-  it('is not exercised by a run in which it is true again only in passing', () => {
+  it('is not exercised by a run in which it is only briefly true again', () => {
     expect(runThrough([1, 0, 1, 0], goal).properties[0]!.exercised).toBe(0)
     expect(runThrough([1, 0, 1], goal).properties[0]!.exercised).toBeGreaterThan(0)
   })
@@ -123,54 +123,54 @@ describe('eventuallyAlways', () => {
 })
 
 describe('eventually', () => {
-  it('holds when it is so at some moment after healing, whatever comes then', () => {
-    const run = started()
+  it('holds if it is true at some moment after healing, regardless of what follows', () => {
+    const run = startMonitor()
     run.heal(ms(10))
     expect([run.count(3, ms(20)), run.count(0, ms(30)), run.end(ms(40))]).toEqual([null, null, null])
   })
 
-  it('holds when it is so as the scenario heals', () => {
-    const run = started()
+  it('holds if it is true at the moment of healing', () => {
+    const run = startMonitor()
     run.count(3, ms(5))
     expect(run.exercised()).toBe(0)
     run.heal(ms(10))
     expect([run.count(0, ms(30)), run.end(ms(40)), run.exercised()]).toEqual([null, null, 1])
   })
 
-  it('does not count what was so before healing only', () => {
-    const run = started()
+  it('is violated if it was true only before healing', () => {
+    const run = startMonitor()
     run.count(3, ms(5))
     run.count(1, ms(6))
     run.heal(ms(10))
     expect(run.end(ms(40))).toBe('not so in the 30 ms after healAt (10 ms): n1 waits for three, has 1')
   })
 
-  it('within a bound is violated by what comes later', () => {
-    const run = started(ms(20))
+  it('with a deadline is violated if it becomes true too late', () => {
+    const run = startMonitor(ms(20))
     run.heal(ms(10))
     expect(run.count(2, ms(25))).toBeNull()
     expect(run.count(3, ms(31))).toBe('not so in the 20 ms after healAt (10 ms): n1 waits for three, has 2')
-    const atLast = started(ms(20))
+    const atLast = startMonitor(ms(20))
     atLast.heal(ms(10))
     expect([atLast.count(3, ms(30)), atLast.end(ms(50))]).toEqual([null, null])
   })
 
-  it('within a bound that no change follows is judged at the end', () => {
-    const run = started(ms(20))
+  it('with a deadline that no change follows is checked at the end', () => {
+    const run = startMonitor(ms(20))
     run.heal(ms(10))
     expect(run.end(ms(50))).toBe('not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0')
   })
 
-  it('within a bound beyond the end of the run is undecided', () => {
-    const run = started(ms(20))
+  it('with a deadline after the end of the run is undecided', () => {
+    const run = startMonitor(ms(20))
     run.heal(ms(10))
     expect(run.end(ms(29))).toBe(undecided)
-    const full = started(ms(20))
+    const full = startMonitor(ms(20))
     full.heal(ms(10))
     expect(full.end(ms(30))).toBe('not so in the 20 ms after healAt (10 ms): n1 waits for three, has 0')
   })
 
-  it('counts from the start in a scenario that never heals, and is not asked of a run cut short', () => {
+  it('counts from the start without healAt, and is not checked in a run that is cut short', () => {
     const ticker = defineNode<{ count: number }, never, Record<never, never>, 'tick'>('counter', {
       initial: () => ({ count: 0 }),
       boot: (_state, ctx) => ctx.after(ms(10), 'tick'),

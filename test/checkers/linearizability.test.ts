@@ -36,7 +36,7 @@ const read = { f: 'read' as const }
 const enqueue = (value: string) => ({ f: 'enqueue' as const, value })
 const dequeue = { f: 'dequeue' as const }
 
-function verdictOf<State, Input, Output>(
+function checkVerdict<State, Input, Output>(
   history: Operation<NoInfer<Input>, NoInfer<Output>>[],
   model: Model<State, Input, Output>,
 ) {
@@ -52,7 +52,7 @@ describe('Herlihy & Wing (1990), Fig. 1: queue histories', () => {
       op('A', 6, 9, dequeue, 'y'),
       op('A', 10, null, enqueue('z')),
     ]
-    expect(verdictOf(history, queue())).toBe('linearizable')
+    expect(checkVerdict(history, queue())).toBe('linearizable')
   })
 
   test('H2: a value enqueued later is dequeued first', () => {
@@ -63,7 +63,7 @@ describe('Herlihy & Wing (1990), Fig. 1: queue histories', () => {
 
   test('H3: a dequeue overlapping the enqueue may see it', () => {
     const history = [op('A', 0, 3, enqueue('x')), op('B', 1, 2, dequeue, 'x')]
-    expect(verdictOf(history, queue())).toBe('linearizable')
+    expect(checkVerdict(history, queue())).toBe('linearizable')
   })
 
   test('H4: one value is dequeued twice', () => {
@@ -73,12 +73,12 @@ describe('Herlihy & Wing (1990), Fig. 1: queue histories', () => {
       op('A', 6, 8, dequeue, 'y'),
       op('C', 7, 9, dequeue, 'y'),
     ]
-    expect(verdictOf(history, queue())).toBe('not-linearizable')
+    expect(checkVerdict(history, queue())).toBe('not-linearizable')
   })
 })
 
 describe('registers', () => {
-  test('a stale read: the smallest part that fails is the two writes and the read', () => {
+  test('the minimal history of a stale read is the two writes and the read', () => {
     const history = [
       op('p', 0, 1, write(1)),
       op('q', 2, 3, read, 1),
@@ -114,7 +114,7 @@ describe('registers', () => {
       violation: { stuck: history[3] },
     })
     expect(
-      verdictOf([history[0]!, history[1]!, { ...history[3]!, invoked: 3, returned: 4 }], register()),
+      checkVerdict([history[0]!, history[1]!, { ...history[3]!, invoked: 3, returned: 4 }], register()),
     ).toBe('linearizable')
   })
 
@@ -125,8 +125,8 @@ describe('registers', () => {
       op('q', 3, 4, read, 2),
       op('q', 5, 6, read, 1),
     ]
-    expect(verdictOf(late, register())).toBe('linearizable')
-    expect(verdictOf([...late, op('q', 7, 8, read, 2)], register())).toBe('not-linearizable')
+    expect(checkVerdict(late, register())).toBe('linearizable')
+    expect(checkVerdict([...late, op('q', 7, 8, read, 2)], register())).toBe('not-linearizable')
   })
 
   test('a failed write cannot be read', () => {
@@ -134,10 +134,10 @@ describe('registers', () => {
       ...op('p', 0, 1, write(1)),
       outcome: 'failed',
     }
-    expect(verdictOf([failed, op('q', 2, 3, read, 1)], register())).toBe('not-linearizable')
+    expect(checkVerdict([failed, op('q', 2, 3, read, 1)], register())).toBe('not-linearizable')
   })
 
-  test('keys are judged one by one, and the violation names its key', () => {
+  test('keys are checked separately, and the violation names its key', () => {
     const history = [
       op('p', 0, 1, { f: 'write' as const, key: 'x', value: 1 }),
       op('p', 2, 3, { f: 'write' as const, key: 'y', value: 2 }),
@@ -147,68 +147,68 @@ describe('registers', () => {
   })
 })
 
-describe('the choices a history format leaves', () => {
+describe('model options and conventions', () => {
   const failedCas = {
     ...op('q', 2, 3, { f: 'cas' as const, value: [1, 2] as const }),
     outcome: 'failed' as const,
   }
   const history = [op('p', 0, 1, write(1)), failedCas]
 
-  test('a failed compare-and-set says nothing, or is an observation', () => {
-    expect(verdictOf(history, casRegister())).toBe('linearizable')
-    expect(verdictOf(history, casRegister({ failures: 'observed' }))).toBe('not-linearizable')
+  test('a failed compare-and-set is ignored unless failures are observed', () => {
+    expect(checkVerdict(history, casRegister())).toBe('linearizable')
+    expect(checkVerdict(history, casRegister({ failures: 'observed' }))).toBe('not-linearizable')
   })
 
   test('a compare-and-set that returned false is always an observation', () => {
     const refused = { ...failedCas, outcome: 'ok' as const, output: false as never }
-    expect(verdictOf([history[0]!, refused], casRegister())).toBe('not-linearizable')
+    expect(checkVerdict([history[0]!, refused], casRegister())).toBe('not-linearizable')
   })
 
-  test('a lock is released by its owner alone, where owners are named', () => {
+  test('a lock with a named owner can be released only by that owner', () => {
     const acquire = op('p', 0, 1, { f: 'acquire' as const, owner: 'alice' })
-    expect(verdictOf([acquire, op('q', 2, 3, { f: 'release' as const, owner: 'bob' })], mutex())).toBe(
+    expect(checkVerdict([acquire, op('q', 2, 3, { f: 'release' as const, owner: 'bob' })], mutex())).toBe(
       'not-linearizable',
     )
-    expect(verdictOf([acquire, op('q', 2, 3, { f: 'release' as const })], mutex())).toBe('linearizable')
+    expect(checkVerdict([acquire, op('q', 2, 3, { f: 'release' as const })], mutex())).toBe('linearizable')
   })
 
-  test('a set without whole reads is judged element by element, with one as a whole', () => {
+  test('a set is checked per element unless it is read as a whole', () => {
     const add = (value: number, at: number) => op('p', at, at + 1, { f: 'add' as const, value }, true)
-    expect(verdictOf([add(1, 0), add(2, 2), op('q', 4, 5, read, [2, 1])], set())).toBe('linearizable')
-    expect(verdictOf([add(1, 0), add(2, 2), op('q', 4, 5, read, [2])], set())).toBe('not-linearizable')
+    expect(checkVerdict([add(1, 0), add(2, 2), op('q', 4, 5, read, [2, 1])], set())).toBe('linearizable')
+    expect(checkVerdict([add(1, 0), add(2, 2), op('q', 4, 5, read, [2])], set())).toBe('not-linearizable')
   })
 
   test('strings are appended to as well as lists', () => {
     const append = (value: string, at: number) => op('p', at, at + 1, { f: 'append' as const, value })
     const texts = [append('a', 0), append('b', 2), op('q', 4, 5, read, 'ab')]
-    expect(verdictOf(texts, keyValue({ initial: '' }))).toBe('linearizable')
-    expect(verdictOf([...texts, op('q', 6, 7, read, 'ba')], keyValue({ initial: '' }))).toBe(
+    expect(checkVerdict(texts, keyValue({ initial: '' }))).toBe('linearizable')
+    expect(checkVerdict([...texts, op('q', 6, 7, read, 'ba')], keyValue({ initial: '' }))).toBe(
       'not-linearizable',
     )
   })
 
   test('an increment may return the sum', () => {
     const add = (at: number, sum: number) => op('p', at, at + 1, { f: 'add' as const, value: 1 }, sum)
-    expect(verdictOf([add(0, 1), add(2, 2)], counter())).toBe('linearizable')
-    expect(verdictOf([add(0, 1), add(2, 1)], counter())).toBe('not-linearizable')
+    expect(checkVerdict([add(0, 1), add(2, 2)], counter())).toBe('linearizable')
+    expect(checkVerdict([add(0, 1), add(2, 1)], counter())).toBe('not-linearizable')
   })
 
-  test('transactions on registers happen all at once', () => {
+  test('multi-register transactions are atomic', () => {
     const txn = (process: string, at: number, to: number, ...value: ['r' | 'w', string, number | null][]) =>
       op(process, at, to, { f: 'txn' as const, value }, value)
     const torn = [
       txn('p', 0, 5, ['w', 'x', 1], ['w', 'y', 1]),
       txn('q', 1, 2, ['r', 'x', 1], ['r', 'y', null]),
     ]
-    expect(verdictOf(torn, multiRegister())).toBe('not-linearizable')
-    expect(verdictOf([torn[0]!, txn('q', 1, 2, ['r', 'x', 1], ['r', 'y', 1])], multiRegister())).toBe(
+    expect(checkVerdict(torn, multiRegister())).toBe('not-linearizable')
+    expect(checkVerdict([torn[0]!, txn('q', 1, 2, ['r', 'x', 1], ['r', 'y', 1])], multiRegister())).toBe(
       'linearizable',
     )
   })
 })
 
-describe('limits and mistakes', () => {
-  // Every order of the adds is as good as another, and none gives the sum that was read.
+describe('limits and invalid input', () => {
+  // All orders of the adds are equivalent, and none gives the sum that was read.
   const hard: Operation<{ f: 'add'; value: number } | { f: 'read' }, number>[] = [
     ...Array.from({ length: 20 }, (_, i) => op(`p${i}`, i, 42 + i, { f: 'add' as const, value: 2 ** i + 1 })),
     op('reader', 40, 41, read, 3.5) as never,
@@ -220,14 +220,14 @@ describe('limits and mistakes', () => {
     expect(checkLinearizability(hard, counter(), { budget: 1000 })).toEqual(once)
   })
 
-  test('it stops when told to', () => {
-    let asked = 0
-    const { verdict, steps } = checkLinearizability(hard, counter(), { stop: () => ++asked > 3 })
+  test('the check ends when stop returns true', () => {
+    let polls = 0
+    const { verdict, steps } = checkLinearizability(hard, counter(), { stop: () => ++polls > 3 })
     expect(verdict).toBe('unknown')
     expect(steps).toBeLessThan(10_000)
   })
 
-  test('one object that fails settles it, whatever is unknown of another', () => {
+  test('one violating object decides the verdict, even if another is undecided', () => {
     const on = <Input>(
       key: string,
       operation: Operation<Input, never>,
@@ -245,33 +245,33 @@ describe('limits and mistakes', () => {
     })
   })
 
-  test('positions must be those of one order', () => {
+  test('positions must form a total order', () => {
     const same = [op('p', 0, 2, write(1)), op('q', 1, 2, write(2))]
-    expect(() => verdictOf(same, register())).toThrow(UsageError)
-    expect(() => verdictOf([op('p', 3, 2, write(1))], register())).toThrow(UsageError)
-    expect(() => verdictOf([{ ...op('p', 0, 2, write(1)), outcome: 'indeterminate' }], register())).toThrow(
-      UsageError,
-    )
+    expect(() => checkVerdict(same, register())).toThrow(UsageError)
+    expect(() => checkVerdict([op('p', 3, 2, write(1))], register())).toThrow(UsageError)
+    expect(() =>
+      checkVerdict([{ ...op('p', 0, 2, write(1)), outcome: 'indeterminate' }], register()),
+    ).toThrow(UsageError)
   })
 
-  test('a model that contradicts itself is told so', () => {
-    const liar: Model<number, { f: 'add' }, number> = {
+  test('an inconsistent model is rejected', () => {
+    const inconsistentModel: Model<number, { f: 'add' }, number> = {
       name: 'liar',
       initial: () => 0,
       step: (sum) => sum + 1,
       isRead: () => true,
     }
-    expect(() => verdictOf([op('p', 0, 1, { f: 'add' as const })], liar)).toThrow(/isRead/)
+    expect(() => checkVerdict([op('p', 0, 1, { f: 'add' as const })], inconsistentModel)).toThrow(/isRead/)
     const overwriter: Model<number, { f: 'add' }, number> = {
       name: 'liar',
       initial: () => 0,
       step: () => impossible,
       overwrites: () => true,
     }
-    expect(() => verdictOf([op('p', 0, 1, { f: 'add' as const })], overwriter)).toThrow(/overwrites/)
+    expect(() => checkVerdict([op('p', 0, 1, { f: 'add' as const })], overwriter)).toThrow(/overwrites/)
   })
 
-  test('a model of a user needs a name, an initial state and steps', () => {
+  test('a custom model needs only name, initial and step', () => {
     const stack: Model<readonly string[], { push: string } | { pop: true }, string> = {
       name: 'stack',
       initial: () => [],

@@ -25,7 +25,7 @@ const inFull =
   (states, nodes) =>
     holds([...states], nodes)
 
-/** Two of them may not count the same, which no state tells by itself. */
+/** Requires distinct counts, which cannot be checked on one node alone. */
 const distinct = () => {
   const seen = new Set<number>()
   return ({ count }: Counter) => count === 0 || (!seen.has(count) && seen.add(count).size > 0)
@@ -68,7 +68,7 @@ const predicates: Record<string, Holds> = {
   ),
 }
 
-const saidBy = (ask: () => unknown) => {
+const captureResult = (ask: () => unknown) => {
   try {
     return ask()
   } catch (error) {
@@ -78,57 +78,60 @@ const saidBy = (ask: () => unknown) => {
 
 describe('a predicate among many nodes', () => {
   const change = fc.record({ node: fc.nat(nodes - 1), to: fc.nat(8), unseen: fc.boolean() })
-  it.each(Object.entries(predicates))('of the form %s answers as it does of all states', (_form, holds) => {
-    fc.assert(
-      fc.property(fc.array(change, { maxLength: 60 }), fc.nat(20), (changes, heals) => {
-        const all = views(...Array.from({ length: nodes }, () => 0))
-        const properties = (holds: Holds): Property[] => [
-          always('x', counter, holds),
-          eventually('x', counter, holds),
-          sometimes('x', counter, holds as () => boolean),
-        ]
-        const monitors = (holds: Holds) => properties(holds).map((property) => property.monitor(all))
-        const [quick, slow] = [monitors(holds), monitors(inFull(holds))]
-        for (const [at, { node, to, unseen }] of changes.entries()) {
-          all[node]!.state = { count: to }
-          const answers = (asked: typeof quick) =>
-            asked.map((monitor) => {
-              if (at === heals) monitor.healed?.(at)
-              if (monitor.isAttentive?.() === false) return monitor.exercised()
-              return unseen ? monitor.missed?.(all[node]!) : monitor.changed!(all[node]!, at)
-            })
-          const said = saidBy(() => answers(quick))
-          expect(said).toEqual(saidBy(() => answers(slow)))
-          // The run is over.
-          if (said instanceof Error) return
-        }
-        const ending = { at: 1000, history: [], notes: new Map() }
-        const ends = (asked: typeof quick) =>
-          asked.map((monitor) => [monitor.ended?.(ending), monitor.exercised()])
-        expect(ends(quick)).toEqual(ends(slow))
-      }),
-      { numRuns: 30 },
-    )
-  })
+  it.each(Object.entries(predicates))(
+    'of the form %s gives the same result as a full evaluation',
+    (_form, holds) => {
+      fc.assert(
+        fc.property(fc.array(change, { maxLength: 60 }), fc.nat(20), (changes, heals) => {
+          const all = views(...Array.from({ length: nodes }, () => 0))
+          const properties = (holds: Holds): Property[] => [
+            always('x', counter, holds),
+            eventually('x', counter, holds),
+            sometimes('x', counter, holds as () => boolean),
+          ]
+          const monitors = (holds: Holds) => properties(holds).map((property) => property.monitor(all))
+          const [quick, slow] = [monitors(holds), monitors(inFull(holds))]
+          for (const [at, { node, to, unseen }] of changes.entries()) {
+            all[node]!.state = { count: to }
+            const answers = (evaluated: typeof quick) =>
+              evaluated.map((monitor) => {
+                if (at === heals) monitor.healed?.(at)
+                if (monitor.isAttentive?.() === false) return monitor.exercised()
+                return unseen ? monitor.missed?.(all[node]!) : monitor.changed!(all[node]!, at)
+              })
+            const result = captureResult(() => answers(quick))
+            expect(result).toEqual(captureResult(() => answers(slow)))
+            // The run is over.
+            if (result instanceof Error) return
+          }
+          const ending = { at: 1000, history: [], notes: new Map() }
+          const ends = (evaluated: typeof quick) =>
+            evaluated.map((monitor) => [monitor.ended?.(ending), monitor.exercised()])
+          expect(ends(quick)).toEqual(ends(slow))
+        }),
+        { numRuns: 30 },
+      )
+    },
+  )
 
-  it('asks again only those that have changed', () => {
-    const asked: string[] = []
+  it('re-evaluates only the changed nodes', () => {
+    const evaluated: string[] = []
     const all = views(...Array.from({ length: nodes }, () => 0))
     const property = always(
       'x',
       counter,
-      each((_state, { id }) => asked.push(id) > 0),
+      each((_state, { id }) => evaluated.push(id) > 0),
     )
     const monitor = property.monitor(all)
     monitor.changed!(all[3]!, 0)
-    asked.length = 0
+    evaluated.length = 0
     monitor.changed!(all[5]!, 0)
     monitor.missed!(all[6]!)
     monitor.changed!(all[7]!, 0)
-    expect(asked).toEqual(['n6', 'n7', 'n8'])
+    expect(evaluated).toEqual(['n6', 'n7', 'n8'])
   })
 
-  it('sums whole numbers only', () => {
+  it('sums only integers', () => {
     const property = always(
       'x',
       counter,
@@ -143,7 +146,7 @@ describe('a predicate among many nodes', () => {
   })
 })
 
-it('what changes while a disk writes, and with another version, shows at the same event as to a plain predicate', () => {
+it('changes during a disk write or an upgrade are detected at the same event as by a plain predicate', () => {
   const walker = (start: number) =>
     defineNode<{ steps: number; start: number }, { type: 'step' }>('walker', {
       initial: () => ({ steps: 0, start }),
@@ -163,7 +166,7 @@ it('what changes while a disk writes, and with another version, shows at the sam
   ]
   const { violations } = simulate(
     scenario({
-      title: 'Steps that take time to write down',
+      title: 'Steps with slow persistence',
       nodes: cluster(nodes, kind()),
       versions: { later: walker(1)() },
       storage: { persist: ms(5) },

@@ -14,7 +14,7 @@ function transaction(invoked: number, returned: number, ...output: Micro[]): Ope
   return { process: `p${invoked}`, input: { f: 'txn', value }, output, outcome: 'ok', invoked, returned }
 }
 
-function answer(property: ReturnType<typeof serializable>, history: Operation[]) {
+function runMonitor(property: ReturnType<typeof serializable>, history: Operation[]) {
   const monitor = property.monitor([])
   const sentence = monitor.ended!({ at: 0, history, notes: new Map() })
   return { sentence, exercised: monitor.exercised() }
@@ -28,38 +28,38 @@ const writeSkew = [
 ]
 
 describe('serializable', () => {
-  it('can be drawn: the cycle, by the places of its transactions and the kinds of their dependencies', () => {
+  it('depicts the cycle with transaction indices and dependency kinds', () => {
     const { cycles } = serializable('list-append').depict!(writeSkew)!
     expect(cycles).toMatchObject([{ name: 'G2-item', operations: expect.arrayContaining([0, 1]) }])
     expect(cycles[0]!.dependencies.map(({ kind }) => kind)).toEqual(['rw', 'rw'])
     expect(serializable('list-append').depict!([])!.cycles).toEqual([])
   })
 
-  it('is violated by write skew, and tells the cycle', () => {
-    const { sentence, exercised } = answer(serializable('list-append'), writeSkew)
+  it('is violated by write skew, and reports the cycle', () => {
+    const { sentence, exercised } = runMonitor(serializable('list-append'), writeSkew)
     expect(sentence).toMatch(/^serializable forbids G2-item/)
     expect(exercised).toBe(3)
   })
 
-  it('goes by the level asked for, and is named after it', () => {
+  it('checks the requested level, and is named after it', () => {
     const property = serializable('list-append', { level: 'snapshot-isolation' })
     expect(property.name).toBe('snapshot-isolation')
-    expect(answer(property, writeSkew)).toEqual({ sentence: null, exercised: 3 })
+    expect(runMonitor(property, writeSkew)).toEqual({ sentence: null, exercised: 3 })
   })
 
-  it('reads registers as well', () => {
+  it('supports registers', () => {
     const lost = [
       transaction(0, 2, ['r', 'x', null], ['w', 'x', 1]),
       transaction(1, 3, ['r', 'x', null], ['w', 'x', 2]),
     ]
-    expect(answer(serializable('rw-register'), lost).sentence).toMatch(/^serializable forbids/)
+    expect(runMonitor(serializable('rw-register'), lost).sentence).toMatch(/^serializable forbids/)
   })
 
-  it('holds of a serial history, and is not exercised by transactions that never meet', () => {
+  it('holds for a serial history, and is not exercised by disjoint transactions', () => {
     const serial = [transaction(0, 1, ['append', 'x', 1]), transaction(2, 3, ['r', 'x', [1]])]
-    expect(answer(serializable('list-append'), serial)).toEqual({ sentence: null, exercised: 2 })
-    const apart = [transaction(0, 1, ['append', 'x', 1]), transaction(2, 3, ['append', 'y', 1])]
-    expect(answer(serializable('list-append'), apart)).toEqual({ sentence: null, exercised: 0 })
+    expect(runMonitor(serializable('list-append'), serial)).toEqual({ sentence: null, exercised: 2 })
+    const disjoint = [transaction(0, 1, ['append', 'x', 1]), transaction(2, 3, ['append', 'y', 1])]
+    expect(runMonitor(serializable('list-append'), disjoint)).toEqual({ sentence: null, exercised: 0 })
   })
 })
 
@@ -75,7 +75,7 @@ type Talk =
 type Cells = { readonly [Name in Key]: number | null }
 type Counts = { readonly [Name in Key]: number }
 
-/** Two registers. Whoever commits must have seen all that was written, or, by mistake, only what it overwrites. */
+/** Two registers. A commit validates all reads or, as a bug, only the keys that it overwrites. */
 const database = defineNode<
   { values: { x: number | null; y: number | null }; writes: { x: number; y: number } },
   Talk,
@@ -138,7 +138,7 @@ const reader = defineNode<
 const alice = reader({ reads: 'x', writes: 'y', value: 1 })
 const bob = reader({ reads: 'y', writes: 'x', value: 2 })
 
-const searched = (property: Property, validates: 'all' | 'what is written', other = bob) =>
+const modelCheck = (property: Property, validates: 'all' | 'what is written', other = bob) =>
   verify(
     scenario({
       title: 'Two transactions',
@@ -149,27 +149,27 @@ const searched = (property: Property, validates: 'all' | 'what is written', othe
     }),
   )
 
-describe('serializable, in a search', () => {
-  it('is violated by write skew, on a shortest way to it', () => {
-    const { verdict, violations } = searched(serializable('rw-register'), 'what is written')
+describe('serializable under model checking', () => {
+  it('is violated by write skew, with a shortest counterexample', () => {
+    const { verdict, violations } = modelCheck(serializable('rw-register'), 'what is written')
     expect(verdict).toBe('violated')
     expect(violations).toMatchObject([{ property: 'serializable', depth: 8, replays: true }])
     expect(violations[0]!.message).toMatch(/^serializable forbids G2-item/)
   })
 
-  it('is not where everything that was read is validated, nor where the level allows it', () => {
-    expect(searched(serializable('rw-register'), 'all').verdict).toBe('verified')
+  it('holds if all reads are validated, or if the level allows write skew', () => {
+    expect(modelCheck(serializable('rw-register'), 'all').verdict).toBe('verified')
     const snapshots = serializable('rw-register', { level: 'snapshot-isolation' })
-    expect(searched(snapshots, 'what is written').verdict).toBe('verified')
+    expect(modelCheck(snapshots, 'what is written').verdict).toBe('verified')
   })
 
-  it('refuses transactions that write the same value, of which a run can say nothing', () => {
-    expect(() => searched(serializable('rw-register'), 'all', alice)).toThrow(
-      /Expected transactions that 'serializable' can judge when it is verified, got others: .* Have clients write another value each time\./,
+  it('rejects transactions that write the same value, which cannot be checked', () => {
+    expect(() => modelCheck(serializable('rw-register'), 'all', alice)).toThrow(
+      /Expected transactions that 'serializable' can check when it is verified, got others: .* Make clients write unique values\./,
     )
   })
 
-  it('goes by nothing but who returned before whom was invoked, as searches do', () => {
+  it('depends only on real-time precedence, which the model checker preserves', () => {
     const levels = ['serializable', 'strong-session-serializable', 'strict-serializable'] as const
     const sentences = new Set<string>()
     fc.assert(
@@ -179,7 +179,7 @@ describe('serializable, in a search', () => {
         fc.array(fc.nat(1_000), { minLength: 200, maxLength: 200 }),
         (plan, data, swaps) => {
           const history = runDatabase(plan, data, 'snapshot isolation', 'stale read')
-          const another = reordered(history, swaps)
+          const another = reorderEvents(history, swaps)
           for (const level of levels) {
             const { rule } = serializable(data === 'lists' ? 'list-append' : 'rw-register', { level })
             if (rule?.type !== 'history') throw new Error('a history decides')
@@ -196,8 +196,8 @@ describe('serializable, in a search', () => {
   })
 })
 
-/** The same operations in another order, in which just the same returned before just the same were invoked. */
-function reordered(history: readonly Operation[], swaps: readonly number[]): Operation[] {
+/** Reorders the events without changing the real-time precedence between operations. */
+function reorderEvents(history: readonly Operation[], swaps: readonly number[]): Operation[] {
   const operations = history.map((operation) => ({ ...operation }))
   const events = operations
     .flatMap((operation) => [

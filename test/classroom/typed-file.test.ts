@@ -22,16 +22,16 @@ beforeAll(() => {
 
 const text = "import { boot } from 'lightcone'\nboot((ctx) => ctx.send('bob', {}))\n"
 
-test('a file is told where its types are wrong, and what is meant', () => {
-  expect(file.problems(text)).toEqual([])
-  expect(file.problems(text.replace('send', 'sent'))).toEqual([
+test('type errors are reported with their position and message', () => {
+  expect(file.getDiagnostics(text)).toEqual([])
+  expect(file.getDiagnostics(text.replace('send', 'sent'))).toEqual([
     { from: 51, to: 55, message: "Property 'sent' does not exist on type 'Context'." },
   ])
-  expect(file.problems('')).toEqual([])
+  expect(file.getDiagnostics('')).toEqual([])
 })
 
-test('a place in a file has names to offer, with what they are for', () => {
-  expect(file.offers(text, 51)).toEqual([{ label: 'send', type: 'method' }])
-  expect(file.about(text, 51, 'send')).toContain('Sends a message.')
+test('completions and hover include documentation', () => {
+  expect(file.getCompletions(text, 51)).toEqual([{ label: 'send', type: 'method' }])
+  expect(file.describeCompletion(text, 51, 'send')).toContain('Sends a message.')
   expect(file.quickInfo(text, 52)).toMatchObject({ from: 51, to: 55 })
 })

@@ -12,30 +12,30 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { builtPackage } from './built-package.ts'
-import { type Ended, KeptProcess, type RunOptions } from './kept-process.ts'
+import { type CommandResult, ReusableProcess, type RunOptions } from './kept-process.ts'
 
-/** What only a process of its own can show. */
+/** Options that require a dedicated process. */
 export interface ProcessOptions {
-  /** Whether its reader closes standard output as soon as something came through it. */
+  /** Close standard output after the first chunk, like `| head`. */
   readonly head?: boolean
-  /** Whether nobody reads standard output. */
-  readonly unread?: boolean
-  /** Whether nobody reads standard error. */
-  readonly deaf?: boolean
-  /** The folder in which Node notes what was loaded. */
+  /** Close standard output immediately. */
+  readonly closesStdout?: boolean
+  /** Close standard error immediately. */
+  readonly closesStderr?: boolean
+  /** The NODE_V8_COVERAGE folder, which records the loaded modules. */
   readonly coverage?: string
-  /** How large a file it may write, blocks of the shell: 512 or 1,024 bytes. */
-  readonly largestFile?: number
-  /** Called once it writes to standard error. */
-  readonly onError?: (kill: (signal: NodeJS.Signals) => void) => void
+  /** File size limit (`ulimit -f`), in shell blocks of 512 or 1,024 bytes. */
+  readonly maxFileBlocks?: number
+  /** Called on the first write to standard error. */
+  readonly onStderr?: (kill: (signal: NodeJS.Signals) => void) => void
 }
 
 /** Runs the commands of all test files that share this process. */
-let kept: KeptProcess | undefined
+let sharedProcess: ReusableProcess | undefined
 
-/** The command line as it is built for users, in a folder of its own. */
+/** Runs the built command line in a temporary folder. */
 export class BuiltCommand {
-  /** Where the command runs, and its users' files stand. */
+  /** The working directory, which holds the test's user files. */
   readonly folder = mkdtempSync(join(tmpdir(), 'lightcone-cli-'))
   /** The file that Node runs. */
   readonly main = join(builtPackage(), 'dist/cli/main.js')
@@ -46,11 +46,11 @@ export class BuiltCommand {
     writeFileSync(file, text)
   }
 
-  /** Puts what stands at a place of this project there, too. */
-  link(path: string, own: string): void {
-    const place = join(this.folder, path)
-    mkdirSync(dirname(place), { recursive: true })
-    symlinkSync(resolve(own), place, 'junction')
+  /** Symlinks a path of this repository into the folder. */
+  link(path: string, projectPath: string): void {
+    const linkPath = join(this.folder, path)
+    mkdirSync(dirname(linkPath), { recursive: true })
+    symlinkSync(resolve(projectPath), linkPath, 'junction')
   }
 
   read(path: string): Buffer {
@@ -58,37 +58,37 @@ export class BuiltCommand {
   }
 
   /**
-   * Runs the command to its end. It is run in a process that is kept for all of them, where it takes milliseconds to
-   * start; in one of its own when something is asked for that is about the process itself.
+   * Runs the command to completion. Uses a shared process, which starts a command in milliseconds,
+   * unless a `ProcessOptions` field is set.
    */
-  run(args: readonly string[], options: RunOptions & ProcessOptions = {}): Promise<Ended> {
-    const { head, unread, deaf, coverage, largestFile, onError } = options
-    const isOfProcess = [head, unread, deaf, coverage, largestFile, onError].some(
-      (asked) => asked !== undefined,
+  run(args: readonly string[], options: RunOptions & ProcessOptions = {}): Promise<CommandResult> {
+    const { head, closesStdout, closesStderr, coverage, maxFileBlocks, onStderr } = options
+    const needsOwnProcess = [head, closesStdout, closesStderr, coverage, maxFileBlocks, onStderr].some(
+      (option) => option !== undefined,
     )
-    if (isOfProcess) return this.runAlone(args, options)
-    kept ??= new KeptProcess(this.main)
-    return kept.run(this.folder, args, options)
+    if (needsOwnProcess) return this.runInNewProcess(args, options)
+    sharedProcess ??= new ReusableProcess(this.main)
+    return sharedProcess.run(this.folder, args, options)
   }
 
-  /** Runs the command to its end in a process of its own, as users do. */
-  runAlone(
+  /** Runs the command in a new process, as users do. */
+  runInNewProcess(
     args: readonly string[],
     {
       input = '',
       from = '.',
       env,
       head = false,
-      unread = false,
-      deaf = false,
+      closesStdout = false,
+      closesStderr = false,
       coverage,
-      largestFile,
-      onError,
+      maxFileBlocks,
+      onStderr,
     }: RunOptions & ProcessOptions = {},
-  ): Promise<Ended> {
+  ): Promise<CommandResult> {
     const node = [process.execPath, this.main, ...args]
     const [program, ...rest] =
-      largestFile === undefined ? node : ['sh', '-c', `ulimit -f ${largestFile}; exec "$0" "$@"`, ...node]
+      maxFileBlocks === undefined ? node : ['sh', '-c', `ulimit -f ${maxFileBlocks}; exec "$0" "$@"`, ...node]
     const child = spawn(program!, rest, {
       cwd: join(this.folder, from),
       env: { ...process.env, ...env, ...(coverage !== undefined && { NODE_V8_COVERAGE: coverage }) },
@@ -99,17 +99,17 @@ export class BuiltCommand {
       if (head) child.stdout.destroy()
     })
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      if (err === '') onError?.((signal) => child.kill(signal))
+      if (err === '') onStderr?.((signal) => child.kill(signal))
       err += text
     })
-    if (unread) child.stdout.destroy()
-    if (deaf) child.stderr.destroy()
+    if (closesStdout) child.stdout.destroy()
+    if (closesStderr) child.stderr.destroy()
     child.stdin.on('error', () => undefined)
     child.stdin.end(input)
     return new Promise((done) => child.on('close', (code) => done({ code, out, err })))
   }
 
-  /** The sources of the package's modules that a run has loaded, as it noted in its folder `coverage`. */
+  /** Returns the source files of the modules that a run loaded, from its coverage folder. */
   loadedSources(coverage: string): string[] {
     const folder = join(this.folder, coverage)
     const dist = pathToFileURL(join(this.main, '../..')).href
@@ -117,7 +117,9 @@ export class BuiltCommand {
       const { result } = JSON.parse(readFileSync(join(folder, file), 'utf8')) as {
         readonly result: readonly { readonly url: string }[]
       }
-      return result.flatMap(({ url }) => (url.startsWith(`${dist}/`) ? sourcesOf(fileURLToPath(url)) : []))
+      return result.flatMap(({ url }) =>
+        url.startsWith(`${dist}/`) ? readSourcePaths(fileURLToPath(url)) : [],
+      )
     })
   }
 
@@ -126,10 +128,10 @@ export class BuiltCommand {
   }
 }
 
-/** What a built module was made of, seen from `src`. */
-function sourcesOf(module: string): string[] {
+/** Returns the sources of a built module, relative to `src`. */
+function readSourcePaths(module: string): string[] {
   if (module.endsWith('.cjs')) return []
-  // The bundler's own few functions have no source, nor has a module that only passes on the exports of another.
+  // The bundler's runtime and pure re-export modules have no source map.
   if (module.includes('rolldown-runtime') || /^((im|ex)port .*\n?)+$/.test(readFileSync(module, 'utf8')))
     return []
   const { sources } = JSON.parse(readFileSync(`${module}.map`, 'utf8')) as { readonly sources: string[] }

@@ -13,8 +13,8 @@ import {
 } from 'node:fs'
 import { join, resolve } from 'node:path'
 
-const home = resolve('node_modules/.cache/lightcone-built')
-const settings = [
+const cacheFolder = resolve('node_modules/.cache/lightcone-built')
+const configFiles = [
   'package.json',
   'package-lock.json',
   'tsconfig.json',
@@ -25,13 +25,17 @@ const settings = [
   'vite.classroom.config.ts',
 ]
 
-/** The package as it is built for users; built once for all test files, and anew when its sources change. */
+/**
+ * Returns the folder of the built package. It is built once for all test files, and again when the
+ * sources change.
+ */
 export function builtPackage(): string {
-  const built = join(home, digestOfSources())
+  const built = join(cacheFolder, hashSources())
   const unfinished = `${built}.unfinished`
   while (!existsSync(built)) {
-    if (isMineToBuild(unfinished)) {
-      for (const name of readdirSync(home)) if (!name.endsWith('.unfinished')) remove(join(home, name))
+    if (tryAcquireBuildLock(unfinished)) {
+      for (const name of readdirSync(cacheFolder))
+        if (!name.endsWith('.unfinished')) remove(join(cacheFolder, name))
       try {
         build(unfinished)
         renameSync(unfinished, built)
@@ -43,11 +47,11 @@ export function builtPackage(): string {
   return built
 }
 
-/** Whether no other test file is at it; what one left that was ended is removed. */
-function isMineToBuild(unfinished: string): boolean {
+/** Returns true if this process should build. Removes the lock of a process that has died. */
+function tryAcquireBuildLock(unfinished: string): boolean {
   const builder = join(unfinished, 'builder')
   try {
-    mkdirSync(home, { recursive: true })
+    mkdirSync(cacheFolder, { recursive: true })
     mkdirSync(unfinished)
     writeFileSync(builder, `${process.pid}`)
     return true
@@ -57,18 +61,19 @@ function isMineToBuild(unfinished: string): boolean {
   try {
     process.kill(Number(readFileSync(builder, 'utf8')), 0)
   } catch (error) {
-    // It is done, or about to say who it is.
+    // The builder has finished, or has not yet written its process ID.
     if ((error as NodeJS.ErrnoException).code === 'ESRCH') remove(unfinished)
   }
   return false
 }
 
-function digestOfSources(): string {
+function hashSources(): string {
   const sources = readdirSync('src', { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => join(parentPath, name))
   const digest = createHash('sha256')
-  for (const path of [...sources.sort(), ...settings]) digest.update(`${path}\n`).update(readFileSync(path))
+  for (const path of [...sources.sort(), ...configFiles])
+    digest.update(`${path}\n`).update(readFileSync(path))
   return digest.digest('hex').slice(0, 16)
 }
 
@@ -79,7 +84,7 @@ function build(folder: string): void {
   const run = (tool: string, ...args: string[]) =>
     execFileSync(process.execPath, [resolve('node_modules', tool), ...args], {
       stdio: 'pipe',
-      // Tests have another, with which the page is built for debugging.
+      // Tests set another NODE_ENV, which would produce a debug build of the viewer.
       env: { ...process.env, NODE_ENV: 'production' },
     })
   run('typescript/bin/tsc', '-p', 'src/build.tsconfig.json', '--outDir', join(folder, 'dist'))

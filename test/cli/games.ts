@@ -1,4 +1,7 @@
-/** A scenario of two nodes: the first sends a ball every 10 ms, with a random word; now and then the second crashes. */
+/**
+ * A two-node scenario: n1 sends a message with a random number every 10 ms, and n2 crashes
+ * occasionally.
+ */
 export const ballGame = `
 import { always, cluster, crashes, defineNode, ms, scenario, seconds, uniform } from 'lightcone'
 const player = defineNode<{ balls: number }, { type: 'ball', count: number, word: number }, Record<never, never>, 'serve'>('player', {

@@ -1,5 +1,5 @@
-// Runs command lines one after the other in one process, which has the engine loaded. What a process does at its start
-// and its end happens for each: the main module is evaluated anew, and a command has ended when nothing is left to wait for.
+// Runs command lines sequentially in one process that has the engine loaded. The main module is
+// re-evaluated for each command, and a command has ended when the event loop is empty.
 import { createRequire } from 'node:module'
 import { Readable } from 'node:stream'
 import { pathToFileURL } from 'node:url'
@@ -20,7 +20,7 @@ process.on('message', ({ args, input, home, folder, env }) => {
   process.exitCode = undefined
   const stdin = Readable.from([Buffer.from(input)], { objectMode: false })
   Object.defineProperty(process, 'stdin', { value: stdin, configurable: true })
-  // Who tells it to stop is not something to wait for.
+  // The IPC channel must not keep the event loop alive.
   process.channel?.unref()
   import(`${pathToFileURL(main)}?${count++}`).then(() => {
     process.exitCode ??= 0
@@ -30,7 +30,7 @@ process.on('message', ({ args, input, home, folder, env }) => {
 process.on('beforeExit', () => {
   if (!isRunning) return
   isRunning = false
-  // 13 is what Node says when nothing is left to wait for, and yet the module has not come to its end.
+  // Node.js exits with 13 if the event loop empties during a top-level await.
   const end = `\0${process.exitCode ?? 13}\0`
   process.stdout.write(end)
   process.stderr.write(end)
@@ -40,7 +40,7 @@ process.on('beforeExit', () => {
 
 process.on('disconnect', () => process.exit())
 
-/** What would be gone with a process: who listens, and the users' files as they were when they were loaded. */
+/** Resets what a process exit would discard: listeners and cached user modules. */
 function forget() {
   for (const signal of ['SIGINT', 'SIGTERM']) process.removeAllListeners(signal)
   for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners('error')

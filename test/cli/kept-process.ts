@@ -4,32 +4,32 @@ import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number | null
   readonly out: string
   readonly err: string
 }
 
 export interface RunOptions {
-  /** What comes through standard input. */
+  /** The content of standard input. */
   readonly input?: string
-  /** The folder below the command's own in which it starts. */
+  /** The working directory, relative to the command's folder. */
   readonly from?: string
-  /** What its environment has besides. */
+  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>
 }
 
-interface Host {
+interface ChildHandle {
   readonly child: ChildProcess
-  /** Comes when a command has ended the whole process. */
+  /** Resolves if a command terminates the whole process. */
   readonly closed: Promise<number | null>
 }
 
-/** A process that runs command lines, one after the other, each to its end. It ends with the one that started it. */
-export class KeptProcess {
+/** A child process that runs command lines sequentially. It exits with its parent. */
+export class ReusableProcess {
   private readonly main: string
-  private host: Host | undefined
-  /** Comes when the command lines before are done. */
+  private handle: ChildHandle | undefined
+  /** Resolves when all earlier commands have finished. */
   private last: Promise<unknown> = Promise.resolve()
 
   constructor(main: string) {
@@ -37,7 +37,7 @@ export class KeptProcess {
   }
 
   /** @param home the folder with all of the user's files */
-  run(home: string, args: readonly string[], options: RunOptions): Promise<Ended> {
+  run(home: string, args: readonly string[], options: RunOptions): Promise<CommandResult> {
     const ended = this.last.then(() => this.runNow(home, args, options))
     this.last = ended
     return ended
@@ -47,17 +47,17 @@ export class KeptProcess {
     home: string,
     args: readonly string[],
     { input = '', from = '.', env = {} }: RunOptions,
-  ): Promise<Ended> {
-    this.host ??= this.started()
-    const { child, closed } = this.host
-    const [out, err] = [new Written(child.stdout!), new Written(child.stderr!)]
+  ): Promise<CommandResult> {
+    this.handle ??= this.spawnChild()
+    const { child, closed } = this.handle
+    const [out, err] = [new OutputCapture(child.stdout!), new OutputCapture(child.stderr!)]
     child.send({ args, input, home, folder: join(home, from), env })
     const ended = Promise.all([out.end, err.end])
-    const code = await Promise.race([closed, ended.then(([said]) => said)])
+    const code = await Promise.race([closed, ended.then(([exitCode]) => exitCode)])
     return { code, out: out.text, err: err.text }
   }
 
-  private started(): Host {
+  private spawnChild(): ChildHandle {
     const child = fork(fileURLToPath(new URL('kept-command.mjs', import.meta.url)), [this.main], {
       execArgv: [],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -65,11 +65,11 @@ export class KeptProcess {
     const closed = new Promise<number | null>((done) => {
       child.once('close', (code) => {
         // The next command gets another process.
-        this.host = undefined
+        this.handle = undefined
         done(code)
       })
     })
-    // Nobody waits for it but who runs a command.
+    // The child must not keep the test process alive.
     child.unref()
     child.channel!.unref()
     for (const stream of [child.stdout, child.stderr]) (stream as Socket).unref()
@@ -77,8 +77,8 @@ export class KeptProcess {
   }
 }
 
-/** What one command writes to a stream, up to the mark that ends it: the exit code between two NUL characters. */
-class Written {
+/** Collects one command's output up to its end marker: the exit code between two NUL characters. */
+class OutputCapture {
   text = ''
   readonly end: Promise<number>
 
@@ -87,8 +87,8 @@ class Written {
       stream
         .setEncoding('utf8')
         .removeAllListeners('data')
-        .on('data', (more: string) => {
-          this.text += more
+        .on('data', (chunk: string) => {
+          this.text += chunk
           const mark = /\0(\d+)\0$/.exec(this.text)
           if (mark === null) return
           this.text = this.text.slice(0, mark.index)

@@ -4,7 +4,7 @@ import { BuiltCommand } from './built-command.ts'
 
 let command: BuiltCommand
 
-/** A scenario of one node, with a handler for a timer that runs out every 10 ms. */
+/** A one-node scenario with a timer that fires every 10 ms. */
 function ticking(tick: string, more = ''): string {
   return `
 import { always, crashes, defineNode, isolate, at, ms, scenario, seconds, sometimes } from 'lightcone'
@@ -87,7 +87,7 @@ describe('lightcone run', () => {
     expect((await command.run(['run', scenario, '--seeds', '3', '--jobs', '1'])).code).toBe(code)
   })
 
-  it('prints an object for each scenario and each failing seed, and text for people elsewhere', async () => {
+  it('--json prints an object per scenario and failing seed, and the report to standard error', async () => {
     const { out, err } = await command.run([
       'run',
       'clock/it-ticks-too-often',
@@ -122,7 +122,7 @@ describe('lightcone run', () => {
     expect(err).not.toContain('\x1b')
   })
 
-  it('has one hash for any number of threads, and for the batch run again', async () => {
+  it('produces the same hash for any number of threads and on every run', async () => {
     const outs = await Promise.all(
       ['1', '3', '1'].map(async (jobs) => {
         return (await command.run(['run', 'scenarios', '--seeds', '30', '--jobs', jobs, '--json'])).out
@@ -132,14 +132,14 @@ describe('lightcone run', () => {
     expect(new Set(outs).size).toBe(1)
   })
 
-  it('names the first event in which two runs of the least such seed differ, whichever thread is first', async () => {
+  it('--check-determinism reports the first differing event of the lowest seed, regardless of thread timing', async () => {
     const differing = ['run', 'odd/leaks.ts', '--seeds', '40', '--jobs', '3', '--check-determinism']
     const { code, out } = await command.run(differing)
     expect(code).toBe(3)
-    expect(out).toMatch(/seed 1 went two ways: event \d+ is .* in one run and .* in the other/)
+    expect(out).toMatch(/seed 1 is nondeterministic: event \d+ is .* in one run and .* in the other/)
   })
 
-  it('finds nothing to say of a scenario that draws from its seed alone', async () => {
+  it('--check-determinism passes a deterministic scenario', async () => {
     const { code } = await command.run(['run', 'clock/it-draws', '--seeds', '3', '--check-determinism'])
     expect(code).toBe(0)
   })
@@ -150,13 +150,13 @@ describe('lightcone run', () => {
     expect(out).toMatch(/odd\/loops .*seed 1: n1 has been busy with one event for 0.5 s/)
   })
 
-  it('names scenario, seed and node of a run whose time stands still', async () => {
+  it('names scenario, seed and node of a run whose virtual time does not advance', async () => {
     const { code, out } = await command.run(['run', 'odd/stands-still.ts', '--seeds', '1'])
     expect(code).toBe(1)
     expect(out).toMatch(/odd\/stands-still .*seed 1: .*n1/)
   })
 
-  it('says which fault never struck, and with --strict exits with 2', async () => {
+  it('reports a fault that was never injected, and exits with 2 under --strict', async () => {
     const args = ['run', 'odd/never-strikes.ts', '--seeds', '3']
     const lenient = await command.run(args)
     expect(lenient.code).toBe(0)
@@ -169,8 +169,8 @@ describe('lightcone run', () => {
   })
 })
 
-describe('a folder with more than scenarios', () => {
-  it('is run without what is none, which is told', async () => {
+describe('a folder that also contains other files', () => {
+  it('runs the scenarios and lists the skipped files', async () => {
     const { code, err } = await command.run(['run', 'mixed', '--seeds', '1', '--json', '--no-corpus'])
     expect(code).toBe(1)
     expect(err).toContain(
@@ -184,13 +184,13 @@ describe('a folder with more than scenarios', () => {
     ['mixed/it-prints.test.ts', 'npx vitest run mixed/it-prints.test.ts'],
     ['broken', 'In broken/it-has-a-typo.ts: '],
     ['mistaken.ts', "got 'lightcone/rafts'. Did you mean 'lightcone/raft'? (line:column 1:"],
-  ])('is no excuse for %s', async (given, sentence) => {
-    const { code, err } = await command.run(['run', given])
-    expect([code, err]).toEqual([64, expect.stringContaining(sentence)])
+  ])('still reports an error for %s', async (argument, message) => {
+    const { code, err } = await command.run(['run', argument])
+    expect([code, err]).toEqual([64, expect.stringContaining(message)])
   })
 })
 
-describe("what users' files print", () => {
+describe('console output of user files', () => {
   it('goes to standard error, from threads too', async () => {
     const { out, err } = await command.run([
       'run',
@@ -214,7 +214,7 @@ describe('a name with a space and an apostrophe', () => {
 })
 
 describe('a project', () => {
-  it('is found from a folder below, with its scenarios and its saved failures', async () => {
+  it('is found from a subfolder, with its scenarios and saved failures', async () => {
     const project = new BuiltCommand()
     project.write('package.json', '{}')
     project.write('clocks/fast.ts', ticking('', 'holds: [few(5)]'))
@@ -227,7 +227,7 @@ describe('a project', () => {
     project.remove()
   })
 
-  it('without scenarios is told what else to type, and has those that come with lightcone', {
+  it('without scenarios gets suggestions and can use the built-in ones', {
     tags: 'long',
   }, async () => {
     const project = new BuiltCommand()
@@ -243,13 +243,13 @@ describe('a project', () => {
     ])
     project.write('scenarios/clock.ts', ticking(''))
     const list = (await project.run(['list'])).out
-    expect(list).toMatch(/^clock {2}A clock ticks\n\nWith lightcone come:\n.*^raft\/leader-crashes /ms)
+    expect(list).toMatch(/^clock {2}A clock ticks\n\nBuilt-in scenarios:\n.*^raft\/leader-crashes /ms)
     project.remove()
   })
 })
 
 describe('--help', () => {
-  it('loads no engine, which takes longer to load than a help text to read', async () => {
+  it('does not load the engine', async () => {
     const { code, out } = await command.run(['--help'], { coverage: 'coverage' })
     expect(code).toBe(0)
     expect(out).toContain('verify')
@@ -262,48 +262,44 @@ describe('--help', () => {
   })
 })
 
-describe('a reader that has seen enough', () => {
+describe('a closed pipe', () => {
   it.each([
     [['replay', 'odd/ticks-long.ts', '--seed', '1'], /^ +0 µs {2}n1 {2}starts\n/],
     [['list', 'clock', '--json'], /^\{"scenario"/],
-  ] as const)('of standard output (| head) is no error in %j', async (args, seen) => {
+  ] as const)('on standard output (| head) is not an error for %j', async (args, seen) => {
     const { code, out, err } = await command.run(args, { head: true })
     expect(out).toMatch(seen)
     expect([code, err]).toEqual([0, ''])
   })
 
   it.each([
-    ['is told what a campaign found', 1, ['run', 'clock/it-ticks-too-often', '--json']],
-    [
-      'ends a campaign, of which a part is no success',
-      2,
-      ['run', 'clock/it-draws', 'odd/loops.ts', '--json'],
-    ],
-  ])('of standard output %s (exit code %i)', async (_what, code, args) => {
+    ['still reports the failures of a campaign', 1, ['run', 'clock/it-ticks-too-often', '--json']],
+    ['stops a campaign, which is then undecided', 2, ['run', 'clock/it-draws', 'odd/loops.ts', '--json']],
+  ])('on standard output %s (exit code %i)', async (_what, code, args) => {
     const ended = await command.run([...args, '--seeds', '2', '--stall', '10m', '--no-corpus'], {
-      unread: true,
+      closesStdout: true,
     })
     expect(ended.code).toBe(code)
   })
 
-  it('of standard error changes no result', async () => {
+  it('on standard error does not change the result', async () => {
     const args = ['run', 'clock/it-ticks-too-often', '--seeds', '2', '--json', '--no-corpus']
-    const { code, out } = await command.run(args, { deaf: true })
+    const { code, out } = await command.run(args, { closesStderr: true })
     expect(code).toBe(1)
     expect(lines(out)).toHaveLength(3)
   })
 })
 
 describe('Ctrl-C', () => {
-  it('a second time ends what does not end by itself', async () => {
+  it('pressed twice terminates a command that hangs', async () => {
     let sent = 0
-    const begun: NodeJS.Timeout[] = []
+    const timers: NodeJS.Timeout[] = []
     const { code } = await command.run(
       ['explain', 'odd/loops-loudly.ts', '--seed', '1', '--stall', '10m', '--no-corpus'],
       {
-        // Signals that come at once count as one.
-        onError: (kill) => {
-          begun.push(
+        // Signals that arrive together are coalesced.
+        onStderr: (kill) => {
+          timers.push(
             setInterval(() => {
               kill('SIGINT')
               sent++
@@ -312,7 +308,7 @@ describe('Ctrl-C', () => {
         },
       },
     )
-    for (const timer of begun) clearInterval(timer)
+    for (const timer of timers) clearInterval(timer)
     expect(code).toBeNull()
     expect(sent).toBeGreaterThanOrEqual(2)
   })
@@ -343,9 +339,9 @@ describe('bad input', () => {
       'histories/bad.json: line 2: expected `type`',
     ],
     [['check-history', 'histories/stale.edn', '--model', 'set'], 'got write by process 0'],
-  ])('%j is answered by a sentence and 64', async (args, sentence) => {
+  ])('%j prints an error and exits with 64', async (args, message) => {
     const { code, out, err } = await command.run(args)
-    expect(err).toContain(sentence)
+    expect(err).toContain(message)
     expect(err).not.toMatch(/^ {4}at /m)
     expect([code, out]).toEqual([64, ''])
   })
@@ -365,7 +361,7 @@ describe('lightcone list', () => {
 })
 
 describe('lightcone check-history', () => {
-  it('exits with 1 for a stale read, and tells which', async () => {
+  it('exits with 1 for a stale read and identifies it', async () => {
     const args = ['check-history', 'histories/stale.edn', '--model', 'cas-register', '--initial', '0']
     const { code, out } = await command.run(args)
     expect(code).toBe(1)
@@ -404,8 +400,8 @@ describe('lightcone check-history', () => {
 
   it.each([
     ['0', 'txn', 'No transaction read or overwrote what another wrote'],
-    ['"nemesis"', 'start', 'No client did anything'],
-  ])('exits with 2 when there was nothing to judge by: process %s, %s', async (process, f, why) => {
+    ['"nemesis"', 'start', 'The history has no client operations'],
+  ])('exits with 2 if there is nothing to check: process %s, %s', async (process, f, why) => {
     const event = (type: string) =>
       `{"process":${process},"type":"${type}","f":"${f}","value":[["r","x",null]]}\n`
     const args = ['check-history', '-', '--model', 'list-append', '--consistency', 'serializable']
@@ -415,7 +411,7 @@ describe('lightcone check-history', () => {
   })
 })
 
-it('run loads neither searches nor protocols nor checkers of histories for a scenario that names none', async () => {
+it('run does not load the model checker, protocols or history checkers unless the scenario uses them', async () => {
   command.write('first-lock.ts', readFileSync('templates/lock.ts', 'utf8'))
   await command.run(['run', 'first-lock.ts', '--no-corpus'], { coverage: 'of-lock' })
   const loaded = command.loadedSources('of-lock')

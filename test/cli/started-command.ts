@@ -2,11 +2,11 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import type { BuiltCommand } from './built-command.ts'
-import type { Ended } from './kept-process.ts'
+import type { CommandResult } from './kept-process.ts'
 
-/** A command that goes on while the test does. */
-export class StartedCommand {
-  readonly ended: Promise<Ended>
+/** A command that runs in the background during a test. */
+export class BackgroundCommand {
+  readonly ended: Promise<CommandResult>
   out = ''
   err = ''
   private readonly process: ChildProcessWithoutNullStreams
@@ -22,8 +22,8 @@ export class StartedCommand {
     )
   }
 
-  async says(words: string): Promise<void> {
-    await expect.poll(() => this.err).toContain(words)
+  async waitForStderr(expected: string): Promise<void> {
+    await expect.poll(() => this.err).toContain(expected)
   }
 
   signal(signal: NodeJS.Signals): this {

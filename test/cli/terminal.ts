@@ -3,27 +3,27 @@ import type { BuiltCommand } from './built-command.ts'
 
 export interface TerminalSession {
   readonly code: number | null
-  /** All that was written to the terminal, as it was written. */
+  /** The raw output written to the terminal. */
   readonly screen: string
 }
 
 export interface TerminalOptions {
   readonly columns?: number
   readonly env?: Readonly<Record<string, string>>
-  /** Called with all that is on the screen whenever something is added; what is typed goes to the command. */
+  /** Called with the whole screen after each write. `type` sends keys to the command. */
   readonly onScreen?: (screen: string, type: (keys: string) => void) => void
 }
 
-/** This environment as it is at somebody's desk: what CI sets, or a terminal without colours, would be seen there. */
+/** Returns the environment of an interactive session, without CI and colour overrides. */
 function terminalEnvironment(): NodeJS.ProcessEnv {
   const { CI: _, NO_COLOR: __, FORCE_COLOR: ___, NODE_DISABLE_COLORS: ____, ...inherited } = process.env
   return { ...inherited, TERM: 'xterm', SHELL: '/bin/sh' }
 }
 
-/** What Ctrl-C types. */
+/** The control character for Ctrl-C. */
 export const ctrlC = '\x03'
 
-/** Runs the command in a terminal, which script(1) makes. */
+/** Runs the command in a pseudo-terminal created by script(1). */
 export function inTerminal(
   { main, folder }: BuiltCommand,
   args: readonly string[],
@@ -40,8 +40,8 @@ export function inTerminal(
     onScreen?.(screen, (keys) => child.stdin.write(keys))
   })
   child.stdin.on('error', () => undefined)
-  return new Promise((done, failed) => {
-    child.on('error', failed)
+  return new Promise((done, reject) => {
+    child.on('error', reject)
     child.on('close', (code) => done({ code, screen }))
   })
 }

@@ -5,8 +5,8 @@ import { program } from '../../src/entries/host.ts'
 import { scenario, seconds, simulate } from '../../src/index.ts'
 import { createCompilerPlugin } from '../../src/runner/loader/bundler-plugin.ts'
 import { ModuleLoader } from '../../src/runner/loader/module-loader.ts'
-import { packedOwnCode } from '../../src/runner/loader/user-bundle.ts'
-import { printed } from '../host/written.ts'
+import { bundleUserCode } from '../../src/runner/loader/user-bundle.ts'
+import { runAndGetOutput } from '../host/written.ts'
 import { type Files, projects, writeProject } from './projects.ts'
 
 function write(files: Files, options: object = {}): string {
@@ -20,22 +20,23 @@ function write(files: Files, options: object = {}): string {
   })
 }
 
-const alone = (file: string) => scenario({ title: 'One', nodes: { n1: program(file) }, until: seconds(1) })
+const singleNodeScenario = (file: string) =>
+  scenario({ title: 'One', nodes: { n1: program(file) }, until: seconds(1) })
 const load = (folder: string, file = 'main.ts') => new ModuleLoader().importFile(join(folder, file))
 
-/** The result of a project as a scenario's module, which must be that of a program too. */
+/** Loads a project as a scenario module and as a program, and asserts that the results match. */
 async function run(folder: string): Promise<unknown> {
   const { result } = await load(folder)
-  expect(printed(alone(join(folder, 'print.ts')))).toEqual([JSON.stringify(result)])
+  expect(runAndGetOutput(singleNodeScenario(join(folder, 'print.ts')))).toEqual([JSON.stringify(result)])
   return result
 }
 
 describe.each(Object.entries(projects))('%s', (_name, { files, options, result }) => {
-  it('mean the same in scenarios and in programs', async () => {
+  it('behave the same in scenarios and in programs', async () => {
     expect(await run(write(files, options))).toEqual(result)
   })
 
-  it('mean that to tsc and Node too', { tags: 'long' }, () => {
+  it('behave the same under tsc and Node.js', { tags: 'long' }, () => {
     const cwd = write(files, options)
     const node = (...args: string[]) => execFileSync(process.execPath, args, { cwd, encoding: 'utf8' })
     node(resolve('node_modules/typescript/bin/tsc'), '--noCheck', '--outDir', 'out', '--rootDir', '.')
@@ -97,8 +98,8 @@ describe('the configuration', () => {
   it.each([
     [aliased, [3, 2, 2]],
     [projects['standard decorators']!.files, projects['standard decorators']!.result],
-  ])('applies to bundles, such as pages', async (files, result) => {
-    const code = await packedOwnCode(join(write(files), 'main.ts'), { plugins: [createCompilerPlugin()] })
+  ])('applies to bundles, such as reports', async (files, result) => {
+    const code = await bundleUserCode(join(write(files), 'main.ts'), { plugins: [createCompilerPlugin()] })
     expect((await load(writeProject({ 'bundle.mjs': code }), 'bundle.mjs')).result).toEqual(result)
   })
 })
@@ -153,9 +154,9 @@ describe('nothing stale is run', () => {
   it('after a change of an installed package', () => {
     const main = { 'package.json': {}, 'main.js': "console.log(require('one'))" }
     const folder = writeProject({ ...main, 'node_modules/one/index.js': 'module.exports = 1' })
-    expect(printed(alone(join(folder, 'main.js')))).toEqual(['1'])
+    expect(runAndGetOutput(singleNodeScenario(join(folder, 'main.js')))).toEqual(['1'])
     writeProject({ 'node_modules/one/index.js': 'module.exports = 22' }, folder)
-    expect(printed(alone(join(folder, 'main.js')))).toEqual(['22'])
+    expect(runAndGetOutput(singleNodeScenario(join(folder, 'main.js')))).toEqual(['22'])
   })
 })
 
@@ -180,7 +181,9 @@ console.log(
   })
 
   it('in the stack of a program', () => {
-    const { violations } = simulate(alone(join(write({ 'main.ts': throwing }), 'main.ts')), { seed: 1 })
+    const { violations } = simulate(singleNodeScenario(join(write({ 'main.ts': throwing }), 'main.ts')), {
+      seed: 1,
+    })
     expect(violations[0]!.stack).toMatch(frames)
   })
 

@@ -18,7 +18,7 @@ interface Project {
   /** `main.ts` exports `result`. */
   readonly files: Files
   readonly options?: object
-  /** What tsc and Node make of it. */
+  /** The result under tsc and Node.js. */
   readonly result: unknown
 }
 

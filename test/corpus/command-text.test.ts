@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { commandText, shellWord } from '../../src/corpus/command-text.ts'
+import { formatCommand, quoteShellArgument } from '../../src/corpus/command-text.ts'
 
-it('a shell reads the words of a command as they were', () => {
+it('a shell parses a formatted command back into its arguments', () => {
   const words = [
     'raft/leader-crashes',
     "a client's",
@@ -17,9 +17,9 @@ it('a shell reads the words of a command as they were', () => {
     '50% lost!',
     '',
   ]
-  const text = commandText(...words).replace('npx lightcone', "printf '%s\\n'")
+  const text = formatCommand(...words).replace('npx lightcone', "printf '%s\\n'")
   expect(execFileSync('sh', ['-c', text], { encoding: 'utf8' })).toBe(`${words.join('\n')}\n`)
-  expect(commandText('replay', 'raft/leader-crashes', '--seed', '1')).toBe(
+  expect(formatCommand('replay', 'raft/leader-crashes', '--seed', '1')).toBe(
     'npx lightcone replay raft/leader-crashes --seed 1',
   )
 })
@@ -32,7 +32,7 @@ it.each([
   ['part-*.jsonl', '"part-*.jsonl"'],
   ['a & b', '"a & b"'],
 ])('%s is quoted in the one way that sh, cmd.exe and PowerShell share', (word, quoted) => {
-  expect([shellWord(word, 'linux'), shellWord(word, 'win32')]).toEqual([quoted, quoted])
+  expect([quoteShellArgument(word, 'linux'), quoteShellArgument(word, 'win32')]).toEqual([quoted, quoted])
 })
 
 it.each([
@@ -43,5 +43,5 @@ it.each([
   ['says "no"!', '"says ""no""!"'],
   ["it's $5", "'it''s $5'"],
 ])('on Windows, %s becomes %s', (word, quoted) => {
-  expect(shellWord(word, 'win32')).toBe(quoted)
+  expect(quoteShellArgument(word, 'win32')).toBe(quoted)
 })

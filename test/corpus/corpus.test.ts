@@ -23,7 +23,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 describe('the corpus', () => {
-  it('gives back what was saved, by scenario, property and hash', () => {
+  it('round-trips a failure under a path of scenario, property and hash', () => {
     const { path, isNew } = saveFailure(folder, failure)
     expect(isNew).toBe(true)
     expect(relative(folder, path)).toBe(join('raft', 'votes-forgotten', 'election-safety-5-2-01234567.json'))
@@ -38,7 +38,7 @@ describe('the corpus', () => {
     expect(readdirSync(folder, { recursive: true })).toHaveLength(3)
   })
 
-  it('names a file that is broken or of a newer format, and leaves it alone', () => {
+  it('reports a corrupt or newer file and leaves it unchanged', () => {
     saveFailure(folder, failure)
     writeFileSync(join(folder, 'broken.json'), '{"format": ')
     writeFileSync(join(folder, 'newer.json'), '{"format": "lightcone-failure/99"}')
@@ -82,7 +82,7 @@ describe('the corpus', () => {
     expect(() => readCorpus(join(folder, 'file'))).toThrow(UsageError)
   })
 
-  it('removes what it is told to', () => {
+  it('removes a failure', () => {
     mkdirSync(join(folder, 'raft'))
     const { path } = saveFailure(folder, failure)
     removeFailure({ path })

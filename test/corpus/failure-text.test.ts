@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { failureText } from '../../src/corpus/failure-text.ts'
+import { formatFailureJson } from '../../src/corpus/failure-text.ts'
 import { type FailureRecord, failureFormat } from '../../src/explore/replay/failure-record.ts'
 
 const failure: FailureRecord = {
@@ -22,9 +22,9 @@ const failure: FailureRecord = {
   },
 }
 
-describe('failureText', () => {
+describe('formatFailureJson', () => {
   it('has a line for each fault, operation and pinned message', () => {
-    expect(failureText(failure)).toMatchInlineSnapshot(`
+    expect(formatFailureJson(failure)).toMatchInlineSnapshot(`
       "{
         "format": "lightcone-failure/1",
         "engine": "0.1.0",
@@ -58,11 +58,11 @@ describe('failureText', () => {
     `)
   })
 
-  it('is JSON that says the same, whatever operations are', () => {
+  it('round-trips any operations', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.array(fc.jsonValue())), (operations) => {
-        const one = { ...failure, plan: { ...failure.plan, operations } }
-        expect(JSON.parse(failureText(one))).toEqual(JSON.parse(JSON.stringify(one)))
+        const record = { ...failure, plan: { ...failure.plan, operations } }
+        expect(JSON.parse(formatFailureJson(record))).toEqual(JSON.parse(JSON.stringify(record)))
       }),
     )
   })

@@ -1,36 +1,36 @@
 import { describe, expect, it } from 'vitest'
-import { isAsDeclared, replaySaved } from '../../src/corpus/replay-saved.ts'
-import { failureOf } from '../../src/explore/replay/failure-of.ts'
+import { hasExpectedOutcome, replaySaved } from '../../src/corpus/replay-saved.ts'
+import { createFailureRecord } from '../../src/explore/replay/failure-of.ts'
 import { shrink } from '../../src/explore/shrink/shrink.ts'
 import { planOf } from '../../src/simulation/plan.ts'
 import { forgetfulVoters, oneLeaderATerm } from '../explore/shrink/forgetful-voters.ts'
 
 const { plan, property } = shrink(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term')
 const names = { engine: '0.1.0', scenario: 'voters/forget' }
-const failure = failureOf(forgetfulVoters, plan, property, names)
+const failure = createFailureRecord(forgetfulVoters, plan, property, names)
 const saved = { path: 'corpus/voters/forget/x.json', failure }
 const held = { ...forgetfulVoters, holds: [oneLeaderATerm], violates: [] }
 
 describe('a saved failure', () => {
-  it('that a scenario declares is as declared while it fails', () => {
+  it('of an expected violation has the expected outcome while it fails', () => {
     const outcome = replaySaved(forgetfulVoters, saved)
     expect(outcome).toMatchObject({ path: saved.path, property, outcome: 'reproduced', declared: true })
-    expect(isAsDeclared(outcome)).toBe(true)
+    expect(hasExpectedOutcome(outcome)).toBe(true)
   })
 
-  it('of a property that has to hold is as declared once it holds', () => {
+  it('of a required property has the expected outcome once it passes', () => {
     const failing = replaySaved(held, saved)
     expect(failing).toMatchObject({ outcome: 'reproduced', declared: false })
     expect(failing.message).toMatch(/lead in term/)
-    expect(isAsDeclared(failing)).toBe(false)
+    expect(hasExpectedOutcome(failing)).toBe(false)
     const mended = { ...saved, failure: { ...failure, plan: { ...plan, faults: [] } } }
     const passing = replaySaved(held, mended)
     expect(passing).toMatchObject({ outcome: 'passes', message: null })
-    expect(isAsDeclared(passing)).toBe(true)
-    expect(isAsDeclared(replaySaved(forgetfulVoters, mended))).toBe(false)
+    expect(hasExpectedOutcome(passing)).toBe(true)
+    expect(hasExpectedOutcome(replaySaved(forgetfulVoters, mended))).toBe(false)
   })
 
-  it('does not fit a scenario that has lost its property or its nodes, and is never as declared then', () => {
+  it('is unfit, and never expected, if its property or nodes no longer exist', () => {
     const without = replaySaved({ ...held, holds: [] }, saved)
     expect(without).toMatchObject({
       outcome: 'unfit',
@@ -41,6 +41,6 @@ describe('a saved failure', () => {
       outcome: 'unfit',
       message: expect.stringContaining("got 'x1'"),
     })
-    expect(isAsDeclared(without)).toBe(false)
+    expect(hasExpectedOutcome(without)).toBe(false)
   })
 })

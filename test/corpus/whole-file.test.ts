@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { requireWritable, writeWhole } from '../../src/corpus/whole-file.ts'
+import { requireWritable, writeFileAtomically } from '../../src/corpus/whole-file.ts'
 
 let folder: string
 let path: string
@@ -25,101 +25,110 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 const old = Buffer.from('as it was')
-const pieces = (count: number, length: number) => Array.from({ length: count }, () => new Uint8Array(length))
+const chunks = (count: number, length: number) => Array.from({ length: count }, () => new Uint8Array(length))
 
-/** What another process does with these functions, and `path`. */
+/**
+ * Returns Node.js arguments that run `code` in another process, with these functions and `path` in
+ * scope.
+ */
 function script(code: string): string[] {
   const loader = new URL('../../node_modules/jiti/lib/jiti-register.mjs', import.meta.url)
-  const module = new URL('../../src/corpus/whole-file.ts', import.meta.url)
+  const module = new URL('../../src/corpus/atomic-write.ts', import.meta.url)
   const text = `
-    const { requireWritable, writeWhole } = (await import(${JSON.stringify(module.href)})).default
+    const { requireWritable, writeFileAtomically } = (await import(${JSON.stringify(module.href)})).default
     const path = ${JSON.stringify(path)}
     try { ${code} } catch (error) { console.log(error.name + ': ' + error.message) }`
   return ['--import', loader.href, '--input-type=module', '--eval', text]
 }
 
-describe('a file that appears whole or not at all', () => {
-  it('takes the place of the one before, and leaves nothing beside it', () => {
+describe('writeFileAtomically', () => {
+  it('replaces the previous file and leaves no temporary file', () => {
     writeFileSync(path, old)
-    writeWhole(path, [Buffer.from('some'), Buffer.from('thing')], 'it')
+    writeFileAtomically(path, [Buffer.from('some'), Buffer.from('thing')], 'it')
     expect(readFileSync(path, 'utf8')).toBe('something')
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('leaves the one before as it was when a limit on its size stops it half-way', () => {
+  it('keeps the previous file if a size limit interrupts the write', () => {
     writeFileSync(path, old)
-    const node = script(`writeWhole(path, [new Uint8Array(3000), new Uint8Array(900_000)], 'the search')`)
-    // Blocks of 512 or 1,024 bytes, by the shell.
+    const node = script(
+      `writeFileAtomically(path, [new Uint8Array(3000), new Uint8Array(900_000)], 'the search')`,
+    )
+    // The block size is 512 or 1,024 bytes, depending on the shell.
     const { stdout } = spawnSync('sh', ['-c', 'ulimit -f 64; exec "$0" "$@"', process.execPath, ...node])
     const told = stdout.toString()
     expect(told).toMatch(
-      /^UsageError: Expected to keep the search in '.*kept', but the file may not grow larger after \d+ bytes \(EFBIG: .*\); what was kept there before is as it was\. Make room there /,
+      /^UsageError: Expected to save the search in '.*kept', but the file size limit was reached after \d+ bytes \(EFBIG: .*\); the previous file is unchanged\. Free enough space /,
     )
     expect([32_768, 65_536]).toContain(Number(/after (\d+) bytes/.exec(told)![1]))
     expect(readFileSync(path)).toEqual(old)
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('leaves the one before as it was when the disk is full', () => {
+  it('keeps the previous file if the disk is full', () => {
     const full = () => symlinkSync('/dev/full', `${path}.unfinished`)
     full()
-    expect(() => writeWhole(path, pieces(1, 9), 'it')).toThrow(
-      /but the disk is full after 0 bytes \(ENOSPC: .*\); nothing is kept there\. Make room there/,
+    expect(() => writeFileAtomically(path, chunks(1, 9), 'it')).toThrow(
+      /but the disk is full after 0 bytes \(ENOSPC: .*\); no file was written\. Free enough space/,
     )
     writeFileSync(path, old)
     full()
-    expect(() => writeWhole(path, pieces(1, 9), 'it')).toThrow(/; what was kept there before is as it was\./)
+    expect(() => writeFileAtomically(path, chunks(1, 9), 'it')).toThrow(/; the previous file is unchanged\./)
     expect(readFileSync(path)).toEqual(old)
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('leaves the one before as it was when its process is killed half-way, and overwrites what that left', async () => {
+  it('keeps the previous file if the process is killed, and later overwrites the temporary file', async () => {
     writeFileSync(path, old)
-    const unfinished = `${path}.unfinished`
+    const tempPath = `${path}.unfinished`
     const length = 400 << 20
     const child = spawn(
       process.execPath,
-      // So many pieces that it is met among them.
-      script(`writeWhole(path, Array(400).fill(new Uint8Array(${length / 400})), 'it'); console.log('done')`),
+      // Enough chunks that the kill arrives during the write.
+      script(
+        `writeFileAtomically(path, Array(400).fill(new Uint8Array(${length / 400})), 'it'); console.log('done')`,
+      ),
     )
     let out = ''
     child.stdout.on('data', (text: Buffer) => {
       out += text.toString()
     })
     const closed = new Promise((done) => child.on('close', (_, signal) => done(signal)))
-    while (child.exitCode === null && (!existsSync(unfinished) || statSync(unfinished).size === 0))
+    while (child.exitCode === null && (!existsSync(tempPath) || statSync(tempPath).size === 0))
       await setTimeout(1)
     child.kill('SIGKILL')
     expect(await closed).toBe('SIGKILL')
     expect(out).toBe('')
-    expect(statSync(unfinished).size).toBeGreaterThan(0)
-    expect(statSync(unfinished).size).toBeLessThan(length)
+    expect(statSync(tempPath).size).toBeGreaterThan(0)
+    expect(statSync(tempPath).size).toBeLessThan(length)
     expect(readFileSync(path)).toEqual(old)
-    writeWhole(path, [Buffer.from('new')], 'it')
+    writeFileAtomically(path, [Buffer.from('new')], 'it')
     expect(readFileSync(path, 'utf8')).toBe('new')
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('leaves the one before as it was when what is to be written fails', () => {
+  it('keeps the previous file if producing the content throws', () => {
     writeFileSync(path, old)
     function* failing() {
       yield Buffer.from('some')
       throw new RangeError('no more')
     }
-    expect(() => writeWhole(path, failing(), 'it')).toThrow(new RangeError('no more'))
+    expect(() => writeFileAtomically(path, failing(), 'it')).toThrow(new RangeError('no more'))
     expect(readFileSync(path)).toEqual(old)
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
-  it('does not take the place of a folder', () => {
+  it('does not replace a folder', () => {
     mkdirSync(path)
-    expect(() => writeWhole(path, pieces(1, 9), 'it')).toThrow(/'.*kept', but .*; nothing is kept there/)
+    expect(() => writeFileAtomically(path, chunks(1, 9), 'it')).toThrow(
+      /'.*kept', but .*; no file was written/,
+    )
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 })
 
-describe('a place for a file', () => {
-  it('is as it was after it was tried', () => {
+describe('requireWritable', () => {
+  it('leaves the folder unchanged', () => {
     requireWritable(path, '--checkpoint')
     expect(readdirSync(folder)).toEqual([])
     writeFileSync(path, old)
@@ -127,24 +136,24 @@ describe('a place for a file', () => {
     expect(readFileSync(path)).toEqual(old)
   })
 
-  it('is refused where there is no folder, and where it is one', () => {
+  it('rejects a missing parent folder, and a path that is a folder', () => {
     expect(() => requireWritable(join(path, 'deeper'), '--checkpoint')).toThrow(
       /Expected --checkpoint to name a file in a folder that exists, got '.*deeper'; make the folder/,
     )
     expect(() => requireWritable(folder, '--checkpoint')).toThrow(/got '.*', which is a folder or a device/)
   })
 
-  it('is refused in a folder that may not be written to', () => {
-    // Whoever may do anything gives that up first.
+  it('rejects a read-only folder', () => {
+    // Root ignores permissions, so drop its privileges first.
     const code = `
       const { chmodSync } = await import('node:fs')
       chmodSync(${JSON.stringify(folder)}, 0o555)
       if (process.getuid() === 0) process.setuid(65534)
-      for (const act of [() => requireWritable(path, '--checkpoint'), () => writeWhole(path, [], 'it')])
+      for (const act of [() => requireWritable(path, '--checkpoint'), () => writeFileAtomically(path, [], 'it')])
         try { act() } catch (error) { console.log(error.message) }`
     const { stdout } = spawnSync(process.execPath, script(code))
     expect(stdout.toString()).toMatch(
-      /Expected --checkpoint to name a file in a folder that can be written to, got '.*kept': EACCES: .*; name one elsewhere\.\n.*but it may not be written after 0 bytes \(EACCES: .*\); nothing is kept there/,
+      /Expected --checkpoint to name a file in a folder that can be written to, got '.*kept': EACCES: .*; name one elsewhere\.\n.*but permission was denied after 0 bytes \(EACCES: .*\); no file was written/,
     )
   })
 })

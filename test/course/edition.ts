@@ -5,7 +5,7 @@ import { loadScenario } from '../../src/runner/loader/scenario-loader.ts'
 import type { Scenario } from '../../src/simulation/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 
-/** A protocol on one page, whose regions between `// <name>` and `// </name>` can be written anew. */
+/** A one-page protocol whose regions, between `// <name>` and `// </name>`, can be mutated. */
 export class Edition {
   readonly name: string
   private readonly text: string
@@ -15,8 +15,8 @@ export class Edition {
     this.text = readFileSync(`course/editions/${name}.ts`, 'utf8')
   }
 
-  /** What its scenario is with `wrong` instead of `right` within a region. */
-  async mistaken(region: string, right: string, wrong: string): Promise<Scenario> {
+  /** Loads its scenario with `right` replaced by `wrong` within a region. */
+  async mutate(region: string, right: string, wrong: string): Promise<Scenario> {
     const [before, inside, after] = this.text.split(new RegExp(`^ *// </?${region}>\n`, 'm')) as string[]
     if (!inside?.includes(right)) throw new Error(`${this.name} has no ${right} in its region ${region}`)
     const folder = mkdtempSync(join(tmpdir(), 'lightcone-edition-'))
@@ -30,10 +30,12 @@ export class Edition {
   }
 }
 
-/** What is violated by the first failing run of so many. */
-export function violated(scenario: Scenario, seeds: number): string[] {
+/** The properties violated by the first failing seed. */
+export function findViolations(scenario: Scenario, seeds: number): string[] {
   for (let seed = 1; seed <= seeds; seed++) {
-    const names = simulate(scenario, { seed }).properties.flatMap((of) => (of.violated ? [of.name] : []))
+    const names = simulate(scenario, { seed }).properties.flatMap((property) =>
+      property.violated ? [property.name] : [],
+    )
     if (names.length > 0) return names
   }
   return []

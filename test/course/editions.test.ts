@@ -4,12 +4,12 @@ import raft from '../../course/editions/raft.ts'
 import ring from '../../course/editions/ring.ts'
 import twoPhaseCommit from '../../course/editions/two-phase-commit.ts'
 import { cases } from '../cases.ts'
-import { Edition, violated } from './edition.ts'
+import { Edition, findViolations } from './edition.ts'
 
-/** By region: what is right there, the mistake that is made instead, and what notices it. */
-type Mistakes = Record<string, [right: string, wrong: string, notices: string][]>
+/** By region: the correct code, its mutation and the property that catches it. */
+type Mutations = Record<string, [right: string, wrong: string, notices: string][]>
 
-const ofRaft: Mistakes = {
+const raftMutations: Mutations = {
   'persistent-state': [["'votedFor', ", '', 'votes are kept']],
   'consistency-check': [['!== prevLogTerm', '=== undefined', 'log matching']],
   'delete-conflicts': [['splice(index - 1)', 'splice(index - 1, 1)', 'state machine safety']],
@@ -19,7 +19,7 @@ const ofRaft: Mistakes = {
   ],
 }
 
-const ofPaxos: Mistakes = {
+const paxosMutations: Mutations = {
   'stable-storage': [["'promised', ", '', 'promises are kept']],
   promise: [['n > process.promised', 'n !== process.promised', 'promises are kept']],
   'choose-value': [['value = proposal.value', '', 'agreement']],
@@ -27,7 +27,7 @@ const ofPaxos: Mistakes = {
   learn: [['(accepted) => accepted === n', '() => true', 'agreement']],
 }
 
-const ofTwoPhaseCommit: Mistakes = {
+const twoPhaseCommitMutations: Mutations = {
   'recover-coordinator': [["'abort'", "'commit'", 'AC3 commit only if all voted yes']],
   'collect-votes': [['=== others(ctx).length', '=== 2', 'AC3 commit only if all voted yes']],
   'decide-once': [['if (hasDecided(coordinator)) return', '', 'AC2 no reversal']],
@@ -36,7 +36,7 @@ const ofTwoPhaseCommit: Mistakes = {
   uncertain: [["if (participant.log.at(-1) !== 'yes') return", 'return', 'AC5 all decide after repair']],
 }
 
-const ofRing: Mistakes = {
+const ringMutations: Mutations = {
   points: [['copy = 1', 'copy = nodes.indexOf(node)', 'a node that joins only takes keys']],
   'preference-list': [[' && !list.includes(node)', '', 'each key is on N nodes']],
   quorums: [['R = 2', 'R = 1', 'linearizability']],
@@ -45,20 +45,21 @@ const ofRing: Mistakes = {
 }
 
 describe.each([
-  ['raft', raft, ofRaft],
-  ['paxos', paxos, ofPaxos],
-  ['two-phase-commit', twoPhaseCommit, ofTwoPhaseCommit],
-  ['ring', ring, ofRing],
-] as const)('%s', (name, scenario, mistakes) => {
+  ['raft', raft, raftMutations],
+  ['paxos', paxos, paxosMutations],
+  ['two-phase-commit', twoPhaseCommit, twoPhaseCommitMutations],
+  ['ring', ring, ringMutations],
+] as const)('%s', (name, scenario, mutations) => {
   const edition = new Edition(name)
-  it('upholds its properties', () => {
-    expect(violated(scenario, cases(30))).toEqual([])
+  it('satisfies its properties', () => {
+    expect(findViolations(scenario, cases(30))).toEqual([])
   })
 
-  it.each(Object.entries(mistakes).flatMap(([region, all]) => all.map((one) => [region, ...one] as const)))(
-    '%s: %s instead of %s is noticed by %s',
-    async (region, right, wrong, notices) => {
-      expect(violated(await edition.mistaken(region, right, wrong), 60)).toContain(notices)
-    },
-  )
+  it.each(
+    Object.entries(mutations).flatMap(([region, all]) =>
+      all.map((mutation) => [region, ...mutation] as const),
+    ),
+  )('%s: replacing %s by %s is caught by %s', async (region, right, wrong, caughtBy) => {
+    expect(findViolations(await edition.mutate(region, right, wrong), 60)).toContain(caughtBy)
+  })
 })

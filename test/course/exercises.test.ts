@@ -1,4 +1,4 @@
 import { describe } from 'vitest'
-import { isAsItSays, short } from './as-they-say.ts'
+import { shortExercises, testExercise } from './as-they-say.ts'
 
-describe.each(short)('the exercise $name', isAsItSays)
+describe.each(shortExercises)('the exercise $name', testExercise)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { always } from '../../src/checkers/always.ts'
 import { eventually } from '../../src/checkers/eventually.ts'
-import { failingRun } from '../../src/course/failing-run.ts'
+import { explainFailure } from '../../src/course/failing-run.ts'
 import { at, crash } from '../../src/faults/fault.ts'
 import { ms } from '../../src/kernel/time.ts'
 import { constant } from '../../src/network/latency.ts'
@@ -35,13 +35,13 @@ const party = (until: number, holds: Scenario['holds']) =>
     until,
     holds,
   })
-const told = (world: Scenario, property: string) =>
-  failingRun(['world', world], planOf(world, 1), property, { salt: null, effort: 10_000 })
+const explain = (world: Scenario, property: string) =>
+  explainFailure(['world', world], planOf(world, 1), property, { salt: null, effort: 10_000 })
 
-describe('a failing run, as it is told to who learns,', () => {
-  it('is whole where it is short, in words that need no script', () => {
+describe('a failing run, as shown to a student,', () => {
+  it('is shown in full when short, without references to the fault script', () => {
     const patient = always('nobody knocks twice', host, ([state]) => state!.knocks < 2 || 'there it is again')
-    const { run, reason } = told(party(ms(50), [patient]), patient.name)
+    const { run, reason } = explain(party(ms(50), [patient]), patient.name)
     expect(reason).toBe("'nobody knocks twice' does not hold: there it is again.")
     expect(run.story).toEqual([
       ' 0 µs  guest starts',
@@ -53,9 +53,9 @@ describe('a failing run, as it is told to who learns,', () => {
     expect(run.diagram.at(-1)).toMatch(/✗ {3}nobody knocks twice$/)
   })
 
-  it('is told from its beginning where it only goes on and on', () => {
+  it('is shown from its beginning when it only repeats', () => {
     const welcome = eventually('the guest gets in', guest, ([state]) => state!.isIn)
-    const { story, diagram } = told(party(ms(200), [welcome]), welcome.name).run
+    const { story, diagram } = explain(party(ms(200), [welcome]), welcome.name).run
     expect(story[0]).toMatch('knocks: 0 → 1')
     expect(story.slice(-2)).toEqual(['…', expect.stringMatching('✗ the guest gets in')])
     expect(diagram.length).toBe(story.length + 1)

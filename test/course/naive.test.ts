@@ -6,16 +6,16 @@ import { simulate } from '../../src/simulation/simulate.ts'
 const folder = new URL('../../course/naive/', import.meta.url)
 
 /** How many of 40 runs violate something. */
-function failuresOf(scenario: Scenario): number {
+function countFailures(scenario: Scenario): number {
   const seeds = Array.from({ length: 40 }, (_, index) => index + 1)
   return seeds.filter((seed) => simulate(scenario, { seed }).violations.length > 0).length
 }
 
 it.each(readdirSync(folder))(
-  '%s: a good share of runs refutes it, and none its mended twin',
+  '%s: many runs violate the naive version, and none the fixed one',
   async (file) => {
     const program = (await import(new URL(file, folder).href)) as { default: Scenario; mended: Scenario }
-    expect(failuresOf(program.default)).toBeGreaterThan(10)
-    expect(failuresOf(program.mended)).toBe(0)
+    expect(countFailures(program.default)).toBeGreaterThan(10)
+    expect(countFailures(program.mended)).toBe(0)
   },
 )

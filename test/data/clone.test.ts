@@ -14,8 +14,8 @@ class Node {
   }
 }
 
-describe('a copy of a graph of objects', () => {
-  it('is data like the original, and leaves it alone', () => {
+describe('cloneGraph', () => {
+  it('returns an equal value and leaves the original unchanged', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const root = { value }
@@ -27,7 +27,7 @@ describe('a copy of a graph of objects', () => {
     )
   })
 
-  it('keeps classes, cycles, and what is one object one', () => {
+  it('preserves classes, cycles and shared references', () => {
     const first = new Node('first')
     const second = new Node('second')
     first.next = second
@@ -45,7 +45,7 @@ describe('a copy of a graph of objects', () => {
     expect(first.seen.get(second)).toEqual([1])
   })
 
-  it('draws on as the original would', () => {
+  it('copies a random stream so that it yields the same draws', () => {
     const random = new Random('seed')
     random.word()
     const { copy } = cloneGraph(random)
@@ -53,7 +53,7 @@ describe('a copy of a graph of objects', () => {
     expect([copy.word(), copy.word(), copy.word()]).toEqual(next)
   })
 
-  it('shares functions and what is frozen, and has in place of objects what it is told', () => {
+  it('shares functions and frozen objects, and applies replacements', () => {
     const shared = { a: 1 }
     const frozen = Object.freeze({ b: 2 })
     const gone = { c: 3 }
@@ -70,7 +70,7 @@ describe('a copy of a graph of objects', () => {
     expect(copy.frozen).toBe(frozen)
   })
 
-  it('shares with an earlier copy the data that has stayed the same', () => {
+  it('shares unchanged data with an earlier copy', () => {
     const root = { log: [{ term: 1 }, { term: 2 }], votes: { a: true, b: false }, random: new Random('x') }
     const { copy: before } = cloneGraph(root)
     root.log.push({ term: 3 })
@@ -83,7 +83,7 @@ describe('a copy of a graph of objects', () => {
     expect(before.log).toHaveLength(2)
   })
 
-  it('never shares fields that are in another order now, as a handler may walk over them', () => {
+  it('does not share a record whose key order has changed', () => {
     const root: { votes: Record<string, boolean> } = { votes: { a: true, b: true } }
     const { copy: before } = cloneGraph(root)
     root.votes = { b: true, a: true }
@@ -91,7 +91,7 @@ describe('a copy of a graph of objects', () => {
     expect(Object.keys(after.votes)).toEqual(['b', 'a'])
   })
 
-  it('is like the original whatever was changed since an earlier copy', () => {
+  it('equals the original after any change since an earlier copy', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (earlier, later) => {
         const root = { value: earlier as unknown }

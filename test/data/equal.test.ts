@@ -63,7 +63,7 @@ describe('equal', () => {
     ['instances with compiled private fields', new CompiledSecret(1), new CompiledSecret(2)],
     ['an own __proto__ and the inherited one', JSON.parse('{"__proto__":{}}'), { other: {} }],
     ['cycles', ring('a', 'b', 'c'), ring('a', 'b', 'd')],
-  ])('tells apart %s', (_, a, b) => {
+  ])('distinguishes %s', (_, a, b) => {
     expect([equal(a, b), equal(b, a)]).toEqual([false, false])
   })
 })

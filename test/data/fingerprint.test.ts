@@ -20,7 +20,7 @@ describe('fingerprints', () => {
     expect(fingerprint(new Set([1, 2]))).toBe(fingerprint(new Set([2, 1])))
   })
 
-  it('of states refuse class instances, which others tell apart by class and fields', () => {
+  it('of states reject class instances, which other fingerprints compare by class and fields', () => {
     class Point {
       x = 1
     }
@@ -34,7 +34,7 @@ describe('fingerprints', () => {
   })
 
   it.each([() => () => 1, () => Symbol('a'), () => new WeakMap()])(
-    'otherwise compare it by identity',
+    'compare such values by identity if no location is given',
     (make) => {
       const part = make()
       expect(fingerprint({ part })).toBe(fingerprint({ part }))

@@ -31,8 +31,8 @@ import { lockTable } from '../../src/problems/machines/lock-table.ts'
 import { queueStore } from '../../src/problems/machines/queue-store.ts'
 import { registerStore } from '../../src/problems/machines/register-store.ts'
 import { setStore } from '../../src/problems/machines/set-store.ts'
-import { emptyData, performOn } from '../../src/systems/ranges/data.ts'
-import { answersOf, cell, storeOf, world } from '../protocols/consistent-hashing/world.ts'
+import { applyToData, emptyData } from '../../src/systems/ranges/data.ts'
+import { cell, createStoreSimulation, getResponses, getStore } from '../protocols/consistent-hashing/world.ts'
 
 const three = ['n1', 'n2', 'n3']
 
@@ -54,7 +54,7 @@ describe.each(['__proto__', 'constructor'])('the key %s, which every object inhe
     ]
     expect(run(registerStore, read, { f: 'write', value: 1 }, read)).toEqual([null, true, 1])
     expect(run(keyValueStore, read, { f: 'append', value: 1 }, read)).toEqual([[], null, [1]])
-    const range = { initial: emptyData, apply: performOn }
+    const range = { initial: emptyData, apply: applyToData }
     expect(run(range, read, { f: 'append', value: 1 }, read)).toEqual([[], null, [1]])
     expect(run(counterStore, read, { f: 'add', value: 2 }, read)).toEqual([0, 2, 2])
     expect(run(queueStore, { f: 'enqueue', value: 1 }, { f: 'dequeue' })).toEqual([null, 1])
@@ -69,7 +69,7 @@ describe.each(['__proto__', 'constructor'])('the key %s, which every object inhe
   })
 
   it('survives a join, a crash and a lost disk in the store', () => {
-    const simulation = world({
+    const simulation = createStoreSimulation({
       members: three,
       others: ['n4'],
       script: [put, { after: seconds(2), to: 'n2', message: { type: 'get', key } }],
@@ -79,18 +79,23 @@ describe.each(['__proto__', 'constructor'])('the key %s, which every object inhe
     })
     simulation.runUntil(seconds(3))
     expect(simulation.violations).toEqual([])
-    expect(answersOf(simulation)).toEqual([{ type: 'written' }, { type: 'got', value: 'v1' }])
-    const holders = [...three, 'n4'].filter((id) => Object.hasOwn(storeOf(simulation, id).cells, key))
+    expect(getResponses(simulation)).toEqual([{ type: 'written' }, { type: 'got', value: 'v1' }])
+    const holders = [...three, 'n4'].filter((id) => Object.hasOwn(getStore(simulation, id).cells, key))
     expect(holders).toHaveLength(3)
   })
 
   it('is checked by the properties of the store', () => {
     const faults = three.map((id) => at(ms(500), wipe(id, { lasts: ms(10) })))
-    const lost = world({ members: three, script: [put], faults, holds: [noAcknowledgedStoreWriteLost] })
+    const lost = createStoreSimulation({
+      members: three,
+      script: [put],
+      faults,
+      holds: [noAcknowledgedStoreWriteLost],
+    })
     lost.runUntil(seconds(1))
     expect(lost.violations).toHaveLength(1)
 
-    const stale = world({
+    const stale = createStoreSimulation({
       members: three,
       store: { bug: 'quorums-do-not-overlap' },
       script: [put],

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { failureText } from '../../src/corpus/failure-text.ts'
+import { formatFailureJson } from '../../src/corpus/failure-text.ts'
 import { identical } from '../../src/data/equal.ts'
 import { deserialize, serialize } from '../../src/data/serialize.ts'
-import { tell } from '../../src/explore/explain/story.ts'
-import { recordingOf } from '../../src/explore/recording/recording.ts'
+import { annotateRun } from '../../src/explore/explain/story.ts'
+import { recordRun } from '../../src/explore/recording/recording.ts'
 import { Rewinder } from '../../src/explore/recording/rewinder.ts'
 import { failureFormat, parseFailure } from '../../src/explore/replay/failure-record.ts'
-import { parseToken, tokenOf } from '../../src/explore/replay/token.ts'
-import { trailOf } from '../../src/explore/replay/trail.ts'
+import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
+import { computeTrail } from '../../src/explore/replay/trail.ts'
 import * as lightcone from '../../src/index.ts'
 import { sizeInJson } from '../../src/network/link.ts'
 import { corruptedCopy } from '../../src/simulation/corruption.ts'
 import { chromeTrace } from '../../src/trace/exporters/chrome.ts'
 import { traceJsonLines } from '../../src/trace/exporters/json-lines.ts'
-import { transcriptOf } from '../../src/trace/transcript.ts'
+import { formatTranscript } from '../../src/trace/transcript.ts'
 import { verify } from '../../src/verify/verify.ts'
 
 const { always, at, constant, crash, defineNode, diskFault, ms, planOf, Simulation, scenario, simulate } =
@@ -42,8 +42,8 @@ const samples: Record<string, (second: boolean) => unknown> = {
 
 type Put = { type: 'put'; value: unknown }
 
-/** A writer sends its one operation to a keeper, which persists it and then crashes. */
-function world(make: (second: boolean) => unknown, options: object = {}) {
+/** A writer sends one operation to a keeper, which persists it and then crashes. */
+function createScenario(make: (second: boolean) => unknown, overrides: object = {}) {
   const writer = defineNode<object, Put>('writer', {
     initial: () => ({}),
     operations: () => [{ value: make(true) }],
@@ -68,24 +68,24 @@ function world(make: (second: boolean) => unknown, options: object = {}) {
     until: ms(20),
     holds: [always('intact', keeper, ([one]) => identical(one!.value, make(one!.puts > 0)))],
     verify: { crashes: 1 },
-    ...options,
+    ...overrides,
   })
 }
 
 describe.each(Object.entries(samples))('%s in messages and persistent fields', (_, make) => {
   const slowDisk = { storage: { persist: ms(1) } }
 
-  it('gives one run, however it is made', () => {
-    const durable = world(make, slowDisk)
+  it('gives the same run in every simulation mode', () => {
+    const durable = createScenario(make, slowDisk)
     const { hash } = simulate(durable, { seed: 1, deepHash: 'exact' })
-    for (const how of [
+    for (const options of [
       {},
       { record: true },
       { states: 'immutable' },
       { freeze: true },
       { messages: 'copied' },
     ] as const) {
-      const simulation = new Simulation(durable, { seed: 1, deepHash: 'exact', ...how })
+      const simulation = new Simulation(durable, { seed: 1, deepHash: 'exact', ...options })
       expect(simulation.run()).toMatchObject({ verdict: 'passed', hash })
       expect(identical(simulation.states.keeper, { value: make(true), puts: 1 })).toBe(true)
     }
@@ -93,31 +93,31 @@ describe.each(Object.entries(samples))('%s in messages and persistent fields', (
 
   it('survives limited bandwidth and duplication', () => {
     const network = { latency: constant(ms(1)), bandwidth: 1_000_000, duplication: 1_000_000 }
-    const simulation = new Simulation(world(make, { network }), { seed: 1 })
+    const simulation = new Simulation(createScenario(make, { network }), { seed: 1 })
     expect(simulation.run().verdict).toBe('passed')
     expect(simulation.states.keeper).toHaveProperty('puts', 1)
   })
 
-  it('is rolled back when the disk has lied', () => {
+  it('is rolled back after a lying fsync', () => {
     const faults = [at(0, diskFault('keeper', 'fsync-lies')), at(ms(10), crash('keeper', { lasts: ms(5) }))]
-    const simulation = new Simulation(world(make, { faults }), { seed: 1 })
+    const simulation = new Simulation(createScenario(make, { faults }), { seed: 1 })
     simulation.run()
     expect(identical(simulation.states.keeper, { value: make(false), puts: 0 })).toBe(true)
   })
 
   it('is verified', () => {
-    expect(verify(world(make)).verdict).toBe('verified')
+    expect(verify(createScenario(make)).verdict).toBe('verified')
   })
 
   it('is explained, rewound, recorded and exported', () => {
-    const plain = world(make)
+    const plain = createScenario(make)
     const plan = planOf(plain, 1)
-    const { events, run } = tell(plain, plan)
+    const { events, run } = annotateRun(plain, plan)
     expect(events.flatMap(({ changes }) => changes)).toContainEqual(expect.stringMatching(/^value/))
     const message = { type: 'put', value: make(true) }
-    const recording = deserialize(serialize(recordingOf(plain, plan))) as ReturnType<typeof recordingOf>
+    const recording = deserialize(serialize(recordRun(plain, plan))) as ReturnType<typeof recordRun>
     expect(recording.details).toContainEqual(message)
-    expect(new Rewinder(plain, plan).after(recording.steps.length)[1]!.state).toEqual({
+    expect(new Rewinder(plain, plan).getSnapshots(recording.steps.length)[1]!.state).toEqual({
       value: make(true),
       puts: 1,
     })
@@ -125,11 +125,11 @@ describe.each(Object.entries(samples))('%s in messages and persistent fields', (
       expect.objectContaining({ detail: message }),
     )
     expect([...chromeTrace(run.trace!.events, ['writer', 'keeper'])].join()).toContain(serialize(message))
-    expect([...transcriptOf(run.trace!.events)].join()).toContain('put {value: ')
+    expect([...formatTranscript(run.trace!.events)].join()).toContain('put {value: ')
   })
 
   it('is kept by saved failures and tokens', () => {
-    const { plan, hash, trace } = simulate(world(make), { seed: 1, record: true })
+    const { plan, hash, trace } = simulate(createScenario(make), { seed: 1, record: true })
     const failure = {
       format: failureFormat,
       engine: '0',
@@ -137,10 +137,10 @@ describe.each(Object.entries(samples))('%s in messages and persistent fields', (
       property: 'p',
       plan,
       hash,
-      trail: trailOf(trace!.events),
+      trail: computeTrail(trace!.events),
     } as const
-    expect(parseFailure(failureText(failure), 'a test').plan).toEqual(plan)
-    expect(parseToken(tokenOf(failure)).plan).toEqual(plan)
+    expect(parseFailure(formatFailureJson(failure), 'a test').plan).toEqual(plan)
+    expect(parseToken(encodeToken(failure)).plan).toEqual(plan)
   })
 })
 
@@ -171,11 +171,13 @@ describe('class instances', () => {
   const counter = (second: boolean) => new Counter(Number(second))
 
   it('come back from the disk as instances', () => {
-    expect(simulate(world(counter, { storage: { persist: ms(1) } }), { seed: 1 }).verdict).toBe('passed')
+    expect(simulate(createScenario(counter, { storage: { persist: ms(1) } }), { seed: 1 }).verdict).toBe(
+      'passed',
+    )
   })
 
   it('are refused by verify, with the node and the path', () => {
-    expect(() => verify(world(counter))).toThrow(/keeper, got an instance of Counter at value/)
+    expect(() => verify(createScenario(counter))).toThrow(/keeper, got an instance of Counter at value/)
   })
 
   class Bound {
@@ -224,7 +226,7 @@ describe('class instances', () => {
     expect(seen).toStrictEqual([{ time: 7 }])
   })
 
-  it('with private fields are rewound by running again', () => {
+  it('with private fields are rewound by re-execution', () => {
     const ticker = defineNode<{ ids: Hidden; last: number }, never, object, 'tick'>('ticker', {
       initial: () => ({ ids: new Hidden(), last: 0 }),
       boot: (_, ctx) => ctx.after(1, 'tick'),
@@ -237,7 +239,8 @@ describe('class instances', () => {
     })
     const ticking = scenario({ title: 'Ticks', nodes: { n1: ticker() }, until: ms(5) })
     const rewinder = new Rewinder(ticking, planOf(ticking, 1))
-    for (const step of [4_000, 2_000]) expect(rewinder.after(step)[0]!.state).toHaveProperty('last', step)
+    for (const step of [4_000, 2_000])
+      expect(rewinder.getSnapshots(step)[0]!.state).toHaveProperty('last', step)
   })
 })
 
@@ -264,7 +267,7 @@ it.each([0, ms(1)])(
 )
 
 it('immutable states stay intact, and share what has not changed', () => {
-  const simulation = new Simulation(world(samples.Set!), { seed: 1, states: 'immutable' })
+  const simulation = new Simulation(createScenario(samples.Set!), { seed: 1, states: 'immutable' })
   const { writer, keeper } = simulation.states
   simulation.run()
   expect(keeper).toEqual({ value: samples.Set!(false), puts: 0 })
@@ -274,7 +277,7 @@ it('immutable states stay intact, and share what has not changed', () => {
 describe('the deep hash', () => {
   const hash = (value, deepHash) =>
     simulate(
-      world(() => value),
+      createScenario(() => value),
       { seed: 1, deepHash },
     ).hash
   const pairs = [
@@ -292,7 +295,7 @@ describe('the deep hash', () => {
   })
 
   it.each(Object.keys(samples).filter((name) => name !== 'undefined'))(
-    'if exact, tells two of %s apart',
+    'if exact, distinguishes two values of %s',
     (name) => {
       expect(hash(samples[name](true), 'exact')).not.toBe(hash(samples[name](false), 'exact'))
     },

@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 
-/** Few, and chosen to collide, so that two drawn values are often equal or nearly so. */
+/** A small set chosen to collide, so that two generated values are often equal or nearly so. */
 const primitive = fc.constantFrom<unknown>(
   ...[undefined, null, true, 0, -0, 1, 0.5, Number.NaN, Infinity, -Infinity, 1n, 2n ** 70n],
   ...['', '1', 'null', 'n1', '$lightcone'],
 )
 const key = fc.constantFrom('a', 'b', '1', '__proto__', 'constructor', '$lightcone', 'value')
 const bytes = fc.array(fc.nat(1), { maxLength: 2 })
-const few = { maxLength: 3 }
+const shortArray = { maxLength: 3 }
 
-/** Any value that the state contract calls data, without shared references. */
+/** Any plain data value, without shared references. */
 export const data: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
@@ -22,13 +22,13 @@ export const data: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
       fc.constantFrom(0, -0, Number.NaN, Infinity).map((number) => Float64Array.of(number)),
       fc.nat(1).map((time) => new Date(time)),
     ),
-    fc.array(tie('value'), few),
+    fc.array(tie('value'), shortArray),
     fc
       .tuple(fc.nat(2), tie('value'))
       .map(([index, value]) => Object.assign(new Array(3), { [index]: value })),
-    fc.array(tie('value'), few).map((members) => new Set(members)),
-    fc.array(fc.tuple(tie('value'), tie('value')), few).map((entries) => new Map(entries)),
-    fc.array(fc.tuple(key, tie('value')), few).map((entries) => Object.fromEntries(entries)),
+    fc.array(tie('value'), shortArray).map((members) => new Set(members)),
+    fc.array(fc.tuple(tie('value'), tie('value')), shortArray).map((entries) => new Map(entries)),
+    fc.array(fc.tuple(key, tie('value')), shortArray).map((entries) => Object.fromEntries(entries)),
   ),
 })).value
 
@@ -50,7 +50,7 @@ export function reverse(value: unknown): unknown {
   return Object.fromEntries(reverse(Object.entries(value).reverse()) as [string, unknown][])
 }
 
-/** Every object that a value leads to. */
+/** Every object reachable from a value. */
 export function reachable(value: unknown): Set<object> {
   const found = new Set<object>()
   const visit = (part: unknown) => {

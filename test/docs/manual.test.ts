@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { dirname, join, resolve } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { BuiltCommand } from '../cli/built-command.ts'
-import { filesOf, manual, sessionsOf } from './pages.ts'
+import { extractFiles, extractSessions, readManual } from './pages.ts'
 
-const pages = manual()
+const pages = readManual()
 const commands: BuiltCommand[] = []
 
 function newFolder(): BuiltCommand {
@@ -25,7 +25,7 @@ it('has examples that compile', () => {
     symlinkSync(resolve('node_modules', name), join(folder, 'node_modules', name), 'junction')
   symlinkSync(resolve(main, '../../..'), join(folder, 'node_modules/lightcone'), 'junction')
   const files = pages.flatMap((page, index) =>
-    filesOf(page).map((file) => ({ ...file, folder: `page${index}` })),
+    extractFiles(page).map((file) => ({ ...file, folder: `page${index}` })),
   )
   for (const file of files) {
     const path = join(folder, file.folder, file.name)
@@ -43,10 +43,12 @@ it('has examples that compile', () => {
   )
   const tsc = resolve('node_modules/typescript/bin/tsc')
   expect(files.length).toBeGreaterThan(5)
-  expect(said(() => execFileSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' }))).toBe('')
+  expect(captureOutput(() => execFileSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' }))).toBe(
+    '',
+  )
 })
 
-function said(run: () => string): string {
+function captureOutput(run: () => string): string {
   try {
     return run()
   } catch (error) {
@@ -54,55 +56,54 @@ function said(run: () => string): string {
   }
 }
 
-describe.each(pages.filter((page) => filesOf(page).length > 0).map((page) => [page.path, page] as const))(
-  '%s',
-  (_path, page) => {
-    const command = newFolder()
-    for (const { name, text } of filesOf(page)) command.write(name, text)
+describe.each(
+  pages.filter((page) => extractFiles(page).length > 0).map((page) => [page.path, page] as const),
+)('%s', (_path, page) => {
+  const command = newFolder()
+  for (const { name, text } of extractFiles(page)) command.write(name, text)
 
-    it('shows what its commands print', async () => {
-      for (const { args, shown } of sessionsOf(page)) {
-        const { out } = await command.run(args)
-        // A line with dots alone stands for any others.
-        const parts = shown.split(/^…\n/m)
-        for (const part of parts) expect(out).toContain(part)
-        if (parts.length === 1) expect(out).toBe(shown)
-      }
-    })
+  it('shows what its commands print', async () => {
+    for (const { args, shown } of extractSessions(page)) {
+      const { out } = await command.run(args)
+      // A line with only an ellipsis matches any lines.
+      const parts = shown.split(/^…\n/m)
+      for (const part of parts) expect(out).toContain(part)
+      if (parts.length === 1) expect(out).toBe(shown)
+    }
+  })
 
-    it('has scenarios that behave as they declare, but for what it shows', async () => {
-      const told = sessionsOf(page).flatMap(({ args }) => args)
-      for (const { name, text } of filesOf(page)) {
-        if (told.includes(name) || !text.includes('export default scenario(')) continue
-        const { code, out } = await command.run(['run', name, '--seeds', '20', '--no-corpus'])
-        expect([code, out]).toEqual([0, expect.stringContaining('✓')])
-      }
-    })
-  },
-)
+  it('has scenarios that pass, except those whose output it shows', async () => {
+    const mentioned = extractSessions(page).flatMap(({ args }) => args)
+    for (const { name, text } of extractFiles(page)) {
+      if (mentioned.includes(name) || !text.includes('export default scenario(')) continue
+      const { code, out } = await command.run(['run', name, '--seeds', '20', '--no-corpus'])
+      expect([code, out]).toEqual([0, expect.stringContaining('✓')])
+    }
+  })
+})
 
 describe('links', () => {
   const links = pages.flatMap(({ path, text }) =>
-    // Code may have what looks like one.
+    // Strip code, which may contain text that looks like a link.
     [...text.replace(/^(`{3,})[\s\S]*?^\1$|`[^`\n]*`/gm, '').matchAll(/\]\(([^)\s]+)\)/g)].map(
       ([, to]) => [path, to!] as const,
     ),
   )
 
-  it.each(links.filter(([, to]) => !/^https?:/.test(to)))('of %s lead somewhere: %s', (path, to) => {
+  it.each(links.filter(([, to]) => !/^https?:/.test(to)))('of %s resolve: %s', (path, to) => {
     const [file, heading] = to.split('#') as [string, string?]
     const target = file === '' ? path : join(dirname(path), file)
     expect(existsSync(target)).toBe(true)
     if (heading === undefined) return
     const headings = [...readFileSync(target, 'utf8').matchAll(/^#+ (.*)$/gm)].map(([, title]) =>
-      anchorOf(title!),
+      toAnchor(title!),
     )
     expect(headings).toContain(heading)
   })
 })
 
-/** As GitHub makes anchors out of headings. */
-function anchorOf(title: string): string {
+/** Converts a heading to an anchor as GitHub does. */
+function toAnchor(title: string): string {
   return title
     .toLowerCase()
     .replace(/[^\p{L}\p{N} -]/gu, '')

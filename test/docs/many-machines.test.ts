@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process'
 import { Job } from 'kubernetes-models/batch/v1/Job'
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { manual } from './pages.ts'
+import { readManual } from './pages.ts'
 
-const { blocks } = manual().find(({ path }) => path === 'docs/many-machines.md')!
+const { blocks } = readManual().find(({ path }) => path === 'docs/many-machines.md')!
 const file = (name: string) => blocks.find(({ info }) => info === `yaml ${name}`)!.text
 
 it('has a Job that the published schema of Kubernetes allows', () => {

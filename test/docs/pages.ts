@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 
 /** A fenced block of a page. */
 export interface Block {
-  /** What stands behind the fence: `ts lock.ts`, `console`, … */
+  /** The fence's info string, such as `ts lock.ts` or `console`. */
   readonly info: string
   readonly text: string
 }
@@ -15,7 +15,7 @@ export interface Page {
 }
 
 /** The README and all pages under `docs`. */
-export function manual(): Page[] {
+export function readManual(): Page[] {
   const docs = readdirSync('docs', { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.md') && !path.startsWith('reference'))
     .map((path) => `docs/${path.replaceAll('\\', '/')}`)
@@ -26,22 +26,21 @@ export function manual(): Page[] {
   })
 }
 
-/** The files of a page, by their names: blocks that begin with the language and a name. */
-export function filesOf({ blocks }: Page): { readonly name: string; readonly text: string }[] {
+/** Returns the code blocks whose info string has a language and a file name. */
+export function extractFiles({ blocks }: Page): { readonly name: string; readonly text: string }[] {
   return blocks.flatMap(({ info, text }) => {
     const [, name] = /^(?:json|md|ts) (\S+)$/.exec(info) ?? []
     return name === undefined ? [] : [{ name, text }]
   })
 }
 
-/** What somebody types at a terminal, and what it answers. */
+/** A command from a `console` block and the output shown for it. */
 export interface Session {
   readonly args: readonly string[]
   readonly shown: string
 }
 
-/** The sessions of a page, in their order. */
-export function sessionsOf({ blocks }: Page): Session[] {
+export function extractSessions({ blocks }: Page): Session[] {
   return blocks
     .filter(({ info }) => info === 'console')
     .flatMap(({ text }) =>

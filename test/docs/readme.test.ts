@@ -3,15 +3,15 @@ import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { builtPackage } from '../cli/built-package.ts'
-import { filesOf, manual } from './pages.ts'
+import { extractFiles, readManual } from './pages.ts'
 
 test('the test in the README passes in a project that has the package', { tags: 'long' }, () => {
   const project = new BuiltCommand()
   project.link('node_modules/lightcone', builtPackage())
   project.link('node_modules/vitest', 'node_modules/vitest')
   project.write('package.json', '{ "type": "module" }')
-  const readme = manual().find(({ path }) => path === 'README.md')!
-  for (const { name, text } of filesOf(readme)) project.write(name, text)
+  const readme = readManual().find(({ path }) => path === 'README.md')!
+  for (const { name, text } of extractFiles(readme)) project.write(name, text)
 
   const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json']
   const { stdout, stderr } = spawnSync(process.execPath, vitest, { cwd: project.folder, encoding: 'utf8' })

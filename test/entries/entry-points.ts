@@ -11,7 +11,7 @@ export const entryPoints = [
   'testing/fast-check.ts',
   ...readdirSync(`${sources}entries`).map((file) => `entries/${file}`),
 ]
-  // What a real program calls takes no options.
+  // The probe functions take no options.
   .filter((file) => file !== 'entries/probe.ts')
   .map((file) => `${sources}${file}`)
 

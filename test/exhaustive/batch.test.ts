@@ -5,9 +5,9 @@ import { randomMapReduce, randomSpark } from '../systems/batch/random-worlds.ts'
 it.each([
   ['MapReduce', randomMapReduce],
   ['Spark', randomSpark],
-])('random jobs of %s on random clusters get what one machine gets', (_, worldOf) => {
+])('random %s jobs on random clusters give the single-machine result', (_, createScenario) => {
   for (let seed = 1; seed <= 400; seed++)
-    expect(simulate(worldOf(seed), { seed }), `seed ${seed}`).toMatchObject({
+    expect(simulate(createScenario(seed), { seed }), `seed ${seed}`).toMatchObject({
       verdict: 'passed',
       violations: [],
     })

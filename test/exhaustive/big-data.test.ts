@@ -3,15 +3,15 @@ import { at, crash, gigabits, megabytes, scenario, seconds, simulate } from 'lig
 import { everyJobSucceeds, mapReduceCluster, mapReduceSafety, teraGen, teraSort } from 'lightcone/mapreduce'
 import { kMeans, type Point, type SparkDriver, sparkCluster } from 'lightcone/spark'
 import { expect, it } from 'vitest'
-import { contenders, tableOf, usualSetting } from '../../bench/big-data/comparison.ts'
-import { pictureOf } from '../../bench/big-data/picture.ts'
-import { numbersBelow } from '../../scenarios/big-data/sample-data.ts'
+import { defaultSetting, formatTable, runEngines } from '../../bench/big-data/comparison.ts'
+import { renderDiagram } from '../../bench/big-data/picture.ts'
+import { range } from '../../scenarios/big-data/sample-data.ts'
 
-it('the manual has the table and the picture that the comparison makes', () => {
-  const all = contenders(usualSetting)
-  expect(readFileSync('docs/systems/mapreduce-and-spark.md', 'utf8')).toContain(tableOf(all))
+it('the manual has the table and the chart that the comparison generates', () => {
+  const all = runEngines(defaultSetting)
+  expect(readFileSync('docs/systems/mapreduce-and-spark.md', 'utf8')).toContain(formatTable(all))
   expect(readFileSync('docs/systems/mapreduce-and-spark.svg', 'utf8')).toBe(
-    pictureOf(all, usualSetting.lossAt),
+    renderDiagram(all, defaultSetting.lossAt),
   )
 })
 
@@ -21,7 +21,7 @@ it('k-means on 75 machines with 400 tasks is slower in the iteration that loses 
     racks: 5,
     machinesPerRack: 15,
     cpus: 4,
-    files: { '/points': numbersBelow(400).map((x) => [x]) },
+    files: { '/points': range(400).map((x) => [x]) },
     hdfs: { blockSize: 8, packetSize: 8, heartbeat: seconds(30) },
     taskOverhead: seconds(19),
     measured: true,
@@ -48,7 +48,7 @@ it('k-means on 75 machines with 400 tasks is slower in the iteration that loses 
   expect(seventh / fifth).toBeCloseTo(1, 1)
 })
 
-it("a hundredth of the MapReduce paper's sort takes the times that the manual has", () => {
+it("a 1 % scale run of the MapReduce paper's sort takes the times given in the manual", () => {
   const rows = teraGen(6_000)
   const took = (speculation: boolean, killAt?: number) => {
     const hadoop = mapReduceCluster({

@@ -1,6 +1,6 @@
-import { passing } from '../scenarios/passing.ts'
+import { itPassesScenarios } from '../scenarios/passing.ts'
 
-passing('caching', {
+itPassesScenarios('caching', {
   'two-regions-converge-after-chaos': 500,
   'cold-cluster-warms-up': 200,
   'write-from-the-far-region': 200,

@@ -13,7 +13,7 @@ const search = (options: CheckpointModelOptions) =>
     }),
   )
 
-it('CK8 shows after 11 steps, in the twelfth state', () => {
+it('CK8 is found after 11 steps, in the twelfth state', () => {
   expect(search({ bug: 'hands-its-own-lease-on' }).violations).toMatchObject([{ depth: 11 }])
 })
 

@@ -4,29 +4,29 @@ import { setTimeout } from 'node:timers/promises'
 import type { Redis } from 'ioredis'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { DigestSum } from '../../src/kernel/trace-hash.ts'
-import { joined } from '../../src/runner/campaign/seed-range.ts'
-import { readLedger } from '../../src/runner/campaign-log/log-file.ts'
-import { JobStream, openRuns } from '../../src/runner/distributed/job-stream.ts'
-import { connected } from '../../src/runner/distributed/redis.ts'
+import { mergeRanges } from '../../src/runner/campaign/seed-range.ts'
+import { readCampaignLog } from '../../src/runner/campaign-log/log-file.ts'
+import { JobStream, listOpenRuns } from '../../src/runner/distributed/job-stream.ts'
+import { connectToRedis } from '../../src/runner/distributed/redis.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
-import { StartedCommand } from '../cli/started-command.ts'
+import { BackgroundCommand } from '../cli/started-command.ts'
 import { RedisServer } from '../runner/distributed/redis-server.ts'
 import {
-  corpusOf,
   failsInGame,
   failsLate,
   looping,
   measuring,
+  readCorpusFiles,
   restarts,
 } from '../runner/distributed/scenario-fixtures.ts'
 
 let command: BuiltCommand
 let server: RedisServer
 let redis: Redis
-const started: StartedCommand[] = []
+const started: BackgroundCommand[] = []
 
-function start(line: string, from?: string): StartedCommand {
-  started.push(new StartedCommand(command, line, from))
+function start(line: string, from?: string): BackgroundCommand {
+  started.push(new BackgroundCommand(command, line, from))
   return started.at(-1)!
 }
 const cli = (line: string) => command.run(line.split(' '))
@@ -46,7 +46,7 @@ beforeEach(async () => {
   for (const [name, text] of Object.entries(worlds)) command.write(`scenarios/${name}.ts`, text)
   server = new RedisServer()
   await server.start()
-  redis = await connected(server.url)
+  redis = await connectToRedis(server.url)
 })
 
 afterEach(async () => {
@@ -56,9 +56,9 @@ afterEach(async () => {
   command.remove()
 })
 
-/** Suspends a worker at some moment at which it has jobs in its hands. */
-async function caughtAtWork(victim: StartedCommand): Promise<StartedCommand> {
-  await victim.says('working')
+/** Suspends a worker at a moment when it holds jobs. */
+async function suspendWhileBusy(victim: BackgroundCommand): Promise<BackgroundCommand> {
+  await victim.waitForStderr('working')
   const [, name, run] = /Worker (\S+) waits.*Run (\w+)/s.exec(victim.err)!
   for (;;) {
     victim.signal('SIGCONT')
@@ -70,7 +70,7 @@ async function caughtAtWork(victim: StartedCommand): Promise<StartedCommand> {
 }
 
 describe('a queue', { timeout: 300_000 }, () => {
-  it('gives the results and the corpus of one machine, to several runs at once, and leaves nothing for long', async () => {
+  it('gives the same results and corpus as one machine, for concurrent runs, and cleans up', async () => {
     const lines = [
       'run late game measuring --seeds 2100 --json',
       'run sound --seeds 9000 --until-quiet 0.5% --check-determinism --json',
@@ -82,41 +82,42 @@ describe('a queue', { timeout: 300_000 }, () => {
       const { code, out } = await cli(`${line} --jobs 1 --corpus alone`)
       expect(ended[index]).toMatchObject({ code, out })
     }
-    expect(Object.keys(corpusOf(command, 'alone'))).toHaveLength(2)
-    expect(corpusOf(command, 'corpus')).toEqual(corpusOf(command, 'alone'))
+    expect(Object.keys(readCorpusFiles(command, 'alone'))).toHaveLength(2)
+    expect(readCorpusFiles(command, 'corpus')).toEqual(readCorpusFiles(command, 'alone'))
     expect(await redis.keys('*:jobs')).toEqual([])
     for (const key of await redis.keys('*')) expect(await redis.ttl(key)).not.toBe(-1)
   })
 
-  it('counts each seed once, though Redis comes back empty or stale, a worker sleeps, and two are killed', async () => {
+  it('counts each seed once, although Redis restarts empty or stale, a worker is suspended and two are killed', async () => {
     const line = 'run sound --seeds 40000 --json'
     const run = queued(line)
-    const sleeper = await caughtAtWork(worker())
+    const sleeper = await suspendWhileBusy(worker())
     for (const [index, isStale] of [false, true].entries()) {
       if (isStale) {
         await redis.save()
-        await caughtAtWork(sleeper)
+        await suspendWhileBusy(sleeper)
       }
       await server.kill()
       await server.start()
-      await expect.poll(() => run.err.split('open jobs again').length).toBeGreaterThan(index + 1)
+      await expect.poll(() => run.err.split('open jobs to the queue').length).toBeGreaterThan(index + 1)
       await expect.poll(() => redis.status).toBe('ready')
     }
-    for (let killed = 0; killed < 2; killed++) await (await caughtAtWork(worker())).signal('SIGKILL').ended
+    for (let killed = 0; killed < 2; killed++)
+      await (await suspendWhileBusy(worker())).signal('SIGKILL').ended
     worker()
-    await run.says('is silent')
+    await run.waitForStderr('is silent')
     sleeper.signal('SIGCONT')
     expect(await run.ended).toMatchObject({ code: 0, out: (await cli(`${line} --jobs 1`)).out })
   })
 
-  it('has failures told and shrunk while the run goes on, and stops cleanly', async () => {
+  it('reports and shrinks failures while the run continues, and stops cleanly', async () => {
     const [run, one] = [queued('run often --seeds 1000000000'), worker()]
-    await run.says('To see it again')
+    await run.waitForStderr('To see it again')
     expect(run.err).toMatch(
       /✗ often, seed \d+: few starts does not hold.*often, seed 38, shrunk by a worker/s,
     )
     expect((await one.signal('SIGTERM').ended).code).toBe(0)
-    await run.says('It was stopped')
+    await run.waitForStderr('It was stopped')
     expect(await run.signal('SIGINT').ended).toMatchObject({
       code: 130,
       out: expect.stringContaining('stopped'),
@@ -128,39 +129,39 @@ describe('a queue', { timeout: 300_000 }, () => {
     })
   })
 
-  it('gives no job to a worker with other code, or without the scenario', async () => {
+  it('gives no job to a worker with different code, or without the scenario', async () => {
     command.write('other/scenarios/sound.ts', restarts(98))
     command.write('lacking/scenarios/else.ts', restarts(99))
     const run = queued('run sound')
     worker('other')
     worker('lacking')
-    await run.says("takes no part: Expected the code of 'sound' to have the hash")
-    await run.says("takes no part: Expected the scenario 'sound'")
+    await run.waitForStderr("left the run: Expected the code of 'sound' to have the hash")
+    await run.waitForStderr("left the run: Expected the scenario 'sound'")
     expect((await run.signal('SIGINT').ended).err).toContain('0 of 100 runs')
   })
 
-  it('takes no answer of code that was changed after the worker had joined', async () => {
+  it('accepts no result from code that changed after the worker joined', async () => {
     command.write('other/scenarios/measuring.ts', measuring)
     command.write('other/scenarios/sound.ts', restarts(99))
     const run = queued('run measuring sound --seeds 20000')
-    await worker('other').says('working')
+    await worker('other').waitForStderr('working')
     command.write('other/scenarios/sound.ts', restarts(1))
-    await run.says("takes no part: Expected the code of 'sound'")
+    await run.waitForStderr("left the run: Expected the code of 'sound'")
     expect((await run.signal('SIGINT').ended).out).not.toContain('violated')
   })
 
-  it('gives up on a job that worker after worker does not survive', async () => {
+  it('gives up on a job that repeatedly kills its worker', async () => {
     const run = queued('run sound')
-    await run.says('Waiting for workers')
-    const stream = new JobStream(redis, (await openRuns(redis))[0]!)
-    for (let count = 0; count < 10; count++) await stream.tell({ type: 'takeover', job: 0 })
+    await run.waitForStderr('Waiting for workers')
+    const stream = new JobStream(redis, (await listOpenRuns(redis))[0]!)
+    for (let count = 0; count < 10; count++) await stream.sendMessage({ type: 'takeover', job: 0 })
     expect(await run.ended).toMatchObject({
       code: 2,
       err: expect.stringContaining('had seeds 1..5 of sound'),
     })
   })
 
-  it('has nobody wait for ever, and prints no password', async () => {
+  it('times out instead of waiting forever, and prints no password', async () => {
     const { url, password } = server
     const ended = [
       await cli(`run sound --queue ${url} --wait 3s`),
@@ -184,7 +185,7 @@ describe('a queue', { timeout: 300_000 }, () => {
   })
 })
 
-it('tells a handler that never returns alike on one machine, in shards and on a queue', async () => {
+it('reports a hanging handler identically on one machine, in shards and on a queue', async () => {
   const line = 'run looping sound --seeds 40 --stall 2s'
   const { code, out } = await cli(`${line} --jobs 1`)
   expect(out).toContain('37 seeds  seed 38: n2 has been busy')
@@ -194,10 +195,10 @@ it('tells a handler that never returns alike on one machine, in shards and on a 
   expect(await queued(line).ended).toMatchObject({ code, out })
 })
 
-it('goes on with new seeds after it was killed, and its ledger has the very runs that were made', async () => {
-  const read = () => readLedger(join(command.folder, 'ledger.jsonl'), () => undefined)
+it('resumes with new seeds after being killed, and logs exactly the runs that were made', async () => {
+  const read = () => readCampaignLog(join(command.folder, 'ledger.jsonl'), () => undefined)
   const killed = start('run often --for 8h --strategy random --jobs 1')
-  await killed.says('Saved as')
+  await killed.waitForStderr('Saved as')
   await expect.poll(read).not.toEqual([])
   await killed.signal('SIGKILL').ended
   const before = (await read()).length
@@ -214,7 +215,7 @@ it('goes on with new seeds after it was killed, and its ledger has the very runs
   const entries = await read()
   const [noted, made] = [new DigestSum(), new DigestSum()]
   for (const { hash } of entries) noted.merge(hash)
-  for (const { first, last } of joined(entries.flatMap(({ seeds }) => seeds))) {
+  for (const { first, last } of mergeRanges(entries.flatMap(({ seeds }) => seeds))) {
     const again = await cli(
       `run often --seeds ${first}..${last} --strategy random --jobs 1 --json --no-corpus`,
     )

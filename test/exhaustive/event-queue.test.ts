@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 
 import { NumberedEntries } from '../kernel/numbered-entries.ts'
 
-it('the event queue holds more than two million entries at once, some of them out of sight', () => {
+it('the event queue holds more than two million entries, some of them far in the future', () => {
   const queue = new NumberedEntries()
   const count = 2 ** 21 + 10_000
   const timeOf = (number: number) =>

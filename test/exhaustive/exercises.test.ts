@@ -1,4 +1,4 @@
 import { describe } from 'vitest'
-import { isAsItSays, long } from '../course/as-they-say.ts'
+import { longExercises, testExercise } from '../course/as-they-say.ts'
 
-describe.each(long)('the exercise $name', isAsItSays)
+describe.each(longExercises)('the exercise $name', testExercise)

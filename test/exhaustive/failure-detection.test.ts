@@ -2,11 +2,11 @@ import { cluster, constant, ms, scenario, seconds, simulate } from 'lightcone'
 import { detectorTrial, swim } from 'lightcone/failure-detection'
 import { expect, it } from 'vitest'
 
-// Not a literal, of which the compiler would list all names.
+// Typed as `number`, so that the compiler does not enumerate 4,000 node names.
 const size: number = 4_000
 
 it.each([false, true])(
-  'of 4,000 members one asks who has crashed after 1/(1 − e^−q) periods; Lifeguard: %s',
+  'among 4,000 members, a crash is first suspected after 1/(1 − e^−q) periods; Lifeguard: %s',
   (lifeguard) => {
     const group = cluster(size, swim({ lifeguard, firstAfter: seconds(1), reportTo: 'trial' }))
     const world = scenario({

@@ -13,7 +13,7 @@ it('R1 commits-older-term-by-count violates leader completeness after 21 steps: 
   expect(simulate(figure8, { seed: 1 }).violations).toMatchObject([{ property: 'leader completeness' }])
 })
 
-it('without the bug, Figure 8 harms nothing in any of 1,270,309 states (§5.4.2)', () => {
+it('without the bug, the Figure 8 scenario is safe in all 1,270,309 states (§5.4.2)', () => {
   expect(verify(correctTwin(figure8, rules))).toMatchObject({
     verdict: 'verified',
     states: 1_270_309,

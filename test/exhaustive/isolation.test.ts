@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { checkListAppend } from '../../src/checkers/isolation/list-append.ts'
 import { checkReadWriteRegister } from '../../src/checkers/isolation/read-write-register.ts'
 
-describe('the answer to which isolation a history has', () => {
-  it('comes for a hundred thousand transactions', () => {
+describe('the isolation checker', () => {
+  it('handles 100,000 transactions', () => {
     const lists = new Map<string, number[]>()
     const history = Array.from({ length: 100_000 }, (_, i) => {
       const [key, other] = [`k${Math.trunc(i / 600)}-${i % 5}`, `k${Math.trunc(i / 600)}-${(i * 7) % 5}`]
@@ -37,7 +37,7 @@ describe('the answer to which isolation a history has', () => {
     })
   })
 
-  it('comes for a cycle of a hundred thousand transactions, told by its ends', () => {
+  it('handles a cycle of 100,000 transactions, and elides its middle', () => {
     const count = 100_000
     const history = Array.from({ length: count }, (_, i) => {
       const output = [
@@ -53,7 +53,7 @@ describe('the answer to which isolation a history has', () => {
     expect(result.anomalies[0]!.explanation.split('\n').length).toBeLessThan(40)
   })
 
-  it('comes for a hundred thousand transactions of a thousand clients on one register', () => {
+  it('handles 100,000 transactions of 1,000 clients on one register', () => {
     const history = Array.from({ length: 100_000 }, (_, i) => {
       const output = i % 2 === 0 ? [['r', 'x', i === 0 ? null : i - 1]] : [['w', 'x', i]]
       const input = { f: 'txn', value: output }

@@ -1,7 +1,7 @@
 import { type Property, scenario, seconds, simulate, verify } from 'lightcone'
 import { type IsrModelOptions, isrModel, strongIsr, weakIsr } from 'lightcone/kafka'
 import { expect, it } from 'vitest'
-import { worlds } from '../systems/kafka/worlds.ts'
+import { chaosScenarios } from '../systems/kafka/worlds.ts'
 
 function search(options: IsrModelOptions, holds: readonly Property[]) {
   return verify(
@@ -48,7 +48,7 @@ it('KIP-101 breaks WeakIsr too', () => {
   expect(search({ replicas: 2, replication: 'kip-101', symmetry: true }, [weakIsr]).verdict).toBe('violated')
 })
 
-it.each(Object.entries(worlds))('%s holds under chaos', (_name, world) => {
+it.each(Object.entries(chaosScenarios))('%s holds under chaos', (_name, world) => {
   for (let seed = 1; seed <= 15; seed++)
     expect(simulate(world, { seed }).violations, `seed ${seed}`).toEqual([])
 })

@@ -15,12 +15,12 @@ import {
   seconds,
   simulate,
 } from '../../src/index.ts'
-import { estimateOf } from '../../src/measures/estimate.ts'
+import { estimateMean } from '../../src/measures/estimate.ts'
 import type { Measures } from '../../src/measures/series.ts'
-import { passing } from '../scenarios/passing.ts'
+import { itPassesScenarios } from '../scenarios/passing.ts'
 
-passing('load-balancing', { 'every-policy-recovers-from-chaos': 500 })
-passing('capacity', { 'scaler-settles-after-chaos': 500 })
+itPassesScenarios('load-balancing', { 'every-policy-recovers-from-chaos': 500 })
+itPassesScenarios('capacity', { 'scaler-settles-after-chaos': 500 })
 
 const work = ms(10)
 const network = { latency: constant(0) }
@@ -62,7 +62,7 @@ test.each<[string, number, Record<string, NodeSpec>, (measures: Measures) => num
 ])('%s is within the confidence interval of twenty runs', (title, rate, service, figure, formula) => {
   const nodes = { users: traffic({ to: ['service'], arrivals: poisson(rate) }), ...service }
   const world = scenario({ title, nodes, network, until: Math.round(seconds(20_000) / rate) })
-  const estimate = estimateOf(
+  const estimate = estimateMean(
     Array.from({ length: 20 }, (_, index) => figure(simulate(world, { seed: index + 1 }).measures)),
   )
   expect(Math.abs(estimate.mean - formula)).toBeLessThan(estimate.error!)
@@ -75,7 +75,7 @@ test.each([
   [130, false, 130],
   [280, true, 280],
 ])(
-  'a database for 300 queries a second, asked for %i with one retry (budget: %s), serves %i long after an outage',
+  'a database for 300 queries/s, offered %i with one retry (budget: %s), serves %i long after an outage',
   (rate, hasBudget, goodput) => {
     const world = scenario({
       title: 'A metastable failure',

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { simulate } from '../../src/index.ts'
-import { solutions, worldOf } from '../host/solutions.ts'
+import { createScenario, solutions } from '../host/solutions.ts'
 
-it.each(solutions)('a correct program upholds $workload under 200 seeds of faults', (solution) => {
-  const world = worldOf(solution)
+it.each(solutions)('a correct program satisfies $workload under 200 seeds of faults', (solution) => {
+  const world = createScenario(solution)
   for (let seed = 1; seed <= 200; seed++)
     expect(simulate(world, { seed }).violations, `seed ${seed}`).toEqual([])
 })

@@ -7,14 +7,14 @@ afterAll(() => command.remove())
 
 const manual = readFileSync('docs/properties.md', 'utf8')
 
-/** What the manual says of a protocol, in the column of that number. */
-function noticed(protocol: string, column: number): number {
+/** Returns the manual's count of killed mutants for a protocol, from the given column. */
+function readKilledCount(protocol: string, column: number): number {
   const row = manual.split('\n').find((line) => line.startsWith(`| ${protocol} |`))
   return Number(row?.split('|')[column]?.replace(',', ''))
 }
 
-/** The scenarios of a folder in which nothing is planted, and which are or are not about a log of Paxos. */
-function scenariosOf(folder: string, isLog: boolean): string[] {
+/** Lists a folder's scenarios without planted bugs that do, or do not, use a Paxos log. */
+function listScenarios(folder: string, isLog: boolean): string[] {
   return readdirSync(`scenarios/${folder}`).flatMap((name) => {
     const text = name.endsWith('.ts') ? readFileSync(`scenarios/${folder}/${name}`, 'utf8') : 'bug:'
     const isOther = text.includes('bug:') || text.includes('multiPaxos(') !== isLog
@@ -28,13 +28,13 @@ it.each([
   { protocol: 'Two-phase commit', folder: 'two-phase-commit', column: 4, options: ['--seeds', '15'] },
   { protocol: 'Multi-Paxos', folder: 'paxos', column: 3, options: few },
 ])(
-  'the properties of $protocol notice as many small mistakes in it as the manual says',
+  'the properties of $protocol kill as many mutants as the manual says',
   async ({ protocol, folder, column, options }) => {
-    const scenarios = scenariosOf(folder, protocol === 'Multi-Paxos')
+    const scenarios = listScenarios(folder, protocol === 'Multi-Paxos')
     const { out } = await command.run(['mutate', ...scenarios, ...options, '--json'])
     const score = JSON.parse(out.trim().split('\n').at(-1)!)
     expect(score).toMatchObject({ type: 'score', killed: expect.any(Number) })
-    expect(score.killed).toBeGreaterThanOrEqual(noticed(protocol, column))
+    expect(score.killed).toBeGreaterThanOrEqual(readKilledCount(protocol, column))
   },
   3_600_000,
 )
@@ -58,13 +58,13 @@ it.each([
     ],
   },
 ])(
-  'of a sample of 60 mistakes in $protocol, as many are noticed as the manual says',
+  'of 60 sampled mutants of $protocol, as many are killed as the manual says',
   async ({ protocol, scenarios }) => {
     const options = ['--seeds', '1', '--strategy', 'random', '--sample', '60', '--json']
     const { out } = await command.run(['mutate', ...scenarios, ...options])
     const score = JSON.parse(out.trim().split('\n').at(-1)!)
     expect(score).toMatchObject({ type: 'score', mutants: 60 })
-    expect(score.killed).toBeGreaterThanOrEqual(noticed(`A sample of ${protocol}`, 3))
+    expect(score.killed).toBeGreaterThanOrEqual(readKilledCount(`A sample of ${protocol}`, 3))
   },
   3_600_000,
 )

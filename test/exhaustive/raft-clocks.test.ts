@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import leases from '../../scenarios/raft/verify/lease-outlives-the-patience-of-followers.ts'
 import preVotes from '../../scenarios/raft/verify/pre-votes-while-time-passes.ts'
 
-it('a cluster of Raft reads nothing stale under leases, unless a leader believes in them for longer than its followers wait', () => {
+it("Raft lease reads are stale only if the leader's lease outlasts its followers' timeout", () => {
   const scenario: Scenario = leases
   const { verdict, violations } = verify(scenario)
   expect(verdict).toBe('shown')
@@ -19,6 +19,6 @@ it('a cluster of Raft reads nothing stale under leases, unless a leader believes
   expect(verify(alike, { bounds })).toMatchObject({ verdict: 'verified' })
 })
 
-it('a cluster of Raft breaks none of the properties of Figure 3 with pre-votes, in three ticks of the clock', () => {
+it('Raft with pre-vote satisfies the properties of Figure 3 for three clock ticks', () => {
   expect(verify(preVotes as Scenario)).toMatchObject({ verdict: 'verified', states: 54_914 })
 })

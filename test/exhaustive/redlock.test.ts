@@ -4,11 +4,11 @@ import told from '../../scenarios/redlock/verify/two-workers-and-one-server.ts'
 
 const world = told as Scenario
 
-it('tokens keep two workers of one server apart in all of 37,262 states', () => {
+it('fencing tokens give two workers mutual exclusion in all 37,262 states', () => {
   expect(verify(world)).toMatchObject({ verdict: 'verified', states: 37_262 })
 })
 
-it('a store that looks at no tokens takes a late write after 14 steps', () => {
+it('a store that ignores fencing tokens accepts a late write after 14 steps', () => {
   const careless = { ...world, nodes: { ...world.nodes, store: guardedStore({ checksTokens: false }) } }
   const { verdict, violations } = verify(careless)
   expect(verdict).toBe('violated')

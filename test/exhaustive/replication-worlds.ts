@@ -1,5 +1,5 @@
-// Worlds in which messages arrive very late or twice, while nodes crash and disks are slow. Each
-// seed draws the options. The faults stay within the assumptions on each protocol's page.
+// Scenarios with very late and duplicated messages, crashes and slow disks. Each seed draws its own
+// options. The faults stay within the assumptions in each protocol's documentation.
 import {
   at,
   chaos,
@@ -51,7 +51,7 @@ const names = (size: number) => Array.from({ length: size }, (_, index) => `n${i
 const network = { latency: uniform(ms(1), ms(10)) }
 const oneCopy = linearizable(keyValueModel())
 
-/** Three clients, which ask different servers first. */
+/** Three clients, each of which tries a different server first. */
 function clients(servers: string[]) {
   const workload = keyValueWorkload({ keys: 2 })
   const options = { workload, operations: 25, thinkTime: [0, ms(100)], timeout: ms(100) } as const
@@ -119,7 +119,7 @@ const primary = scenario({ size: 3, persist: 0, serversCrash: false }, ({ size, 
   ],
 }))
 
-// Progress is promised only while a majority has its memory: here, if only n1 crashes.
+// Progress is promised only while a majority keeps its state: here, if only n1 crashes.
 const viewstamped = scenario(
   { size: 3, persist: 0, checkpointEvery: 3, anyCrashes: false },
   ({ size, persist, checkpointEvery, anyCrashes }) => ({
@@ -287,7 +287,7 @@ const stream = scenario({ barriers: 'aligned', persist: 0 }, ({ barriers, persis
   }
 })
 
-export const worlds: Record<string, Scenario> = {
+export const replicationScenarios: Record<string, Scenario> = {
   chain,
   primary,
   viewstamped,

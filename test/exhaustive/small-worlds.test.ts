@@ -20,7 +20,7 @@ it.each<[string, number, Scenario]>([
   ['crdts', 113_274, crdts],
   ['primary-backup', 49_895, primary],
   ['viewstamped-replication', 11_952, viewstamped],
-])('the small world of %s holds in all of %i states', { timeout: 600_000 }, (_, states, world) => {
+])('the small model of %s is verified in %i states', { timeout: 600_000 }, (_, states, world) => {
   expect(verify(world)).toMatchObject({ verdict: 'verified', states })
 })
 
@@ -30,7 +30,7 @@ it.each<[string, Scenario, ((bug: string) => object) | undefined]>([
   ['reads-whatever-the-epoch', ranges, rangesRules],
   ['keeps-what-both-have', crdts, crdtsRules],
   ['answers-before-the-backups-have-it', primary, undefined],
-])('a small world is large enough to show %s', (bug, world, selectRules) => {
+])('a small model is large enough to show %s', (bug, world, selectRules) => {
   const planted = selectRules ? { rules: selectRules(bug) } : { bug }
   const nodes = Object.entries(world.nodes).map(([id, spec]) => [
     id,
@@ -39,11 +39,11 @@ it.each<[string, Scenario, ((bug: string) => object) | undefined]>([
   expect(verify({ ...world, nodes: Object.fromEntries(nodes) }).verdict).toBe('violated')
 })
 
-it('a lease ends in the small world of lease locks', () => {
+it('a lease expires in the small model of lease locks', () => {
   expect(verify({ ...leaseLock, reaches: [sometimes('a lease ends')] }).witnesses).toHaveLength(1)
 })
 
-it('without a look at tokens, 20 steps bring a late write under a lease lock', () => {
+it('without token checks, a lease lock admits a late write after 20 steps', () => {
   const nodes = { ...leaseLock.nodes, store: guardedStore({ checksTokens: false }) }
   expect(verify({ ...leaseLock, nodes }).violations).toMatchObject([{ depth: 20, replays: true }])
 })

@@ -19,7 +19,7 @@ it.each<[string, number, number, Scenario]>([
   expect(verify(small)).toMatchObject({ verdict: 'verified', states, depth })
 })
 
-it('a search comes to SNAP', () => {
+it('the model checker reaches a SNAP synchronization', () => {
   const { witnesses } = verify({ ...joins, reaches: [sometimes('a follower is sent a snapshot')] })
   expect(witnesses).toMatchObject([{ replays: true }])
 })
@@ -27,6 +27,6 @@ it('a search comes to SNAP', () => {
 it.each<[string, Scenario]>([
   ['proposes-to-who-acknowledged', world(3, { synchronous: true }, { bug: 'proposes-to-who-acknowledged' })],
   ['tells-what-it-applied', world(2, { breaks: 1 }, { bug: 'tells-what-it-applied' })],
-])('a search finds %s, and a run shows it', (_, small) => {
+])('the model checker finds %s, and the simulator replays it', (_, small) => {
   expect(verify(small).violations[0]).toMatchObject({ property: 'process consistency', replays: true })
 })

@@ -14,7 +14,14 @@ import {
   sometimes,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { allowedFaults, type Batch, batchOf, emptyBatch, merged, verdictOf } from '../../src/explore/batch.ts'
+import {
+  allowedFaults,
+  type Batch,
+  batchFromRun,
+  emptyBatch,
+  evaluateBatch,
+  mergeBatches,
+} from '../../src/explore/batch.ts'
 
 const dice = defineNode<{ eyes: number }, { type: 'roll' }, Record<never, never>, 'roll'>('dice', {
   initial: () => ({ eyes: 1 }),
@@ -47,42 +54,42 @@ const rolled = scenario({
   reaches: [sometimes('a six'), sometimes('a seven')],
 })
 
-const batches = Array.from({ length: 60 }, (_, seed) => batchOf(rolled, simulate(rolled, { seed })))
+const batches = Array.from({ length: 60 }, (_, seed) => batchFromRun(rolled, simulate(rolled, { seed })))
 
-function together(parts: readonly Batch[]): Batch {
-  return merged(emptyBatch(rolled), ...parts)
+function mergeAll(batchList: readonly Batch[]): Batch {
+  return mergeBatches(emptyBatch(rolled), ...batchList)
 }
 
-const whole = together(batches)
+const combined = mergeAll(batches)
 
-it('is the same however its seeds are divided and ordered', () => {
+it('merges to the same result however its seeds are divided and ordered', () => {
   const shuffled = fc.shuffledSubarray(batches, { minLength: batches.length })
   const cut = fc.nat(batches.length)
   fc.assert(
     fc.property(shuffled, cut, (order, at) => {
-      const parts = merged(together(order.slice(0, at)), together(order.slice(at)))
-      expect(JSON.stringify(parts)).toBe(JSON.stringify(whole))
+      const batchList = mergeBatches(mergeAll(order.slice(0, at)), mergeAll(order.slice(at)))
+      expect(JSON.stringify(batchList)).toBe(JSON.stringify(combined))
     }),
     { numRuns: 50 },
   )
 })
 
-it('has another hash with a seed less', () => {
-  expect(together(batches.slice(1)).hash).not.toBe(whole.hash)
+it('has a different hash if one seed is missing', () => {
+  expect(mergeAll(batches.slice(1)).hash).not.toBe(combined.hash)
 })
 
-it('keeps the failing seeds by number, and counts the runs', () => {
-  const seeds = whole.failures.map(({ seed }) => Number(seed))
+it('sorts failures by seed and counts the runs', () => {
+  const seeds = combined.failures.map(({ seed }) => Number(seed))
   expect(seeds.length).toBeGreaterThan(1)
   expect(seeds).toEqual([...seeds].sort((a, b) => a - b))
-  expect(whole.failed).toBe(new Set(seeds).size)
-  expect(whole.passed + whole.failed + whole.undecided).toBe(60)
+  expect(combined.failed).toBe(new Set(seeds).size)
+  expect(combined.passed + combined.failed + combined.undecided).toBe(60)
 })
 
-it('tells kinds of faults that were allowed and never struck from those that did', () => {
-  expect(whole.faults.duplication).toBe(0)
-  expect(whole.faults.loss).toBeGreaterThan(0)
-  expect(whole.faults.crash).toBeGreaterThan(0)
+it('distinguishes allowed fault kinds that were never injected from injected ones', () => {
+  expect(combined.faults.duplication).toBe(0)
+  expect(combined.faults.loss).toBeGreaterThan(0)
+  expect(combined.faults.crash).toBeGreaterThan(0)
 })
 
 it.each([
@@ -91,20 +98,22 @@ it.each([
   [3, undefined, ['clog', 'partition', 'partition-bridge', 'partition-isolate', 'partition-oneWay']],
   [5, ['n1', 'n2'], ['clog', 'partition', 'partition-isolate', 'partition-oneWay']],
 ])(
-  'of %i servers, of which chaos strikes %j, it allows the faults between servers that can be',
+  'with %i servers and chaos targeting %j, allows only the feasible link faults',
   (servers, nodes, between) => {
-    const world = scenario({
+    const testScenario = scenario({
       title: 'Servers and a client',
       nodes: { ...cluster(servers, dice()), gambler: gambler() },
       faults: [chaos(nodes === undefined ? {} : { nodes })],
       until: seconds(1),
     })
-    expect(allowedFaults(world).sort()).toEqual([...between, 'crash', 'degrade', 'pause', 'slow'].sort())
+    expect(allowedFaults(testScenario).sort()).toEqual(
+      [...between, 'crash', 'degrade', 'pause', 'slow'].sort(),
+    )
   },
 )
 
-it('says what broke, what was not shown, what was not reached, and what was never at risk', () => {
-  expect(verdictOf(rolled, whole)).toEqual({
+it('reports violated, missing, unreached and unexercised properties', () => {
+  expect(evaluateBatch(rolled, combined)).toEqual({
     asDeclared: false,
     judgements: {},
     open: [],
@@ -114,5 +123,5 @@ it('says what broke, what was not shown, what was not reached, and what was neve
     notExercised: ['fault duplication'],
     neverMet: [],
   })
-  expect(verdictOf(rolled, emptyBatch(rolled))).toMatchObject({ notShown: ['no five'] })
+  expect(evaluateBatch(rolled, emptyBatch(rolled))).toMatchObject({ notShown: ['no five'] })
 })

@@ -10,7 +10,7 @@ type Entry = [kind: EventKind, time: number, node: number, peer: number, cause: 
 const boot: Entry = ['boot', 0, 0, -1, -1, null]
 const deliver: Entry = ['deliver', ms(5), 1, 0, 0, { type: 'ask', term: 3, log: [{ at: 1 }] }]
 
-/** The difference of two traces that begin with the same event, and have one more. */
+/** Compares two traces that share their first event and may each have a second. */
 function difference(left: Entry | null, right: Entry | null) {
   const [a, b] = [left, right].map((entry) => {
     const events = new Journal(['n1', 'n2'])
@@ -27,12 +27,12 @@ describe('two runs', () => {
     expect(differenceOf(a!, b!)).toBeNull()
   })
 
-  it('of two seeds are the same up to the difference, and not there', () => {
+  it('of two seeds agree up to the reported difference and differ there', () => {
     const [a, b] = [1, 2].map((seed) => simulate(forgetfulVoters, { seed, record: true }).trace!)
-    const { index, ...parted } = differenceOf(a!, b!)!
+    const { index, ...divergence } = differenceOf(a!, b!)!
     for (let i = 0; i < index; i++) expect(a!.events.at(i)).toEqual(b!.events.at(i))
     expect(a!.events.at(index)).not.toEqual(b!.events.at(index))
-    expect([parted.a, parted.b]).toEqual([a!.events.at(index), b!.events.at(index)])
+    expect([divergence.a, divergence.b]).toEqual([a!.events.at(index), b!.events.at(index)])
   })
 })
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { batchOf, merged, verdictOf } from '../../src/explore/batch.ts'
+import { batchFromRun, evaluateBatch, mergeBatches } from '../../src/explore/batch.ts'
 import { crashes } from '../../src/faults/generators/crashes.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { constant } from '../../src/network/latency.ts'
@@ -44,50 +44,51 @@ function votersUntil(healAt: number, nodes: Scenario['nodes'] = cluster(3, voter
   })
 }
 
-function toldOf(world: Scenario, seeds = 12) {
-  const runs = Array.from({ length: seeds }, (_, seed) => simulate(world, { seed, perils: true }))
-  return verdictOf(world, merged(...runs.map((run) => batchOf(world, run)))).neverMet
+function getWarnings(testScenario: Scenario, seeds = 12) {
+  const runs = Array.from({ length: seeds }, (_, seed) => simulate(testScenario, { seed, perils: true }))
+  return evaluateBatch(testScenario, mergeBatches(...runs.map((run) => batchFromRun(testScenario, run))))
+    .neverMet
 }
 
-it('tells which persistent field no restart found anything in, of those that are used', () => {
-  expect(toldOf(votersUntil(ms(450)))).toEqual([
-    expect.stringMatching(/^no voter restarted with anything in 'votedFor' \(\d+ restarts\)/),
+it('warns about a used persistent field that was empty at every restart', () => {
+  expect(getWarnings(votersUntil(ms(450)))).toEqual([
+    expect.stringMatching(/^no voter restarted with data in 'votedFor' \(\d+ restarts\)/),
     expect.stringMatching(/^no voter crashed just after it had sent 'vote' \(\d+ crashes\)$/),
   ])
 })
 
-it('tells nothing where nodes crashed with all that they keep, and with all that they send on its way', () => {
-  expect(toldOf(votersUntil(ms(1_500)))).toEqual([])
+it('gives no warning if crashes covered all persistent fields and message types', () => {
+  expect(getWarnings(votersUntil(ms(1_500)))).toEqual([])
 })
 
-it('tells nothing of a few crashes, in which chance has much to say', () => {
-  expect(toldOf(votersUntil(ms(450)), 2)).toEqual([])
+it('gives no warning if there were too few crashes', () => {
+  expect(getWarnings(votersUntil(ms(450)), 2)).toEqual([])
 })
 
-it('misses crashes in the middle of a write only of nodes that keep something', () => {
+it('expects crashes during a write only for nodes with persistent fields', () => {
   const cache = defineNode<object, { type: 'hello' }>('cache', {
     initial: () => ({}),
     boot: (_, ctx) => ctx.broadcast({ type: 'hello' }),
     on: { hello() {} },
   })
-  const world = votersUntil(ms(1_500), { ...cluster(2, voter()), ...cluster(2, cache(), 'c') })
+  const testScenario = votersUntil(ms(1_500), { ...cluster(2, voter()), ...cluster(2, cache(), 'c') })
   const { perils } = simulate(
-    { ...world, storage: { ...world.storage, persist: 1 } },
+    { ...testScenario, storage: { ...testScenario.storage, persist: 1 } },
     { seed: 1, perils: true },
   )
   expect(perils!.map(({ kind }) => kind)).toContain('cache')
   expect(perils!.filter(({ danger }) => danger === 'write lost').map(({ kind }) => kind)).toEqual(['voter'])
 })
 
-it('knows the fields of parts', () => {
+it('covers the fields of nested protocols', () => {
   const vote = part('ballot', voter)
-  const holder = defineNode('holder', { parts: [vote], initial: () => ({}), on: {} })
-  expect(toldOf(votersUntil(ms(450), cluster(3, holder())))[0]).toMatch(
-    /^no holder restarted with anything in 'ballot\.votedFor' /,
+  const parent = defineNode('holder', { parts: [vote], initial: () => ({}), on: {} })
+  expect(getWarnings(votersUntil(ms(450), cluster(3, parent())))[0]).toMatch(
+    /^no holder restarted with data in 'ballot\.votedFor' /,
   )
 })
 
-it('tells that clients were done before the faults were over', () => {
+it('warns if clients finished before the faults ended', () => {
   const caller = defineProgram('caller', {
     client: true,
     initial: () => ({}),
@@ -96,11 +97,13 @@ it('tells that clients were done before the faults were over', () => {
       yield* ctx.sleep(seconds(1))
     },
   })
-  const world = votersUntil(ms(100), { ...cluster(3, voter()), caller: caller() })
-  expect(toldOf(world, 100)).toContain('no client asked for anything after the faults were over')
+  const testScenario = votersUntil(ms(100), { ...cluster(3, voter()), caller: caller() })
+  expect(getWarnings(testScenario, 100)).toContain(
+    'no client invoked an operation after the faults had ended',
+  )
 })
 
-it('sees what is on its way over connections', () => {
+it('counts messages in flight on connections', () => {
   const talker = defineNode<{ to: string | null }, { type: 'word' }, Record<never, never>, 'talk'>('talker', {
     initial: () => ({ to: null }),
     boot: (_state, ctx) => ctx.after(ms(1), 'talk'),
@@ -113,5 +116,5 @@ it('sees what is on its way over connections', () => {
       },
     },
   })
-  expect(toldOf(votersUntil(ms(450), cluster(3, talker())))).toEqual([])
+  expect(getWarnings(votersUntil(ms(450), cluster(3, talker())))).toEqual([])
 })

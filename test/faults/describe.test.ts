@@ -93,11 +93,11 @@ test.each<[Fault, string]>([
     'forge a message n1 → n2: {"type":"pay","amount":9}',
   ],
   [diskFault('n1', 'torn-write', { lasts: ms(4) }), 'disk of n1: torn-write for 4 ms'],
-])('%j is told as: %s', (fault, text) => {
+])('%j is formatted as: %s', (fault, text) => {
   expect(describeFault(fault)).toBe(text)
 })
 
-test('a line of a script says when', () => {
+test('a timed fault starts with its time', () => {
   expect(describeTimedFault(at(ms(120), partition([['n1'], ['n2', 'n3']])))).toBe(
     'at 120 ms partition {n1 | n2 n3}',
   )

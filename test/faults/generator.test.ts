@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { at, crash } from '../../src/faults/fault.ts'
-import { inOrder, scaled, substream } from '../../src/faults/generator.ts'
+import { drawLogUniform, sortByTime, substream } from '../../src/faults/generator.ts'
 import { Random } from '../../src/kernel/random.ts'
 
-describe('a scaled draw', () => {
+describe('drawLogUniform', () => {
   it('is a whole number from min to max', () => {
     const bound = fc.integer({ min: 1, max: 2 ** 40 })
     fc.assert(
@@ -12,7 +12,7 @@ describe('a scaled draw', () => {
         const [min, max] = [Math.min(a, b), Math.max(a, b)]
         const random = new Random(label)
         for (let i = 0; i < 20; i++) {
-          const drawn = scaled(random, min, max)
+          const drawn = drawLogUniform(random, min, max)
           expect(Number.isSafeInteger(drawn) && drawn >= min && drawn <= max).toBe(true)
         }
       }),
@@ -21,7 +21,7 @@ describe('a scaled draw', () => {
 
   it('reaches both ends', () => {
     const random = new Random('ends')
-    const drawn = new Set(Array.from({ length: 1_000 }, () => scaled(random, 3, 20)))
+    const drawn = new Set(Array.from({ length: 1_000 }, () => drawLogUniform(random, 3, 20)))
     expect([...drawn].sort((a, b) => a - b)).toEqual(Array.from({ length: 18 }, (_, i) => i + 3))
   })
 })
@@ -43,10 +43,10 @@ describe('substreams', () => {
   })
 })
 
-describe('a schedule in order', () => {
-  it('keeps the faults of one time as they were given', () => {
+describe('sortByTime', () => {
+  it('keeps the order of simultaneous faults', () => {
     const schedule = [at(5, crash('n1')), at(3, crash('n2')), at(5, crash('n3')), at(3, crash('n4'))]
-    expect(inOrder(schedule).map(({ fault }) => 'node' in fault && fault.node)).toEqual([
+    expect(sortByTime(schedule).map(({ fault }) => 'node' in fault && fault.node)).toEqual([
       'n2',
       'n4',
       'n1',

@@ -26,7 +26,7 @@ const five = ['n1', 'n2', 'n3', 'n4', 'n5']
 const often = { every: ms(300), lastFor: [ms(1), seconds(1)] } as const
 const down = { every: ms(300), downFor: [ms(1), seconds(1)] } as const
 
-/** Every generator, made to strike some nodes or all. */
+/** Every generator, as a function of its target nodes. */
 const generators: readonly [name: string, make: (targets: Targets) => FaultGenerator][] = [
   ['crashes', (targets) => crashes({ ...down, wipe: percent(30), ...targets })],
   ['pauses', (targets) => pauses({ ...often, ...targets })],
@@ -72,7 +72,7 @@ const seeds = Array.from({ length: cases(60) }, (_, seed) => seed)
 describe.each(generators)('%s', (_name, make) => {
   const generator = make({})
 
-  it('draws faults that a scenario takes, as plain JSON', () => {
+  it('generates valid faults as plain JSON', () => {
     for (const seed of seeds) {
       const drawn = schedule(generator, seed)
       for (const { fault } of drawn) validateFault(fault, five, ['v1', 'v2'], 'the schedule')
@@ -80,13 +80,13 @@ describe.each(generators)('%s', (_name, make) => {
     }
   })
 
-  it('draws the same from the same seed, and something else from another', () => {
+  it('is deterministic in its seed, and differs between seeds', () => {
     const drawn = seeds.map((seed) => JSON.stringify(schedule(generator, seed)))
     expect(seeds.map((seed) => JSON.stringify(schedule(generator, seed)))).toEqual(drawn)
     expect(new Set(drawn).size).toBe(seeds.length)
   })
 
-  it('strikes in order of time, and has ended before the time is up', () => {
+  it('generates faults in time order that end within the fault period', () => {
     for (const until of [1, 2, 3, 10, ms(1), ms(50), seconds(10)])
       for (const seed of seeds) {
         const drawn = schedule(generator, seed, five, until)
@@ -98,14 +98,14 @@ describe.each(generators)('%s', (_name, make) => {
       }
   })
 
-  it('draws every kind that it says it may draw, and no other', () => {
+  it('generates exactly the kinds that it declares', () => {
     const labels = new Set<string>()
     for (let seed = 0; seed < 300; seed++)
       for (const { fault } of schedule(generator, seed)) labels.add(faultLabel(fault))
     expect([...labels].sort()).toEqual([...generator.kinds].sort())
   })
 
-  it('is content with any number of nodes', () => {
+  it('works with any number of nodes', () => {
     for (const nodes of [[], ['n1'], ['n1', 'n2'], ['n1', 'n2', 'n3']])
       for (const seed of seeds.slice(0, 20))
         for (const { fault } of schedule(generator, seed, nodes)) {
@@ -114,7 +114,7 @@ describe.each(generators)('%s', (_name, make) => {
         }
   })
 
-  it('strikes only the nodes it is told, and knows a name that does not exist', () => {
+  it('targets only the given nodes, and rejects an unknown one', () => {
     const some = make({ nodes: ['n2', 'n4', 'n5'] })
     for (const seed of seeds) expect(JSON.stringify(schedule(some, seed))).not.toMatch(/"n[13]"/)
     expect(() => schedule(make({ nodes: ['n44'] }), 1)).toThrow(UsageError)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { withinBudget } from '../../src/faults/budget.ts'
+import { filterByBudget } from '../../src/faults/budget.ts'
 import { describeFault } from '../../src/faults/describe.ts'
 import {
   at,
@@ -15,7 +15,7 @@ import { chaos } from '../../src/faults/generators/chaos.ts'
 import { crashes } from '../../src/faults/generators/crashes.ts'
 import { partitions } from '../../src/faults/generators/partitions.ts'
 import { faultLabel } from '../../src/faults/label.ts'
-import { type Locate, partsOf } from '../../src/faults/outage.ts'
+import { expandOutage, type Locate } from '../../src/faults/outage.ts'
 import { parseFault } from '../../src/faults/parse.ts'
 import { validateFault } from '../../src/faults/validate.ts'
 import { UsageError } from '../../src/kernel/errors.ts'
@@ -30,17 +30,17 @@ const locate: Locate = (node) => ({
   site: 'east',
 })
 const locations = () => nodes.map(locate)
-const outlook = { nodes, until: seconds(60), locate }
+const context = { nodes, until: seconds(60), locate }
 
 describe('an outage', () => {
-  it('is a fault at each node of the place', () => {
-    const parts = (fault: Fault) => partsOf(fault as Outage, nodes, locate)
-    expect(parts(crash({ rack: 'r2' }, { lasts: 5 }))).toEqual([
+  it('expands to a fault at each node of the location', () => {
+    const expand = (fault: Fault) => expandOutage(fault as Outage, nodes, locate)
+    expect(expand(crash({ rack: 'r2' }, { lasts: 5 }))).toEqual([
       crash('n3', { lasts: 5 }),
       crash('n4', { lasts: 5 }),
     ])
-    expect(parts(wipe({ machine: 'n1' }))).toEqual([wipe('n1')])
-    expect(parts(isolate({ rack: 'r1' }))).toEqual([
+    expect(expand(wipe({ machine: 'n1' }))).toEqual([wipe('n1')])
+    expect(expand(isolate({ rack: 'r1' }))).toEqual([
       {
         type: 'partition',
         cut: {
@@ -52,20 +52,20 @@ describe('an outage', () => {
         },
       },
     ])
-    expect(parts(isolate({ site: 'east' }))).toEqual([])
+    expect(expand(isolate({ site: 'east' }))).toEqual([])
   })
 
   it.each([
     [crash({ rack: 'r1' }, { lasts: ms(300) }), 'crash rack r1 for 300 ms', 'rack-crash'],
     [isolate({ site: 'east' }), 'isolate site east', 'site-isolate'],
     [pause({ machine: 'm1' }), 'pause machine m1', 'machine-pause'],
-  ])('is told in words and read back', (fault, words, label) => {
-    expect(describeFault(fault)).toBe(words)
-    expect(parseFault(words)).toEqual(fault)
+  ])('round-trips through its description', (fault, text, label) => {
+    expect(describeFault(fault)).toBe(text)
+    expect(parseFault(text)).toEqual(fault)
     expect(faultLabel(fault)).toBe(label)
   })
 
-  it('strikes a place that exists', () => {
+  it('must name an existing location', () => {
     const refused = (fault: unknown, message: string, where = locations) => {
       const validate = () => validateFault(fault as Fault, nodes, [], 'faults[0]', where)
       expect(validate).toThrow(UsageError)
@@ -85,9 +85,9 @@ describe('an outage', () => {
     )
   })
 
-  it('takes all its nodes out of the budget, or does not strike', () => {
+  it('counts all its nodes against the budget, or is dropped', () => {
     const within = (atMost: number, ...faults: Fault[]) =>
-      withinBudget(
+      filterByBudget(
         faults.map((fault, index) => at(index, fault)),
         nodes,
         { atMost },
@@ -99,19 +99,19 @@ describe('an outage', () => {
   })
 })
 
-it('a disk that may stop its machine counts with all who run there', () => {
+it('a disk fault counts all nodes of its machine against the budget', () => {
   const shared: Locate = (node) => ({ ...locate(node), machine: locate(node).rack! })
   const schedule = [at(0, diskFault('n1', 'full')), at(1, crash('n5'))]
-  expect(withinBudget(schedule, nodes, { atMost: 2 }, shared)).toEqual([schedule[0]])
-  expect(withinBudget(schedule, nodes, { atMost: 2 }, locate)).toEqual(schedule)
+  expect(filterByBudget(schedule, nodes, { atMost: 2 }, shared)).toEqual([schedule[0]])
+  expect(filterByBudget(schedule, nodes, { atMost: 2 }, locate)).toEqual(schedule)
 })
 
-describe('generators that strike whole places', () => {
+describe('generators that target whole locations', () => {
   const every = { every: seconds(1) }
 
   it('crash one rack of three at a time', () => {
     const generator = crashes({ ...every, downFor: [ms(10), ms(500)], by: 'rack' })
-    const drawn = generator.generate(new Random('1'), outlook)
+    const drawn = generator.generate(new Random('1'), context)
     expect(new Set(drawn.map(({ fault }) => faultLabel(fault)))).toEqual(new Set(['rack-crash']))
     expect(generator.kinds).toEqual(['rack-crash'])
     expect(new Set(drawn.map(({ fault }) => JSON.stringify((fault as Outage).place))).size).toBe(3)
@@ -119,7 +119,7 @@ describe('generators that strike whole places', () => {
 
   it('cut the network between racks', () => {
     const generator = partitions({ ...every, lastFor: [ms(10), ms(500)], by: 'rack' })
-    const drawn = generator.generate(new Random('1'), outlook)
+    const drawn = generator.generate(new Random('1'), context)
     expect(drawn.length).toBeGreaterThan(20)
     for (const { fault } of drawn) {
       if (fault.type !== 'partition') throw new Error(fault.type)
@@ -132,19 +132,19 @@ describe('generators that strike whole places', () => {
     expect(generator.kinds).toEqual(['partition', 'partition-oneWay'])
   })
 
-  it('make chaos of it', () => {
+  it('include chaos', () => {
     const generator = chaos({ by: 'rack', include: ['wipe'] })
-    const seeds = Array.from({ length: 40 }, (_, seed) => generator.generate(new Random(`${seed}`), outlook))
+    const seeds = Array.from({ length: 40 }, (_, seed) => generator.generate(new Random(`${seed}`), context))
     const labels = new Set(seeds.flat().map(({ fault }) => faultLabel(fault)))
-    expect([...labels].toSorted()).toEqual(generator.possible!(outlook).toSorted())
+    expect([...labels].toSorted()).toEqual(generator.possible!(context).toSorted())
     expect(labels).toContain('rack-wipe')
     expect(labels).not.toContain('crash')
   })
 
-  it('want to know where nodes stand', () => {
+  it('require node locations', () => {
     const generator = crashes({ ...every, downFor: [1, 1], by: 'rack' })
     expect(() => generator.generate(new Random('1'), { nodes, until: seconds(1) })).toThrow(
-      "Expected crashes({ by: 'rack' }) in a scenario that tells in which rack its nodes stand",
+      "Expected crashes({ by: 'rack' }) in a scenario that declares in which rack its nodes are",
     )
     expect(() => chaos({ by: 'room' as 'rack' })).toThrow(
       "chaos({ by }) to be one of machine, rack, site, got 'room'.",

@@ -12,7 +12,7 @@ const time = fc.oneof(
   fc.nat(5_000).map((n) => n * 1_000),
   fc.integer({ min: 0, max: 10 ** 14 }),
 )
-/** Names of nodes, those among them that sound like a script. */
+/** Node names, including some that are keywords of the fault syntax. */
 const node = fc
   .oneof(
     fc.constantFrom('n1', 'n2', 'alice', 'for', 'to', 'clogged', 'down', 'n1:', 'a,b', 'ü', 'by'),
@@ -72,7 +72,7 @@ const cut = fc.oneof(
   fc.record({ shape: of('isolate'), node }),
 )
 
-/** What somebody makes of a message. */
+/** The content of an altered or forged message. */
 const content = fc.oneof(
   fc.nat(),
   fc.dictionary(
@@ -120,7 +120,7 @@ const fault = fc.oneof(
 ) as fc.Arbitrary<Fault>
 
 describe('a fault', () => {
-  it('that is told in words is read back as the same fault', () => {
+  it('round-trips through its description', () => {
     fc.assert(
       fc.property(fault, (given) => {
         expect(parseFault(describeFault(given))).toEqual(given)
@@ -137,7 +137,7 @@ describe('a fault', () => {
     )
   })
 
-  it('with its time is read back, numbered or not, and from JSON', () => {
+  it('round-trips with its time, with or without a number, and through JSON', () => {
     fc.assert(
       fc.property(time, fault, (at, given) => {
         const timed = { at, fault: given }
@@ -149,7 +149,7 @@ describe('a fault', () => {
     )
   })
 
-  it('may be typed without a space in its times, and on any keyboard', () => {
+  it('accepts times without a space, and ASCII arrows', () => {
     expect(parseFault('crash n1 for 300ms')).toEqual({ type: 'crash', node: 'n1', lasts: 300_000 })
     expect(parseFault('cut n1 -> n2 n3 for 2s')).toEqual({
       type: 'partition',
@@ -165,7 +165,7 @@ describe('a fault', () => {
 })
 
 test.each([
-  ['crush n1', /Expected a fault in the words of a script, .* got 'crush n1'\. Did you mean 'crash'\?/],
+  ['crush n1', /Expected a fault in script syntax, .* got 'crush n1'\. Did you mean 'crash'\?/],
   [
     'partition n1 | n2',
     /such as 'partition into a ring n1 n2 n3 n4', 'partition \{n1 n2 \| n4\} bridged by n3'/,
@@ -177,15 +177,15 @@ test.each([
   ['all links: latency soon', /Expected a time such as '5 ms'/],
   ['all links: loss 3 %; order fifo', /Expected ',' or the end/],
   ['{"type": "crash"', /Expected a fault in JSON/],
-  ['', /Expected a fault in the words/],
-])('%j is refused in a sentence that says what to write', (text, sentence) => {
+  ['', /Expected a fault in script syntax/],
+])('%j is rejected with a helpful message', (text, pattern) => {
   expect(() => parseFault(text)).toThrow(UsageError)
-  expect(() => parseFault(text)).toThrow(sentence)
+  expect(() => parseFault(text)).toThrow(pattern)
 })
 
 test.each([
   ['crash n1', /such as 'at 120 ms crash n1', got 'crash n1'/],
   ['{"type": "crash", "node": "n1"}', /\{"at": 120000, "fault"/],
-])('%j is no fault with a time', (text, sentence) => {
-  expect(() => parseTimedFault(text)).toThrow(sentence)
+])('%j is not a timed fault', (text, pattern) => {
+  expect(() => parseTimedFault(text)).toThrow(pattern)
 })

@@ -36,7 +36,7 @@ const nodes = ['n1', 'n2', 'n3', 'n4', 'leader']
 const validate = (fault: unknown) => () =>
   validateFault(fault as Fault, nodes, ['v1', 'v2'], "faults[0] of 'x'")
 
-describe('a fault that fits its scenario', () => {
+describe('a valid fault', () => {
   it.each<[Fault]>([
     [crash('n1')],
     [crash('n1', { lasts: ms(300) })],
@@ -70,7 +70,7 @@ describe('a fault that fits its scenario', () => {
   })
 })
 
-describe('a fault that does not fit is refused:', () => {
+describe('an invalid fault is rejected:', () => {
   it.each<[string, unknown, string]>([
     ['no type', {}, 'got nothing.'],
     ['nothing', null, 'got nothing.'],

@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { expect, it } from 'vitest'
 import { program } from '../../src/entries/host.ts'
 import { minutes, scenario } from '../../src/index.ts'
-import { emptyFolder, printed } from './written.ts'
+import { emptyFolder, runAndGetOutput } from './written.ts'
 
 const files = readdirSync('test/host', { recursive: true, encoding: 'utf8' }).filter((file) =>
   file.endsWith('.node.mjs'),
@@ -26,5 +26,5 @@ it.each(files)('%s prints the same in the simulator as in Node, run after run', 
     nodes: { n1: program(path, { args, env, stdin }) },
     until: minutes(1),
   })
-  for (const seed of [1, 2]) expect(printed(world, seed)).toEqual(real.trimEnd().split('\n'))
+  for (const seed of [1, 2]) expect(runAndGetOutput(world, seed)).toEqual(real.trimEnd().split('\n'))
 })

@@ -1,4 +1,4 @@
-/** Runs cases one after the other, and prints what each has seen, returned or thrown. */
+/** Runs the cases sequentially and prints what each one logged, returned or threw. */
 export async function each(cases) {
   for (const [name, body] of Object.entries(cases)) {
     const seen = []
@@ -11,7 +11,7 @@ export async function each(cases) {
   }
 }
 
-/** The code, or else the name, of what a call throws. */
+/** Returns the code or name of the error that a call throws. */
 export async function failure(call) {
   try {
     await call()
@@ -21,12 +21,12 @@ export async function failure(call) {
   }
 }
 
-/** Waits for an event, whatever errors come before it. */
+/** Waits for an event, ignoring errors. */
 export const event = (source, name) => new Promise((resolve) => source.once(name, resolve))
 
 export const host = '127.0.0.1'
 
-/** The port of a server, which does not keep the program alive. */
+/** Starts a server without keeping the program alive, and returns its port. */
 export async function listening(server) {
   await event(server.listen(0, host).unref(), 'listening')
   return server.address().port

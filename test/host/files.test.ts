@@ -13,18 +13,18 @@ import {
   wipe,
   writeBack,
 } from '../../src/index.ts'
-import { fileOf, printed, written } from './written.ts'
+import { inlineProgram, runAndGetOutput, writeTempFile } from './written.ts'
 
-const cut = crash('n1', { lasts: ms(1) })
+const powerCut = crash('n1', { lasts: ms(1) })
 
-/** All that the file `a`, at first 'old', may hold after some code and faults. */
-function left(
+/** Returns every content that the file `a`, initially 'old', can have after the code and faults. */
+function possibleContents(
   code: string,
   faults: readonly Fault<'n1'>[] = [],
   when = seconds(1),
-  last: Fault<'n1'> = cut,
+  last: Fault<'n1'> = powerCut,
 ): string[] {
-  const n1 = written(
+  const n1 = inlineProgram(
     `if (Date.now() % 1e5 === 0) setTimeout(() => { try { ${code} } catch ({ code }) { log(code) } }); else log(fs.readFileSync('a', 'latin1'))`,
     { files: { a: 'old' } },
   )
@@ -36,65 +36,69 @@ function left(
     faults: [...timed, at(when, last)],
     until: when + ms(9),
   })
-  return [...new Set(Array.from({ length: 30 }, (_, seed) => printed(world, seed).join()))].sort()
+  return [...new Set(Array.from({ length: 30 }, (_, seed) => runAndGetOutput(world, seed).join()))].sort()
 }
 
 describe('a crash leaves', () => {
   const synced = `fs.appendFileSync('a', '12', { flush: true })`
 
-  it('some first of the writes that were not synced', () => {
-    expect(left(`for (const n of '12') fs.appendFileSync('a', n)`)).toEqual(['old', 'old1', 'old12'])
-    expect(left(`fs.writeFile('a', 'new', () => {})`)).toEqual(['', 'new', 'old'])
+  it('a prefix of the unsynced writes', () => {
+    expect(possibleContents(`for (const n of '12') fs.appendFileSync('a', n)`)).toEqual([
+      'old',
+      'old1',
+      'old12',
+    ])
+    expect(possibleContents(`fs.writeFile('a', 'new', () => {})`)).toEqual(['', 'new', 'old'])
   })
 
-  it('perhaps not what was written while an fsync ran', () => {
+  it('possibly no data that was written during an fsync', () => {
     const code = `const fd = fs.openSync('a', 'a'); fs.writeSync(fd, '1'); fs.fsync(fd, () => {}); setTimeout(fs.writeSync, 5, fd, '2')`
-    expect(left(code)).toEqual(['old1', 'old12'])
+    expect(possibleContents(code)).toEqual(['old1', 'old12'])
   })
 
-  it('what was synced, or written back', () => {
-    expect(left(synced)).toEqual(['old12'])
-    expect(left(`fs.writeFileSync('a', 'new')`, [], seconds(31))).toEqual(['new'])
-    expect(left(`fs.writeFileSync('a', 'new')`, [writeBack('n1', 'a')])).toEqual(['new'])
+  it('all data that was synced or written back', () => {
+    expect(possibleContents(synced)).toEqual(['old12'])
+    expect(possibleContents(`fs.writeFileSync('a', 'new')`, [], seconds(31))).toEqual(['new'])
+    expect(possibleContents(`fs.writeFileSync('a', 'new')`, [writeBack('n1', 'a')])).toEqual(['new'])
   })
 
   it('an empty file where one was renamed before it was synced', () => {
     const replace = (flush: boolean) =>
       `fs.writeFileSync('b', 'new', { flush: ${flush} }); fs.renameSync('b', 'a');`
-    expect(left(replace(false))).toEqual(['', 'new', 'old'])
-    expect(left(replace(true))).toEqual(['new', 'old'])
-    expect(left(`${replace(true)} fs.fsyncSync(fs.openSync('.'))`)).toEqual(['new'])
+    expect(possibleContents(replace(false))).toEqual(['', 'new', 'old'])
+    expect(possibleContents(replace(true))).toEqual(['new', 'old'])
+    expect(possibleContents(`${replace(true)} fs.fsyncSync(fs.openSync('.'))`)).toEqual(['new'])
   })
 
-  it('nothing of what follows a synchronous fsync that it interrupts', () => {
-    expect(left(`${synced}; fs.appendFileSync('a', '3')`, [], ms(5))).toEqual(['old', 'old12'])
-    const n1 = written(`const call = probe.invoke('save'); ${synced}; call.complete()`)
-    const world = scenario({ title: 'A crash', nodes: { n1 }, faults: [at(500, cut)], until: ms(50) })
+  it('no effects of code after a synchronous fsync that it interrupts', () => {
+    expect(possibleContents(`${synced}; fs.appendFileSync('a', '3')`, [], ms(5))).toEqual(['old', 'old12'])
+    const n1 = inlineProgram(`const call = probe.invoke('save'); ${synced}; call.complete()`)
+    const world = scenario({ title: 'A crash', nodes: { n1 }, faults: [at(500, powerCut)], until: ms(50) })
     expect(simulate(world, { seed: 1 }).history.map(({ outcome }) => outcome)).toEqual([
       'indeterminate',
       'ok',
     ])
   })
 
-  it('what the faults of the disk make of it', () => {
-    expect(left(`fs.appendFileSync('a', '12')`, [diskFault('n1', 'torn-write')])).toEqual([
+  it('the effects of disk faults', () => {
+    expect(possibleContents(`fs.appendFileSync('a', '12')`, [diskFault('n1', 'torn-write')])).toEqual([
       'old',
       'old1',
       'old12',
     ])
-    expect(left(synced, [diskFault('n1', 'fsync-lies')])).toEqual(['old', 'old12'])
-    expect(left(synced, [diskFault('n1', 'fsync-fails')])).toEqual(['EIO,old'])
-    expect(left(synced, [diskFault('n1', 'full')])).toEqual(['ENOSPC,old'])
-    expect(left('', [diskFault('n1', 'bit-rot')])).not.toContain('old')
-    expect(left(synced, [], seconds(1), wipe('n1', { lasts: ms(1) }))).toEqual(['old'])
+    expect(possibleContents(synced, [diskFault('n1', 'fsync-lies')])).toEqual(['old', 'old12'])
+    expect(possibleContents(synced, [diskFault('n1', 'fsync-fails')])).toEqual(['EIO,old'])
+    expect(possibleContents(synced, [diskFault('n1', 'full')])).toEqual(['ENOSPC,old'])
+    expect(possibleContents('', [diskFault('n1', 'bit-rot')])).not.toContain('old')
+    expect(possibleContents(synced, [], seconds(1), wipe('n1', { lasts: ms(1) }))).toEqual(['old'])
   })
 })
 
 it('a program that removes its own file removes a copy', () => {
-  const file = fileOf(
+  const file = writeTempFile(
     `const fs = require('fs'); fs.rmSync(__filename); console.log(__filename, fs.existsSync(__filename))`,
   )
-  expect(printed(scenario({ title: 'Gone', nodes: { n1: program(file) }, until: ms(1) }))).toEqual([
+  expect(runAndGetOutput(scenario({ title: 'Gone', nodes: { n1: program(file) }, until: ms(1) }))).toEqual([
     '/app/main.js false',
   ])
   expect(existsSync(file)).toBe(true)

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { type MaelstromOptions, maelstrom } from '../../src/entries/maelstrom.ts'
 import { explain, type Scenario, scenario, simulate } from '../../src/index.ts'
-import { solutions, worldOf } from './solutions.ts'
-import { fileOf, printed } from './written.ts'
+import { createScenario, solutions } from './solutions.ts'
+import { runAndGetOutput, writeTempFile } from './written.ts'
 
 const seeds = [1, 2, 3]
 
 describe.each(solutions)('the workload $workload', (solution) => {
-  it('is upheld by a correct program', () => {
+  it('passes with a correct program', () => {
     for (const seed of [1, 2]) {
-      const { violations, properties } = simulate(worldOf(solution), { seed })
+      const { violations, properties } = simulate(createScenario(solution), { seed })
       expect(violations).toEqual([])
       expect(properties.find(({ name }) => name === solution.property)!.exercised).toBeGreaterThan(5)
     }
@@ -17,14 +17,14 @@ describe.each(solutions)('the workload $workload', (solution) => {
 
   it.each(solution.bugs)('catches %j', (bug) => {
     const isCaught = (seed: number) =>
-      simulate(worldOf(solution, bug), { seed }).violations[0]?.property === solution.property
+      simulate(createScenario(solution, bug), { seed }).violations[0]?.property === solution.property
     expect(seeds.some(isCaught)).toBe(true)
   })
 })
 
 it('a lost broadcast shrinks to one operation and one fault', () => {
   const solution = solutions.find(({ workload }) => workload === 'broadcast')!
-  const world = worldOf(solution, solution.bugs[0], 4)
+  const world = createScenario(solution, solution.bugs[0], 4)
   const failed = seeds.map((seed) => simulate(world, { seed })).find(({ verdict }) => verdict === 'violated')!
   const { plan } = explain(world, failed.plan, solution.property)
   expect(Object.values(plan.operations).flat()).toHaveLength(1)
@@ -38,16 +38,16 @@ it.each([
   [`console.log('hello')`, 'got hello; print all else with console.error'],
   [`src === 'c1' ? send('n1', { untyped: 1 }) : console.log(body)`, 'got { untyped: 1 }'],
   [`body.ts === 2 ? console.log(src, body.ts) : send('lin-tso', { type: 'ts', msg_id: 1 })`, 'got lin-tso 2'],
-])('a node that does %s is told so', (code, said) => {
+])('a node that runs %s fails with a specific message', (code, message) => {
   const file =
-    fileOf(`const send = (dest, body) => process.stdout.write(JSON.stringify({ dest, body }) + '\\n')
+    writeTempFile(`const send = (dest, body) => process.stdout.write(JSON.stringify({ dest, body }) + '\\n')
     for await (const line of require('readline').createInterface(process.stdin)) {
       const { src, body } = JSON.parse(line), reply = (answer) => send(src, { ...answer, in_reply_to: body.msg_id })
       if (body.type === 'init') setTimeout(reply, 300, { type: 'init_ok' }); else ${code}
     }`)
-  expect(printed(scenario({ title: 'Echo', ...maelstrom(file, { workload: 'echo', nodes: 1 }) }))).toEqual([
-    expect.stringContaining(said),
-  ])
+  expect(
+    runAndGetOutput(scenario({ title: 'Echo', ...maelstrom(file, { workload: 'echo', nodes: 1 }) })),
+  ).toEqual([expect.stringContaining(message)])
 })
 
 it.each([
@@ -56,13 +56,13 @@ it.each([
   [{ workload: 'echo', nodes: 0 }, 'a whole number, 1 or more'],
   [{ workload: 'echo', firstNode: 2 }, 'one of 0, 1'],
   [{ workload: 'echo', consistency: 'serialisable' }, 'Expected a consistency model'],
-])('the options %j are refused', (options, said) => {
-  expect(() => maelstrom('./node.js', options as MaelstromOptions)).toThrow(said)
+])('the options %j are refused', (options, message) => {
+  expect(() => maelstrom('./node.js', options as MaelstromOptions)).toThrow(message)
 })
 
 /** A single node that answers each request by `answer`, an expression of `body` and `state`. */
 function createSingleNode(options: MaelstromOptions, answer: string): Scenario {
-  const file = fileOf(`const state = {}
+  const file = writeTempFile(`const state = {}
     for await (const line of require('readline').createInterface(process.stdin)) {
       const { src, dest, body } = JSON.parse(line)
       const answer = body.type === 'init' ? {} : (${answer})

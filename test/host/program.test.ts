@@ -23,49 +23,52 @@ import {
   upgrade,
   verify,
 } from '../../src/index.ts'
-import { importedFiles } from '../../src/runner/loader/imported-files.ts'
+import { findImportedFiles } from '../../src/runner/loader/imported-files.ts'
 import '../../src/testing/vitest.ts'
-import { fileOf, printed, written } from './written.ts'
+import { inlineProgram, runAndGetOutput, writeTempFile } from './written.ts'
 
-function alone(n1: NodeSpec, more: Partial<ScenarioParts<{ n1: NodeSpec }>> = {}) {
+function singleNodeScenario(n1: NodeSpec, more: Partial<ScenarioParts<{ n1: NodeSpec }>> = {}) {
   return scenario({ title: 'A program', nodes: { n1 }, until: seconds(5), ...more })
 }
 
-const linesOf = (code: string, options?: ProgramOptions) => printed(alone(written(code, options)))
+const getOutput = (code: string, options?: ProgramOptions) =>
+  runAndGetOutput(singleNodeScenario(inlineProgram(code, options)))
 
-describe('a real program', () => {
-  it('has its time and its chance from the seed', () => {
-    const world = alone(
-      written(`log(new Date()); log(Math.random(), crypto.randomUUID(), process.pid, process.hrtime())`),
+describe('a Node.js program', () => {
+  it('gets its time and randomness from the seed', () => {
+    const world = singleNodeScenario(
+      inlineProgram(
+        `log(new Date()); log(Math.random(), crypto.randomUUID(), process.pid, process.hrtime())`,
+      ),
     )
-    expect(printed(world, 1)[0]).toBe('2025-01-01T00:00:00.000Z')
-    expect(printed(world, 1)).toEqual(printed(world, 1))
-    expect(printed(world, 2)).not.toEqual(printed(world, 1))
+    expect(runAndGetOutput(world, 1)[0]).toBe('2025-01-01T00:00:00.000Z')
+    expect(runAndGetOutput(world, 1)).toEqual(runAndGetOutput(world, 1))
+    expect(runAndGetOutput(world, 2)).not.toEqual(runAndGetOutput(world, 1))
   })
 
-  it('shares neither globals nor modules with other nodes, other lives and the simulator', () => {
-    const node = written(
+  it('shares no globals or modules with other nodes, other incarnations or the simulator', () => {
+    const node = inlineProgram(
       `log(typeof leaked, fs.patched, Math.patched); leaked = fs.patched = Math.patched = 1`,
     )
     const faults = [at(ms(1), crash('n1', { lasts: ms(1) }))]
-    expect(printed(scenario({ title: 'Two', nodes: cluster(2, node), faults, until: ms(9) }))).toEqual(
-      Array(3).fill('undefined undefined undefined'),
-    )
+    expect(
+      runAndGetOutput(scenario({ title: 'Two', nodes: cluster(2, node), faults, until: ms(9) })),
+    ).toEqual(Array(3).fill('undefined undefined undefined'))
     expect('leaked' in globalThis).toBe(false)
   })
 
   it('has timers that a pause delays, and a jump of the clock does not', () => {
-    const node = written(
+    const node = inlineProgram(
       `const begun = Date.now(); for (const delay of [100, 300]) setTimeout(() => log(performance.now(), Date.now() - begun), delay)`,
     )
     const faults = [at(ms(50), clockJump('n1', seconds(9))), at(ms(200), pause('n1', { lasts: ms(500) }))]
-    expect(printed(alone(node, { faults }))).toEqual(['100 9100', '700 9700'])
+    expect(runAndGetOutput(singleNodeScenario(node, { faults }))).toEqual(['100 9100', '700 9700'])
   })
 
-  it('finds its own time on events, on those that Node makes too', () => {
+  it('sees virtual timestamps on events, including those that Node.js creates', () => {
     const code = `setTimeout(() => log(new Event('a').timeStamp), 3)
       AbortSignal.timeout(2).onabort = (event) => log(event.timeStamp)`
-    expect(linesOf(code)).toEqual(['2', '3'])
+    expect(getOutput(code)).toEqual(['2', '3'])
     expect(new Event('outside').timeStamp).toBeGreaterThan(3)
   })
 
@@ -73,30 +76,37 @@ describe('a real program', () => {
     const code = `const fired = []
       for (let i = 0; i < 500; i++) { const delay = Math.ceil(Math.random() * 30); setTimeout(() => fired.push(delay * 1000 + i), delay) }
       process.on('exit', () => log(fired.length, fired.every((n, i) => i === 0 || fired[i - 1] < n)))`
-    expect(linesOf(code)).toEqual(['500 true'])
+    expect(getOutput(code)).toEqual(['500 true'])
   })
 
-  it('is upgraded over its files', () => {
-    const versions = { next: written(`log(fs.readFileSync('a', 'utf8'))`) }
+  it('keeps its files across an upgrade', () => {
+    const versions = { next: inlineProgram(`log(fs.readFileSync('a', 'utf8'))`) }
     const faults = [at(seconds(1), upgrade('n1', 'next'))]
     expect(
-      printed(alone(written(`fs.writeFileSync('a', 'old', { flush: true })`), { versions, faults })),
+      runAndGetOutput(
+        singleNodeScenario(inlineProgram(`fs.writeFileSync('a', 'old', { flush: true })`), {
+          versions,
+          faults,
+        }),
+      ),
     ).toEqual(['old'])
   })
 
   it('imports by the paths of its tsconfig.json', () => {
-    const file = fileOf(`import '@/other'`, 'main.ts')
+    const file = writeTempFile(`import '@/other'`, 'main.ts')
     writeFileSync(resolve(file, '../other.ts'), `console.log('found')`)
     writeFileSync(resolve(file, '../tsconfig.json'), `{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }`)
-    expect(printed(alone(program(file)))).toEqual(['found'])
+    expect(runAndGetOutput(singleNodeScenario(program(file)))).toEqual(['found'])
   })
 
   it('is TypeScript, and its stacks have its lines', () => {
-    const file = fileOf(
+    const file = writeTempFile(
       `enum Role { Leader }\ninterface A {\n}\nawait 0\nthrow new Error(Role[0] as string)`,
       'typed.ts',
     )
-    expect(simulate(alone(program(file)), { seed: 1 }).violations[0]!.stack).toMatch(/Leader\n.*typed\.ts:5:/)
+    expect(simulate(singleNodeScenario(program(file)), { seed: 1 }).violations[0]!.stack).toMatch(
+      /Leader\n.*typed\.ts:5:/,
+    )
   })
 })
 
@@ -108,33 +118,33 @@ describe('the end of a process', () => {
     [`process.exitCode = 3`, 'exited with 3'],
     [`await new Promise(() => {})`, 'exited with 13: it awaits'],
     [`require('left-out')`, "Cannot find module 'left-out' from /app/main.js"],
-  ])('by %s is a violation', (code, said) => {
-    expect(linesOf(code)).toEqual([expect.stringContaining(said)])
+  ])('by %s is a violation', (code, message) => {
+    expect(getOutput(code)).toEqual([expect.stringContaining(message)])
   })
 
-  it('under a supervisor is a restart, over files that were never synced', () => {
+  it('under a supervisor causes a restart that keeps unsynced files', () => {
     expect(
-      linesOf(`fs.appendFileSync('a', 'x'); log(fs.readFileSync('a', 'utf8')); throw 1`, {
+      getOutput(`fs.appendFileSync('a', 'x'); log(fs.readFileSync('a', 'utf8')); throw 1`, {
         restartAfter: seconds(2),
       }),
     ).toEqual(['x', 'xx', 'xxx'])
   })
 
-  it('comes by a signal that it does not handle, or cannot', () => {
+  it('is caused by an unhandled signal or SIGKILL', () => {
     const code = `setInterval(log, 1000, 'alive'); process.on('SIGTERM', log); process.on('SIGKILL', log)`
-    const n1 = written(code, { signals: [{ at: ms(1_500), signal: 'SIGKILL' }] })
+    const n1 = inlineProgram(code, { signals: [{ at: ms(1_500), signal: 'SIGKILL' }] })
     const operator = defineNode('operator', {
       initial: () => ({}),
       boot: (_, ctx) => ctx.send('n1', signal('SIGTERM')),
     })
     expect(
-      printed(scenario({ title: 'Signals', nodes: { n1, operator: operator() }, until: seconds(5) })),
+      runAndGetOutput(scenario({ title: 'Signals', nodes: { n1, operator: operator() }, until: seconds(5) })),
     ).toEqual(['SIGTERM', 'alive'])
-    expect(linesOf(code, { signals: [{ at: 1, signal: 'SIGINT' }] })).toEqual([])
+    expect(getOutput(code, { signals: [{ at: 1, signal: 'SIGINT' }] })).toEqual([])
   })
 })
 
-describe('what cannot be simulated is named, whatever the program catches', () => {
+describe('an unsupported feature is reported even if the program catches the error', () => {
   it.each([
     [`require('child_process').spawnSync()`, 'child_process.spawnSync; make each process a node'],
     [`new (require('node:worker_threads').Worker)()`, 'worker_threads.Worker'],
@@ -146,21 +156,24 @@ describe('what cannot be simulated is named, whatever the program catches', () =
     [`fs.watch('.')`, 'fs.watch'],
     [`Promise.resolve(eval('(async () => {})()'))`, 'a promise of Node itself'],
     [`while (performance.now() < 1);`, 'a loop that waits for the clock'],
-  ])('%s', (code, said) => {
-    expect(linesOf(`try { ${code} } catch {} log('went on')`, { restartAfter: ms(1) })).toEqual([
-      expect.stringContaining(said),
+  ])('%s', (code, message) => {
+    expect(getOutput(`try { ${code} } catch {} log('went on')`, { restartAfter: ms(1) })).toEqual([
+      expect.stringContaining(message),
     ])
   })
 })
 
 describe('the tools of the simulator', () => {
   const counting = () =>
-    written(`let count = 0; probe.expose(() => ({ count })); setInterval(async () => { count += await 1 })`, {
-      state: { count: 0 },
-    })
+    inlineProgram(
+      `let count = 0; probe.expose(() => ({ count })); setInterval(async () => { count += await 1 })`,
+      {
+        state: { count: 0 },
+      },
+    )
 
   it('rewind and replay a program', () => {
-    const world = alone(counting(), { until: seconds(2) })
+    const world = singleNodeScenario(counting(), { until: seconds(2) })
     expect(rewind(simulate(world, { seed: 1, record: true }).trace!, ms(1_800))).toEqual({
       n1: { count: 1_800 },
     })
@@ -170,7 +183,7 @@ describe('the tools of the simulator', () => {
   it('see the sets, maps and bigints that it exposes', () => {
     const code = `const seen = new Set(); probe.expose(() => ({ seen, sums: new Map([['a', 5n]]), at: new Date(0) }))
       setTimeout(() => seen.add(Infinity), 1)`
-    const simulation = new Simulation(alone(written(code)), { seed: 1 })
+    const simulation = new Simulation(singleNodeScenario(inlineProgram(code)), { seed: 1 })
     simulation.run()
     expect(simulation.states.n1).toEqual({
       seen: new Set([Infinity]),
@@ -180,26 +193,28 @@ describe('the tools of the simulator', () => {
   })
 
   it('shrink its operations', () => {
-    const node = written(`for (const n of probe.operations()) setTimeout(probe.expose, n, { n })`, {
+    const node = inlineProgram(`for (const n of probe.operations()) setTimeout(probe.expose, n, { n })`, {
       state: { n: 0 },
       operations: () => [1, 5, 13, 20],
     })
-    const world = alone(node, { holds: [always('lucky', node, ([state]) => state!.n !== 13)] })
+    const world = singleNodeScenario(node, { holds: [always('lucky', node, ([state]) => state!.n !== 13)] })
     expect(explain(world, simulate(world, { seed: 1 }).plan, 'lucky').plan.operations).toEqual({ n1: [13] })
   })
 
-  it('tell only the events that its failure needs', () => {
+  it('explain only the events that its failure needs', () => {
     const code = `setInterval(Math.random, 1); let n = 0
       setTimeout(() => { n = Math.random() }, 10); setTimeout(() => probe.expose({ n }), 20)`
-    const node = written(code, { state: { n: 0 } })
-    const world = alone(node, { holds: [always('none', node, ([state]) => state!.n === 0 || `${state!.n}`)] })
+    const node = inlineProgram(code, { state: { n: 0 } })
+    const world = singleNodeScenario(node, {
+      holds: [always('none', node, ([state]) => state!.n === 0 || `${state!.n}`)],
+    })
     const { story } = explain(world, simulate(world, { seed: 1 }).plan, 'none')
     expect(story.map((line) => Number.parseFloat(line))).toEqual([10, 20, 20])
   })
 
-  it('judge it by matchers', async () => {
+  it('check it with matchers', async () => {
     const node = counting()
-    const world = alone(node, {
+    const world = singleNodeScenario(node, {
       until: ms(10),
       holds: [always('few', node, ([state]) => state!.count <= 10)],
     })
@@ -207,13 +222,15 @@ describe('the tools of the simulator', () => {
   })
 
   it('watch its files', async () => {
-    expect(await importedFiles(resolve('scenarios/maelstrom/a-broadcast-crosses-partitions.ts'))).toContain(
-      resolve('examples/maelstrom/node.js'),
-    )
+    expect(
+      await findImportedFiles(resolve('scenarios/maelstrom/a-broadcast-crosses-partitions.ts')),
+    ).toContain(resolve('examples/maelstrom/node.js'))
   })
 
-  it('do not search it', () => {
-    expect(() => verify(alone(counting(), { verify: {} }))).toThrow(/n1 \(main\) is a real program/)
+  it('do not model-check it', () => {
+    expect(() => verify(singleNodeScenario(counting(), { verify: {} }))).toThrow(
+      /n1 \(main\) is a real program/,
+    )
   })
 })
 
@@ -227,10 +244,10 @@ it('the probe does nothing outside the simulator', () => {
 
 it.each([
   [() => program('./srever.ts'), /at .*test.host.srever\.ts, got no such file/],
-  [() => program(fileOf('\nlet let')), /main\.js:2, but/],
-  [() => written('', { evn: {} } as object), /'evn' .* Did you mean 'env'/],
-  [() => written('', { env: { PORT: 7 } } as object), /env.PORT of .* a string/],
+  [() => program(writeTempFile('\nlet let')), /main\.js:2, but/],
+  [() => inlineProgram('', { evn: {} } as object), /'evn' .* Did you mean 'env'/],
+  [() => inlineProgram('', { env: { PORT: 7 } } as object), /env.PORT of .* a string/],
   [() => signal('TERM'), /such as 'SIGTERM'/],
-])('a mistake is told as the scenario loads (%#)', (make, said) => {
-  expect(make).toThrow(said)
+])('an invalid program or option is reported when the scenario loads (%#)', (make, message) => {
+  expect(make).toThrow(message)
 })

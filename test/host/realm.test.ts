@@ -4,12 +4,12 @@ import { describe, expect, it } from 'vitest'
 import { portableMath, power } from '../../src/host/realm/math.ts'
 import { at, cluster, crash, ms, type NodeSpec, scenario, simulate } from '../../src/index.ts'
 import { Random } from '../../src/kernel/random.ts'
-import { fileOf, printed, written } from './written.ts'
+import { inlineProgram, runAndGetOutput, writeTempFile } from './written.ts'
 
-const alone = (n1: NodeSpec) => scenario({ title: 'A program', nodes: { n1 }, until: ms(9) })
-const linesOf = (code: string) => printed(alone(written(code)))
+const singleNodeScenario = (n1: NodeSpec) => scenario({ title: 'A program', nodes: { n1 }, until: ms(9) })
+const getOutput = (code: string) => runAndGetOutput(singleNodeScenario(inlineProgram(code)))
 
-describe('what a process changes of shared objects', () => {
+describe("a process's change to a shared object", () => {
   it.each([
     [`Array.prototype.mine = 1`, `[].mine`],
     [`const proto = Object.getPrototypeOf(1n); proto['mine'] ??= 1`, `2n.mine`],
@@ -28,9 +28,9 @@ describe('what a process changes of shared objects', () => {
       `require('diagnostics_channel').subscribe('a', log)`,
       `require('diagnostics_channel').hasSubscribers('a')`,
     ],
-  ])('is there for it, and for no other node, life or run: %s', (change, sign) => {
-    const node = written(
-      `const before = !!(${sign}); ${change}; setTimeout(() => log(before, !!(${sign})), 2)`,
+  ])('is visible to no other node, incarnation or run: %s', (change, probe) => {
+    const node = inlineProgram(
+      `const before = !!(${probe}); ${change}; setTimeout(() => log(before, !!(${probe})), 2)`,
     )
     const world = scenario({
       title: 'Two',
@@ -38,11 +38,11 @@ describe('what a process changes of shared objects', () => {
       faults: [at(ms(3), crash('n1', { lasts: 1 }))],
       until: ms(9),
     })
-    for (const seed of [1, 2]) expect(printed(world, seed)).toEqual(Array(3).fill('false true'))
+    for (const seed of [1, 2]) expect(runAndGetOutput(world, seed)).toEqual(Array(3).fill('false true'))
   })
 
-  it('is refused where it could not be taken back', () => {
-    expect(linesOf(`Object.freeze(Array.prototype)`)).toEqual([
+  it('is rejected if it cannot be reverted', () => {
+    expect(getOutput(`Object.freeze(Array.prototype)`)).toEqual([
       expect.stringContaining('freeze() of an object that all'),
     ])
     expect(Object.isFrozen(Array.prototype)).toBe(false)
@@ -51,7 +51,7 @@ describe('what a process changes of shared objects', () => {
 
 describe('a program sees nothing of this machine', () => {
   it('in stacks', () => {
-    expect(linesOf(`\nfunction inner() { return new Error('a').stack }\nlog(inner())`).join()).toMatch(
+    expect(getOutput(`\nfunction inner() { return new Error('a').stack }\nlog(inner())`).join()).toMatch(
       /^Error: a, {4}at inner \(\/app\/main.js:2:\d+\), {4}at \/app\/main.js:3:\d+$/,
     )
   })
@@ -59,7 +59,7 @@ describe('a program sees nothing of this machine', () => {
   it('in its time zone and its locale', { tags: 'long' }, () => {
     const seen = `[structuredClone([new Date(0)])[0].getHours(), new Function('return new Date(0).getHours()')(),
       'ä'.localeCompare('z'), (1.5).toLocaleString(), Intl.NumberFormat().format(1.5)].join(' ')`
-    const file = fileOf(`require('lightcone/probe').invoke(${seen})`)
+    const file = writeTempFile(`require('lightcone/probe').invoke(${seen})`)
     const code = `const load = require('jiti').createJiti(process.cwd() + '/')
       const { scenario, simulate } = load('./src/index.ts'), { program } = load('./src/entries/host.ts')
       const world = scenario({ title: 'Abroad', nodes: { n1: program(process.argv[1]) }, until: 1 })
@@ -70,11 +70,11 @@ describe('a program sees nothing of this machine', () => {
     )
   })
 
-  it('but for what the journal names, once', () => {
-    const node = written(
+  it('except for version-dependent features, which the trace notes once', () => {
+    const node = inlineProgram(
       `for (const n of [1, 2]) require('zlib').gzipSync(new Intl.NumberFormat().format(n))`,
     )
-    const details = [...simulate(alone(node), { seed: 1, record: true }).trace!.events].map(
+    const details = [...simulate(singleNodeScenario(node), { seed: 1, record: true }).trace!.events].map(
       ({ detail }) => `${detail}`,
     )
     expect(details.flatMap((detail) => /^uses (.*),/.exec(detail)?.[1] ?? [])).toEqual([
@@ -86,7 +86,7 @@ describe('a program sees nothing of this machine', () => {
 
 describe('Math', () => {
   const random = new Random('math')
-  const drawn = (exponents: number) =>
+  const randomNumber = (exponents: number) =>
     Number(`${random.int(-1e15, 1e15)}e${random.int(-exponents, exponents) - 15}`)
   const edges = [
     0,
@@ -107,7 +107,7 @@ describe('Math', () => {
   const pairs = [
     ...edges.flatMap((x) => edges.map((y) => [x, y])),
     ...[1, 12, 300].flatMap((exponents) =>
-      Array.from({ length: 100 }, () => [drawn(exponents), drawn(exponents)]),
+      Array.from({ length: 100 }, () => [randomNumber(exponents), randomNumber(exponents)]),
     ),
   ]
   const casesOf = (name: string) =>
@@ -133,14 +133,14 @@ describe('Math', () => {
     )
   })
 
-  it('is exact where a double is', () => {
+  it('is exact if the result is representable', () => {
     for (let n = -300; n <= 300; n++) {
       const [ten, two] = [power(10, n), power(2, n)]
       expect([ten, portableMath.log10!(ten), portableMath.log2!(two), portableMath.cbrt!(n * n * n)]).toEqual(
         [Number(`1e${n}`), n, n, n],
       )
     }
-    expect(linesOf(`let a = 10; a **= -5; log(10 ** -4, Math.pow(10, 23), a)`)).toEqual([
+    expect(getOutput(`let a = 10; a **= -5; log(10 ** -4, Math.pow(10, 23), a)`)).toEqual([
       '0.0001 1e+23 0.00001',
     ])
   })

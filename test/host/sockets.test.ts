@@ -15,12 +15,12 @@ import {
   seconds,
   simulate,
 } from '../../src/index.ts'
-import { printed, written } from './written.ts'
+import { inlineProgram, runAndGetOutput } from './written.ts'
 
 type More = Partial<ScenarioParts<Record<'server' | 'client', NodeSpec>>>
 
-function both(server: string, client: string | NodeSpec, more: More = {}) {
-  const node = (code: string) => written(code, { fragmentation: percent(50) })
+function clientServerScenario(server: string, client: string | NodeSpec, more: More = {}) {
+  const node = (code: string) => inlineProgram(code, { fragmentation: percent(50) })
   return scenario({
     title: 'Two programs',
     nodes: { server: node(server), client: typeof client === 'string' ? node(client) : client },
@@ -33,62 +33,77 @@ const echo = `net.createServer((far) => far.on('error', () => {}).pipe(far)).lis
 const connected = `const socket = net.connect(7, 'server').on('error', ({ message }) => log(message)).on('end', () => log('end'));`
 
 describe('a connection between nodes', () => {
-  it('brings all bytes in order over a network that loses and doubles', () => {
+  it('delivers all bytes in order despite loss and duplication', () => {
     const client = `${connected} const sent = Array.from({ length: 1e5 }, (_, n) => n).join()
       require('stream/consumers').text(socket.end(sent)).then((back) => log(back === sent))`
     const network = { loss: percent(10), duplication: percent(10), connections: { timeout: minutes(1) } }
-    expect(printed(both(echo, client, { network }))).toEqual(['end', 'true'])
+    expect(runAndGetOutput(clientServerScenario(echo, client, { network }))).toEqual(['end', 'true'])
   })
 
-  it('brings what was written before it was closed, though others follow', () => {
+  it('delivers data written before it was closed, even if more connections follow', () => {
     const server = `let count = 0; net.createServer((far) => far.on('data', () => count++)).listen(7); setTimeout(() => log(count), 2e5)`
     const client = `const next = (n) => n > 0 && net.connect(7, 'server', function () { this.write('a'); this.destroy(); next(n - 1) }); next(30)`
     expect(
-      printed(both(server, client, { network: { loss: percent(20), connections: { timeout: minutes(1) } } })),
+      runAndGetOutput(
+        clientServerScenario(server, client, {
+          network: { loss: percent(20), connections: { timeout: minutes(1) } },
+        }),
+      ),
     ).toEqual(['30'])
   })
 
   it('is refused by a node that is down, has ended, or listens only to itself', () => {
     const refused = ['connect ECONNREFUSED 10.0.0.1:7']
-    expect(printed(both(echo, connected, { faults: [at(0, crash('server'))] }))).toEqual(refused)
-    expect(printed(both('', connected))).toEqual(refused)
-    expect(printed(both(`net.createServer().listen(7, 'localhost')`, connected))).toEqual(refused)
+    expect(
+      runAndGetOutput(clientServerScenario(echo, connected, { faults: [at(0, crash('server'))] })),
+    ).toEqual(refused)
+    expect(runAndGetOutput(clientServerScenario('', connected))).toEqual(refused)
+    expect(
+      runAndGetOutput(clientServerScenario(`net.createServer().listen(7, 'localhost')`, connected)),
+    ).toEqual(refused)
   })
 
   it('times out across a partition', () => {
-    expect(printed(both(echo, connected, { faults: [at(0, isolate('server'))] }))).toEqual([
+    expect(
+      runAndGetOutput(clientServerScenario(echo, connected, { faults: [at(0, isolate('server'))] })),
+    ).toEqual(['connect ETIMEDOUT 10.0.0.1:7'])
+  })
+
+  it('times out if its handshake response is lost permanently', () => {
+    const faults = [at(3_500, isolate('server', { lasts: ms(500) }))]
+    const network = { latency: constant(ms(1)), connections: { timeout: ms(200) } }
+    expect(runAndGetOutput(clientServerScenario(echo, connected, { faults, network }))).toEqual([
       'connect ETIMEDOUT 10.0.0.1:7',
     ])
   })
 
-  it('times out when the answer to its beginning was lost for good', () => {
-    const faults = [at(3_500, isolate('server', { lasts: ms(500) }))]
-    const network = { latency: constant(ms(1)), connections: { timeout: ms(200) } }
-    expect(printed(both(echo, connected, { faults, network }))).toEqual(['connect ETIMEDOUT 10.0.0.1:7'])
-  })
-
   it('outlives a crash of the other end until it is written to, or kept alive', () => {
     const faults = [at(seconds(1), crash('server', { lasts: ms(10) }))]
-    expect(printed(both(echo, connected, { faults }))).toEqual([])
-    for (const asking of [`socket.setKeepAlive(true, 2000)`, `setTimeout(() => socket.write('a'), 2000)`])
-      expect(printed(both(echo, connected + asking, { faults }))).toEqual(['read ECONNRESET'])
+    expect(runAndGetOutput(clientServerScenario(echo, connected, { faults }))).toEqual([])
+    for (const trigger of [`socket.setKeepAlive(true, 2000)`, `setTimeout(() => socket.write('a'), 2000)`])
+      expect(runAndGetOutput(clientServerScenario(echo, connected + trigger, { faults }))).toEqual([
+        'read ECONNRESET',
+      ])
   })
 
   it('is closed by the end of the other process', () => {
-    expect(printed(both(`${echo}; setTimeout(process.exit, 500)`, connected))).toEqual(['end'])
+    expect(
+      runAndGetOutput(clientServerScenario(`${echo}; setTimeout(process.exit, 500)`, connected)),
+    ).toEqual(['end'])
   })
 })
 
 it('datagrams go to the address of a name, and may come twice', () => {
   const socket = `require('dgram').createSocket('udp4', (bytes, { address }) => log(bytes + address))`
   const client = `require('dns').lookup('server', (_, address) => ${socket}.send('from ', 7, address))`
-  expect(printed(both(`${socket}.bind(7)`, client, { network: { duplication: percent(100) } }))).toEqual([
-    'from 10.0.0.2',
-    'from 10.0.0.2',
-  ])
+  expect(
+    runAndGetOutput(
+      clientServerScenario(`${socket}.bind(7)`, client, { network: { duplication: percent(100) } }),
+    ),
+  ).toEqual(['from 10.0.0.2', 'from 10.0.0.2'])
 })
 
-it('a node of defineProgram speaks to a real program, by lines and by HTTP', () => {
+it('a generator node talks to a Node.js program over TCP and HTTP', () => {
   const server = `${echo}; http.createServer((asked, answer) => asked.url === '/echo' && asked.pipe(answer)).listen(80)`
   const body = 'é'.repeat(200_000)
   const timeout = seconds(1)
@@ -102,10 +117,7 @@ it('a node of defineProgram speaks to a real program, by lines and by HTTP', () 
       ctx.invoke([yield* line.readUntil('\n', timeout), yield* line.readUntil('\n', timeout)])
     },
   })
-  expect(simulate(both(server, client()), { seed: 1 }).history.map(({ input }) => input)).toMatchObject([
-    { status: 200, body },
-    'unanswered',
-    'unsent',
-    ['é', null],
-  ])
+  expect(
+    simulate(clientServerScenario(server, client()), { seed: 1 }).history.map(({ input }) => input),
+  ).toMatchObject([{ status: 200, body }, 'unanswered', 'unsent', ['é', null]])
 })

@@ -2,7 +2,7 @@ import type { ProgramOptions } from '../../src/entries/host.ts'
 import { type MaelstromWorkload, maelstrom } from '../../src/entries/maelstrom.ts'
 import { crashes, ms, partitions, pauses, type Scenario, scenario } from '../../src/index.ts'
 
-/** A program for a workload, and how it is started with a bug that a property catches. */
+/** An example program for a workload, and the options that enable its bugs. */
 interface Solution {
   readonly workload: MaelstromWorkload
   readonly file: string
@@ -10,30 +10,34 @@ interface Solution {
   readonly bugs: readonly ProgramOptions[]
 }
 
-const solving = (workloads: MaelstromWorkload[], file: string, property: string, ...bugs: ProgramOptions[]) =>
-  workloads.map((workload) => ({ workload, file, property, bugs }))
+const defineSolutions = (
+  workloads: MaelstromWorkload[],
+  file: string,
+  property: string,
+  ...bugs: ProgramOptions[]
+) => workloads.map((workload) => ({ workload, file, property, bugs }))
 
 const blind = { args: ['--blind'] }
 
 export const solutions: readonly Solution[] = [
-  ...solving(['echo'], 'ids', 'echoes are true'),
-  ...solving(['unique-ids'], 'ids', 'ids are unique', { args: ['--counting'] }),
-  ...solving(['broadcast', 'g-set'], 'broadcast', 'all that was added reaches every node', {
+  ...defineSolutions(['echo'], 'ids', 'echoes are true'),
+  ...defineSolutions(['unique-ids'], 'ids', 'ids are unique', { args: ['--counting'] }),
+  ...defineSolutions(['broadcast', 'g-set'], 'broadcast', 'all that was added reaches every node', {
     args: ['--once'],
   }),
-  ...solving(['g-counter', 'pn-counter'], 'counter', 'every node ends with the sum', blind),
-  ...solving(['kafka'], 'logs', 'intact logs', blind),
-  ...solving(
+  ...defineSolutions(['g-counter', 'pn-counter'], 'counter', 'every node ends with the sum', blind),
+  ...defineSolutions(['kafka'], 'logs', 'intact logs', blind),
+  ...defineSolutions(
     ['lin-kv'],
     'transactions',
     'linearizability',
     { env: { SERVICE: 'seq-kv' } },
     { env: { SERVICE: 'lww-kv' } },
   ),
-  ...solving(['txn-list-append', 'txn-rw-register'], 'transactions', 'strict-serializable', blind),
+  ...defineSolutions(['txn-list-append', 'txn-rw-register'], 'transactions', 'strict-serializable', blind),
 ]
 
-export function worldOf(
+export function createScenario(
   { workload, file }: Solution,
   program: ProgramOptions = {},
   operations = 15,

@@ -6,12 +6,13 @@ import { simulate } from 'lightcone'
 import { minVersion } from 'semver'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { scenarioPaths } from '../scenarios/scenario-paths.ts'
-import { Consumer, lockOfGuide } from './consumer.ts'
+import { Consumer, readGuideLock } from './consumer.ts'
 
-// What only an installation by npm shows. It takes minutes and a registry: `npm run test:installed`, and not `npm test`.
+// Tests that need a real npm install. They take minutes and need a registry, so they run with
+// `npm run test:installed`, not `npm test`.
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'))
-const { lock, tests, mended } = lockOfGuide()
+const { lock, tests, fixed } = readGuideLock()
 const consumers: Consumer[] = []
 
 function newConsumer(dependencies: Record<string, string> = {}): Consumer {
@@ -34,7 +35,7 @@ beforeAll(() => {
 })
 
 function expectCommandAndImport(consumer: Consumer): void {
-  consumer.write('lock.ts', mended)
+  consumer.write('lock.ts', fixed)
   expect(consumer.run('npx', 'lightcone', 'run', 'lock.ts', '--seeds', '3')).toContain('1 of 1 scenarios')
   const code = `import { simulate } from 'lightcone'; console.log(typeof simulate)`
   expect(consumer.run('node', '--input-type=module', '--eval', code)).toBe('function\n')
@@ -44,9 +45,9 @@ function expectMatchers(consumer: Consumer): void {
   consumer.write('lock.ts', lock)
   consumer.write('lock.test.ts', tests)
   expect(consumer.vitestReport('lock.test.ts')).toMatchObject({ numPassedTests: 1, numFailedTests: 2 })
-  consumer.write('lock.ts', mended)
+  consumer.write('lock.ts', fixed)
   expect(consumer.vitestReport('lock.test.ts')).toMatchObject({ numPassedTests: 3, numFailedTests: 0 })
-  expect(consumer.watched()).toEqual({ seen: 'aabbccc', areKept: true })
+  expect(consumer.runWatchMode()).toEqual({ seen: 'aabbccc', areKept: true })
   const options = {
     module: 'nodenext',
     allowImportingTsExtensions: true,
@@ -58,7 +59,7 @@ function expectMatchers(consumer: Consumer): void {
 
 const seeds = [1, 2, 3]
 
-/** The hashes of all scenarios over the sources, payloads and final states included. */
+/** The deep hashes of all scenarios, computed from the sources. */
 let hashes: Record<string, readonly string[]>
 
 beforeAll(async () => {
@@ -80,7 +81,7 @@ function expectSameHashes(consumer: Consumer, node = 'node'): void {
 
 describe('installed from a git URL', () => {
   it('has its command and its modules', () => {
-    // A repository of its own, so that what is tested is what stands here, whoever owns the checkout.
+    // Use a new repository, so that the working tree is tested regardless of who owns the checkout.
     const repository = newConsumer().folder
     for (const name of readdirSync('.'))
       if (!['.git', 'node_modules', 'dist'].includes(name))
@@ -90,16 +91,16 @@ describe('installed from a git URL', () => {
     git('add', '.')
     git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--message', 'The package')
     const consumer = newConsumer()
-    // From version 12 on, npm takes nothing from git unless told.
+    // From version 12, npm rejects git dependencies by default.
     consumer.run('npm', 'install', '--allow-git=all', `git+${pathToFileURL(repository)}`)
     expectCommandAndImport(consumer)
   })
 })
 
-describe('installed from its tarball, beside what npm installs today', () => {
+describe('installed from its tarball with the latest dependencies', () => {
   const versions = ['20', '22', '24', '26']
   let consumer: Consumer
-  const binOf = (version: string) => join(consumer.folder, `node_modules/node-${version}/bin`)
+  const getBinFolder = (version: string) => join(consumer.folder, `node_modules/node-${version}/bin`)
 
   beforeAll(() => {
     consumer = newConsumer()
@@ -107,7 +108,7 @@ describe('installed from its tarball, beside what npm installs today', () => {
     const nodes = versions.map((version) => `node-${version}@npm:${platform}@${version}`)
     consumer.run('npm', 'install', ...nodes)
     // On an older Node, npm installs an older vitest.
-    consumer.useNode(binOf('24'))
+    consumer.useNode(getBinFolder('24'))
     consumer.run('npm', 'install', tarball, 'vitest', 'fast-check', '@types/node')
   })
 
@@ -132,14 +133,14 @@ describe('installed from its tarball, beside what npm installs today', () => {
   })
 
   it.each(versions)('has the same runs on Node %s', (version) => {
-    const node = join(binOf(version), 'node')
+    const node = join(getBinFolder(version), 'node')
     expect(consumer.run(node, '--version')).toMatch(new RegExp(`^v${version}\\.`))
     expectSameHashes(consumer, node)
   })
 })
 
-describe('installed beside packages that others wrote', () => {
-  it('finds in them what its examples say', () => {
+describe('installed with third-party packages', () => {
+  it('finds the bugs that its examples describe', () => {
     const consumer = newConsumer()
     consumer.copy('examples', 'examples')
     consumer.run('npm', 'install', tarball)

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
-import { filesOf, manual } from '../docs/pages.ts'
+import { extractFiles, readManual } from '../docs/pages.ts'
 
 export interface VitestReport {
   readonly numPassedTests: number
@@ -25,23 +25,23 @@ export class Consumer {
     writeFileSync(join(this.folder, path), text)
   }
 
-  /** Takes a file or a folder over from this project. */
+  /** Copies a file or folder from this repository. */
   copy(path: string, to: string): void {
     cpSync(path, join(this.folder, to), { recursive: true })
   }
 
-  /** Has all that it runs by name run on the Node of this folder. */
+  /** Puts the Node.js in `folder` first on the PATH. */
   useNode(folder: string): void {
     this.environment = { ...process.env, PATH: `${folder}${delimiter}${process.env.PATH}` }
   }
 
-  /** What the command printed; a failure throws with all it said. */
+  /** Returns the command's standard output. Throws with its full output if it fails. */
   run(command: string, ...args: string[]): string {
     const options = { cwd: this.folder, env: this.environment, encoding: 'utf8', stdio: 'pipe' } as const
     return execFileSync(command, args, options)
   }
 
-  /** What the project's vitest says of a file of tests. */
+  /** Runs a test file with the project's vitest and returns the JSON report. */
   vitestReport(file: string): VitestReport {
     const vitest = join(this.folder, 'node_modules/vitest/vitest.mjs')
     const report = join(this.folder, 'report.json')
@@ -53,13 +53,16 @@ export class Consumer {
     return JSON.parse(readFileSync(report, 'utf8'))
   }
 
-  /** What tests saw of a file that was saved as a, b and c while vitest watched, and whether threads were used again. */
-  watched(): unknown {
+  /**
+   * Saves a file as a, b and c under `vitest --watch`. Returns what the tests saw and whether
+   * threads were reused.
+   */
+  runWatchMode(): unknown {
     this.copy('test/installed/watched.mjs', 'watched.mjs')
     return JSON.parse(this.run('node', 'watched.mjs').trim().split('\n').at(-1)!)
   }
 
-  /** What this project's compiler says of a module. */
+  /** Type-checks a module with this repository's compiler and returns its output. */
   compile(code: string, options: Record<string, unknown>): string {
     this.write('consumer.ts', code)
     const compilerOptions = { strict: true, noEmit: true, skipLibCheck: false, target: 'es2023', ...options }
@@ -76,10 +79,10 @@ export class Consumer {
   }
 }
 
-/** The lock server of the guide, its tests, and the lock once it is mended as the guide says. */
-export function lockOfGuide(): { readonly lock: string; readonly tests: string; readonly mended: string } {
-  const guide = manual().find(({ path }) => path === 'docs/guide.md')!
-  const [lock, tests] = filesOf(guide).map(({ text }) => text) as [string, string]
-  const mended = lock.replace('({ holder: null }),', "({ holder: null }),\n  persistent: ['holder'],")
-  return { lock, tests, mended }
+/** Returns the guide's lock server, its tests, and the server with the guide's fix applied. */
+export function readGuideLock(): { readonly lock: string; readonly tests: string; readonly fixed: string } {
+  const guide = readManual().find(({ path }) => path === 'docs/guide.md')!
+  const [lock, tests] = extractFiles(guide).map(({ text }) => text) as [string, string]
+  const fixed = lock.replace('({ holder: null }),', "({ holder: null }),\n  persistent: ['holder'],")
+  return { lock, tests, fixed }
 }

@@ -1,4 +1,4 @@
-// Run in a user's project: prints the hashes of scenario files, payloads and final states included, by their paths.
+// Runs in a user's project and prints the deep hashes of scenario files, by path.
 import * as lightcone from 'lightcone'
 
 const [loader, seeds, ...paths] = process.argv.slice(2)

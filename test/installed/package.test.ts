@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import { inc, minVersion, satisfies, subset } from 'semver'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { builtPackage } from '../cli/built-package.ts'
-import { Consumer, lockOfGuide } from './consumer.ts'
+import { Consumer, readGuideLock } from './consumer.ts'
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'))
 const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as {
@@ -19,8 +19,8 @@ interface LockedPackage {
 }
 
 /**
- * A project that depends on lightcone, with what its package holds and declares, and nothing else but the types of Node
- * that those of vitest need.
+ * A project with only lightcone, its declared dependencies, and the Node.js types that vitest's
+ * types need.
  */
 let consumer: Consumer
 let installed: string
@@ -50,7 +50,7 @@ beforeAll(() => {
   return () => consumer.remove()
 })
 
-/** The package's modules, each with what it imports of the others. */
+/** Returns the package's modules and their relative imports. */
 function modules(): { readonly file: string; readonly needs: readonly string[] }[] {
   const paths = readdirSync(join(installed, 'dist'), { recursive: true, encoding: 'utf8' })
   return paths
@@ -104,18 +104,18 @@ describe('the package', () => {
     expect(broken).toEqual([])
   })
 
-  it('has no modules that need each other in a circle, where one would run before what it needs', () => {
-    let left = modules().map(({ file, needs }) => ({
+  it('has no circular imports', () => {
+    let remaining = modules().map(({ file, needs }) => ({
       file,
       needs: needs.map((needed) => join(dirname(file), needed)),
     }))
-    expect(left.length).toBeGreaterThan(50)
-    for (let before = Infinity; left.length < before; ) {
-      before = left.length
-      const waiting = new Set(left.map(({ file }) => file))
-      left = left.filter(({ needs }) => needs.some((needed) => waiting.has(needed)))
+    expect(remaining.length).toBeGreaterThan(50)
+    for (let before = Infinity; remaining.length < before; ) {
+      before = remaining.length
+      const waiting = new Set(remaining.map(({ file }) => file))
+      remaining = remaining.filter(({ needs }) => needs.some((needed) => waiting.has(needed)))
     }
-    expect(left).toEqual([])
+    expect(remaining).toEqual([])
   })
 
   it('is imported with its declared dependencies alone', () => {
@@ -123,7 +123,7 @@ describe('the package', () => {
     expect(consumer.run(process.execPath, '--input-type=module', '--eval', code)).toBe('true\n')
   })
 
-  it('is imported with fast-check and vitest by those who have them', () => {
+  it('can be imported together with fast-check and vitest', () => {
     const code = `import * as arbitraries from 'lightcone/fast-check'; console.log(typeof arbitraries.check)`
     expect(consumer.run(process.execPath, '--input-type=module', '--eval', code)).toBe('function\n')
     const test = [
@@ -152,8 +152,8 @@ describe('the package', () => {
     ])
   })
 
-  it("fails the guide's tests of its lock as it says, keeps the failure, and passes once mended", () => {
-    const { lock, tests, mended } = lockOfGuide()
+  it("fails the guide's lock tests as documented, saves the failure, and passes after the fix", () => {
+    const { lock, tests, fixed } = readGuideLock()
     consumer.write('lock.ts', lock)
     consumer.write('lock.test.ts', tests)
     const failed = consumer.vitestReport('lock.test.ts')
@@ -166,22 +166,22 @@ describe('the package', () => {
     expect(
       consumer.vitestReport('lock.test.ts').testResults[0]!.assertionResults[0]!.failureMessages[0],
     ).toContain('It is a failure that was saved before, as corpus/lock/')
-    consumer.write('lock.ts', mended)
+    consumer.write('lock.ts', fixed)
     expect(consumer.vitestReport('lock.test.ts')).toMatchObject({ numPassedTests: 3, numFailedTests: 0 })
   })
 
-  it('has a pool for vitest whose threads stay, and see every save', () => {
-    expect(consumer.watched()).toEqual({ seen: 'aabbccc', areKept: true })
+  it('has a vitest pool that reuses threads and sees every save', () => {
+    expect(consumer.runWatchMode()).toEqual({ seen: 'aabbccc', areKept: true })
   })
 
   it('has an entry point for each protocol, which loads no other, and for each system', () => {
-    // What MapReduce and Spark share comes with the entry points of these.
+    // Code shared by MapReduce and Spark is exported by their entry points.
     const systems = readdirSync('src/systems').filter((name) => name !== 'batch')
     for (const name of [...readdirSync('src/protocols'), ...systems]) {
       const code = `import * as entry from 'lightcone/${name}'; console.log(Object.keys(entry).length > 0)`
       expect(consumer.run(process.execPath, '--input-type=module', '--eval', code)).toBe('true\n')
       if (systems.includes(name)) continue
-      const loaded = loadedWith(join(installed, 'dist/entries', `${name}.js`))
+      const loaded = listLoadedModules(join(installed, 'dist/entries', `${name}.js`))
       expect(loaded.filter((path) => /[\\/]protocols[\\/]/.test(path))).toEqual([
         expect.stringMatching(`[\\\\/]${name}-.{8}\\.js$`),
       ])
@@ -206,7 +206,7 @@ describe('the package', () => {
     },
   )
 
-  it('allows its users the fixes of its dependencies, and tests with what the lockfile names', () => {
+  it('declares dependency ranges that include the locked versions', () => {
     const ranges = Object.entries<string>({ ...manifest.dependencies, ...manifest.peerDependencies })
     expect(ranges.length).toBeGreaterThan(5)
     const locked = ([name]: [string, string]) => packages[`node_modules/${name}`]!.version
@@ -215,7 +215,7 @@ describe('the package', () => {
     expect(ranges.filter((entry) => !satisfies(nextPatch(locked(entry)), entry[1]))).toEqual([])
   })
 
-  it('promises the versions of Node on which its dependencies and its tools run, and its README the first', () => {
+  it('declares Node.js versions that its dependencies support, and the README names the lowest', () => {
     const promised = manifest.engines.node
     const needed = Object.entries(packages).filter(([path, { optional }]) => path !== '' && !optional)
     const excluding = needed.filter(([, { engines }]) => !subset(promised, engines?.node ?? '*'))
@@ -234,7 +234,7 @@ describe('the package', () => {
     expect(scripted).toEqual([])
   })
 
-  it('has a lockfile that names no registry, so that `npm ci` asks the one that its machine is set to', () => {
+  it('has a lockfile without registry URLs, so that `npm ci` uses the configured registry', () => {
     expect(Object.keys(packages).length).toBeGreaterThan(30)
     expect(Object.entries(packages).filter(([, locked]) => 'resolved' in locked)).toEqual([])
   })
@@ -249,8 +249,8 @@ describe('the package', () => {
   })
 })
 
-/** A module of the package, and all that it has Node load. */
-function loadedWith(entry: string): string[] {
+/** Returns a module of the package and its transitive imports. */
+function listLoadedModules(entry: string): string[] {
   const loaded = new Set([entry])
   for (const file of loaded)
     for (const [, specifier = ''] of readFileSync(file, 'utf8').matchAll(/^(?:im|ex)port .*"(\.[^"]+)";$/gm))
@@ -265,7 +265,7 @@ describe('the README', () => {
 })
 
 describe('the checks on a clean machine', () => {
-  it('refuse to start where packages lie about that are not of the checkout', () => {
+  it('refuse to start if a parent folder has packages from outside the checkout', () => {
     const env = {
       ...process.env,
       TMPDIR: join(consumer.folder, 'deeper'),

@@ -1,4 +1,5 @@
-// Has vitest watch two files of tests, changes what they import, and prints what each run saw, and in which threads.
+// Runs two test files under vitest's watch mode, changes a file they import, and prints what each
+// run saw and whether threads were reused.
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { warmThreads } from 'lightcone/vitest-pool'
@@ -25,7 +26,7 @@ await (vitest.standalone?.() ?? vitest.init())
 const files = await vitest.globTestSpecifications()
 const seen = []
 const threads = new Set()
-// A thread sleeps through the second change, and has to know of it in the last run.
+// One thread is idle during the second change and must still see it in the last run.
 for (const [saved, count] of [
   ['a', 2],
   ['b', 2],

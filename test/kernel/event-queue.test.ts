@@ -4,7 +4,7 @@ import { listCapacity } from '../../src/kernel/sorted-list.ts'
 import { cases } from '../cases.ts'
 import { NumberedEntries } from './numbered-entries.ts'
 
-/** What the queue is to be: an array kept in the order of (time, push). */
+/** The reference model: an array sorted by time and then by insertion. */
 class SortedArray {
   entries: { time: number; number: number }[] = []
 
@@ -36,7 +36,10 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   },
 )
 
-/** Does the same to a queue and to its model, and looks for a difference; pushes are as long after the last pop. */
+/**
+ * Applies the same operations to a queue and to the model, and compares them. Push times are
+ * relative to the last pop.
+ */
 function compare(queue: NumberedEntries, operations: readonly Operation[]): void {
   const model = new SortedArray()
   let now = 0
@@ -73,8 +76,8 @@ function compare(queue: NumberedEntries, operations: readonly Operation[]): void
   expect(queue.nextTime()).toBe(Infinity)
 }
 
-/** A queue that is a wheel, as it has had many entries at a time. */
-function wheel(): NumberedEntries {
+/** Creates a queue that has already switched to the timing wheel. */
+function createWheelQueue(): NumberedEntries {
   const queue = new NumberedEntries()
   for (let number = 0; number <= listCapacity; number++) queue.push(0, number)
   while (queue.pop() >= 0);
@@ -83,9 +86,9 @@ function wheel(): NumberedEntries {
 
 describe.each([
   ['the event queue', () => new NumberedEntries()],
-  ['the event queue after many entries', wheel],
+  ['the event queue after many entries', createWheelQueue],
 ])('%s', (_, newQueue) => {
-  it('pops in the order of (time, push), however pushes, pops and looks are mixed', () => {
+  it('pops in order of time and insertion, for any mix of pushes, pops and peeks', () => {
     const operations = fc.array(operation, { maxLength: 300, size: 'max' })
     fc.assert(
       fc.property(operations, (ops) => compare(newQueue(), ops)),
@@ -100,7 +103,7 @@ describe.each([
     expect(popped).toEqual([...popped].sort((a, b) => (a % 3) - (b % 3) || a - b))
   })
 
-  it('keeps the order of ties between an entry that was far ahead and one pushed when it had come near', () => {
+  it('keeps the order of ties between an overflow entry and a later direct push', () => {
     const queue = newQueue()
     const far = 2 ** 40
     queue.push(far, 1)
@@ -111,7 +114,7 @@ describe.each([
     expect([queue.pop(), queue.pop(), queue.pop()]).toEqual([1, 2, -1])
   })
 
-  it('takes a time before one it has already looked forward to, near or out of sight', () => {
+  it('accepts a time earlier than one it has already peeked at, within or beyond the horizon', () => {
     for (const ahead of [1_000, 2 ** 31, 2 ** 32 + 1, 2 ** 40]) {
       const queue = newQueue()
       queue.push(ahead + 2 ** 32, 2)
@@ -123,13 +126,13 @@ describe.each([
     }
   })
 
-  it('lets in entries from afar that the column was too short for at first', () => {
+  it('moves overflow entries into the wheel after its storage has grown', () => {
     const queue = newQueue()
     for (let number = 0; number < 200; number++) queue.push(2 ** 31 + number, number)
     expect(Array.from({ length: 201 }, () => queue.pop())).toEqual([...Array(200).keys(), -1])
   })
 
-  it('tells the pending entries in order after a pop, and after a look ahead', () => {
+  it('lists the pending entries in order after a pop and after a peek', () => {
     const queue = newQueue()
     for (const [number, time] of [30, 10, 20].entries()) queue.push(time, number)
     expect(queue.pop()).toBe(1)
@@ -160,7 +163,7 @@ describe.each([
     expect(queue.pending().map(({ number }) => number)).toEqual([expected, expected + 1, expected + 2])
   })
 
-  it('keeps the order of ties among entries pushed from near and from afar, in crowds and alone', () => {
+  it('keeps the order of ties across wheel levels, in full and sparse buckets', () => {
     const queue = newQueue()
     // Every entry of a round is due at its end, whichever level of the wheel it was put into.
     const end = 40_000_000

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { mapped } from '../../src/kernel/mapped.ts'
+import { mapPacked } from '../../src/kernel/mapped.ts'
 
-it('is what map makes, indexes included', () => {
-  const of = (item: number, index: number) => `${index}: ${item}`
+it('equals Array.prototype.map, including indexes', () => {
+  const transform = (item: number, index: number) => `${index}: ${item}`
   fc.assert(
     fc.property(fc.array(fc.integer()), (items) => {
-      expect(mapped(items, of)).toEqual(items.map(of))
+      expect(mapPacked(items, transform)).toEqual(items.map(transform))
     }),
   )
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { didYouMean, editDistance, nearest } from '../../src/kernel/nearest.ts'
+import { didYouMean, editDistance, findNearest } from '../../src/kernel/nearest.ts'
 
 describe('the edit distance', () => {
   it.each([
@@ -30,20 +30,22 @@ describe('the edit distance', () => {
 })
 
 describe('the nearest name', () => {
-  it('is the one that was meant', () => {
-    expect(nearest('crsh', ['pause', 'crash', 'slow'])).toBe('crash')
-    expect(nearest('n33', ['n1', 'n2', 'n3'])).toBe('n3')
-    expect(nearest('Alice', ['alice', 'bob'])).toBe('alice')
-    expect(nearest('raft/leader-crash', ['raft/leader-crashes', 'paxos/gaps'])).toBe('raft/leader-crashes')
+  it('is the closest candidate', () => {
+    expect(findNearest('crsh', ['pause', 'crash', 'slow'])).toBe('crash')
+    expect(findNearest('n33', ['n1', 'n2', 'n3'])).toBe('n3')
+    expect(findNearest('Alice', ['alice', 'bob'])).toBe('alice')
+    expect(findNearest('raft/leader-crash', ['raft/leader-crashes', 'paxos/gaps'])).toBe(
+      'raft/leader-crashes',
+    )
   })
 
-  it('is none when several are as near, or nothing is near', () => {
-    expect(nearest('n9', ['n1', 'n2', 'n3'])).toBeNull()
-    expect(nearest('zebra', ['crash', 'pause'])).toBeNull()
-    expect(nearest('n1', [])).toBeNull()
+  it('is null for a tie, or if no candidate is close', () => {
+    expect(findNearest('n9', ['n1', 'n2', 'n3'])).toBeNull()
+    expect(findNearest('zebra', ['crash', 'pause'])).toBeNull()
+    expect(findNearest('n1', [])).toBeNull()
   })
 
-  it('ends a sentence', () => {
+  it('is formatted as a suggestion', () => {
     expect(`No fault 'crsh'.${didYouMean('crsh', ['crash'])}`).toBe("No fault 'crsh'. Did you mean 'crash'?")
     expect(didYouMean('zebra', ['crash'])).toBe('')
   })

@@ -1,6 +1,9 @@
-import { EventQueue, ownWords } from '../../src/kernel/event-queue.ts'
+import { EventQueue, headerWords } from '../../src/kernel/event-queue.ts'
 
-/** The queue, with a number in each entry: it is opened when it is pushed, and closed when it is popped. */
+/**
+ * Wraps the queue so that each entry holds a number. Entries are allocated on push and released on
+ * pop.
+ */
 export class NumberedEntries {
   private readonly queue = new EventQueue()
 
@@ -13,30 +16,30 @@ export class NumberedEntries {
   }
 
   push(time: number, number: number): void {
-    const entry = this.queue.open()
-    this.queue.words[entry + ownWords] = number
+    const entry = this.queue.allocate()
+    this.queue.words[entry + headerWords] = number
     this.queue.push(time, entry)
   }
 
   nextTime(): number {
-    // A pop for which nothing is due looks ahead, and may turn the wheel.
+    // A pop with nothing due peeks ahead, and may cascade the wheel.
     this.queue.pop(-1)
-    return this.queue.pending()[0]?.time ?? Infinity
+    return this.queue.listPending()[0]?.time ?? Infinity
   }
 
   pop(limit?: number): number {
     const entry = this.queue.pop(limit)
     if (entry < 0) return -1
     const number = this.number(entry)
-    this.queue.close(entry)
+    this.queue.release(entry)
     return number
   }
 
   pending(): { time: number; number: number }[] {
-    return this.queue.pending().map(({ time, entry }) => ({ time, number: this.number(entry) }))
+    return this.queue.listPending().map(({ time, entry }) => ({ time, number: this.number(entry) }))
   }
 
   private number(entry: number): number {
-    return this.queue.words[entry + ownWords]!
+    return this.queue.words[entry + headerWords]!
   }
 }

@@ -14,7 +14,7 @@ describe('probabilities', () => {
     ['percent(NaN)', () => percent(Number.NaN)],
     ['oneIn(0)', () => oneIn(0)],
     ['oneIn(-3)', () => oneIn(-3)],
-  ])('%s is refused by its name', (written, probability) => {
+  ])('%s is rejected with an error that names it', (written, probability) => {
     expect(probability).toThrow(UsageError)
     expect(probability).toThrow(written)
   })

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../src/kernel/errors.ts'
-import { Random, spread } from '../../src/kernel/random.ts'
-import { chiSquare, correlation, sixteenBins } from './randomness.ts'
+import { deriveDraw, Random } from '../../src/kernel/random.ts'
+import { chiSquare, chiSquareLimit16, correlation } from './randomness.ts'
 
 const label = fc.string({ minLength: 1 })
 
@@ -53,7 +53,7 @@ describe('a random stream', () => {
       const firsts = Array.from({ length: 8_000 }, (_, i) => new Random(labelOf(i)).bits())
       const counts = new Array<number>(16).fill(0)
       for (const bits of firsts) counts[Math.floor(bits / 2 ** 28)]!++
-      expect(chiSquare(counts)).toBeLessThan(sixteenBins)
+      expect(chiSquare(counts)).toBeLessThan(chiSquareLimit16)
       expect(Math.abs(correlation(firsts.slice(1), firsts.slice(0, -1)))).toBeLessThan(5 / Math.sqrt(8_000))
     }
   })
@@ -86,7 +86,7 @@ describe('int', () => {
       const counts = new Array<number>(16).fill(0)
       const width = (max - min + 1) / 16
       for (let i = 0; i < 32_000; i++) counts[Math.floor((random.int(min, max) - min) / width)]!++
-      expect(chiSquare(counts)).toBeLessThan(sixteenBins)
+      expect(chiSquare(counts)).toBeLessThan(chiSquareLimit16)
     }
   })
 
@@ -96,7 +96,7 @@ describe('int', () => {
     expect([...small].sort()).toEqual([1, 2, 3])
     const counts = new Array<number>(16).fill(0)
     for (let i = 0; i < 32_000; i++) counts[random.int(0, 2 ** 50 - 1) % 16]!++
-    expect(chiSquare(counts)).toBeLessThan(sixteenBins)
+    expect(chiSquare(counts)).toBeLessThan(chiSquareLimit16)
   })
 
   it.each([
@@ -111,7 +111,7 @@ describe('int', () => {
 })
 
 describe('chance, pick and shuffle', () => {
-  it('chance is true so many times out of so many', () => {
+  it('chance is true with the given probability', () => {
     const random = new Random('chance')
     const count = (parts: number, outOf?: number) =>
       Array.from({ length: 20_000 }, () => random.chance(parts, outOf)).filter(Boolean).length
@@ -122,11 +122,11 @@ describe('chance, pick and shuffle', () => {
     expect(Math.abs(count(1, 4) - 5_000)).toBeLessThan(306)
   })
 
-  it('pick takes each item as often, and refuses an empty list', () => {
+  it('pick is uniform, and rejects an empty list', () => {
     const random = new Random('pick')
     const counts = new Array<number>(16).fill(0)
     for (let i = 0; i < 32_000; i++) counts[random.pick([...counts.keys()])]!++
-    expect(chiSquare(counts)).toBeLessThan(sixteenBins)
+    expect(chiSquare(counts)).toBeLessThan(chiSquareLimit16)
     expect(() => random.pick([])).toThrow(UsageError)
   })
 
@@ -141,7 +141,7 @@ describe('chance, pick and shuffle', () => {
     )
   })
 
-  it('shuffle reaches all orders alike', () => {
+  it('shuffle is uniform over permutations', () => {
     const random = new Random('orders')
     const counts = new Map<string, number>()
     for (let i = 0; i < 24_000; i++) {
@@ -160,29 +160,29 @@ describe('chance, pick and shuffle', () => {
   })
 })
 
-describe('spread', () => {
-  it('is uniform for every purpose, and each is independent of the draw and of the others', () => {
+describe('deriveDraw', () => {
+  it('is uniform for every index, and independent of the draw and of other indexes', () => {
     const bits = draws('spread', 8_000)
     const purposes = [1, 2, 3, 4, 11, 12, 13, 14]
-    const columns = [bits, ...purposes.map((purpose) => bits.map((draw) => spread(draw, purpose) >>> 0))]
+    const columns = [bits, ...purposes.map((purpose) => bits.map((draw) => deriveDraw(draw, purpose) >>> 0))]
     for (const [i, column] of columns.entries()) {
       const counts = new Array<number>(16).fill(0)
       for (const n of column) counts[Math.floor(n / 2 ** 28)]!++
-      expect(chiSquare(counts)).toBeLessThan(sixteenBins)
+      expect(chiSquare(counts)).toBeLessThan(chiSquareLimit16)
       for (const other of columns.slice(0, i)) {
         expect(Math.abs(correlation(column, other))).toBeLessThan(5 / Math.sqrt(8_000))
         // No more joint structure than chance allows: the top two bits of both.
         const joint = new Array<number>(16).fill(0)
         for (const [k, n] of column.entries()) joint[(n >>> 30) * 4 + (other[k]! >>> 30)]!++
-        expect(chiSquare(joint)).toBeLessThan(sixteenBins)
+        expect(chiSquare(joint)).toBeLessThan(chiSquareLimit16)
       }
     }
   })
 
-  it('spreads draws that differ in one bit', () => {
+  it('decorrelates draws that differ in one bit', () => {
     const differing = Array.from(
       { length: 32 },
-      (_, bit) => spread(12_345, 1) ^ spread((12_345 ^ (1 << bit)) >>> 0, 1),
+      (_, bit) => deriveDraw(12_345, 1) ^ deriveDraw((12_345 ^ (1 << bit)) >>> 0, 1),
     )
     const flipped = differing.map((word) => word.toString(2).replaceAll(/[^1]/g, '').length)
     expect(Math.min(...flipped)).toBeGreaterThan(4)

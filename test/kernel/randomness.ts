@@ -1,11 +1,11 @@
-/** Pearson's χ² of counts that are expected to be alike. */
+/** Pearson's χ² for counts that are expected to be equal. */
 export function chiSquare(counts: readonly number[]): number {
   const expected = counts.reduce((sum, count) => sum + count, 0) / counts.length
   return counts.reduce((sum, count) => sum + ((count - expected) * (count - expected)) / expected, 0)
 }
 
 /** χ² at 15 degrees of freedom exceeds this once in a million. */
-export const sixteenBins = 57.0
+export const chiSquareLimit16 = 57.0
 
 /** Pearson's correlation of two columns of numbers. */
 export function correlation(xs: readonly number[], ys: readonly number[]): number {

@@ -25,7 +25,7 @@ describe('spans of time', () => {
     ['ms(0.0001)', () => ms(0.0001)],
     ['seconds(NaN)', () => seconds(Number.NaN)],
     ['minutes(Infinity)', () => minutes(Infinity)],
-  ])('are no finer than a microsecond: %s is refused by its name', (written, span) => {
+  ])('must be whole microseconds: %s is rejected with an error that names it', (written, span) => {
     expect(span).toThrow(UsageError)
     expect(span).toThrow(written)
   })

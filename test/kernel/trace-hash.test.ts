@@ -17,7 +17,7 @@ function digestOf(headers: readonly Header[]): string {
 }
 
 describe('the trace hash', () => {
-  it('has the digests it always had', () => {
+  it('matches its pinned digests', () => {
     const texts = new TraceHash()
     texts.addText('n1')
     texts.addText('Ω ≤ 𝛌')
@@ -42,10 +42,10 @@ describe('the trace hash', () => {
     `)
   })
 
-  it('tells JSON values apart exactly where JSON does', () => {
+  it('distinguishes JSON values exactly as JSON does', () => {
     const digest = (value: unknown) => {
       const hash = new TraceHash()
-      hash.addValueHash(new ValueHash().of(value))
+      hash.addValueHash(new ValueHash().hash(value))
       return hash.digest()
     }
     const values = [undefined, Number.NaN, -0, 0, 1, 0.1, 2 ** 40, '', 'a', '1', true, null, [], [0], {}]
@@ -71,13 +71,19 @@ describe('the trace hash', () => {
       BigInt(n),
       ring(`${n}`),
     ])
-    expect(new Set(values.map((value) => new ValueHash(true).of({ value }))).size).toBe(values.length)
+    expect(new Set(values.map((value) => new ValueHash(true).hash({ value }))).size).toBe(values.length)
   })
 
-  it('has the digests of data that it always had', () => {
+  it('matches its pinned digests of data', () => {
     const hash = new TraceHash()
     hash.addValueHash(
-      new ValueHash().of({ type: 'vote', term: 3, granted: true, share: 0.5, log: [{ command: 'Ω' }, null] }),
+      new ValueHash().hash({
+        type: 'vote',
+        term: 3,
+        granted: true,
+        share: 0.5,
+        log: [{ command: 'Ω' }, null],
+      }),
     )
     expect(hash.digest()).toMatchInlineSnapshot(`"29c0c3933d577c2a"`)
   })
@@ -90,7 +96,7 @@ describe('the trace hash', () => {
     )
   })
 
-  it('tells the order of events', () => {
+  it('depends on the order of events', () => {
     fc.assert(
       fc.property(header, header, fc.array(header), (a, b, rest) => {
         fc.pre(a.join() !== b.join())
@@ -118,7 +124,7 @@ describe('the trace hash', () => {
     )
   })
 
-  it('has no two digests alike among a hundred thousand close traces', () => {
+  it('has no collision among a hundred thousand similar traces', () => {
     const digests = new Set<string>()
     const hash = new TraceHash()
     for (let i = 0; i < 50_000; i++) {
@@ -129,7 +135,7 @@ describe('the trace hash', () => {
     expect(digests.size).toBe(100_000)
   })
 
-  it('does not take a longer run of nothing for a shorter one', () => {
+  it('distinguishes all-zero traces of different lengths', () => {
     const zeros = (count: number) => digestOf(Array.from({ length: count }, (): Header => [0, 0, 0, 0]))
     expect(new Set([0, 1, 2, 3, 4].map(zeros)).size).toBe(5)
   })
@@ -165,7 +171,7 @@ describe('the sum of digests', () => {
     )
   })
 
-  it('tells which run had which digest', () => {
+  it('depends on which run had which digest', () => {
     const [a, b] = [digestOf([[1, 0, 0, 0]]), digestOf([[2, 0, 0, 0]])]
     expect(
       sumOf([
@@ -180,7 +186,7 @@ describe('the sum of digests', () => {
     )
   })
 
-  it('has the digest it always had', () => {
+  it('matches its pinned digest', () => {
     expect(sumOf([{ key: 'seed 1', digest: '0123456789abcdef' }])).toMatchInlineSnapshot(`"538b0758fe7ca341"`)
   })
 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { ms } from '../../src/kernel/time.ts'
-import { type Chart, chartsSvg, edgesOf } from '../../src/measures/chart.ts'
+import { type Chart, getEdgeValues, renderChartsSvg } from '../../src/measures/chart.ts'
 
 const chart = (ys: readonly number[], words?: readonly string[]): Chart => ({
   title: 'latency & <more>',
@@ -11,28 +11,29 @@ const chart = (ys: readonly number[], words?: readonly string[]): Chart => ({
 
 const textsOf = (svg: string) => [...svg.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text)
 
-it('has round numbers at its axes', () => {
-  expect(textsOf(chartsSvg([chart([ms(1), ms(3.9), ms(2)])]))).toEqual([
+it('has round tick labels', () => {
+  expect(textsOf(renderChartsSvg([chart([ms(1), ms(3.9), ms(2)])]))).toEqual([
     ...['latency &amp; &lt;more&gt;', 'mean', '0 µs', '1 ms', '2 ms', '3 ms', '4 ms'],
     ...['0', '0.5', '1', '1.5', '2', 'servers'],
   ])
 })
 
-it('goes by powers of ten where values are far apart', () => {
-  expect(textsOf(chartsSvg([chart([ms(2), ms(900)])]))).toEqual(
+it('uses a logarithmic scale for values that are far apart', () => {
+  expect(textsOf(renderChartsSvg([chart([ms(2), ms(900)])]))).toEqual(
     expect.arrayContaining(['1 ms', '10 ms', '100 ms', '1 s']),
   )
 })
 
-it('writes words where the axis has no numbers, and draws where nothing is to be drawn', () => {
-  expect(textsOf(chartsSvg([chart([1, 2], ['random', 'two'])]))).toEqual(
+it('labels a categorical axis, and handles degenerate data', () => {
+  expect(textsOf(renderChartsSvg([chart([1, 2], ['random', 'two'])]))).toEqual(
     expect.arrayContaining(['random', 'two']),
   )
-  for (const ys of [[], [0], [0, 0], [-5, 5]]) expect(chartsSvg([chart(ys)])).not.toMatch(/NaN|Infinity/)
+  for (const ys of [[], [0], [0, 0], [-5, 5]])
+    expect(renderChartsSvg([chart(ys)])).not.toMatch(/NaN|Infinity/)
 })
 
-it('knows what stands at a place', () => {
-  const [from, to] = edgesOf(chart([5, 6, 7]))
+it('maps pixel positions to x values', () => {
+  const [from, to] = getEdgeValues(chart([5, 6, 7]))
   // The curves begin 78 px from the left and end 18 px from the right.
   expect([78, 350, 622].map((x) => from + (x / 640) * (to - from))).toEqual(
     [0, 1, 2].map((x) => expect.closeTo(x)),

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
-import { Measuring } from '../../src/simulation/measuring.ts'
+import { MetricRecorder } from '../../src/simulation/measuring.ts'
 
 function series(values: readonly number[]) {
-  const measuring = new Measuring(['n1', 'n2'])
-  for (const [index, value] of values.entries()) measuring.add(10 * index, index % 2, 'latency', value, 'µs')
-  return measuring.measures().latency!
+  const recorder = new MetricRecorder(['n1', 'n2'])
+  for (const [index, value] of values.entries()) recorder.add(10 * index, index % 2, 'latency', value, 'µs')
+  return recorder.toMetrics().latency!
 }
 
-it('tells a distribution', () => {
+it('summarizes a distribution', () => {
   const thousand = series(Array.from({ length: 1_000 }, (_, index) => 1_000 - index))
   expect(thousand.summary()).toEqual({
     count: 1_000,
@@ -22,7 +22,7 @@ it('tells a distribution', () => {
   expect(series([7]).summary()).toMatchObject({ min: 7, median: 7, max: 7 })
 })
 
-it('is cut by time and by node', () => {
+it('can be filtered by time and by node', () => {
   const all = series([1, 2, 3, 4, 5])
   expect([...all.between(10, 40).values]).toEqual([2, 3, 4])
   expect([...all.between(41).values]).toEqual([])
@@ -30,10 +30,10 @@ it('is cut by time and by node', () => {
   expect([...all.at('n2').times]).toEqual([10, 30])
 })
 
-it('says what it can not tell', () => {
+it('throws for an empty series or invalid arguments', () => {
   const none = series([1]).between(5)
   expect(() => none.percentile(99)).toThrow(
-    "Expected a percentile of 'latency' to be asked of at least one value, got none",
+    "Expected a percentile of 'latency' to have at least one value, got none",
   )
   expect(() => none.mean).toThrow("Expected a mean of 'latency'")
   expect(() => series([1]).percentile(101)).toThrow(
@@ -42,10 +42,10 @@ it('says what it can not tell', () => {
   expect(() => series([1]).at('n3')).toThrow('Expected \'latency\' at a node (n1, n2), got "n3".')
 })
 
-it('keeps a million values in megabytes', () => {
-  const measuring = new Measuring(['n1'])
-  for (let index = 0; index < 1_000_000; index++) measuring.add(index, 0, 'latency', index, '')
-  const million = measuring.measures().latency!
+it('stores a million values compactly', () => {
+  const recorder = new MetricRecorder(['n1'])
+  for (let index = 0; index < 1_000_000; index++) recorder.add(index, 0, 'latency', index, '')
+  const million = recorder.toMetrics().latency!
   const bytes = [million.times, million.values, million.places].map(({ buffer }) => buffer.byteLength)
   expect(bytes.reduce((sum, size) => sum + size)).toBeLessThan(25_000_000)
   expect(million.count).toBe(1_000_000)

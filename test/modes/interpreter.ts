@@ -44,7 +44,10 @@ const listFields = (container: Container) => (container === 'pair' ? ['left', 'r
 
 const usedContainers = new WeakMap<Protocol, Container[]>()
 
-/** A state has only the containers that its protocol uses, so that a failure names the guilty one. */
+/**
+ * A state has only the containers that its protocol uses, so that a failure points to the relevant
+ * one.
+ */
 export function createState(protocol: Protocol) {
   if (!usedContainers.has(protocol)) {
     const used = instructions(protocol).map(
@@ -96,7 +99,7 @@ function remove(state, container: Container, key: string): void {
   else delete findRecord(state, container)[key]
 }
 
-function look(state, container: Container): string {
+function readFirst(state, container: Container): string {
   if (container === 'value' || container === 'bytes') return renderLayout(state[container])
   if (container === 'map' || container === 'set') return state[container].keys().next().value ?? ''
   // `right` has keys only if it is, or was, the same object as `left`.
@@ -125,8 +128,8 @@ function execute(steps: readonly Instruction[], state, message, ctx): void {
         remove(state, step.from, step.key)
         break
       case 'look':
-        // With the count, an early look cannot pass for a late one that met another layout.
-        state.seen = `${look(state, step.at)} after ${state.received}`
+        // The count keeps an early read from looking like a late one that saw another layout.
+        state.seen = `${readFirst(state, step.at)} after ${state.received}`
         break
       case 'clone': {
         const [field] = listFields(step.field)
@@ -174,7 +177,7 @@ function handle(name: keyof Program, state, message, ctx): void {
   })
 }
 
-const parts = {
+const commonDefinition = {
   initial: ({ protocol }: Options) => createState(protocol),
   persistent: ({ protocol }: Options) => listPersistent(protocol),
   boot: (state, ctx) => handle('boot', state, null, ctx),
@@ -183,10 +186,10 @@ const parts = {
 const a = (state, message, ctx) => handle('a', state, message, ctx)
 const b = (state, message, ctx) => handle('b', state, message, ctx)
 
-export const interpreter = defineNode('interpreter', { ...parts, on: { a, b } })
+export const interpreter = defineNode('interpreter', { ...commonDefinition, on: { a, b } })
 
 /** For programs with nothing to do on `b`: the reduction `unheard` applies to these. */
-const interpreterWithoutB = defineNode('interpreter', { ...parts, on: { a } })
+const interpreterWithoutB = defineNode('interpreter', { ...commonDefinition, on: { a } })
 
 export const nodeName = (index: number): string => `n${index + 1}`
 

@@ -41,7 +41,7 @@ export type Instruction =
   /** Writes a constant, or the payload of the message, under a key or under the sender's name. */
   | { op: 'put'; into: Container; key: 'x' | 'y' | 'sender'; value: Value | 'payload' }
   | { op: 'remove'; from: Container; key: 'x' | 'y' }
-  /** Sets `seen` to what comes first in a container, so that it depends on order and sharing. */
+  /** Sets `seen` to a container's first entry, which depends on key order and sharing. */
   | { op: 'look'; at: Container }
   | { op: 'clone'; field: Container }
   | { op: 'share' }
@@ -64,9 +64,9 @@ export interface Goal {
   type: 'always' | 'alwaysStep' | 'alwaysWithMemory' | 'eventually' | 'eventuallyAlways'
   /** What the property reads of a state: `seen`, all contents, or their order and sharing too. */
   reads: 'seen' | 'contents' | 'layout'
-  /** Whether it tells the nodes apart, which breaks a declared symmetry. */
+  /** Whether it distinguishes the nodes, which breaks a declared symmetry. */
   isAsymmetric: boolean
-  /** What must not happen: what a run ends with, or one of `buckets` classes of states. */
+  /** The forbidden states: the final state of a plain run, or one of `buckets` hash classes. */
   forbids: 'the end of the run' | number
 }
 
@@ -80,7 +80,7 @@ export interface Protocol {
   faults: Fault[]
   heals: boolean
   network: 'unordered' | 'ordered' | 'set' | 'duplicating'
-  /** What `verify` may do at least. The run loses and duplicates messages where these allow it. */
+  /** The minimum bounds for `verify`. The run loses and duplicates messages if they allow it. */
   bounds: { crashes: number; drops: number; duplicates: number }
   reductions: { symmetry: boolean; unheard: boolean; idle: boolean; sleep: boolean }
   goal: Goal
@@ -89,7 +89,7 @@ export interface Protocol {
 
 export const buckets = 12
 
-/** What protocols may be made of. */
+/** The features that generated protocols may use. */
 export interface Features {
   values: readonly Value[]
   containers: readonly Container[]
@@ -110,7 +110,7 @@ const among = <const Item>(...items: Item[]) => fc.noBias(fc.constantFrom(...ite
 const slot = among(0, 1)
 const key = among('x', 'y')
 
-/** An instruction in which numbers stand for the protocol's own containers and values. */
+/** An instruction whose numbers are indices into the protocol's own containers and values. */
 const template = fc.oneof(
   {
     weight: 5,
@@ -158,8 +158,8 @@ const send = (type: string) => ({ op: 'send', to: 'peers', type, value: 0 })
 const setTimer = { op: 'setTimer' }
 
 /**
- * Two writes race, and a timer looks at the result. Their order often leaves the same contents in
- * another layout, which free programs achieve only once in hundreds.
+ * Two writes race, and a timer reads the result. Their order often leaves the same contents in a
+ * different layout, which unconstrained programs achieve only once in hundreds of cases.
  */
 const racingCluster = fc
   .record({

@@ -33,7 +33,7 @@ export const regressions: Protocol[] = [
       { ...idle, boot: [{ op: 'send', to: 'peers', type: 'a', value: 'zero' }] },
     ],
   },
-  // JSON tells equal values apart, and takes different ones for equal.
+  // JSON distinguishes some equal values, and conflates some different ones.
   ...(
     [
       ['xy', 'yx'],

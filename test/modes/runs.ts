@@ -4,13 +4,13 @@ import { Simulation } from 'lightcone'
 import { type Call, createState, nodeName, renderStored } from './interpreter.ts'
 import type { Protocol } from './protocol.ts'
 import { renderLayout } from './render.ts'
-import { agreementTwice, createWorld, scheduleFaults } from './world.ts'
+import { agreementTwice, createScenario, scheduleFaults } from './world.ts'
 
-function start(protocol: Protocol, options: object = {}, parts: object = {}) {
+function start(protocol: Protocol, options: object = {}, overrides: object = {}) {
   const log: Record<string, Call[]> = {}
   for (let index = 0; index < protocol.nodes; index++) log[nodeName(index)] = []
-  const world = createWorld(protocol, { violates: agreementTwice, ...parts }, log)
-  const simulation = new Simulation(world, { seed: protocol.seed, deepHash: 'exact', ...options })
+  const model = createScenario(protocol, { violates: agreementTwice, ...overrides }, log)
+  const simulation = new Simulation(model, { seed: protocol.seed, deepHash: 'exact', ...options })
   const finish = () => {
     const run = simulation.run()
     // Reading a violation's message repeats the run, which would add to the log.
@@ -21,8 +21,8 @@ function start(protocol: Protocol, options: object = {}, parts: object = {}) {
 }
 
 /** Runs a protocol, and collects what each handler saw and did. */
-export const observe = (protocol: Protocol, options?: object, parts?: object) =>
-  start(protocol, options, parts).finish()
+export const observe = (protocol: Protocol, options?: object, overrides?: object) =>
+  start(protocol, options, overrides).finish()
 
 export type Observation = ReturnType<typeof observe>
 
@@ -46,7 +46,7 @@ export const runChecks: Record<string, (protocol: Protocol, plain: Observation) 
   'immutable states, without the fast paths': (protocol, plain) =>
     assertSameRun(observe(protocol, { states: 'immutable', recordSent: true }), plain),
 
-  // To rewind a recording is to go on from a copy of the simulation.
+  // Rewinding a recording continues from a copy of the simulation.
   'recording, and a checkpoint'(protocol, plain) {
     const recorded = start(protocol, { record: true })
     recorded.simulation.steps(protocol.seed % (plain.run.events + 1))

@@ -2,11 +2,11 @@
 import { deepStrictEqual, ok, strictEqual } from 'node:assert'
 import { simulate } from 'lightcone'
 import { runSearch } from '../../src/verify/verify.ts'
-import { verifyIn } from '../verify/shards/in-process.ts'
+import { verifyWithShards } from '../verify/shards/in-process.ts'
 import { nodeName } from './interpreter.ts'
 import type { Protocol } from './protocol.ts'
 import type { Observation } from './runs.ts'
-import { createGoal, createWorld, selfMessagesAreReliable } from './world.ts'
+import { createGoal, createScenario, selfMessagesAreReliable } from './world.ts'
 
 /** Larger searches end undecided, so that no protocol takes long. */
 const statesMax = 120
@@ -33,8 +33,8 @@ function createBounds(protocol: Protocol, { stats }: Observation['run']) {
   }
 }
 
-/** A search, and all that nodes have seen in it. */
-function search(world, reductions: Protocol['reductions']) {
+/** Runs a search, and collects every combination of the nodes' `seen` fields. */
+function search(model, reductions: Protocol['reductions']) {
   const sights = new Set<string>()
   const visit = ({ nodes }) =>
     sights.add(
@@ -42,35 +42,35 @@ function search(world, reductions: Protocol['reductions']) {
         .map(({ state }) => state.seen)
         .join(),
     )
-  return { ...runSearch(world, { reductions, visit }), sights }
+  return { ...runSearch(model, { reductions, visit }), sights }
 }
 
-/** Returns labels for what the searches came to, by which the test sees that it is not vacuous. */
+/** Returns labels for the outcomes, which the test uses to check that it is not vacuous. */
 export function checkSearches(protocol: Protocol, plain: Observation): string[] {
   const { goal, reductions, network, faults } = protocol
   const isLiveness = hasLivenessGoal(protocol)
   const bounds = createBounds(protocol, plain.run)
-  const world = createWorld(protocol, {
+  const model = createScenario(protocol, {
     holds: [createGoal(goal, plain.states), selfMessagesAreReliable(bounds.crashes > 0)],
     verify: bounds,
   })
-  const full = search(world, noReductions)
-  const reduced = search(world, reductions)
+  const full = search(model, noReductions)
+  const reduced = search(model, reductions)
   // Liveness and sleep sets stay on one thread.
-  const sharded = isLiveness || reductions.sleep ? null : verifyIn(2, world, {}, reductions)
+  const sharded = isLiveness || reductions.sleep ? null : verifyWithShards(2, model, {}, reductions)
   const searches = Object.entries(sharded === null ? { full, reduced } : { full, reduced, sharded })
 
   // `verify` has no wipes. Redelivery is fair, so there a liveness goal may hold that a run misses.
   const redelivers = network === 'set' || network === 'duplicating'
   const isWithinBounds = !faults.some(({ type }) => type === 'wipe') && !(isLiveness && redelivers)
-  const violated = isWithinBounds ? simulate(world, { seed: protocol.seed }).violations : []
+  const violated = isWithinBounds ? simulate(model, { seed: protocol.seed }).violations : []
   for (const { property } of violated) strictEqual(property, 'goal')
 
   for (const [name, { verdict, violations }] of searches) {
     if (violated.length > 0) ok(verdict !== 'verified', `the ${name} search verifies what a run violates`)
     for (const { property, plan, replays } of violations) {
       strictEqual(property, 'goal', `the ${name} search violates ${property}`)
-      const replayed = simulate(world, { plan }).violations.map((violation) => violation.property)
+      const replayed = simulate(model, { plan }).violations.map((violation) => violation.property)
       strictEqual(replays, replayed.includes('goal'), `the ${name} search is wrong about its replay`)
       // A run cannot go on redelivering for ever.
       if (!(isLiveness && redelivers)) ok(replays, `the counterexample of the ${name} search does not replay`)

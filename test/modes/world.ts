@@ -33,8 +33,8 @@ export const scheduleFaults = ({ faults }: Protocol) =>
     lasts: (lasts * tick) / 2 + 10_000 * (index + 1),
   }))
 
-/** The scenario of a protocol, with further `parts` such as its properties. */
-export function createWorld(protocol: Protocol, parts: object, log: Options['log'] = null) {
+/** Builds the scenario of a protocol, with `overrides` such as its properties. */
+export function createScenario(protocol: Protocol, overrides: object, log: Options['log'] = null) {
   const { bounds, network } = protocol
   return scenario({
     title: 'A random protocol',
@@ -50,7 +50,7 @@ export function createWorld(protocol: Protocol, parts: object, log: Options['log
     ),
     ...(protocol.heals && { healAt }),
     until,
-    ...parts,
+    ...overrides,
   })
 }
 
@@ -62,13 +62,13 @@ function findBucket(text: string): number {
   return hash % buckets
 }
 
-/** The property `goal` of a protocol. `ending` holds the states at the end of its run. */
-export function createGoal({ type, reads, isAsymmetric, forbids }: Goal, ending: readonly unknown[]) {
+/** Builds the property `goal` of a protocol. `finalStates` are the states at the end of its run. */
+export function createGoal({ type, reads, isAsymmetric, forbids }: Goal, finalStates: readonly unknown[]) {
   const read = readers[reads]
   const readAll = (states) => (isAsymmetric ? states.map(read) : states.map(read).sort()).join(' ')
   const isAllowed = (text: string, last: string) =>
     forbids === 'the end of the run' ? text !== last : findBucket(text) !== forbids
-  const [lastOfFirst, lastOfAll] = [read(ending[0]), readAll(ending)]
+  const [lastOfFirst, lastOfAll] = [read(finalStates[0]), readAll(finalStates)]
   const isSkipped = ({ id }) => isAsymmetric && id !== nodeName(0)
   if (type === 'alwaysStep')
     return alwaysStep(

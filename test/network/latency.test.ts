@@ -8,9 +8,9 @@ import {
   bimodal,
   checkLatency,
   constant,
+  createLatencySampler,
   exponential,
   type Latency,
-  latencySampler,
   logNormal,
   uniform,
 } from '../../src/network/latency.ts'
@@ -18,7 +18,7 @@ import {
 const count = 40_000
 
 function samples(latency: Latency): number[] {
-  const sample = latencySampler(latency)
+  const sample = createLatencySampler(latency)
   const random = new Random(JSON.stringify(latency))
   return Array.from({ length: count }, () => sample(random.bits())).sort((a, b) => a - b)
 }
@@ -72,7 +72,7 @@ describe('latencies', () => {
     expect(Math.abs(mean(drawn) - expected)).toBeLessThan((5 * deviation) / Math.sqrt(count))
   })
 
-  it('bimodal takes the tail as rarely as it says', () => {
+  it('bimodal draws from the tail with the given probability', () => {
     const drawn = samples(
       bimodal({ usual: uniform(1, 100), tail: uniform(1_001, 2_000), rarely: percent(5) }),
     )
@@ -83,7 +83,7 @@ describe('latencies', () => {
     expect(Math.abs(mean(usual) - 50.5)).toBeLessThan((5 * 29) / Math.sqrt(usual.length))
   })
 
-  it('bimodal within bimodal chooses anew', () => {
+  it('nested bimodal distributions choose independently', () => {
     const inner = bimodal({ usual: constant(1), tail: constant(2), rarely: percent(20) })
     const drawn = samples(bimodal({ usual: inner, tail: inner, rarely: percent(50) }))
     expect(Math.abs(share(drawn, (x) => x === 2) - 0.2)).toBeLessThan(near(0.2))
@@ -106,18 +106,18 @@ describe('latencies', () => {
     )
     fc.assert(
       fc.property(latency, bits, (distribution, draw) => {
-        const sampled = latencySampler(distribution)(draw)
+        const sampled = createLatencySampler(distribution)(draw)
         expect(Number.isSafeInteger(sampled) && sampled >= 0).toBe(true)
-        expect(latencySampler(distribution)(draw)).toBe(sampled)
+        expect(createLatencySampler(distribution)(draw)).toBe(sampled)
       }),
       { numRuns: 1_000 },
     )
   })
 
   it('have their least and greatest value at the ends of the draw', () => {
-    const sample = latencySampler(uniform(5, 9))
+    const sample = createLatencySampler(uniform(5, 9))
     expect([sample(0), sample(2 ** 32 - 1)]).toEqual([5, 9])
-    expect(latencySampler(exponential({ min: 7, mean: 1_000 }))(2 ** 32 - 1)).toBe(7)
+    expect(createLatencySampler(exponential({ min: 7, mean: 1_000 }))(2 ** 32 - 1)).toBe(7)
   })
 
   it.each([
@@ -135,7 +135,7 @@ describe('latencies', () => {
     [() => checkLatency({ type: 'pareto' } as never, 'network.latency'), 'network.latency.type', 'pareto'],
     [() => checkLatency(ms(5) as never, 'network.latency'), 'network.latency to be a distribution', '5000'],
     [() => checkLatency(null as never, 'network.latency'), 'network.latency to be a distribution', 'null'],
-  ])('refuse what makes no sense, %#', (make, where, got) => {
+  ])('reject invalid parameters, %#', (make, where, got) => {
     expect(make).toThrow(UsageError)
     expect(make).toThrow(where)
     expect(make).toThrow(got)

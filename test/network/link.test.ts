@@ -8,7 +8,7 @@ import { checkLink, defaultLink, Link, sizeInJson } from '../../src/network/link
 import { LinkBehaviour, type LinkOptions } from '../../src/network/link-behaviour.ts'
 import { LinkDraws } from '../../src/network/link-draws.ts'
 
-interface Fate {
+interface Delivery {
   readonly draw: number
   readonly lost: boolean
   readonly duplicated: boolean
@@ -21,8 +21,16 @@ function behaviourOf(options: Partial<LinkOptions>): LinkBehaviour {
   return new LinkBehaviour({ ...defaultLink, ...options })
 }
 
-/** What becomes of `count` messages, one each `gap` µs; `second` is when the copy arrives, if there is one. */
-function fates(options: Partial<LinkOptions>, count = 2_000, gap = 100, label = 'seed'): Fate[] {
+/**
+ * Samples the deliveries of `count` messages sent `gap` µs apart. `second` is the duplicate's
+ * arrival time, if any.
+ */
+function sampleDeliveries(
+  options: Partial<LinkOptions>,
+  count = 2_000,
+  gap = 100,
+  label = 'seed',
+): Delivery[] {
   const draws = new LinkDraws(['a', 'b'], label)
   const link = new Link()
   const behaviour = behaviourOf(options)
@@ -35,8 +43,8 @@ function fates(options: Partial<LinkOptions>, count = 2_000, gap = 100, label = 
       lost: behaviour.loses(draw),
       duplicated,
       corrupted: behaviour.corrupts(draw),
-      arrival: link.arrival(behaviour, i * gap, draw, size),
-      second: duplicated ? link.secondArrival(behaviour, i * gap, draw, size) : -1,
+      arrival: link.computeArrival(behaviour, i * gap, draw, size),
+      second: duplicated ? link.computeDuplicateArrival(behaviour, i * gap, draw, size) : -1,
     }
   })
 }
@@ -47,10 +55,13 @@ const wide = uniform(0, ms(50))
 const near = (p: number, count: number) => 5 * Math.sqrt(p * (1 - p) * count)
 
 describe('a link', () => {
-  it('loses, doubles and damages as many as it says, each independently of the others', () => {
+  it('loses, duplicates and corrupts messages independently, at the given rates', () => {
     const count = 20_000
-    const drawn = fates({ loss: percent(20), duplication: percent(10), corruption: percent(5) }, count)
-    const number = (test: (fate: Fate) => boolean) => drawn.filter(test).length
+    const drawn = sampleDeliveries(
+      { loss: percent(20), duplication: percent(10), corruption: percent(5) },
+      count,
+    )
+    const number = (test: (delivery: Delivery) => boolean) => drawn.filter(test).length
     expect(Math.abs(number((f) => f.lost) - 4_000)).toBeLessThan(near(0.2, count))
     expect(Math.abs(number((f) => f.duplicated) - 2_000)).toBeLessThan(near(0.1, count))
     expect(Math.abs(number((f) => f.corrupted) - 1_000)).toBeLessThan(near(0.05, count))
@@ -59,15 +70,15 @@ describe('a link', () => {
     expect(Math.abs(number((f) => f.lost && f.arrival % 2 === 0) - 2_000)).toBeLessThan(near(0.1, count))
   })
 
-  it('does nothing of the sort unless told, and always at certainty', () => {
-    expect(fates({}).some((f) => f.lost || f.duplicated || f.corrupted)).toBe(false)
+  it('has no faults by default, and always has them at 100 %', () => {
+    expect(sampleDeliveries({}).some((f) => f.lost || f.duplicated || f.corrupted)).toBe(false)
     const certain = percent(100)
-    const all = fates({ loss: certain, duplication: certain, corruption: certain })
+    const all = sampleDeliveries({ loss: certain, duplication: certain, corruption: certain })
     expect(all.every((f) => f.lost && f.duplicated && f.corrupted)).toBe(true)
   })
 
-  it('reorders freely unless told', () => {
-    const arrivals = fates({ latency: wide }).map((fate) => fate.arrival)
+  it('reorders messages by default', () => {
+    const arrivals = sampleDeliveries({ latency: wide }).map((delivery) => delivery.arrival)
     expect(arrivals.some((arrival, i) => i > 0 && arrival < arrivals[i - 1]!)).toBe(true)
   })
 
@@ -81,7 +92,7 @@ describe('a link', () => {
           const bandwidth = limited ? 100_000 : null
           const options = { order: 'fifo', latency: wide, duplication: percent(30), bandwidth } as const
           let last = 0
-          for (const { arrival, second } of fates(options, 200, gap, label)) {
+          for (const { arrival, second } of sampleDeliveries(options, 200, gap, label)) {
             expect(arrival).toBeGreaterThanOrEqual(last)
             last = Math.max(arrival, second)
             expect(last).toBe(second < 0 ? arrival : second)
@@ -92,18 +103,18 @@ describe('a link', () => {
   })
 
   it('gives the second copy a latency of its own', () => {
-    const doubled = fates({ latency: wide, duplication: percent(100) })
+    const doubled = sampleDeliveries({ latency: wide, duplication: percent(100) })
     expect(doubled.filter(({ arrival, second }) => second < arrival).length).toBeGreaterThan(800)
     expect(doubled.filter(({ arrival, second }) => second > arrival).length).toBeGreaterThan(800)
   })
 
-  it('says when there is no more to a message than its latency', () => {
+  it('takes the fast path only for messages without faults', () => {
     const half = { latency: wide, loss: percent(20), duplication: percent(20), corruption: percent(20) }
     const behaviour = behaviourOf(half)
-    for (const { draw, lost, duplicated, corrupted, arrival } of fates(half, 2_000, 0))
-      expect(behaviour.plainLatency(draw)).toBe(lost || duplicated || corrupted ? -1 : arrival)
+    for (const { draw, lost, duplicated, corrupted, arrival } of sampleDeliveries(half, 2_000, 0))
+      expect(behaviour.fastPathLatency(draw)).toBe(lost || duplicated || corrupted ? -1 : arrival)
     for (const waiting of [{ order: 'fifo' }, { bandwidth: 1_000 }] as const)
-      expect(behaviourOf(waiting).plainLatency(1)).toBe(-1)
+      expect(behaviourOf(waiting).fastPathLatency(1)).toBe(-1)
   })
 
   it('queues what its bandwidth cannot carry', () => {
@@ -111,17 +122,17 @@ describe('a link', () => {
     const size = JSON.stringify(message).length
     const behaviour = behaviourOf({ latency: constant(ms(1)), bandwidth: size * 100 })
     const link = new Link()
-    const arrivals = [0, 0, 0, ms(100)].map((now) => link.arrival(behaviour, now, 1, size))
+    const arrivals = [0, 0, 0, ms(100)].map((now) => link.computeArrival(behaviour, now, 1, size))
     // A hundred messages a second: each takes the line 10 ms.
     expect(arrivals).toEqual([ms(11), ms(21), ms(31), ms(111)])
   })
 
-  it('moves nothing else when a feature is switched off, or another draw is looked at', () => {
+  it('leaves other decisions unchanged when one feature is disabled', () => {
     const full = { latency: wide, loss: percent(20), duplication: percent(10), corruption: percent(5) }
-    const all = fates(full)
-    const without = (change: Partial<LinkOptions>) => fates({ ...full, ...change })
-    const columns = (drawn: readonly Fate[], ...names: (keyof Fate)[]) =>
-      drawn.map((fate) => names.map((name) => fate[name]))
+    const all = sampleDeliveries(full)
+    const without = (change: Partial<LinkOptions>) => sampleDeliveries({ ...full, ...change })
+    const columns = (drawn: readonly Delivery[], ...names: (keyof Delivery)[]) =>
+      drawn.map((delivery) => names.map((name) => delivery[name]))
     expect(columns(without({ loss: 0 }), 'duplicated', 'corrupted', 'arrival', 'second')).toEqual(
       columns(all, 'duplicated', 'corrupted', 'arrival', 'second'),
     )
@@ -136,11 +147,11 @@ describe('a link', () => {
     )
   })
 
-  it('loses, at a higher rate, all that it lost at a lower one', () => {
-    const few = fates({ loss: percent(10) })
-    const many = fates({ loss: percent(30) })
-    expect(few.some((fate) => fate.lost)).toBe(true)
-    for (const [i, fate] of few.entries()) if (fate.lost) expect(many[i]!.lost).toBe(true)
+  it('loses at a higher rate every message that it lost at a lower one', () => {
+    const few = sampleDeliveries({ loss: percent(10) })
+    const many = sampleDeliveries({ loss: percent(30) })
+    expect(few.some((delivery) => delivery.lost)).toBe(true)
+    for (const [i, delivery] of few.entries()) if (delivery.lost) expect(many[i]!.lost).toBe(true)
   })
 })
 

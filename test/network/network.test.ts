@@ -18,16 +18,16 @@ function pairs(of: 'isBlocked' | 'isClogged', net: Network): string[] {
 
 /** How long a message takes over a link now, if the latency is constant. */
 const latencyOf = (net: Network, from: number, to: number) => {
-  return net.link(from, to).arrival(net.behaviour(from, to), 0, net.draw(from, to), 0)
+  return net.getLink(from, to).computeArrival(net.getBehaviour(from, to), 0, net.draw(from, to), 0)
 }
 
 describe('the network', () => {
-  it('is whole at first', () => {
-    expect(network().isWhole).toBe(true)
+  it('is initially healthy', () => {
+    expect(network().isHealthy).toBe(true)
     expect(pairs('isBlocked', network())).toEqual([])
   })
 
-  it('gives each direction a stream of its own, named by seed and ends, whichever is used first', () => {
+  it('gives each direction its own stream, determined by the seed and the endpoints', () => {
     const one = network()
     const other = network()
     const draws = (net: Network, order: readonly (readonly [number, number])[]) =>
@@ -36,10 +36,10 @@ describe('the network', () => {
     const drawn = draws(one, order)
     expect(draws(other, [...order].reverse())).toEqual(drawn)
     expect(new Set(Object.values(drawn)).size).toBe(3)
-    expect(one.link(0, 1)).toBe(one.link(0, 1))
+    expect(one.getLink(0, 1)).toBe(one.getLink(0, 1))
   })
 
-  it('goes on in the stream of a link, however it is degraded and healed', () => {
+  it("continues a link's stream across degradation and healing", () => {
     const drawn = (net: Network, change: (round: number) => void) =>
       Array.from({ length: 10 }, (_, round) => {
         change(round)
@@ -52,11 +52,11 @@ describe('the network', () => {
     expect(drawn(other, degraded)).toEqual(drawn(one, () => {}))
   })
 
-  it('takes 1 µs for what a node sends to itself, which nothing loses', () => {
+  it('delivers loopback messages in 1 µs, without loss', () => {
     const net = network({ loss: percent(100), latency: constant(ms(5)) })
     net.degrade(1, null, null, { loss: percent(100), latency: constant(ms(9)) })
     expect(latencyOf(net, 0, 0)).toBe(us(1))
-    expect(net.behaviour(0, 0).loses(net.draw(0, 0))).toBe(false)
+    expect(net.getBehaviour(0, 0).loses(net.draw(0, 0))).toBe(false)
   })
 
   it('cuts a link while any partition cuts it', () => {
@@ -64,15 +64,15 @@ describe('the network', () => {
     net.partition(1, { shape: 'groups', groups: [['n1'], ['n2', 'n3']] })
     net.partition(2, { shape: 'oneWay', from: ['n1'], to: ['n2', 'n4'] })
     expect(pairs('isBlocked', net)).toEqual(['n1>n2', 'n1>n3', 'n1>n4', 'n2>n1', 'n3>n1'])
-    expect(net.isWhole).toBe(false)
+    expect(net.isHealthy).toBe(false)
     expect(net.end(1)).toBe(true)
     expect(pairs('isBlocked', net)).toEqual(['n1>n2', 'n1>n4'])
     expect(net.end(1)).toBe(false)
     expect(net.end(2)).toBe(true)
-    expect(net.isWhole).toBe(true)
+    expect(net.isHealthy).toBe(true)
   })
 
-  it('cuts, after any partitions have come and gone in any order, what those that are left cut', () => {
+  it('cuts exactly the links of the active partitions, in any order of starts and ends', () => {
     const shape: fc.Arbitrary<PartitionShape> = fc.oneof(
       fc.constantFrom(...nodes).map((node) => ({ shape: 'isolate' as const, node })),
       fc
@@ -101,7 +101,7 @@ describe('the network', () => {
     expect(pairs('isClogged', net)).toEqual(['n1>n3'])
   })
 
-  it('degrades links that are in use and links that are not, and mends them', () => {
+  it('degrades and restores both used and unused links', () => {
     const net = network({ latency: constant(10), links: { 'n1>n2': { latency: constant(20) } } })
     expect(latencyOf(net, 0, 1)).toBe(20)
     net.degrade(1, ['n1'], null, { latency: constant(100) })
@@ -119,12 +119,12 @@ describe('the network', () => {
     expect(latencies()).toEqual([20, 10, 10, 10])
   })
 
-  it('degrades in the order of what struck last, whatever else a degradation leaves alone', () => {
+  it('applies overlapping degradations in order, field by field', () => {
     const net = network({ latency: constant(10) })
     net.degrade(1, null, null, { latency: constant(100), loss: percent(100) })
     net.degrade(2, null, ['n2'], { latency: constant(50) })
     expect(latencyOf(net, 0, 1)).toBe(50)
-    expect(net.behaviour(0, 1).loses(net.draw(0, 1))).toBe(true)
+    expect(net.getBehaviour(0, 1).loses(net.draw(0, 1))).toBe(true)
   })
 
   it('heals partitions and clogs, and degradations if asked', () => {
@@ -137,19 +137,19 @@ describe('the network', () => {
     harm()
     net.heal(false)
     expect([pairs('isBlocked', net), pairs('isClogged', net)]).toEqual([[], []])
-    expect([net.isWhole, latencyOf(net, 2, 3)]).toEqual([false, 99])
+    expect([net.isHealthy, latencyOf(net, 2, 3)]).toEqual([false, 99])
     harm()
     net.heal(true)
-    expect([net.isWhole, latencyOf(net, 2, 3)]).toEqual([true, 10])
+    expect([net.isHealthy, latencyOf(net, 2, 3)]).toEqual([true, 10])
   })
 
-  it('loses messages in flight when a partition starts, unless told', () => {
+  it('drops in-flight messages when a partition starts, by default', () => {
     expect(network().cutsInFlight).toBe(true)
     expect(network({ inFlight: 'lost' }).cutsInFlight).toBe(true)
     expect(network({ inFlight: 'passes' }).cutsInFlight).toBe(false)
   })
 
-  it('takes latencies from where nodes stand, unless a link has its own', () => {
+  it('takes latencies from the topology, unless a link overrides them', () => {
     const between = {
       'zone-a~zone-b': constant(7),
       'zone-a~zone-c': constant(8),
@@ -161,7 +161,7 @@ describe('the network', () => {
     expect([latencyOf(net, 1, 3), latencyOf(net, 0, 2), latencyOf(net, 2, 0)]).toEqual([1, 99, 8])
   })
 
-  it('does not know nodes that do not exist', () => {
+  it('rejects unknown nodes', () => {
     expect(() => network().clog(1, ['n9'], ['n1'])).toThrow(UsageError)
     expect(() => network().degrade(1, ['n9'], null, {})).toThrow('got "n9"')
   })
@@ -187,7 +187,7 @@ describe('the options of a network', () => {
     expect(validate).toThrow(message)
   })
 
-  it('may be left out, or name links and places of nodes', () => {
+  it('may be omitted, or name links and node placements', () => {
     expect(() => validateNetwork({}, nodes)).not.toThrow()
     const options = { topology: threeZones({ n4: 'zone-b' }), links: { 'n1>n2': { loss: percent(5) } } }
     expect(() => validateNetwork(options, nodes)).not.toThrow()

@@ -3,9 +3,9 @@ import { UsageError } from '../../src/kernel/errors.ts'
 import { ms, us } from '../../src/kernel/time.ts'
 import { constant, logNormal } from '../../src/network/latency.ts'
 import {
+  getNodeRegion,
   lan,
   latencyBetween,
-  regionOf,
   threeZones,
   validateTopology,
   worldWide,
@@ -36,13 +36,13 @@ describe('a topology', () => {
     expect(worldWide().within).toEqual(logNormal({ median: us(500), sigma: 0.25 }))
   })
 
-  it('deals nodes out over its regions in the order of their declaration, but those it places', () => {
+  it('assigns unplaced nodes to regions round-robin in declaration order', () => {
     const topology = threeZones({ n2: 'zone-a' })
-    const regions = ['n1', 'n2', 'n3', 'n4'].map((node, index) => regionOf(topology, node, index))
+    const regions = ['n1', 'n2', 'n3', 'n4'].map((node, index) => getNodeRegion(topology, node, index))
     expect(regions).toEqual(['zone-a', 'zone-a', 'zone-c', 'zone-a'])
   })
 
-  it('is refused when it places what does not exist, or leaves a latency out', () => {
+  it('is rejected if it places an unknown node or omits a latency', () => {
     const nodes = ['n1', 'n2']
     const refused = (topology: Parameters<typeof validateTopology>[0], message: string) => {
       expect(() => validateTopology(topology, nodes)).toThrow(UsageError)

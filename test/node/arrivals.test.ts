@@ -23,7 +23,7 @@ function timesOf(arrivals: Arrivals, until: number): number[] {
   return times
 }
 
-it('even arrivals keep their rate though a distance is no whole number of µs', () => {
+it('even arrivals keep their rate when the interval is not a whole number of µs', () => {
   expect(timesOf(evenly(3), seconds(2))).toEqual([
     333_333, 666_667, 1_000_000, 1_333_333, 1_666_667, 2_000_000,
   ])
@@ -41,13 +41,13 @@ it('Poisson arrivals have the rate as their mean, and as the variance of their n
   expect(variance / mean).toBeCloseTo(1, 0)
 })
 
-it('bursts come in their time only', () => {
+it('bursts occur only in their part of the period', () => {
   const times = timesOf(bursts({ rate: 1_000, lasting: ms(100), every: seconds(1) }), seconds(20) - 1)
   expect(times.every((at) => at % seconds(1) <= ms(100))).toBe(true)
   expect(times.length / 2_000).toBeCloseTo(1, 1)
 })
 
-it('a day has its curve, with straight lines between the hours', () => {
+it('daily arrivals interpolate linearly between the given rates', () => {
   const times = timesOf(daily([0, 300, 300, 0], seconds(4)), seconds(400) - 1)
   const inPhase = [0, 1, 2, 3].map((hour) => times.filter((at) => Math.floor(at / seconds(1)) % 4 === hour))
   for (const [hour, expected] of [150, 300, 150, 0].entries())
@@ -69,23 +69,23 @@ const client = defineNode<{ sent: number }, never, { arrivals: Arrivals }, 'arri
   },
 })
 
-it('comes at its rate though the node is busy or stands still', () => {
-  const world = scenario({
+it('an arrival timer keeps its rate while the node is busy or paused', () => {
+  const testScenario = scenario({
     title: 'A client that is held up',
     nodes: { c: client({ arrivals: evenly(100) }) },
     handling: ms(5),
     faults: [{ at: ms(200), fault: pause('c', { lasts: ms(500) }) }],
     until: seconds(2),
   })
-  const { sent } = simulate(world, { seed: 1 }).measures
+  const { sent } = simulate(testScenario, { seed: 1 }).measures
   const after = (time: number) => sent!.between(0, time + 1).count
-  // What came during the pause is caught up with, 5 ms each.
+  // Arrivals missed during the pause are handled afterwards, 5 ms each.
   expect([after(ms(200)), after(ms(690)), after(ms(1_300))].map((count) => Math.round(count / 10))).toEqual([
     2, 2, 13,
   ])
 })
 
-it('wakes programs, too', () => {
+it('generator nodes can sleep until an arrival', () => {
   const program = defineProgram('program', {
     initial: () => ({}),
     *run(_state, ctx) {
@@ -95,8 +95,8 @@ it('wakes programs, too', () => {
       }
     },
   })
-  const world = scenario({ title: 'A program', nodes: { p: program() }, until: seconds(1) })
-  const { sent } = simulate(world, { seed: 1 }).measures
+  const testScenario = scenario({ title: 'A program', nodes: { p: program() }, until: seconds(1) })
+  const { sent } = simulate(testScenario, { seed: 1 }).measures
   expect([...sent!.times]).toEqual([100, 200, 300, 400, 500, 600, 700, 800, 900, 1_000].map(ms))
 })
 
@@ -113,6 +113,6 @@ it.each([
   ],
   [() => daily([0, 0], seconds(1)), 'rates of which one is above 0'],
   [() => daily([], seconds(1)), 'got [] and 1000000'],
-])('refuses rates that make no sense: %s', (make, sentence) => {
-  expect(make).toThrow(sentence)
+])('rejects invalid rates: %s', (make, message) => {
+  expect(make).toThrow(message)
 })

@@ -13,12 +13,12 @@ const drift = fc.oneof(
 )
 
 describe('a clock', () => {
-  it('shows true time unless told', () => {
+  it('shows true time by default', () => {
     const clock = new NodeClock({})
     fc.assert(
       fc.property(time, (now) => {
         expect(clock.read(now)).toBe(now)
-        expect(clock.whenShows(now, 0)).toBe(now)
+        expect(clock.toTrueTime(now, 0)).toBe(now)
       }),
     )
   })
@@ -28,7 +28,7 @@ describe('a clock', () => {
     expect(new NodeClock({ offset: -ms(5) }).read(0)).toBe(-ms(5))
   })
 
-  it('gains so many millionths, or loses them', () => {
+  it('drifts by the given parts per million', () => {
     expect(new NodeClock({ drift: 200 }).read(seconds(10))).toBe(seconds(10) + ms(2))
     expect(new NodeClock({ drift: -200 }).read(seconds(10))).toBe(seconds(10) - ms(2))
     expect(new NodeClock({ drift: 500_000 }).read(minutes(2))).toBe(minutes(3))
@@ -42,7 +42,7 @@ describe('a clock', () => {
     expect(clock.read(seconds(1))).toBe(-seconds(1))
   })
 
-  it('shows the same when its drift changes, and goes at the new rate from there', () => {
+  it('stays continuous when its drift changes', () => {
     fc.assert(
       fc.property(offset, drift, drift, time, time, (ahead, before, after, now, later) => {
         const clock = new NodeClock({ offset: ahead, drift: before })
@@ -67,7 +67,7 @@ describe('a clock', () => {
     )
   })
 
-  it('tells the first true time at which it shows a time, and never one that is past', () => {
+  it('converts local time to the earliest true time that is not in the past', () => {
     fc.assert(
       fc.property(
         offset,
@@ -80,7 +80,7 @@ describe('a clock', () => {
           clock.setDrift(rate, changedAt)
           const now = changedAt + waited
           const deadline = clock.read(now) + delay - 1_000
-          const at = clock.whenShows(deadline, now)
+          const at = clock.toTrueTime(deadline, now)
           expect(Number.isSafeInteger(at)).toBe(true)
           expect(at).toBeGreaterThanOrEqual(now)
           expect(clock.read(at)).toBeGreaterThanOrEqual(deadline)
@@ -91,13 +91,13 @@ describe('a clock', () => {
     )
   })
 
-  it('has a steady side that drifts with it and never jumps', () => {
+  it('has a monotonic reading that drifts but never jumps', () => {
     const clock = new NodeClock({ offset: ms(7), drift: 500_000 })
-    expect(clock.steady(seconds(2))).toBe(seconds(3))
+    expect(clock.readMonotonic(seconds(2))).toBe(seconds(3))
     clock.jump(-seconds(9))
-    expect(clock.steady(seconds(2))).toBe(seconds(3))
+    expect(clock.readMonotonic(seconds(2))).toBe(seconds(3))
     clock.setDrift(0, seconds(2))
-    expect(clock.steady(seconds(4))).toBe(seconds(5))
+    expect(clock.readMonotonic(seconds(4))).toBe(seconds(5))
     expect(clock.read(seconds(4))).toBe(seconds(5) + ms(7) - seconds(9))
   })
 })

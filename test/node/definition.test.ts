@@ -29,8 +29,8 @@ describe('a definition', () => {
       { initial, persistent: ['log'], entries: ['lgo'] },
       "Expected entries of the node 'voter' to be persistent fields, got 'lgo'; persistent are log.",
     ],
-  ])('with a part that is none is told which, and what to write: %j', (parts, sentence) => {
-    expect(() => defineNode('voter', parts as never)).toThrow(sentence)
+  ])('with an invalid field throws an error that names it: %j', (parts, message) => {
+    expect(() => defineNode('voter', parts as never)).toThrow(message)
   })
 
   it('has a kind', () => {
@@ -48,13 +48,13 @@ describe('a definition', () => {
       },
       'Expected initial of the node \'voter\' to return the state of n1, but it threw Error: no peers; are its options right ({"size":3})?',
     ],
-  ])('whose initial gives no state is told so', async (broken, sentence) => {
+  ])('whose initial returns no state throws', async (broken, message) => {
     const { simulate } = await import('../../src/simulation/simulate.ts')
     const voter = defineNode<{ votes: number }, Message, { size: number }>('voter', {
       initial: broken as never,
     })
     const world = scenario({ title: 'No state', nodes: { n1: voter({ size: 3 }) }, until: 1 })
-    expect(() => simulate(world, { seed: 1 })).toThrow(sentence)
+    expect(() => simulate(world, { seed: 1 })).toThrow(message)
   })
 
   it('gives a cluster of whole numbers of nodes', () => {
@@ -65,7 +65,7 @@ describe('a definition', () => {
     )
   })
 
-  it('knows its types: states, messages, time-outs, options and names are checked where they are used', () => {
+  it('type-checks states, messages, timers, options and node ids', () => {
     const voter = defineNode<{ votes: number }, Message, { size: number }, 'late'>('voter', {
       initial: (options) => {
         expectTypeOf(options).toEqualTypeOf<{ size: number }>()

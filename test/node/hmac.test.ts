@@ -23,7 +23,7 @@ describe('hmac', () => {
     expect(hmac(key, text)).toBe(digest)
   })
 
-  it('signs records whatever the order of their fields, and tells each change', () => {
+  it('ignores field order, and detects any change', () => {
     const tag = hmac('key', { to: 'alice', amount: 10 })
     expect(hmac('key', { amount: 10, to: 'alice' })).toBe(tag)
     expect(hmac('k', { x: -0 })).toMatch(/^8e514e73/)
@@ -31,8 +31,8 @@ describe('hmac', () => {
     expect(others).not.toContain(tag)
   })
 
-  it('refuses an empty key and what is no plain data', () => {
-    expect(() => hmac('', 'text')).toThrow('a key of at least a letter')
+  it('rejects an empty key and values that are not plain data', () => {
+    expect(() => hmac('', 'text')).toThrow('a non-empty secret key')
     expect(() => hmac(undefined as unknown as string, 'text')).toThrow('got undefined')
     expect(() => hmac('key', { names() {} })).toThrow('is to sign, got a function at names')
   })

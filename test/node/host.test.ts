@@ -10,7 +10,7 @@ import { scenario } from '../../src/simulation/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 import { decodeRecords, encodeRecord } from '../../src/storage/records.ts'
-import { revive } from '../../src/storage/snapshot.ts'
+import { restoreSnapshot } from '../../src/storage/snapshot.ts'
 
 type Message =
   | { readonly type: 'put'; readonly value: number }
@@ -83,7 +83,7 @@ const logStore = defineNode<
     put(state, { value }, ctx) {
       const { checksums } = ctx.options
       const record = checksums ? encodeRecord(value) : new Uint8Array([Math.floor(value / 256), value % 256])
-      // Over what is torn, if the log ends so.
+      // Overwrite a torn tail, if there is one.
       ctx.disk.write('log', state.end, record)
       state.end += record.length
       state.values.push(value)
@@ -114,7 +114,7 @@ const invented = always('what is there was put', logStore, (stores) =>
   stores.every(({ values }) => values.every((value) => value >= 1 && value <= 20)),
 )
 
-function world(
+function createScenario(
   store: NodeSpec<Store>,
   faults: readonly (readonly [number, Fault<'store'>])[],
   storage: Partial<StorageLatencies> = {},
@@ -136,12 +136,12 @@ function states(simulation: Simulation): { store: Store; writer: Client } {
 
 describe('persistent fields', () => {
   it('are durable before the messages of their handler leave', () => {
-    const simulation = new Simulation(world(fieldStore(), [], { persist: ms(3) }), { seed: 1 })
+    const simulation = new Simulation(createScenario(fieldStore(), [], { persist: ms(3) }), { seed: 1 })
     // Put at 10 ms, there at 11, durable at 14, acknowledged at 15.
     simulation.runUntil(ms(14) - 1)
-    expect(revive(simulation.hosts[0]!.durable!)).toEqual({ values: [] })
+    expect(restoreSnapshot(simulation.hosts[0]!.durable!)).toEqual({ values: [] })
     simulation.runUntil(ms(14))
-    expect(revive(simulation.hosts[0]!.durable!)).toEqual({ values: [1] })
+    expect(restoreSnapshot(simulation.hosts[0]!.durable!)).toEqual({ values: [1] })
     expect(states(simulation).writer.acknowledged).toEqual([])
     simulation.runUntil(ms(15))
     expect(states(simulation).writer.acknowledged).toEqual([1])
@@ -149,7 +149,7 @@ describe('persistent fields', () => {
 
   it('and the messages are lost together by a crash in between', () => {
     const simulation = new Simulation(
-      world(fieldStore(), [[ms(13), crash('store', { lasts: ms(1) })]], { persist: ms(3) }),
+      createScenario(fieldStore(), [[ms(13), crash('store', { lasts: ms(1) })]], { persist: ms(3) }),
       { seed: 1 },
     )
     const { verdict, stats } = simulation.run()
@@ -162,7 +162,7 @@ describe('persistent fields', () => {
 
   it('are acknowledged and lost where fsync lies', () => {
     const { verdict, violations, stats } = simulate(
-      world(fieldStore(), [
+      createScenario(fieldStore(), [
         [ms(35), diskFault('store', 'fsync-lies')],
         [ms(55), crash('store', { lasts: ms(1) })],
       ]),
@@ -174,7 +174,9 @@ describe('persistent fields', () => {
   })
 
   it.each(['fsync-fails', 'full'] as const)('that cannot be made durable stop the node: %s', (fault) => {
-    const simulation = new Simulation(world(fieldStore(), [[ms(35), diskFault('store', fault)]]), { seed: 1 })
+    const simulation = new Simulation(createScenario(fieldStore(), [[ms(35), diskFault('store', fault)]]), {
+      seed: 1,
+    })
     const { verdict, stats } = simulation.run()
     expect(verdict).toBe('passed')
     expect(simulation.hosts[0]!.up).toBe(false)
@@ -185,7 +187,7 @@ describe('persistent fields', () => {
 })
 
 describe('entries', () => {
-  /** Keeps what it is told, and changes the first when it hears of the third. */
+  /** Stores received values, and mutates the first entry when the third arrives. */
   const tamperer = defineNode<{ log: { value: number }[] }, Message>('store', {
     initial: () => ({ log: [] }),
     persistent: ['log'],
@@ -209,7 +211,7 @@ describe('entries', () => {
       { seed: 1 },
     )
 
-  it('that are changed are told where it happens, when writing takes time', () => {
+  it('throw when mutated, if persisting takes time', () => {
     expect(run({}).violations).toEqual([])
     const [violation] = run({ persist: ms(1) }).violations
     expect(violation).toMatchObject({ property: 'no-crash', node: 'store' })
@@ -219,7 +221,7 @@ describe('entries', () => {
 })
 
 describe('files', () => {
-  it('hold the node up for as long as reading and writing takes, and tell when an fsync is done', () => {
+  it('block the node during reads and writes, and report fsync completion', () => {
     const seen: string[] = []
     const node = defineNode<object, { type: 'x' }, Record<never, never>, 'next', 'done'>('node', {
       initial: () => ({}),
@@ -250,7 +252,7 @@ describe('files', () => {
   it('of checksummed records survive crashes that tear what was not synced', () => {
     let tore = 0
     for (let seed = 1; seed <= 50; seed++) {
-      const parts = world(logStore({ checksums: true }), torn, { fsync: ms(1) })
+      const parts = createScenario(logStore({ checksums: true }), torn, { fsync: ms(1) })
       const { verdict, stats } = simulate({ ...parts, holds: [durable, invented] }, { seed })
       expect(verdict).toBe('passed')
       tore += stats.faults['torn-write took effect'] ?? 0
@@ -258,8 +260,8 @@ describe('files', () => {
     expect(tore).toBeGreaterThan(50)
   })
 
-  it('without checksums hold what nobody has put', () => {
-    const parts = world(logStore({ checksums: false }), torn, { fsync: ms(1) })
+  it('without checksums can yield values that were never written', () => {
+    const parts = createScenario(logStore({ checksums: false }), torn, { fsync: ms(1) })
     const verdicts = Array.from(
       { length: 50 },
       (_, seed) => simulate({ ...parts, holds: [invented] }, { seed }).verdict,

@@ -2,36 +2,36 @@ import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../src/kernel/errors.ts'
 import { threeZones } from '../../src/network/topology.ts'
 import {
-  locationsOf,
+  assignMachines,
   type MachineOptions,
-  machinesOf,
   racks,
+  resolveLocations,
   validateMachines,
 } from '../../src/node/machine.ts'
-import { validateStanding } from '../../src/simulation/validate-machines.ts'
+import { validatePlacement } from '../../src/simulation/validate-machines.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4']
 
 describe('machines', () => {
-  const machines = machinesOf(nodes, { m1: { nodes: ['n3', 'n1'], rack: 'r1', cores: 4 } })
+  const machines = assignMachines(nodes, { m1: { nodes: ['n3', 'n1'], rack: 'r1', cores: 4 } })
 
   it('are shared by the nodes that they name', () => {
     expect(machines[0]).toBe(machines[2])
     expect(machines[0]).toEqual({ name: 'm1', nodes: [2, 0], options: { rack: 'r1', cores: 4 } })
   })
 
-  it('are nodes themselves where none is named', () => {
+  it('default to one per node', () => {
     expect(machines[3]).toEqual({ name: 'n4', nodes: [3], options: {} })
   })
 
   it('have fewer nodes where a plan leaves some out', () => {
-    expect(machinesOf(['n2', 'n3'], { m1: { nodes: ['n3', 'n1'] } })).toEqual([
+    expect(assignMachines(['n2', 'n3'], { m1: { nodes: ['n3', 'n1'] } })).toEqual([
       { name: 'n2', nodes: [0], options: {} },
       { name: 'm1', nodes: [1], options: {} },
     ])
   })
 
-  it('make sense', () => {
+  it('are validated', () => {
     const refused = (machines: Record<string, unknown>, message: string) => {
       const validate = () =>
         validateMachines(machines as Record<string, MachineOptions>, nodes, 'machines of the scenario')
@@ -71,16 +71,16 @@ describe('machines', () => {
 describe('a rack without a site', () => {
   const machines = racks({ r1: ['n1', 'n2', 'n3'], r2: ['n4'] })
   const sites = (placement = {}) =>
-    locationsOf(nodes, machines, threeZones(placement)).map(({ site }) => site)
+    resolveLocations(nodes, machines, threeZones(placement)).map(({ site }) => site)
 
-  it('is dealt out as a whole, or stands where one of its nodes is placed', () => {
+  it('is assigned to one region, that of any explicitly placed node', () => {
     expect(sites()).toEqual(['zone-a', 'zone-a', 'zone-a', 'zone-b'])
     expect(sites({ n2: 'zone-c' })).toEqual(['zone-c', 'zone-c', 'zone-c', 'zone-b'])
   })
 
-  it("can't be placed at two", () => {
+  it('cannot be placed at two sites', () => {
     const network = { topology: threeZones({ n1: 'zone-a', n3: 'zone-b' }) }
-    expect(() => validateStanding({ machines, network }, nodes, String)).toThrow(
+    expect(() => validatePlacement({ machines, network }, nodes, String)).toThrow(
       "the rack 'r1' at one site, got zone-a and, for 'n3', zone-b",
     )
   })

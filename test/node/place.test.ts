@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import type { NodeId } from '../../src/node/context.ts'
 import { defineNode } from '../../src/node/define-node.ts'
-import { places } from '../../src/node/place.ts'
+import { createClusterViews } from '../../src/node/place.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
@@ -13,15 +13,15 @@ interface Asked {
   picked: NodeId[]
 }
 
-/** Asks 50 times for a peer, by name of the way to. */
-const asking = (way: 'randomPeer' | 'pick') =>
+/** Picks a peer 50 times with the given method. */
+const asking = (method: 'randomPeer' | 'pick') =>
   defineNode<Asked, never>('asking', {
     initial: () => ({ peers: [], nodes: [], picked: [] }),
     boot(state, ctx) {
       state.peers = ctx.peers
       state.nodes = ctx.nodes
       for (let i = 0; i < 50; i++)
-        state.picked.push(way === 'pick' ? ctx.random.pick(ctx.peers) : ctx.randomPeer())
+        state.picked.push(method === 'pick' ? ctx.random.pick(ctx.peers) : ctx.randomPeer())
     },
     on: {},
   })()
@@ -29,32 +29,34 @@ const asking = (way: 'randomPeer' | 'pick') =>
 const bystander = defineNode('bystander', { initial: () => ({}), on: {} })
 
 /** Askers and bystanders in turn. */
-const world = (way: 'randomPeer' | 'pick') =>
+const createScenario = (method: 'randomPeer' | 'pick') =>
   scenario({
     title: 'Who is there',
-    nodes: { a: asking(way), x: bystander(), b: asking(way), y: bystander(), c: asking(way) },
+    nodes: { a: asking(method), x: bystander(), b: asking(method), y: bystander(), c: asking(method) },
     until: seconds(1),
   })
 
-const askers = (way: 'randomPeer' | 'pick', seed: number) => {
-  const simulation = new Simulation(world(way), { seed })
+const askers = (method: 'randomPeer' | 'pick', seed: number) => {
+  const simulation = new Simulation(createScenario(method), { seed })
   simulation.run()
   return ['a', 'b', 'c'].map(
     (id) => simulation.hosts.find((host) => host.id === id)!.state as unknown as Asked,
   )
 }
 
-describe('the place of a node among its kind', () => {
-  it('is told by one list that all nodes of the kind share', () => {
-    const [a, x, b, y] = places(['a', 'x', 'b', 'y'], (node) => (node < 'x' ? 'letter' : 'unknown'))
+describe('a cluster view', () => {
+  it('shares one list among all nodes of a kind', () => {
+    const [a, x, b, y] = createClusterViews(['a', 'x', 'b', 'y'], (node) =>
+      node < 'x' ? 'letter' : 'unknown',
+    )
     const nodes = ['a', 'x', 'b', 'y']
     expect([a, x, b, y]).toEqual([
-      { nodes, kind: ['a', 'b'], at: 0 },
-      { nodes, kind: ['x', 'y'], at: 0 },
-      { nodes, kind: ['a', 'b'], at: 1 },
-      { nodes, kind: ['x', 'y'], at: 1 },
+      { nodes, sameKindNodes: ['a', 'b'], at: 0 },
+      { nodes, sameKindNodes: ['x', 'y'], at: 0 },
+      { nodes, sameKindNodes: ['a', 'b'], at: 1 },
+      { nodes, sameKindNodes: ['x', 'y'], at: 1 },
     ])
-    expect(b!.kind).toBe(a!.kind)
+    expect(b!.sameKindNodes).toBe(a!.sameKindNodes)
   })
 })
 
@@ -67,19 +69,19 @@ describe('ctx.peers', () => {
     ])
   })
 
-  it('take no list of a thousand each among thousands of nodes', () => {
+  it('are not built eagerly in a large cluster', () => {
     const crowd = scenario({
       title: 'A crowd',
       nodes: Object.fromEntries(Array.from({ length: 4_000 }, (_, i) => [`n${i}`, bystander()] as const)),
       until: ms(1),
     })
     const { hosts } = new Simulation(crowd, { seed: 1 })
-    expect(new Set(hosts.map(({ ctx }) => ctx.kind)).size).toBe(1)
+    expect(new Set(hosts.map(({ ctx }) => ctx.sameKindNodes)).size).toBe(1)
   })
 })
 
 describe('ctx.randomPeer()', () => {
-  it('is what random.pick(peers) is, and never the node itself', () => {
+  it('equals random.pick(peers), and never returns the node itself', () => {
     for (const seed of [1, 2, 3]) {
       const asked = askers('randomPeer', seed)
       expect(asked.map(({ picked }) => picked)).toEqual(askers('pick', seed).map(({ picked }) => picked))
@@ -87,10 +89,10 @@ describe('ctx.randomPeer()', () => {
     }
   })
 
-  it('tells a node that is the only one of its kind', () => {
+  it('throws on a node without peers', () => {
     const alone = scenario({ title: 'Alone', nodes: { a: asking('randomPeer') }, until: seconds(1) })
     expect(simulate(alone, { seed: 1 }).violations[0]?.message).toContain(
-      'Expected ctx.randomPeer() at a node that has peers, got a, the only one of its kind; ask for ctx.peers.length first.',
+      'Expected ctx.randomPeer() at a node that has peers, got a, the only one of its kind; check ctx.peers.length first.',
     )
   })
 })

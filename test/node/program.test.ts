@@ -23,7 +23,7 @@ type Body = (
   ctx: ProgramContext<Message>,
 ) => Generator<Suspension, void, unknown>
 
-/** A program that writes down what it sees, with the time. */
+/** A generator node that logs what it sees, with the time. */
 function program(body: Body): NodeSpec<Log> {
   return defineProgram<Log, Message>('program', {
     initial: () => ({ log: [] }),
@@ -31,7 +31,7 @@ function program(body: Body): NodeSpec<Log> {
   })()
 }
 
-/** Answers after a delay of its own, to show that an answer may be given later. */
+/** Replies after a delay, using a stored caller. */
 const server = defineNode<{ waiting: Caller[] }, Message, { delay: number }, 'answer'>('server', {
   initial: () => ({ waiting: [] }),
   on: {
@@ -70,7 +70,7 @@ function run(
 
 const ask = (number: number): Message => ({ type: 'ask', number })
 
-describe('a program', () => {
+describe('a generator node', () => {
   it('sleeps', () => {
     const a = program(function* (log, ctx) {
       yield* ctx.sleep(ms(5))
@@ -81,7 +81,7 @@ describe('a program', () => {
     expect(run({ a }).log('a')).toEqual(['5 awake', '5 again'])
   })
 
-  it('calls, and gets the answer, also one that is given later', () => {
+  it('calls a node and gets its reply, even a deferred one', () => {
     const a = program(function* (log, ctx) {
       log(JSON.stringify(yield* ctx.call('b', ask(1), ms(100))))
       log(JSON.stringify(yield* ctx.call('c', ask(2), ms(100))))
@@ -93,7 +93,7 @@ describe('a program', () => {
     ])
   })
 
-  it('gets null when no answer came in time, and never the late one in place of another', () => {
+  it('gets null on a timeout, and never receives the late reply', () => {
     const a = program(function* (log, ctx) {
       log(JSON.stringify(yield* ctx.call('b', ask(1), ms(40))))
       log(JSON.stringify(yield* ctx.call('b', ask(2), ms(100))))
@@ -104,7 +104,7 @@ describe('a program', () => {
     expect(stats.unhandled).toBe(1)
   })
 
-  it('never sees an answer twice', () => {
+  it('never sees a reply twice', () => {
     const a = program(function* (log, ctx) {
       for (const number of [1, 2, 3]) log(JSON.stringify(yield* ctx.call('b', ask(number), ms(100))))
       log(JSON.stringify(yield* ctx.receive(ms(100))))
@@ -119,12 +119,12 @@ describe('a program', () => {
     expect(stats.messages.answer!.delivered).toBeGreaterThan(3)
   })
 
-  it('gathers enough answers, or those that came in time', () => {
+  it('gathers enough replies, or those that arrive before the timeout', () => {
     const a = program(function* (log, ctx) {
       const names = (answers: { from: string }[]) => answers.map(({ from }) => from).join(' ')
       log(names(yield* ctx.gather(['b', 'c', 'd'], ask(1), 2, ms(100))))
       log(names(yield* ctx.gather(['b', 'c', 'd'], ask(2), 3, ms(40))))
-      // No more can come than were asked.
+      // No more replies are awaited than requests were sent.
       log(names(yield* ctx.gather(['b', 'c'], ask(3), 5, ms(500))))
       log(names(yield* ctx.gather([], ask(4), 1, ms(500))))
       log(names(yield* ctx.gather(['b'], ask(5), 0, ms(500))))
@@ -134,7 +134,7 @@ describe('a program', () => {
     expect(run(nodes).log('a')).toEqual(['25 b c', '65 b c', '90 b c', '90 ', '90 '])
   })
 
-  it('receives what answers no call, in the order in which it came, and answers it', () => {
+  it('receives requests in arrival order and replies to them', () => {
     const a = program(function* (log, ctx) {
       yield* ctx.sleep(ms(50))
       for (;;) {
@@ -161,7 +161,7 @@ describe('a program', () => {
     expect(run({ a }).log('a')).toEqual(['4 true'])
   })
 
-  it('ends with a crash where it stands, no finally running, and begins anew with a restart', () => {
+  it('is abandoned on a crash without running finally, and starts over on restart', () => {
     const cleanUp: string[] = []
     const a = program(function* (log, ctx) {
       log('begins')
@@ -177,7 +177,7 @@ describe('a program', () => {
     expect(cleanUp).toEqual(['80 cleans up'])
   })
 
-  it('of an earlier life gets no answer', () => {
+  it('does not receive replies meant for an earlier incarnation', () => {
     const a = program(function* (log, ctx) {
       log(JSON.stringify(yield* ctx.call('b', ask(ctx.now), ms(200))))
     })
@@ -185,7 +185,7 @@ describe('a program', () => {
     expect(log('a')).toEqual([`110 {"type":"answer","number":${ms(40)}}`])
   })
 
-  it('that has ended keeps nothing of what it is sent', () => {
+  it('that has ended discards its messages', () => {
     const a = program(function* () {})
     const b = program(function* (_log, ctx) {
       for (let i = 0; i < 10; i++) {
@@ -227,13 +227,13 @@ describe('a program', () => {
         yield { type: 'promise' } as unknown as Suspension
       },
     ],
-  ])('that waits wrongly is told: Expected %s', (sentence, body) => {
+  ])('that waits with invalid arguments throws: Expected %s', (message, body) => {
     const { violations } = run({ a: program(body) })
     expect(violations[0]!.property).toBe('no-crash')
-    expect(violations[0]!.message).toContain(sentence)
+    expect(violations[0]!.message).toContain(message)
   })
 
-  it('that forgets yield* is told where, and what to write', () => {
+  it('that forgets yield* gets an error with the location', () => {
     const forgets: Record<string, Body> = {
       'ends without having waited': function* (_, ctx) {
         yield* ctx.sleep(1)
@@ -252,11 +252,11 @@ describe('a program', () => {
     }
     for (const body of Object.values(forgets))
       expect(run({ a: program(body) }).violations[0]!.message).toMatch(
-        /a ctx\.call\(…\) at program\.test\.ts:\d+ was made without, which does nothing; write yield\* ctx\.call/,
+        /a ctx\.call\(…\) at program\.test\.ts:\d+ was called without it, which does nothing; write yield\* ctx\.call/,
       )
   })
 
-  it('may begin a wait later than it made it', () => {
+  it('may start a wait later than it created it', () => {
     const a = program(function* (log, ctx) {
       for (let i = 0; i < 20; i++) {
         const [first, second] = [ctx.sleep(1), ctx.sleep(2)]

@@ -24,8 +24,8 @@ const passThrough = {
 }
 
 /**
- * What the handlers of a scenario are refused for, or `null`: the same on the inlined path, through
- * `step` and in the model checker.
+ * Returns the error that a scenario's handlers cause, or `null`. It must be the same on the fast
+ * path, through `step` and in the model checker.
  */
 function refusal(nodes, kind) {
   const subject = scenario({ title: 'A step', nodes, until: seconds(1), holds: [anything(kind)], verify: {} })
@@ -85,7 +85,7 @@ describe('the result of a handler', () => {
   })
 })
 
-describe('the arguments of ctx are checked alike in run and verify', () => {
+describe('the arguments of ctx are checked identically in run and verify', () => {
   it.each([
     ['send(to, …)', (ctx) => ctx.send('nobody', { type: 'go' })],
     ['Expected a message', (ctx) => ctx.send(ctx.self, { kind: 'go' })],
@@ -154,7 +154,7 @@ describe('a broadcast without peers', () => {
 })
 
 describe('a nested part', () => {
-  const holder = (add, ask) => {
+  const createParent = (add, ask) => {
     const counter = part('counter', defineNode('counter', { initial: () => ({ count: 0 }), on: { add } }))
     return defineNode('holder', {
       initial: () => ({}),
@@ -165,7 +165,7 @@ describe('a nested part', () => {
   }
 
   it('is reported if its handler returns a new state', () => {
-    const kind = holder(
+    const kind = createParent(
       ({ count }) => ({ count: count + 1 }),
       (ask) => ask(),
     )
@@ -173,7 +173,7 @@ describe('a nested part', () => {
   })
 
   it('gets its request even if the handler that made it returns a value', () => {
-    const kind = holder(
+    const kind = createParent(
       (state) => state.count++,
       (ask) => [ask(), ask()].length,
     )
@@ -183,7 +183,7 @@ describe('a nested part', () => {
   })
 })
 
-it('the inlined delivery of a message does what step does', () => {
+it('the inlined delivery of a message behaves like step', () => {
   const acts = {
     count: (state) => state.count++,
     reply: (_state, { fuel }, ctx) => ctx.reply({ type: 'work', fuel: fuel - 1 }),

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Timers } from '../../src/node/timers.ts'
 
-/** Timers and the queue entries they asked for; the node's clock is the true one. */
+/** Timers with their queue entries, on an exact clock. */
 class Driver {
   readonly timers = new Timers()
   readonly fired: string[] = []
@@ -10,12 +10,12 @@ class Driver {
   now = 0
 
   after(delay: number, name: string, key = ''): void {
-    this.arm(this.timers.id(name, key), this.now + delay)
+    this.arm(this.timers.getId(name, key), this.now + delay)
   }
 
   private arm(id: number, deadline: number): void {
     if (this.timers.set(id, deadline, deadline))
-      this.queued.push({ at: deadline, id, generation: this.timers.generation(id) })
+      this.queued.push({ at: deadline, id, generation: this.timers.getGeneration(id) })
   }
 
   /** Lets time pass up to and including `until`. */
@@ -32,7 +32,7 @@ class Driver {
         this.arm(next.id, expiry)
         continue
       }
-      this.fired.push(`${this.now} ${this.timers.name(next.id)}/${this.timers.key(next.id)}`)
+      this.fired.push(`${this.now} ${this.timers.getName(next.id)}/${this.timers.getKey(next.id)}`)
       this.timers.release(next.id)
     }
     this.now = until
@@ -76,7 +76,7 @@ describe('timers', () => {
     driver.timers.cancel('never set', 'key')
   })
 
-  it('of one name are told apart by their key', () => {
+  it('of one name are distinguished by their key', () => {
     const driver = new Driver()
     driver.after(10, 'retry', 'a')
     driver.after(20, 'retry', 'b')
@@ -92,7 +92,7 @@ describe('timers', () => {
     for (let i = 0; i < 1_000; i++) {
       driver.after(1, 'retry', `request ${i}`)
       driver.after(2, 'give up', `request ${i}`)
-      ids.add(driver.timers.id('retry', `request ${i}`))
+      ids.add(driver.timers.getId('retry', `request ${i}`))
       driver.timers.cancel('give up', `request ${i}`)
       driver.run(driver.now + 5)
     }
@@ -105,20 +105,20 @@ describe('timers', () => {
     driver.after(10, 'election')
     driver.after(10, 'retry', 'a')
     driver.timers.clear()
-    expect(driver.timers.armed()).toEqual([])
+    expect(driver.timers.listArmed()).toEqual([])
     driver.after(50, 'election')
     driver.run(100)
     expect(driver.fired).toEqual(['50 election/'])
   })
 
-  it('that are set are told with their deadlines, and get new entries when their old ones are forgotten', () => {
+  it('are listed with their deadlines, and get new queue entries after unqueue', () => {
     const driver = new Driver()
     driver.after(10, 'a')
     driver.after(20, 'b', 'key')
     driver.after(30, 'c')
     driver.timers.cancel('c', '')
-    const armed = driver.timers.armed()
-    expect(armed.map(({ id, deadline }) => [driver.timers.name(id), deadline])).toEqual([
+    const armed = driver.timers.listArmed()
+    expect(armed.map(({ id, deadline }) => [driver.timers.getName(id), deadline])).toEqual([
       ['a', 10],
       ['b', 20],
     ])
@@ -127,7 +127,7 @@ describe('timers', () => {
     expect(driver.fired).toEqual([])
   })
 
-  it('do, in any order of calls, what a table of deadlines does', () => {
+  it('behave like a table of deadlines under any sequence of calls', () => {
     const name = fc.constantFrom('election', 'retry')
     const key = fc.constantFrom('', 'a', 'b', 'c')
     const step = fc.oneof(

@@ -3,8 +3,8 @@ import { acceptedOnce, defineNode, ms, onlySentIsAccepted, scenario, simulate } 
 
 type Lists = { sent: unknown[]; accepted: unknown[] }
 
-/** Takes a step each millisecond; when which property is violated. */
-function violated(steps: readonly ((lists: Lists) => unknown)[]) {
+/** Takes one step per millisecond, and returns each violation with its time. */
+function findViolations(steps: readonly ((lists: Lists) => unknown)[]) {
   const node = defineNode<Lists, never, object, 'step'>('node', {
     initial: () => ({ sent: [], accepted: [] }),
     boot: (_, ctx) => ctx.after(ms(1), 'step'),
@@ -33,13 +33,13 @@ it.each<[string, (lists: Lists) => unknown, string[]]>([
   ['a changed item at the end', ({ accepted }) => accepted.fill(2), ['8: 2 was accepted twice']],
   ['nothing in a list that is only reordered', ({ accepted }) => accepted.reverse(), []],
 ])('the properties find %s', (_, step, found) => {
-  expect(violated([pass(1), pass(2), step])).toEqual(found)
+  expect(findViolations([pass(1), pass(2), step])).toEqual(found)
 })
 
-it('twice the messages are read twice as often', () => {
+it('the number of list reads grows linearly with the number of messages', () => {
   const reads = (length: number) => {
     let count = 0
-    violated(
+    findViolations(
       Array.from({ length }, (_, number) =>
         pass({
           get number() {

@@ -34,7 +34,7 @@ const yes: CommitStep = {
 }
 const commit: CommitStep = { type: 'commit', transaction: 't' }
 
-function watched(property: Property) {
+function monitorProperty(property: Property) {
   const alice = { id: 'alice', index: 0, kind: 'process', up: true, state: { steps: [] } as Steps }
   const others = ['bob', 'c'].map((id, place) => ({
     id,
@@ -58,45 +58,45 @@ function watched(property: Property) {
   }
 }
 
-const sentence = 'no decision within 100 µs: alice is blocked on t, waiting for c (down), bob'
+const message = 'no decision within 100 µs: alice is blocked on t, waiting for c (down), bob'
 
 describe('non-blocking', () => {
   it('reports who is blocked, on what, and for whom it waits', () => {
-    const run = watched(nonBlocking(processes, { within: 100 }))
-    expect([run.take(10, yes), run.take(110), run.take(111)]).toEqual([null, null, sentence])
+    const run = monitorProperty(nonBlocking(processes, { within: 100 }))
+    expect([run.take(10, yes), run.take(110), run.take(111)]).toEqual([null, null, message])
   })
 
-  it('finds at the end who never ran again', () => {
-    const run = watched(nonBlocking(processes, { within: 100 }))
+  it('detects at the end of the run a blocked process that had no further events', () => {
+    const run = monitorProperty(nonBlocking(processes, { within: 100 }))
     run.take(10, yes)
-    expect(run.ended(500)).toBe(sentence)
+    expect(run.ended(500)).toBe(message)
   })
 
-  it('is content with a decision in time, and does not say so of a vote too young to be late', () => {
-    const decided = watched(nonBlocking(processes, { within: 100 }))
+  it('passes a timely decision, and stays undecided about a vote whose deadline has not passed', () => {
+    const decided = monitorProperty(nonBlocking(processes, { within: 100 }))
     expect([decided.take(10, yes), decided.take(110, commit), decided.ended(500)]).toEqual([null, null, null])
-    const young = watched(nonBlocking(processes, { within: 100 }))
+    const young = monitorProperty(nonBlocking(processes, { within: 100 }))
     young.take(10, yes)
     expect(young.ended(50)).toBe(undecided)
   })
 
   it('counts only while the process is up', () => {
-    const run = watched(nonBlocking(processes, { within: 100 }))
+    const run = monitorProperty(nonBlocking(processes, { within: 100 }))
     run.take(10, yes)
     expect([run.up(50, false), run.up(900, true), run.take(1_000), run.take(1_001)]).toEqual([
       null,
       null,
       null,
-      sentence,
+      message,
     ])
   })
 })
 
 describe('AC5', () => {
   it('counts from the repair of all failures', () => {
-    const run = watched(allDecideAfterRepair(processes, { within: 100 }))
+    const run = monitorProperty(allDecideAfterRepair(processes, { within: 100 }))
     expect([run.take(10, yes), run.take(5_000), run.healed(6_000), run.take(6_100), run.take(6_101)]).toEqual(
-      [null, null, null, null, sentence],
+      [null, null, null, null, message],
     )
   })
 })
@@ -116,7 +116,7 @@ function twoPhaseCommit(
     },
     until: seconds(60),
     holds: [property],
-    // What is asked again and again is under way once.
+    // In a set network, retransmissions add no new states.
     verify: { network: 'set', ...bounds },
   })
 }
@@ -136,12 +136,14 @@ function threeSites(property: Property, bounds: Failures): Scenario {
   })
 }
 
-describe('non-blocking, in a search', () => {
-  const ofTwo = twoPhaseCommitProperties.nonBlocking()
-  const ofThree = threePhaseCommitProperties.nonBlocking()
+describe('non-blocking, in the model checker', () => {
+  const twoPhaseProperty = twoPhaseCommitProperties.nonBlocking()
+  const threePhaseProperty = threePhaseCommitProperties.nonBlocking()
 
   it('is violated by two-phase commit while its coordinator is down, even if it could come back (BHG 1987, §7.4)', () => {
-    const { verdict, violations } = verify(twoPhaseCommit(ofTwo, { crashes: 1, mayCrash: ['coordinator'] }))
+    const { verdict, violations } = verify(
+      twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['coordinator'] }),
+    )
     expect(verdict).toBe('violated')
     expect(violations).toMatchObject([
       {
@@ -153,7 +155,7 @@ describe('non-blocking, in a search', () => {
       },
     ])
     const { steps, cycle } = violations[0]!
-    // Both ask again, and those who may still be asked to vote have done so.
+    // Both request the decision again, and all pending votes have been cast.
     expect(
       steps
         .slice(cycle!)
@@ -162,18 +164,20 @@ describe('non-blocking, in a search', () => {
     ).toEqual(['deliver alice', 'deliver bob', 'timeout alice', 'timeout bob'])
   })
 
-  it('holds of two-phase commit if nobody fails, or a participant alone', () => {
-    expect(verify(twoPhaseCommit(ofTwo, {})).verdict).toBe('verified')
-    expect(verify(twoPhaseCommit(ofTwo, { crashes: 1, mayCrash: ['alice'] })).verdict).toBe('verified')
+  it('holds for two-phase commit if nothing fails, or only a participant', () => {
+    expect(verify(twoPhaseCommit(twoPhaseProperty, {})).verdict).toBe('verified')
+    expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, mayCrash: ['alice'] })).verdict).toBe(
+      'verified',
+    )
   })
 
-  it('holds of three-phase commit in a synchronous system as long as one site does not fail (Skeen 1981)', () => {
-    expect(verify(threeSites(ofThree, { crashes: 2, restarts: 0 })).verdict).toBe('verified')
-    expect(verify(threeSites(ofThree, { crashes: 2 })).verdict).toBe('verified')
+  it('holds for three-phase commit in a synchronous system as long as one site does not fail (Skeen 1981)', () => {
+    expect(verify(threeSites(threePhaseProperty, { crashes: 2, restarts: 0 })).verdict).toBe('verified')
+    expect(verify(threeSites(threePhaseProperty, { crashes: 2 })).verdict).toBe('verified')
   })
 
   it('is violated by three-phase commit if all fail, and one comes back alone', () => {
-    const { violations } = verify(threeSites(ofThree, { crashes: 3, restarts: 1 }))
+    const { violations } = verify(threeSites(threePhaseProperty, { crashes: 3, restarts: 1 }))
     expect(violations).toMatchObject([{ property: 'non-blocking', replays: true }])
     expect(violations[0]!.message).toMatch(
       /is blocked on coordinator\.1\.1, waiting for .* \(down\), .* \(down\)$/,
@@ -183,7 +187,7 @@ describe('non-blocking, in a search', () => {
 
 type Ballot = { readonly type: 'vote' | 'yes' | 'commit' | 'abort' | 'ask' }
 
-/** Begins once; knows after a crash what it has decided, and that it has decided nothing else. */
+/** A minimal coordinator: begins one transaction, and persists its decision. */
 const chair = defineNode<{ hasBegun: boolean; hasCommitted: boolean }, Ballot>('chair', {
   initial: () => ({ hasBegun: false, hasCommitted: false }),
   persistent: ['hasBegun', 'hasCommitted'],
@@ -200,7 +204,7 @@ const chair = defineNode<{ hasBegun: boolean; hasCommitted: boolean }, Ballot>('
   },
 })
 
-/** Says yes, and asks for the decision until it knows, or, by mistake, waits for it. */
+/** Votes yes, and then polls for the decision or, with `asks: false`, only waits for it. */
 const voter = defineNode<Steps, Ballot, { readonly asks: boolean }, 'ask'>('voter', {
   initial: () => ({ steps: [] }),
   persistent: ['steps'],
@@ -227,12 +231,12 @@ function decide({ steps }: Steps, type: 'commit' | 'abort', ctx: { cancel(name: 
   if (steps.length === 1) steps.push({ type, transaction: 't' })
 }
 
-describe('AC5, in a search', () => {
-  const ofTwo = twoPhaseCommitProperties.allDecideAfterRepair()
+describe('AC5, in the model checker', () => {
+  const twoPhaseProperty = twoPhaseCommitProperties.allDecideAfterRepair()
 
-  it('holds of two-phase commit, whoever fails: it asks for nothing while somebody is down', () => {
-    expect(verify(twoPhaseCommit(ofTwo, { crashes: 1 })).verdict).toBe('verified')
-    expect(verify(twoPhaseCommit(ofTwo, { crashes: 1, restarts: 0 })).verdict).toBe('verified')
+  it('holds for two-phase commit whichever node fails, because it requires nothing while a node is down', () => {
+    expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1 })).verdict).toBe('verified')
+    expect(verify(twoPhaseCommit(twoPhaseProperty, { crashes: 1, restarts: 0 })).verdict).toBe('verified')
   })
 
   const vote = (asks: boolean, bounds: Failures) =>

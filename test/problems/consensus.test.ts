@@ -12,8 +12,8 @@ import {
   validity,
 } from '../../src/index.ts'
 
-/** A node that decides what it is told to, one value after the other. */
-const stubborn = defineNode<
+/** A node that decides each of the given values in turn. */
+const scriptedNode = defineNode<
   { decided: string | null; next: number },
   { type: 'none' },
   { values: readonly string[] },
@@ -30,47 +30,51 @@ const stubborn = defineNode<
 })
 const decided = ({ decided: value }: { decided: string | null }) => value
 
-function violated(property: Property, ...values: string[][]): string[] {
-  const nodes = Object.fromEntries(values.map((list, index) => [`n${index + 1}`, stubborn({ values: list })]))
-  const world = scenario({ title: 'x', nodes, until: ms(20), holds: [property] })
-  return simulate(world, { seed: 1 }).violations.map(({ message }) => message)
+function findViolations(property: Property, ...values: string[][]): string[] {
+  const nodes = Object.fromEntries(
+    values.map((list, index) => [`n${index + 1}`, scriptedNode({ values: list })]),
+  )
+  const createScenario = scenario({ title: 'x', nodes, until: ms(20), holds: [property] })
+  return simulate(createScenario, { seed: 1 }).violations.map(({ message }) => message)
 }
 
 describe('agreement', () => {
-  it('holds while all who decide decide the same', () => {
-    expect(violated(agreement(stubborn, decided), ['a'], [], ['a', 'a'])).toEqual([])
+  it('holds while all nodes that decide choose the same value', () => {
+    expect(findViolations(agreement(scriptedNode, decided), ['a'], [], ['a', 'a'])).toEqual([])
   })
-  it('does not when two decide differently', () => {
-    expect(violated(agreement(stubborn, decided), ['a'], ['b'])).toEqual([
+  it('is violated when two nodes decide differently', () => {
+    expect(findViolations(agreement(scriptedNode, decided), ['a'], ['b'])).toEqual([
       'n2 decided "b", where n1 had decided "a"',
     ])
   })
-  it('does not when one changes its mind', () => {
-    expect(violated(agreement(stubborn, decided), ['a', 'b'])).toEqual([
+  it('is violated when a node changes its decision', () => {
+    expect(findViolations(agreement(scriptedNode, decided), ['a', 'b'])).toEqual([
       'n1 decided "b", where n1 had decided "a"',
     ])
   })
 })
 
 describe('validity', () => {
-  it('holds for proposed values alone', () => {
-    expect(violated(validity(stubborn, decided, ['a', 'b']), ['b'])).toEqual([])
-    expect(violated(validity(stubborn, decided, ['a', 'b']), ['c'])).toEqual([
+  it('holds only for proposed values', () => {
+    expect(findViolations(validity(scriptedNode, decided, ['a', 'b']), ['b'])).toEqual([])
+    expect(findViolations(validity(scriptedNode, decided, ['a', 'b']), ['c'])).toEqual([
       'n1 decided "c", which nobody proposed',
     ])
   })
 })
 
 describe('everyone decides', () => {
-  it('names those who have not', () => {
-    const world = (values: readonly string[]) =>
+  it('names the undecided nodes', () => {
+    const createScenario = (values: readonly string[]) =>
       scenario({
         title: 'x',
-        nodes: { ...cluster(2, stubborn({ values: ['a'] })), late: stubborn({ values }) },
+        nodes: { ...cluster(2, scriptedNode({ values: ['a'] })), late: scriptedNode({ values }) },
         until: seconds(1),
-        holds: [everyoneDecides(stubborn, decided)],
+        holds: [everyoneDecides(scriptedNode, decided)],
       })
-    expect(simulate(world(['a']), { seed: 1 }).violations).toEqual([])
-    expect(simulate(world([]), { seed: 1 }).violations[0]?.message).toContain('late have not decided')
+    expect(simulate(createScenario(['a']), { seed: 1 }).violations).toEqual([])
+    expect(simulate(createScenario([]), { seed: 1 }).violations[0]?.message).toContain(
+      'late have not decided',
+    )
   })
 })

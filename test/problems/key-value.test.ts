@@ -32,7 +32,7 @@ describe('versions', () => {
     )
   })
 
-  it('of what was never written are older than all others', () => {
+  it('of an unwritten key are older than all others', () => {
     fc.assert(fc.property(version, (some) => compareVersions(neverWritten, some) < 0))
   })
 })
@@ -44,7 +44,7 @@ interface Shelf {
 }
 type Message = { readonly type: 'copy'; readonly version: Version }
 
-/** Writes `k`, again and again a newer version, to itself and, if asked, to another shelf. */
+/** Repeatedly writes a newer version of `k` locally and, with `copyTo`, to another node. */
 const shelf = defineNode<Shelf, Message, { readonly copyTo?: string }, 'write'>('shelf', {
   initial: () => ({ cells: {}, acknowledged: null, moves: 0 }),
   persistent: ['cells'],
@@ -79,7 +79,7 @@ const catalogue = defineNode<Catalogue, never, { readonly then?: readonly string
   },
 })
 
-const kept = noAcknowledgedWriteLost<Shelf, Catalogue>({
+const durability = noAcknowledgedWriteLost<Shelf, Catalogue>({
   store: shelf,
   directory: catalogue,
   acknowledged: ({ acknowledged }) => acknowledged,
@@ -91,31 +91,31 @@ const kept = noAcknowledgedWriteLost<Shelf, Catalogue>({
       : Object.keys(state.cells).length,
 })
 
-function violationsOf(then: readonly string[], wiped: boolean): string[] {
+function findViolations(then: readonly string[], wiped: boolean): string[] {
   const world = scenario({
     title: 'shelves',
     nodes: { c: catalogue({ then }), s1: shelf({ copyTo: 's2' }), s2: shelf(), s3: shelf() },
     faults: wiped ? [at(ms(800), wipe('s1'))] : [],
     until: seconds(1),
-    holds: [kept],
+    holds: [durability],
   })
   return simulate(world, { seed: 1 }).violations.map(({ message }) => message)
 }
 
 describe('no acknowledged write lost', () => {
-  it('holds while one of those who hold the key has the write', () => {
-    expect(violationsOf(['s2'], false)).toEqual([])
-    expect(violationsOf(['s3', 's2'], false)).toEqual([])
-    expect(violationsOf(['s1', 's2'], true)).toEqual([])
+  it('holds while some replica of the key has the write', () => {
+    expect(findViolations(['s2'], false)).toEqual([])
+    expect(findViolations(['s3', 's2'], false)).toEqual([])
+    expect(findViolations(['s1', 's2'], true)).toEqual([])
   })
 
-  it('is violated when the key comes to be held by nodes without it', () => {
-    expect(violationsOf(['s3'], false)).toEqual([
+  it('is violated when the key moves to nodes that lack the write', () => {
+    expect(findViolations(['s3'], false)).toEqual([
       'the write 5.s1 of k was acknowledged, but none of its replicas (s3) has it',
     ])
   })
 
   it('is violated when the last disk that had it is lost', () => {
-    expect(violationsOf(['s1', 's3'], true)).toHaveLength(1)
+    expect(findViolations(['s1', 's3'], true)).toHaveLength(1)
   })
 })

@@ -51,7 +51,7 @@ function banks() {
 describe('a ledger', () => {
   const { canPromise, locks, read } = ledger({ a: 10, b: 0 })
 
-  it('promises no balance below 0, and nothing of accounts that it does not hold', () => {
+  it('votes no on an overdraft or an unknown account', () => {
     expect(
       [move('a', -10), move('a', -11), move('b', 5), move('c', 5)].map((work) =>
         canPromise({ a: 10, b: 0 }, work),
@@ -67,7 +67,7 @@ describe('a ledger', () => {
 })
 
 describe('money conserved', () => {
-  it('counts a transaction whole once one process has decided to commit it', () => {
+  it('counts a transaction in full once any process has decided to commit it', () => {
     const step = banks()
     const commit: CommitStep = { type: 'commit', transaction: 't' }
     expect([
@@ -83,16 +83,14 @@ describe('money conserved', () => {
     step('north', yes(move('north', -20)))
     step('south', yes(move('south', 20)))
     step('north', { type: 'commit', transaction: 't' }, -20)
-    expect(step('south', { type: 'abort', transaction: 't' })).toBe(
-      'there are 80 in all, where there were 100',
-    )
+    expect(step('south', { type: 'abort', transaction: 't' })).toBe('the total balance is 80, expected 100')
   })
 
   it('finds a balance below 0', () => {
     expect(banks()('north', { type: 'abort', transaction: 'u' }, -60)).toBe('north of north holds -10')
   })
 
-  it('is judged by searches, too: a participant that aborts alone loses what another has committed', () => {
+  it('is checked by the model checker too: a unilateral abort loses money that another participant committed', () => {
     const work = { alice: move('a', -5), bob: move('b', 5) }
     const asker = defineNode<Record<never, never>, { type: 'begin'; request: number; work: typeof work }>(
       'asker',
@@ -119,7 +117,7 @@ describe('money conserved', () => {
     expect(verify(transfer('aborts-when-uncertain')).violations).toMatchObject([
       {
         property: 'money conserved',
-        message: 'there are 15 in all, where there were 20',
+        message: 'the total balance is 15, expected 20',
         depth: 6,
         replays: true,
       },

@@ -1,16 +1,16 @@
 import { defineNode, type LogRequest, type LogResponse } from '../../src/index.ts'
 
-interface Asker {
+interface ScriptedClient {
   answers: LogResponse[]
 }
 
-function hear(state: Asker, message: LogResponse): void {
+function recordResponse(state: ScriptedClient, message: LogResponse): void {
   state.answers.push(message)
 }
 
-/** Sends requests to servers at given times, and keeps the answers. */
-export const asker = defineNode<
-  Asker,
+/** Sends requests to servers at given times, and records the responses. */
+export const scriptedClient = defineNode<
+  ScriptedClient,
   LogRequest | LogResponse,
   { requests: readonly (readonly [time: number, server: string, request: LogRequest])[] },
   'ask'
@@ -27,14 +27,14 @@ export const asker = defineNode<
     },
   },
   on: {
-    registered: hear,
-    result: hear,
-    notLeader: hear,
+    registered: recordResponse,
+    result: recordResponse,
+    notLeader: recordResponse,
   },
 })
 
-/** What an `asker` in this state has heard. */
-export const answersTo = (state: unknown): readonly LogResponse[] => (state as Asker).answers
+/** Returns the responses that a `scriptedClient` has received. */
+export const getResponses = (state: unknown): readonly LogResponse[] => (state as ScriptedClient).answers
 
 /** The n-th command of the first session: it appends n. */
 export const append = (sequence: number): LogRequest => ({

@@ -53,7 +53,7 @@ interface SoloLog {
   replica: Replica
 }
 
-/** A user's own solution of the problem: one server that logs to its disk before it answers. */
+/** A user-defined replicated log: a single server that persists each entry before responding. */
 const solo = defineNode<SoloLog, LogRequest | LogResponse, { machine: StateMachine }>('solo', {
   initial: ({ machine }) => ({ log: [], replica: newReplica(machine) }),
   persistent: ['log'],
@@ -80,7 +80,7 @@ function serve(
   ctx.reply(applyOnce(state.replica, ctx.options.machine, state.log.length, entry))
 }
 
-/** Every protocol that solves the problem, and how many servers it is tried with. */
+/** Every replicated log protocol, with the number of servers to test it with. */
 const protocols: Readonly<Record<string, [servers: number, make: (machine: StateMachine) => NodeSpec]>> = {
   raft: [3, (machine) => raft({ machine })],
   multiPaxos: [3, (machine) => multiPaxos({ machine })],
@@ -96,7 +96,12 @@ const types: readonly (readonly [StateMachine, Workload, Property])[] = [
   [setStore, setWorkload(), linearizable(setModel())],
 ]
 
-function world(protocol: string, machine: StateMachine, workload: Workload, holds: readonly Property[]) {
+function createScenario(
+  protocol: string,
+  machine: StateMachine,
+  workload: Workload,
+  holds: readonly Property[],
+) {
   const [count, make] = protocols[protocol]!
   const servers = Array.from({ length: count }, (_, index) => `n${index + 1}`)
   return scenario({
@@ -116,18 +121,18 @@ function world(protocol: string, machine: StateMachine, workload: Workload, hold
 describe.each(Object.keys(protocols))('the replicated log of %s', (protocol) => {
   it.each(
     types.map(([machine, workload, property]) => [workload.name, machine, workload, property] as const),
-  )('serves the workload %s as one copy would, under chaos', (_name, machine, workload, property) => {
-    const one = world(protocol, machine, workload, [property])
+  )('serves the workload %s linearizably under chaos', (_name, machine, workload, property) => {
+    const subject = createScenario(protocol, machine, workload, [property])
     for (let seed = 1; seed <= cases(15); seed++) {
-      const { verdict, violations } = simulate(one, { seed })
+      const { verdict, violations } = simulate(subject, { seed })
       expect([verdict, ...violations]).toEqual(['passed'])
     }
   })
 
   it('serves transactions strictly serializably', () => {
-    const one = world(protocol, listAppendStore, listAppendWorkload(), [])
+    const subject = createScenario(protocol, listAppendStore, listAppendWorkload(), [])
     for (let seed = 1; seed <= cases(15); seed++) {
-      const { history } = simulate(one, { seed })
+      const { history } = simulate(subject, { seed })
       expect(history.length).toBeGreaterThan(30)
       expect(checkListAppend(history, { level: 'strict-serializable' }).verdict).toBe('valid')
     }

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { applyOnce, type LoggedCommand, newReplica } from '../../src/problems/sessions.ts'
 import type { StateMachine } from '../../src/problems/state-machine.ts'
 
-/** Counts, so that what is applied twice shows. */
+/** A counter, so that a command applied twice is visible. */
 const counter: StateMachine<{ sum: number }, number, number> = {
   name: 'counter',
   initial: () => ({ sum: 0 }),
@@ -15,8 +15,8 @@ const counter: StateMachine<{ sum: number }, number, number> = {
 }
 const machine = counter as unknown as StateMachine
 
-/** A replica that has applied some entries, and what it answered. */
-function applied(entries: readonly LoggedCommand[], sessionsMax?: number) {
+/** Applies entries to a new replica, and returns it with the responses. */
+function applyEntries(entries: readonly LoggedCommand[], sessionsMax?: number) {
   const replica = newReplica(machine)
   const options = sessionsMax === undefined ? {} : { sessionsMax }
   const answers = entries.map((entry, i) => applyOnce(replica, machine, i + 1, entry, options))
@@ -33,14 +33,14 @@ const add = (session: string, sequence: number, command: number): LoggedCommand 
 
 describe('sessions (Ongaro 2014, §6.3)', () => {
   it('are named after the entry that opened them', () => {
-    expect(applied([register, register]).answers).toEqual([
+    expect(applyEntries([register, register]).answers).toEqual([
       { type: 'registered', session: 's1' },
       { type: 'registered', session: 's2' },
     ])
   })
 
-  it('apply a command once however often it is logged, and answer a retry as the first time', () => {
-    const { replica, answers } = applied([register, add('s1', 1, 5), add('s1', 1, 5), add('s1', 2, 3)])
+  it('apply a command once however often it is logged, and give a retry the original output', () => {
+    const { replica, answers } = applyEntries([register, add('s1', 1, 5), add('s1', 1, 5), add('s1', 2, 3)])
     expect(answers.slice(1)).toEqual([
       { type: 'result', output: 5 },
       { type: 'result', output: 5 },
@@ -49,20 +49,20 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
     expect(replica.machine).toEqual({ sum: 8 })
   })
 
-  it('apply nothing of a retry that comes after later commands', () => {
-    const { replica } = applied([register, add('s1', 1, 5), add('s1', 2, 3), add('s1', 1, 5)])
+  it('ignore a retry that arrives after later commands', () => {
+    const { replica } = applyEntries([register, add('s1', 1, 5), add('s1', 2, 3), add('s1', 1, 5)])
     expect(replica.machine).toEqual({ sum: 8 })
   })
 
-  it('that nobody knows apply nothing, and say so', () => {
-    const { replica, answers } = applied([register, add('s9', 1, 5)])
+  it('that are unknown apply nothing, and report that they expired', () => {
+    const { replica, answers } = applyEntries([register, add('s9', 1, 5)])
     expect(answers[1]).toEqual({ type: 'sessionExpired' })
     expect(replica.machine).toEqual({ sum: 0 })
   })
 
-  it('make room for a new one, the one used longest ago first', () => {
+  it('are evicted in least-recently-used order', () => {
     const entries = [register, register, add('s1', 1, 5), register, add('s2', 1, 1), add('s1', 2, 1)]
-    const { answers } = applied(entries, 2)
+    const { answers } = applyEntries(entries, 2)
     expect(answers.slice(3)).toEqual([
       { type: 'registered', session: 's4' },
       { type: 'sessionExpired' },
@@ -70,7 +70,7 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
     ])
   })
 
-  it('keep all replicas of one log alike, and apply each command at most once', () => {
+  it('keep all replicas of one log identical, and apply each command at most once', () => {
     const entry = fc.oneof(
       { weight: 1, arbitrary: fc.constant(register) },
       {
@@ -85,8 +85,8 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
         fc.array(entry, { maxLength: 40, size: 'max' }),
         fc.integer({ min: 1, max: 4 }),
         (log, max) => {
-          const { replica, answers } = applied(log, max)
-          expect(applied(log, max)).toEqual({ replica, answers })
+          const { replica, answers } = applyEntries(log, max)
+          expect(applyEntries(log, max)).toEqual({ replica, answers })
           expect(Object.keys(replica.sessions).length).toBeLessThanOrEqual(max)
           // Each session's commands count up to four digits of its own; none may occur twice.
           const effects = new Map<string, Set<number>>()

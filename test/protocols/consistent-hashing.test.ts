@@ -27,7 +27,7 @@ import {
   wipe,
 } from '../../src/lightcone.ts'
 import { cases } from '../cases.ts'
-import { cell, serviceOf, storeOf, viewOf, world } from './consistent-hashing/world.ts'
+import { cell, createStoreSimulation, getService, getStore, getView } from './consistent-hashing/world.ts'
 
 const three = ['n1', 'n2', 'n3']
 const four = [...three, 'n4']
@@ -52,14 +52,14 @@ function lateHello(node: string, arrival: number) {
 function expectRecovery(simulation: Simulation, members: readonly string[]) {
   simulation.runUntil(seconds(6))
   expect(simulation.violations).toEqual([])
-  expect(viewOf(simulation).complete).toBe(true)
-  expect(viewOf(simulation).members.map(({ id }) => id)).toEqual(members)
-  expect(serviceOf(simulation).queue).toEqual([])
-  const { settings } = storeOf(simulation, members[0]!)
-  const placement = placementOf(settings, viewOf(simulation).members)
+  expect(getView(simulation).complete).toBe(true)
+  expect(getView(simulation).members.map(({ id }) => id)).toEqual(members)
+  expect(getService(simulation).queue).toEqual([])
+  const { settings } = getStore(simulation, members[0]!)
+  const placement = placementOf(settings, getView(simulation).members)
   for (const key of keys)
     for (const id of placement.place(key, settings.replicas))
-      expect(storeOf(simulation, id).cells[key], `${key} on ${id}`).toEqual(cell(1))
+      expect(getStore(simulation, id).cells[key], `${key} on ${id}`).toEqual(cell(1))
 }
 
 describe("a dead incarnation's late hello", () => {
@@ -100,7 +100,7 @@ describe("a dead incarnation's late hello", () => {
   })
 
   it('does not complete a join whose joiner is still waiting for its keys', () => {
-    const simulation = world({
+    const simulation = createStoreSimulation({
       members: three,
       others: ['n4'],
       script,
@@ -112,12 +112,12 @@ describe("a dead incarnation's late hello", () => {
       ],
     })
     simulation.runUntil(seconds(2))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: false })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: false })
     expectRecovery(simulation, four)
   })
 
   it('does not stop the store when another node loses its disk at that moment', () => {
-    const simulation = world({
+    const simulation = createStoreSimulation({
       members: three,
       script,
       holds,
@@ -152,7 +152,7 @@ describe('a store with R < W survives fewer than W lost disks', () => {
     ['rendezvous hashing', three, { ...store, placement: 'rendezvous' as const }],
   ])('rebuilds two nodes at once: %s', (_, members, options) => {
     const faults = ['n1', 'n2'].map((id) => at(ms(500), wipe(id, { lasts: ms(10) })))
-    expectRecovery(world({ members, store: options, script, holds, faults }), members)
+    expectRecovery(createStoreSimulation({ members, store: options, script, holds, faults }), members)
   })
 
   it.each([
@@ -160,7 +160,7 @@ describe('a store with R < W survives fewer than W lost disks', () => {
     ["another node's leave", { leave: 'n4' }, three],
     ['its own leave', { leave: 'n2' }, ['n1', 'n3', 'n4']],
   ])('finishes %s during which a node loses its disk', (_, change, members) => {
-    const simulation = world({
+    const simulation = createStoreSimulation({
       members: four,
       others: ['n5'],
       store,
@@ -174,9 +174,9 @@ describe('a store with R < W survives fewer than W lost disks', () => {
 
   it('stops when W disks are lost', () => {
     const faults = three.map((id) => at(ms(500), wipe(id, { lasts: ms(10) })))
-    const simulation = world({ members: four, store, faults })
+    const simulation = createStoreSimulation({ members: four, store, faults })
     simulation.runUntil(seconds(4))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: false })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: false })
   })
 
   it('fences a leaver with R = 1 even if the only node that receives its keys loses its disk', () => {
@@ -194,7 +194,7 @@ describe('a store with R < W survives fewer than W lost disks', () => {
       (ids) => receivers(ids).length === 1,
     )!
     const [leaver, receiver] = [members[0]!, receivers(members)[0]!]
-    const simulation = world({
+    const simulation = createStoreSimulation({
       members,
       store: options,
       changes: [{ after: ms(600), leave: leaver }],
@@ -204,9 +204,9 @@ describe('a store with R < W survives fewer than W lost disks', () => {
       ],
     })
     simulation.runUntil(seconds(2))
-    expect(storeOf(simulation, receiver).admitted).toBe(false)
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: false })
+    expect(getStore(simulation, receiver).admitted).toBe(false)
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: false })
     simulation.runUntil(seconds(4))
-    expect(viewOf(simulation)).toMatchObject({ number: 3, complete: true })
+    expect(getView(simulation)).toMatchObject({ number: 3, complete: true })
   })
 })

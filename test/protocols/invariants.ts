@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { type Property, type Scenario, simulate } from '../../src/index.ts'
 import { correctTwin } from '../scenarios/correct-twin.ts'
 
-/** The first violation of a property within 30 seeds of a scenario. */
+/** Returns the first violation of a property within 30 seeds of a scenario. */
 export function findViolation(scenario: Scenario, property: Property): string | undefined {
   const checked = { ...scenario, holds: [property], violates: [] }
   for (let seed = 1; seed <= 30; seed++) {

@@ -7,10 +7,10 @@ import { constant, uniform } from '../../src/network/latency.ts'
 import { cluster } from '../../src/node/define-node.ts'
 import { ledger } from '../../src/problems/ledger.ts'
 import { threePhaseCommitBugs } from '../../src/protocols/three-phase-commit/bugs.ts'
-import type { Report } from '../../src/protocols/three-phase-commit/messages.ts'
+import type { SiteReport } from '../../src/protocols/three-phase-commit/messages.ts'
 import { threePhaseCommitProperties as properties } from '../../src/protocols/three-phase-commit/properties.ts'
 import { rules } from '../../src/protocols/three-phase-commit/rules.ts'
-import { isOpen, processesOf, type Site } from '../../src/protocols/three-phase-commit/site.ts'
+import { isOpen, listSites, type Site } from '../../src/protocols/three-phase-commit/site.ts'
 import { threePhaseCommit } from '../../src/protocols/three-phase-commit/three-phase-commit.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
@@ -21,7 +21,10 @@ import { cases } from '../cases.ts'
 
 type Id = 'c' | 'alice' | 'bob' | 'carol'
 
-/** A coordinator c and three participants; each message takes 1 ms, and sending one of a broadcast as told. */
+/**
+ * A coordinator c and three participants. Each message takes 1 ms, plus `sendingTime` within a
+ * broadcast.
+ */
 function simulation({
   faults = [],
   votes = {},
@@ -48,12 +51,12 @@ function simulation({
   )
 }
 
-const siteOf = ({ states }: Simulation, id: string) => states[id] as Site
-/** How the transaction stands at c, alice, bob and carol; `null` where it is not known. */
-const statuses = (run: Simulation) =>
-  ['c', 'alice', 'bob', 'carol'].map((id) => siteOf(run, id).transactions['c.1.1']?.status ?? null)
-const upOf = (run: Simulation, id: Id) => {
-  const standing = siteOf(run, id).transactions['c.1.1']
+const getSite = ({ states }: Simulation, id: string) => states[id] as Site
+/** Returns the transaction's status at c, alice, bob and carol, or `null` where there is none. */
+const getStatuses = (run: Simulation) =>
+  ['c', 'alice', 'bob', 'carol'].map((id) => getSite(run, id).transactions['c.1.1']?.status ?? null)
+const getUpSet = (run: Simulation, id: Id) => {
+  const standing = getSite(run, id).transactions['c.1.1']
   return standing !== undefined && isOpen(standing) ? standing.up : null
 }
 
@@ -61,13 +64,13 @@ describe('three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5)', () 
   it('makes everyone committable before anyone commits', () => {
     const run = simulation()
     run.runUntil(ms(1))
-    expect(statuses(run)).toEqual(['uncertain', 'uncertain', 'uncertain', 'uncertain'])
+    expect(getStatuses(run)).toEqual(['uncertain', 'uncertain', 'uncertain', 'uncertain'])
     run.runUntil(ms(3))
-    expect(statuses(run)).toEqual(['committable', 'committable', 'committable', 'committable'])
+    expect(getStatuses(run)).toEqual(['committable', 'committable', 'committable', 'committable'])
     run.runUntil(ms(4))
-    expect(statuses(run)).toEqual(['commit', 'committable', 'committable', 'committable'])
+    expect(getStatuses(run)).toEqual(['commit', 'committable', 'committable', 'committable'])
     run.runUntil(ms(5))
-    expect(statuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
+    expect(getStatuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
   })
 
   it('sends 5n messages for n participants that commit, two-phase commit sends 3n', () => {
@@ -76,7 +79,7 @@ describe('three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5)', () 
   })
 
   it('never has one site committed while another that has not failed is uncertain', () => {
-    const world = scenario({
+    const subject = scenario({
       title: 'Four sites, of which any crash',
       nodes: {
         c: threePhaseCommit({ participants: ['n1', 'n2', 'n3'], sendingTime: ms(1) }),
@@ -88,9 +91,9 @@ describe('three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5)', () 
     })
     let commits = 0
     for (let seed = 1; seed <= cases(100); seed++) {
-      const run = new Simulation(world, { seed })
+      const run = new Simulation(subject, { seed })
       while (run.step()) {
-        const standings = ['c', 'n1', 'n2', 'n3'].map((id) => siteOf(run, id).transactions['c.1.1'])
+        const standings = ['c', 'n1', 'n2', 'n3'].map((id) => getSite(run, id).transactions['c.1.1'])
         if (!standings.some((one) => one?.status === 'commit')) continue
         commits++
         for (const one of standings)
@@ -104,25 +107,25 @@ describe('three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5)', () 
   it('lets a no voter abort at once, and all others after a round trip', () => {
     const run = simulation({ votes: { bob: 'no' } })
     run.runUntil(ms(1))
-    expect(statuses(run)).toEqual(['uncertain', 'uncertain', 'abort', 'uncertain'])
+    expect(getStatuses(run)).toEqual(['uncertain', 'uncertain', 'abort', 'uncertain'])
     run.runUntil(ms(3))
-    expect(statuses(run)).toEqual(['abort', 'abort', 'abort', 'abort'])
+    expect(getStatuses(run)).toEqual(['abort', 'abort', 'abort', 'abort'])
   })
 
   it('aborts when a vote has not come within two bounds', () => {
     const run = simulation({ faults: [at(0, crash('bob'))] })
     run.runUntil(ms(19))
-    expect(statuses(run)).toEqual(['uncertain', 'uncertain', null, 'uncertain'])
+    expect(getStatuses(run)).toEqual(['uncertain', 'uncertain', null, 'uncertain'])
     run.runUntil(ms(21))
-    expect(statuses(run)).toEqual(['abort', 'abort', null, 'abort'])
+    expect(getStatuses(run)).toEqual(['abort', 'abort', null, 'abort'])
   })
 
-  it('commits when an acknowledgement has not come within two bounds: who sent none has failed', () => {
+  it('commits when an acknowledgement is missing after two bounds, treating that site as failed', () => {
     const run = simulation({ faults: [at(us(2_500), crash('bob'))] })
     run.runUntil(ms(21))
-    expect(statuses(run)).toEqual(['committable', 'committable', null, 'committable'])
+    expect(getStatuses(run)).toEqual(['committable', 'committable', null, 'committable'])
     run.runUntil(ms(23))
-    expect(statuses(run)).toEqual(['commit', 'commit', null, 'commit'])
+    expect(getStatuses(run)).toEqual(['commit', 'commit', null, 'commit'])
   })
 
   it('refuses a request to vote that an abort has overtaken', () => {
@@ -131,53 +134,53 @@ describe('three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5)', () 
       faults: [at(0, { type: 'clog', from: ['c'], to: ['alice'], lasts: ms(2) })],
     })
     run.runUntil(ms(10))
-    expect(siteOf(run, 'alice').log.at(-1)).toEqual({ type: 'abort', transaction: 'c.1.1' })
+    expect(getSite(run, 'alice').log.at(-1)).toEqual({ type: 'abort', transaction: 'c.1.1' })
   })
 })
 
 describe('the termination protocol', () => {
-  it('aborts when all who are up are uncertain (TR3)', () => {
+  it('aborts when all operational sites are uncertain (TR3)', () => {
     const run = simulation({ faults: [at(us(1_500), crash('c'))] })
     run.runUntil(ms(51))
-    expect(statuses(run)).toEqual([null, 'uncertain', 'uncertain', 'uncertain'])
+    expect(getStatuses(run)).toEqual([null, 'uncertain', 'uncertain', 'uncertain'])
     run.runUntil(ms(60))
-    expect(statuses(run)).toEqual([null, 'abort', 'abort', 'abort'])
+    expect(getStatuses(run)).toEqual([null, 'abort', 'abort', 'abort'])
   })
 
-  it('commits when somebody is committable, after the others are so, too (TR4)', () => {
+  it('commits when some site is committable, after making the others committable (TR4)', () => {
     // The pre-commits leave at 9, 12 and 15 ms.
     const run = simulation({ sendingTime: ms(3), faults: [at(ms(11), crash('c'))] })
     run.runUntil(ms(11))
-    expect(statuses(run)).toEqual([null, 'committable', 'uncertain', 'uncertain'])
+    expect(getStatuses(run)).toEqual([null, 'committable', 'uncertain', 'uncertain'])
     run.runUntil(ms(70))
-    expect(statuses(run)).toEqual([null, 'commit', 'commit', 'commit'])
+    expect(getStatuses(run)).toEqual([null, 'commit', 'commit', 'commit'])
     for (const id of ['bob', 'carol'])
-      expect(siteOf(run, id).log.map(({ type }) => type)).toEqual(['yes', 'up', 'committable', 'commit'])
+      expect(getSite(run, id).log.map(({ type }) => type)).toEqual(['yes', 'up', 'committable', 'commit'])
   })
 
-  it('follows whoever has decided (TR1, TR2)', () => {
-    // The decision leaves for alice, and for nobody else.
+  it('adopts the decision of any site that has one (TR1, TR2)', () => {
+    // The decision is sent only to alice.
     const run = simulation({ sendingTime: ms(3), faults: [at(us(19_500), crash('c'))] })
     run.runUntil(ms(20))
-    expect(statuses(run)).toEqual([null, 'commit', 'committable', 'committable'])
+    expect(getStatuses(run)).toEqual([null, 'commit', 'committable', 'committable'])
     run.runUntil(seconds(1))
-    expect(statuses(run)).toEqual([null, 'commit', 'commit', 'commit'])
+    expect(getStatuses(run)).toEqual([null, 'commit', 'commit', 'commit'])
   })
 
-  it('has whoever was not asked to vote abort', () => {
+  it('makes a site that never got the vote request abort', () => {
     const run = simulation({ sendingTime: ms(3), faults: [at(ms(1), crash('c'))] })
     run.runUntil(ms(10))
-    expect(statuses(run)).toEqual([null, 'uncertain', null, null])
+    expect(getStatuses(run)).toEqual([null, 'uncertain', null, null])
     run.runUntil(seconds(1))
-    expect(statuses(run)).toEqual([null, 'abort', 'abort', 'abort'])
+    expect(getStatuses(run)).toEqual([null, 'abort', 'abort', 'abort'])
   })
 
-  it('elects the next when the elected fails, too', () => {
+  it('elects the next site when the elected coordinator fails too', () => {
     const run = simulation({ faults: [at(us(1_500), crash('c')), at(us(50_500), crash('alice'))] })
     run.runUntil(ms(102))
-    expect(upOf(run, 'bob')).toEqual(['bob', 'carol'])
+    expect(getUpSet(run, 'bob')).toEqual(['bob', 'carol'])
     run.runUntil(seconds(1))
-    expect(statuses(run)).toEqual([null, null, 'abort', 'abort'])
+    expect(getStatuses(run)).toEqual([null, null, 'abort', 'abort'])
   })
 
   it('lets the only one left decide alone', () => {
@@ -185,19 +188,19 @@ describe('the termination protocol', () => {
       faults: [at(us(2_500), crash('c')), at(ms(4), crash('alice')), at(ms(4), crash('bob'))],
     })
     run.runUntil(seconds(1))
-    expect(statuses(run)).toEqual([null, null, null, 'commit'])
+    expect(getStatuses(run)).toEqual([null, null, null, 'commit'])
   })
 
-  it('decides nothing before all who are up know who is not', () => {
+  it('decides nothing until all operational sites have the same UP set', () => {
     const run = simulation({ faults: [at(us(1_500), crash('c')), at(ms(40), crash('bob'))] })
     run.runUntil(ms(71))
-    expect(upOf(run, 'carol')).toEqual(['alice', 'bob', 'carol'])
-    expect(statuses(run)).toEqual([null, 'uncertain', null, 'uncertain'])
+    expect(getUpSet(run, 'carol')).toEqual(['alice', 'bob', 'carol'])
+    expect(getStatuses(run)).toEqual([null, 'uncertain', null, 'uncertain'])
     run.runUntil(ms(72))
-    expect(upOf(run, 'carol')).toEqual(['alice', 'carol'])
+    expect(getUpSet(run, 'carol')).toEqual(['alice', 'carol'])
     run.runUntil(ms(80))
-    expect(statuses(run)).toEqual([null, 'abort', null, 'abort'])
-    expect(siteOf(run, 'carol').log.at(-2)).toEqual({
+    expect(getStatuses(run)).toEqual([null, 'abort', null, 'abort'])
+    expect(getSite(run, 'carol').log.at(-2)).toEqual({
       type: 'up',
       transaction: 'c.1.1',
       up: ['alice', 'carol'],
@@ -206,53 +209,54 @@ describe('the termination protocol', () => {
 })
 
 describe('recovery', () => {
-  it('asks the others for the decision, and takes no part before', () => {
+  it('asks the others for the decision, and takes no part until it arrives', () => {
     const run = simulation({ faults: [at(us(1_500), crash('c')), at(ms(2), crash('bob', { lasts: ms(1) }))] })
     run.runUntil(ms(40))
-    expect(siteOf(run, 'bob').transactions['c.1.1']).toMatchObject({ status: 'uncertain', recovered: {} })
-    // bob is back, and yet it takes alice two bounds more to count him out.
+    expect(getSite(run, 'bob').transactions['c.1.1']).toMatchObject({ status: 'uncertain', recovered: {} })
+    // bob has recovered, but alice still drops him from her UP set after two more bounds.
     run.runUntil(ms(60))
-    expect(statuses(run)).toEqual([null, 'uncertain', 'uncertain', 'uncertain'])
+    expect(getStatuses(run)).toEqual([null, 'uncertain', 'uncertain', 'uncertain'])
     run.runUntil(ms(200))
-    expect(statuses(run)).toEqual([null, 'abort', 'abort', 'abort'])
+    expect(getStatuses(run)).toEqual([null, 'abort', 'abort', 'abort'])
   })
 
   it('acknowledges no pre-commit after a crash', () => {
     const run = simulation({ faults: [at(us(2_500), crash('bob', { lasts: us(100) }))] })
     run.runUntil(ms(10))
-    expect(siteOf(run, 'bob').log.map(({ type }) => type)).toEqual(['yes'])
+    expect(getSite(run, 'bob').log.map(({ type }) => type)).toEqual(['yes'])
     run.runUntil(ms(100))
-    expect(statuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
+    expect(getStatuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
   })
 
   it('makes a coordinator that recovers ask, too, since the others may have gone either way', () => {
     const run = simulation({ faults: [at(us(2_500), crash('c', { lasts: us(100) }))] })
     run.runUntil(ms(40))
-    expect(statuses(run)).toEqual(['committable', 'committable', 'committable', 'committable'])
+    expect(getStatuses(run)).toEqual(['committable', 'committable', 'committable', 'committable'])
     run.runUntil(seconds(1))
-    expect(statuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
+    expect(getStatuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
   })
 
   it('waits after a total failure for the last to fail', () => {
-    const back = (time: Micros, id: Id): TimedFault<Id> => at(time, { type: 'restart', node: id })
+    const restartAt = (time: Micros, id: Id): TimedFault<Id> => at(time, { type: 'restart', node: id })
     const run = simulation({
       faults: [
         at(us(1_500), crash('c')),
         at(us(1_500), crash('alice')),
-        // By now both know that the others have failed, and bob is about to hear that carol is uncertain.
+        // By now both know that the others have failed, and bob is about to learn that carol is
+        // uncertain.
         at(us(102_500), crash('bob')),
         at(us(102_500), crash('carol')),
-        ...(['c', 'alice', 'bob'] as const).map((id) => back(ms(300), id)),
-        back(seconds(5), 'carol'),
+        ...(['c', 'alice', 'bob'] as const).map((id) => restartAt(ms(300), id)),
+        restartAt(seconds(5), 'carol'),
       ],
     })
     run.runUntil(seconds(5) - 1)
-    expect(statuses(run)).toEqual(['uncertain', 'uncertain', 'uncertain', null])
+    expect(getStatuses(run)).toEqual(['uncertain', 'uncertain', 'uncertain', null])
     run.runUntil(us(5_060_000))
-    expect(statuses(run)).toEqual(['abort', 'abort', 'abort', 'abort'])
+    expect(getStatuses(run)).toEqual(['abort', 'abort', 'abort', 'abort'])
   })
 
-  it('does without those who failed before the last', () => {
+  it('does not wait for sites that failed before the last', () => {
     const run = simulation({
       faults: [
         at(us(2_500), crash('c')),
@@ -262,10 +266,10 @@ describe('recovery', () => {
       ],
     })
     run.runUntil(ms(300))
-    expect(statuses(run)).toEqual([null, null, 'commit', 'commit'])
+    expect(getStatuses(run)).toEqual([null, null, 'commit', 'commit'])
   })
 
-  it('needs all when they failed at the same time', () => {
+  it('needs all sites if they failed at the same time', () => {
     const run = simulation({
       faults: (['c', 'alice', 'bob', 'carol'] as const).flatMap((id, index) => [
         at(us(2_500), crash(id)),
@@ -273,33 +277,33 @@ describe('recovery', () => {
       ]),
     })
     run.runUntil(us(3_900_000))
-    expect(statuses(run)).toEqual(['committable', 'uncertain', 'uncertain', null])
+    expect(getStatuses(run)).toEqual(['committable', 'uncertain', 'uncertain', null])
     run.runUntil(us(4_100_000))
-    expect(statuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
+    expect(getStatuses(run)).toEqual(['commit', 'commit', 'commit', 'commit'])
   })
 
-  it('names no transaction twice over crashes', () => {
+  it('never reuses a transaction id across crashes', () => {
     const run = simulation({ faults: [at(ms(500), crash('c', { lasts: ms(1) }))] })
     run.runUntil(ms(600))
-    expect(siteOf(run, 'c')).toMatchObject({ lives: 2, begun: 0 })
+    expect(getSite(run, 'c')).toMatchObject({ lives: 2, begun: 0 })
   })
 })
 
 describe('the last to fail', () => {
-  const processes = processesOf({ coordinator: 'c', participants: ['alice', 'bob'] })
-  const report = (...up: string[]): Report => ({ status: 'uncertain', up })
+  const processes = listSites({ coordinator: 'c', participants: ['alice', 'bob'] })
+  const report = (...up: string[]): SiteReport => ({ status: 'uncertain', up })
 
-  it('is one that had counted out all others', () => {
+  it('is a site whose UP set contains only itself', () => {
     expect(rules.lastToFail({ bob: report('bob') }, processes)).toEqual(['bob'])
   })
 
-  it('are several that had counted out the same', () => {
+  it('are a group of sites whose UP sets equal that group', () => {
     const both = { alice: report('alice', 'bob'), bob: report('alice', 'bob') }
     expect(rules.lastToFail({ alice: both.alice }, processes)).toBeNull()
     expect(rules.lastToFail(both, processes)).toEqual(['alice', 'bob'])
   })
 
-  it('cannot be told of two that differ in whom they had counted out, until all are back', () => {
+  it('cannot be determined from differing UP sets until all sites have recovered', () => {
     const two = { alice: report('c', 'alice', 'bob'), bob: report('alice', 'bob') }
     expect(rules.lastToFail(two, processes)).toBeNull()
     expect(rules.lastToFail({ ...two, c: report('c', 'alice', 'bob') }, processes)).toEqual(processes)
@@ -314,18 +318,18 @@ describe('beyond its assumptions (§7.5: no communication failures)', () => {
     ] as const
     const run = simulation({ sendingTime: ms(3), faults: [at(ms(11), partition(sides))] })
     run.run()
-    expect(statuses(run)).toEqual(['commit', 'commit', 'abort', 'abort'])
+    expect(getStatuses(run)).toEqual(['commit', 'commit', 'abort', 'abort'])
   })
 
-  it('decides differently when one site is only cut off for longer than it is waited for', () => {
+  it('decides differently when one site is isolated for longer than the timeout', () => {
     const run = simulation({ faults: [at(us(2_500), isolate('bob', { lasts: ms(200) }))] })
     run.run()
-    expect(statuses(run)).toEqual(['commit', 'commit', 'abort', 'commit'])
+    expect(getStatuses(run)).toEqual(['commit', 'commit', 'abort', 'commit'])
   })
 })
 
 /** Transfers between three banks that coordinate for each other, all of which crash until they heal after 2 s. */
-function bankWorld() {
+function createBankScenario() {
   const bank = (name: string) =>
     threePhaseCommit({
       resource: ledger({ [`${name}1`]: 50, [`${name}2`]: 50 }),
@@ -355,20 +359,20 @@ function bankWorld() {
 }
 
 describe('bank transfers', () => {
-  it('conserve money and decide alike though sites crash, whatever the seed', () => {
-    const world = bankWorld()
+  it('conserve money and agree while sites crash, for every seed', () => {
+    const subject = createBankScenario()
     for (let seed = 1; seed <= cases(100); seed++) {
-      const { violations, verdict } = simulate(world, { seed })
+      const { violations, verdict } = simulate(subject, { seed })
       expect({ seed, violations, verdict }).toEqual({ seed, violations: [], verdict: 'passed' })
     }
   })
 
-  it('run the same plain, immutable and recorded', () => {
-    const world = bankWorld()
+  it('give the same hash with plain, immutable and recorded states', () => {
+    const subject = createBankScenario()
     for (const seed of [1, 2, 3]) {
-      const { hash } = simulate(world, { seed, deepHash: true })
-      expect(simulate(world, { seed, deepHash: true, states: 'immutable' }).hash).toBe(hash)
-      expect(simulate(world, { seed, deepHash: true, record: true }).hash).toBe(hash)
+      const { hash } = simulate(subject, { seed, deepHash: true })
+      expect(simulate(subject, { seed, deepHash: true, states: 'immutable' }).hash).toBe(hash)
+      expect(simulate(subject, { seed, deepHash: true, record: true }).hash).toBe(hash)
     }
   })
 })
@@ -379,7 +383,7 @@ describe('the planted bugs', () => {
     expect(ids).toEqual(['3PC-1', '3PC-2', '3PC-3', '3PC-4', '3PC-5', '3PC-6'])
   })
 
-  it('reject a name that is none', () => {
+  it('reject an unknown name', () => {
     expect(() => threePhaseCommit({ bug: 'votes-twice' as never })).toThrow(UsageError)
   })
 })

@@ -19,7 +19,7 @@ import { Simulation } from '../../src/simulation/simulation.ts'
 import { transactionClient } from '../../src/workloads/transaction-client.ts'
 import { transfers } from '../../src/workloads/transactions.ts'
 import { cases } from '../cases.ts'
-import { bankWorld } from './two-phase-commit/bank-world.ts'
+import { createBankScenario } from './two-phase-commit/bank-world.ts'
 
 /** A coordinator c and two participants; each message takes 1 ms. */
 function simulation(
@@ -42,22 +42,22 @@ function simulation(
   )
 }
 
-const coordinatorOf = ({ states }: Simulation) => states.c as Coordinator
-const participantOf = ({ states }: Simulation, id: 'alice' | 'bob') => states[id] as Participant
-const statusOf = (run: Simulation, id: 'alice' | 'bob') =>
-  participantOf(run, id).transactions['c.1.1']?.status ?? null
+const getCoordinator = ({ states }: Simulation) => states.c as Coordinator
+const getParticipant = ({ states }: Simulation, id: 'alice' | 'bob') => states[id] as Participant
+const getStatus = (run: Simulation, id: 'alice' | 'bob') =>
+  getParticipant(run, id).transactions['c.1.1']?.status ?? null
 
 describe('two-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.4)', () => {
-  it('commits after two message delays to vote and one to tell', () => {
+  it('commits after two message delays for the vote and one for the decision', () => {
     const run = simulation()
     run.runUntil(ms(1))
-    expect([statusOf(run, 'alice'), statusOf(run, 'bob')]).toEqual(['uncertain', 'uncertain'])
+    expect([getStatus(run, 'alice'), getStatus(run, 'bob')]).toEqual(['uncertain', 'uncertain'])
     run.runUntil(ms(2))
-    expect(coordinatorOf(run).log).toEqual([
+    expect(getCoordinator(run).log).toEqual([
       { type: 'commit', transaction: 'c.1.1', participants: ['alice', 'bob'] },
     ])
     run.runUntil(ms(3))
-    expect([statusOf(run, 'alice'), statusOf(run, 'bob')]).toEqual(['commit', 'commit'])
+    expect([getStatus(run, 'alice'), getStatus(run, 'bob')]).toEqual(['commit', 'commit'])
   })
 
   it('sends 4n messages for n participants that commit', () => {
@@ -67,31 +67,31 @@ describe('two-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.4)', () =>
   it('lets a no voter abort at once, without waiting for anyone', () => {
     const run = simulation({}, ['no', 'yes'])
     run.runUntil(ms(1))
-    expect([statusOf(run, 'alice'), statusOf(run, 'bob')]).toEqual(['abort', 'uncertain'])
+    expect([getStatus(run, 'alice'), getStatus(run, 'bob')]).toEqual(['abort', 'uncertain'])
   })
 
   it('aborts when a vote does not come in time', () => {
     const run = simulation({ faults: [at(ms(0), crash('bob'))] })
     run.runUntil(ms(199))
-    expect(statusOf(run, 'alice')).toBe('uncertain')
+    expect(getStatus(run, 'alice')).toBe('uncertain')
     run.runUntil(ms(201))
-    expect(statusOf(run, 'alice')).toBe('abort')
+    expect(getStatus(run, 'alice')).toBe('abort')
   })
 
-  it('has whoever was never asked to vote abort when another asks for the decision', () => {
+  it('makes a participant that never got the vote request abort when asked for the decision', () => {
     // The request to bob is lost with the coordinator; alice asks after 200 ms.
     const run = simulation({
       faults: [at(0, partition([['c'], ['bob']])), at(ms(1), crash('c'))],
     })
     run.runUntil(ms(205))
-    expect([statusOf(run, 'alice'), statusOf(run, 'bob')]).toEqual(['abort', 'abort'])
-    expect(participantOf(run, 'bob').log).toEqual([{ type: 'abort', transaction: 'c.1.1' }])
+    expect([getStatus(run, 'alice'), getStatus(run, 'bob')]).toEqual(['abort', 'abort'])
+    expect(getParticipant(run, 'bob').log).toEqual([{ type: 'abort', transaction: 'c.1.1' }])
   })
 
-  it('keeps the uncertain uncertain for ever when the coordinator never comes back', () => {
+  it('leaves participants uncertain forever if the coordinator never recovers', () => {
     const run = simulation({ faults: [at(us(1_500), crash('c'))] })
     run.run()
-    expect([statusOf(run, 'alice'), statusOf(run, 'bob')]).toEqual(['uncertain', 'uncertain'])
+    expect([getStatus(run, 'alice'), getStatus(run, 'bob')]).toEqual(['uncertain', 'uncertain'])
   })
 
   it('recovers a prepared participant as uncertain from its log', () => {
@@ -99,9 +99,9 @@ describe('two-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.4)', () =>
       faults: [at(us(1_500), crash('c')), at(ms(5), crash('alice', { lasts: ms(5) }))],
     })
     run.runUntil(ms(9))
-    expect(participantOf(run, 'alice').transactions).toEqual({})
+    expect(getParticipant(run, 'alice').transactions).toEqual({})
     run.runUntil(ms(10))
-    expect(isUncertain(participantOf(run, 'alice'))).toBe(true)
+    expect(isUncertain(getParticipant(run, 'alice'))).toBe(true)
   })
 })
 
@@ -109,17 +109,17 @@ describe('presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1)', () => {
   it('forgets a committed transaction when all have acknowledged, and not before', () => {
     const run = simulation({ faults: [at(us(2_500), crash('bob', { lasts: ms(500) }))] })
     run.runUntil(ms(400))
-    expect(coordinatorOf(run).committed).toEqual({ 'c.1.1': ['bob'] })
+    expect(getCoordinator(run).committed).toEqual({ 'c.1.1': ['bob'] })
     run.runUntil(ms(800))
-    expect(coordinatorOf(run).committed).toEqual({})
-    expect(coordinatorOf(run).tail).toEqual([{ type: 'end', transaction: 'c.1.1' }])
+    expect(getCoordinator(run).committed).toEqual({})
+    expect(getCoordinator(run).tail).toEqual([{ type: 'end', transaction: 'c.1.1' }])
   })
 
   it('forces no record of an abort at the coordinator, and acknowledges none', () => {
     const run = simulation({}, ['yes', 'no'])
     const { stats } = run.run()
-    expect(coordinatorOf(run).log).toEqual([])
-    expect(coordinatorOf(run).tail).toEqual([{ type: 'abort', transaction: 'c.1.1' }])
+    expect(getCoordinator(run).log).toEqual([])
+    expect(getCoordinator(run).tail).toEqual([{ type: 'abort', transaction: 'c.1.1' }])
     expect(stats.messages.ack).toBeUndefined()
   })
 
@@ -131,37 +131,37 @@ describe('presumed abort (Mohan, Lindsay & Obermarck 1986, §3.1)', () => {
       ],
     })
     run.runUntil(ms(50))
-    expect([statusOf(run, 'alice'), statusOf(run, 'bob')]).toEqual(['commit', 'uncertain'])
+    expect([getStatus(run, 'alice'), getStatus(run, 'bob')]).toEqual(['commit', 'uncertain'])
     run.runUntil(ms(60))
-    expect(statusOf(run, 'bob')).toBe('commit')
+    expect(getStatus(run, 'bob')).toBe('commit')
   })
 
   it('answers abort when nothing is in the log', () => {
     const run = simulation({ faults: [at(us(1_500), crash('c', { lasts: ms(50) }))] })
     run.runUntil(ms(250))
-    expect([statusOf(run, 'alice'), statusOf(run, 'bob')]).toEqual(['abort', 'abort'])
-    expect(coordinatorOf(run)).toMatchObject({ lives: 2, log: [] })
+    expect([getStatus(run, 'alice'), getStatus(run, 'bob')]).toEqual(['abort', 'abort'])
+    expect(getCoordinator(run)).toMatchObject({ lives: 2, log: [] })
   })
 
-  it('names no transaction twice over crashes', () => {
+  it('never reuses a transaction id across crashes', () => {
     const run = simulation({ faults: [at(ms(500), crash('c', { lasts: ms(1) }))] })
     run.runUntil(ms(600))
-    expect(coordinatorOf(run)).toMatchObject({ lives: 2, begun: 0 })
+    expect(getCoordinator(run)).toMatchObject({ lives: 2, begun: 0 })
   })
 })
 
 describe('bank transfers', () => {
-  it('conserve money and decide alike under chaos, whatever the seed', () => {
-    const world = bankWorld()
+  it('conserve money and agree under chaos, for every seed', () => {
+    const subject = createBankScenario()
     for (let seed = 1; seed <= cases(150); seed++) {
-      const { violations, verdict } = simulate(world, { seed })
+      const { violations, verdict } = simulate(subject, { seed })
       expect({ seed, violations, verdict }).toEqual({ seed, violations: [], verdict: 'passed' })
     }
   })
 
   it('begin one transaction for a request that arrives twice', () => {
     const workload = transfers({ north: ['n1'], south: ['s1'] })
-    const world = scenario({
+    const subject = scenario({
       title: 'Every message arrives twice',
       nodes: {
         c: coordinator(),
@@ -172,25 +172,25 @@ describe('bank transfers', () => {
       network: { duplication: percent(100) },
       until: seconds(10),
     })
-    const run = new Simulation(world, { seed: 1 })
+    const run = new Simulation(subject, { seed: 1 })
     run.run()
     expect((run.states.c as Coordinator).begun).toBe(10)
   })
 
-  it('run the same plain, immutable and recorded', () => {
-    const world = bankWorld()
+  it('give the same hash with plain, immutable and recorded states', () => {
+    const subject = createBankScenario()
     for (const seed of [1, 2, 3]) {
-      const { hash } = simulate(world, { seed, deepHash: true })
-      expect(simulate(world, { seed, deepHash: true, states: 'immutable' }).hash).toBe(hash)
-      expect(simulate(world, { seed, deepHash: true, record: true }).hash).toBe(hash)
+      const { hash } = simulate(subject, { seed, deepHash: true })
+      expect(simulate(subject, { seed, deepHash: true, states: 'immutable' }).hash).toBe(hash)
+      expect(simulate(subject, { seed, deepHash: true, record: true }).hash).toBe(hash)
     }
   })
 
   it('lose money when a prepared participant aborts alone (T3)', () => {
-    const world = bankWorld('aborts-when-uncertain')
+    const subject = createBankScenario('aborts-when-uncertain')
     const found = new Set<string>()
     for (let seed = 1; seed <= 20; seed++)
-      for (const { property } of simulate(world, { seed }).violations) found.add(property)
+      for (const { property } of simulate(subject, { seed }).violations) found.add(property)
     expect([...found].sort()).toEqual(['AC1 agreement', 'money conserved'])
   })
 })
@@ -202,7 +202,7 @@ describe('the planted bugs', () => {
     expect(bugs.every(({ violates }) => violates === properties.agreement.name)).toBe(true)
   })
 
-  it('reject a name that is none', () => {
+  it('reject an unknown name', () => {
     const options = { participants: ['alice', 'bob'], bug: 'votes-twice' as never }
     expect(() => coordinator(options)).toThrow(UsageError)
   })

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { textOf } from '../../src/runner/text-stream.ts'
+import { decodeText } from '../../src/runner/text-stream.ts'
 
 async function read(bytes: Uint8Array, length = 3): Promise<string> {
   async function* pieces() {
     for (let at = 0; at < bytes.length; at += length) yield bytes.subarray(at, at + length)
   }
   let text = ''
-  for await (const piece of textOf(pieces())) text += piece
+  for await (const piece of decodeText(pieces())) text += piece
   return text
 }
 
@@ -25,12 +25,12 @@ describe('a text is read', () => {
     expect(await read(bytes, 1)).toBe(text)
   })
 
-  it('from nothing, and from a single letter', async () => {
+  it('from empty input and from a single character', async () => {
     expect([await read(Buffer.from('')), await read(Buffer.from('{'))]).toEqual(['', '{'])
   })
 })
 
-it('bytes that are no text are refused with their line', async () => {
+it('invalid bytes are rejected with their line number', async () => {
   await expect(read(Buffer.from(`${text}{:value "Gr\xFC\xDFe"}`, 'latin1'), 1000)).rejects.toThrow(
     /^line 1: expected text in UTF-8 or UTF-16/,
   )

@@ -1,4 +1,4 @@
 import { cases } from '../cases.ts'
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('authentication', { 'letters-under-chaos': cases(500, 4) })
+itPassesScenarios('authentication', { 'letters-under-chaos': cases(500, 4) })

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest'
 import early from '../../scenarios/caching/bugs/deletes-before-writing.ts'
 import far from '../../scenarios/caching/write-from-the-far-region.ts'
 import { ms, simulate, withParameters } from '../../src/index.ts'
-import { viewInWords } from '../studio/view-in-words.ts'
-import { passing } from './passing.ts'
+import { renderViewAsText } from '../studio/view-in-words.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('caching', {
+itPassesScenarios('caching', {
   'lease-refuses-a-stale-set': 3,
   'herd-waits-for-one-fill': 2,
   'cold-cluster-warms-up': 3,
@@ -19,5 +19,5 @@ test('without remote markers a writer in the far region misses its own write (§
 })
 
 test('the view shows a stale value beside that of the database', async () => {
-  expect(await viewInWords('caching', early, ms(600))).toContain('k1|0, stale|1|')
+  expect(await renderViewAsText('caching', early, ms(600))).toContain('k1|0, stale|1|')
 })

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import planning from '../../scenarios/capacity/how-many-servers.ts'
 import { mmc } from '../../src/entries/capacity.ts'
 import { ms, simulate, withParameters } from '../../src/index.ts'
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('capacity', { 'scaler-follows-the-day': 2, 'scaler-settles-after-chaos': 5 })
+itPassesScenarios('capacity', { 'scaler-follows-the-day': 2, 'scaler-settles-after-chaos': 5 })
 
 test('a prediction has the percentiles of its formula, and is left out of an overload', () => {
   const formula = (servers: number) =>

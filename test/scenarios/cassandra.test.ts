@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('cassandra', {
+itPassesScenarios('cassandra', {
   'replicas-converge-after-a-repair': 5,
   'quorum-reads-see-quorum-writes': 6,
   'hint-is-delivered': 3,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import crashing from '../../scenarios/chain-replication/servers-crash-at-any-time.ts'
 import { simulate } from '../../src/index.ts'
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('chain-replication', {
+itPassesScenarios('chain-replication', {
   'servers-crash-at-any-time': 20,
   'any-server-reads': 10,
   'the-middle-dies-with-updates-in-flight': 10,

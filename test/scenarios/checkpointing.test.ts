@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('checkpointing', {
+itPassesScenarios('checkpointing', {
   'a-snapshot-counts-the-money': 10,
   'a-token-is-lost': 10,
   'work-is-done': 10,

@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('chubby', {
+itPassesScenarios('chubby', {
   'files-under-chaos': 12,
   'workers-take-turns-under-chaos': 12,
   'a-primary-writes-its-name-into-its-lock': 10,

@@ -7,16 +7,15 @@ import { correctTwin } from './correct-twin.ts'
 const seeds = 20
 
 /**
- * What holds of all scenarios of a protocol that commits transactions, its planted bugs included.
- *
- * @param twins how many seeds show that the protocol without a bug violates nothing
+ * Defines the tests for all scenarios of a commit protocol, including its planted bugs.
+ * @param twinSeeds The number of seeds with which each bug's scenario must pass without the bug.
  */
-export function describeScenarios(title: string, folder: URL, twins: number): void {
-  const names = (below: string) =>
-    readdirSync(new URL(below, folder))
+export function describeScenarios(title: string, folder: URL, twinSeeds: number): void {
+  const listScenarioNames = (subfolder: string) =>
+    readdirSync(new URL(subfolder, folder))
       .filter((file) => file.endsWith('.ts'))
-      .map((file) => `${below}${file.slice(0, -'.ts'.length)}`)
-  const told = async (name: string) => {
+      .map((file) => `${subfolder}${file.slice(0, -'.ts'.length)}`)
+  const loadScenario = async (name: string) => {
     const module = (await import(/* @vite-ignore */ new URL(`${name}.ts`, folder).href)) as {
       default: Scenario
     }
@@ -24,30 +23,37 @@ export function describeScenarios(title: string, folder: URL, twins: number): vo
   }
 
   describe(`the scenarios of ${title}`, () => {
-    it.each([...names(''), ...names('bugs/')])('%s behaves as it declares', async (name) => {
-      const scenario = await told(name)
-      expect(isScenario(scenario)).toBe(true)
-      const runs = Array.from({ length: seeds }, (_, seed) => simulate(scenario, { seed: seed + 1 }))
-      const expected = scenario.violates.map((property) => property.name)
-      const unexpected = runs.flatMap(({ violations, plan }) =>
-        violations
-          .filter(({ property }) => !expected.includes(property))
-          .map((one) => ({ seed: plan.seed, one })),
-      )
-      expect(unexpected).toEqual([])
-      expect(runs.filter(({ verdict }) => verdict === 'undecided')).toEqual([])
-      for (const property of expected)
-        expect(runs.some(({ violations }) => violations.some((one) => one.property === property))).toBe(true)
-      for (const { name: reached } of scenario.reaches)
-        expect([
-          reached,
-          runs.some(({ properties }) => properties.some((one) => one.name === reached && one.exercised > 0)),
-        ]).toEqual([reached, true])
-    })
+    it.each([...listScenarioNames(''), ...listScenarioNames('bugs/')])(
+      '%s gives its expected results',
+      async (name) => {
+        const scenario = await loadScenario(name)
+        expect(isScenario(scenario)).toBe(true)
+        const runs = Array.from({ length: seeds }, (_, seed) => simulate(scenario, { seed: seed + 1 }))
+        const expected = scenario.violates.map((property) => property.name)
+        const unexpected = runs.flatMap(({ violations, plan }) =>
+          violations
+            .filter(({ property }) => !expected.includes(property))
+            .map((item) => ({ seed: plan.seed, item })),
+        )
+        expect(unexpected).toEqual([])
+        expect(runs.filter(({ verdict }) => verdict === 'undecided')).toEqual([])
+        for (const property of expected)
+          expect(runs.some(({ violations }) => violations.some((item) => item.property === property))).toBe(
+            true,
+          )
+        for (const { name: reached } of scenario.reaches)
+          expect([
+            reached,
+            runs.some(({ properties }) =>
+              properties.some((item) => item.name === reached && item.exercised > 0),
+            ),
+          ]).toEqual([reached, true])
+      },
+    )
 
-    it.each(names('bugs/'))('%s finds nothing in the correct protocol', async (name) => {
-      const twin = correctTwin(await told(name))
-      for (let seed = 1; seed <= twins; seed++) expect(simulate(twin, { seed }).violations).toEqual([])
+    it.each(listScenarioNames('bugs/'))('%s finds nothing in the correct protocol', async (name) => {
+      const twin = correctTwin(await loadScenario(name))
+      for (let seed = 1; seed <= twinSeeds; seed++) expect(simulate(twin, { seed }).violations).toEqual([])
     })
   })
 }

@@ -12,8 +12,11 @@ async function load(file: string): Promise<Scenario> {
   return loaded
 }
 
-/** What the first seeds violate and reach: a part of them, once they have shown all that is declared. */
-function batch(scenario: Scenario, seeds: number) {
+/**
+ * Collects what the first seeds violate and reach. May stop early once everything expected has been
+ * seen.
+ */
+function runSeeds(scenario: Scenario, seeds: number) {
   const undeclared: string[] = []
   const shown = new Map<string, number>()
   const reached = new Set<string>()
@@ -37,7 +40,7 @@ const files = readdirSync(folder).filter((name) => name.endsWith('.ts'))
 describe.each(files)('%s', (file) => {
   it('holds, violates and reaches what it declares', async () => {
     const scenario = await load(file)
-    const { undeclared, shown, reached } = batch(scenario, 10)
+    const { undeclared, shown, reached } = runSeeds(scenario, 10)
     expect(undeclared).toEqual([])
     expect([...shown.keys()].sort()).toEqual(scenario.violates.map(({ name }) => name).sort())
     expect([...reached].sort()).toEqual(scenario.reaches.map(({ name }) => name).sort())
@@ -45,10 +48,10 @@ describe.each(files)('%s', (file) => {
 })
 
 describe.each(Object.entries(consistentHashingBugs))('bugs/%s', (bug, { violates }) => {
-  it(`is caught by the property '${violates}' within 10 seeds, which leaves all others alone`, async () => {
+  it(`is caught by the property '${violates}' within 10 seeds, and by no other`, async () => {
     const scenario = await load(`bugs/${bug}.ts`)
     expect(scenario.violates.map(({ name }) => name)).toEqual([violates])
-    const { undeclared, shown } = batch(scenario, 10)
+    const { undeclared, shown } = runSeeds(scenario, 10)
     expect(undeclared).toEqual([])
     expect(shown.get(violates)).toBeLessThan(10)
   })
@@ -58,6 +61,6 @@ describe.each(Object.entries(consistentHashingBugs))('bugs/%s', (bug, { violates
     for (const { kind, options } of Object.values(scenario.nodes))
       if (kind === 'store-node') expect(options).toMatchObject({ bug })
     const twin = correctTwin(scenario)
-    expect(batch(twin, 15).undeclared).toEqual([])
+    expect(runSeeds(twin, 15).undeclared).toEqual([])
   })
 })

@@ -5,10 +5,10 @@ import acksOne from '../../scenarios/kafka/acks-one-dies-with-the-leader.ts'
 import unclean from '../../scenarios/kafka/an-unclean-election-loses-what-was-read.ts'
 import processed from '../../scenarios/kafka/records-are-processed-once-under-chaos.ts'
 import holes from '../../scenarios/kafka/three-holes-are-closed-in-turn.ts'
-import { worlds } from '../systems/kafka/worlds.ts'
-import { passing } from './passing.ts'
+import { chaosScenarios } from '../systems/kafka/worlds.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('kafka', {
+itPassesScenarios('kafka', {
   'acks-all-outlives-the-leader': 1,
   'a-divergent-follower-truncates': 1,
   'too-few-replicas-are-in-sync': 1,
@@ -53,8 +53,8 @@ it.each([
     'cooperative-group',
     105,
   ],
-])('%s', (_why, world, seed) => {
-  expect(simulate(worlds[world]!, { seed }).violations).toEqual([])
+])('%s', (_why, name, seed) => {
+  expect(simulate(chaosScenarios[name]!, { seed }).violations).toEqual([])
 })
 
 it('a new owner does not ask a deposed leader, for which the committed offset is out of range (KIP-320)', () => {

@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('lease-lock', {
+itPassesScenarios('lease-lock', {
   'workers-take-turns-under-chaos': 10,
   'a-token-stops-who-stood-still': 2,
 })

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import outage from '../../scenarios/load-balancing/outage-of-ten-seconds-never-ends.ts'
 import { seconds } from '../../src/index.ts'
-import { viewInWords } from '../studio/view-in-words.ts'
-import { passing } from './passing.ts'
+import { renderViewAsText } from '../studio/view-in-words.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('load-balancing', {
+itPassesScenarios('load-balancing', {
   'circuit-breaker-lets-one-try': 2,
   'edge-fails-over-to-another-region': 2,
   'hot-key-spills-over': 2,
@@ -12,7 +12,7 @@ passing('load-balancing', {
 })
 
 test('the view shows the backlog that unlimited retries keep up', async () => {
-  const text = await viewInWords('load-balancing', outage, seconds(45))
+  const text = await renderViewAsText('load-balancing', outage, seconds(45))
   for (const part of ['db1: backlog', 'db2: service', 'retries|4, with 10 of 10 tokens left|'])
     expect(text).toContain(part)
 })

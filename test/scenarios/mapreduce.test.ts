@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('mapreduce', {
+itPassesScenarios('mapreduce', {
   'combiner-saves-the-network': 1,
   'one-slow-disk': 1,
   'skewed-key': 1,

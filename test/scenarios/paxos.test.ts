@@ -13,7 +13,7 @@ import duel from '../../scenarios/paxos/two-proposers-duel.ts'
 import { type Scenario, simulate } from '../../src/index.ts'
 import { cases } from '../cases.ts'
 
-const seedsOf: readonly (readonly [Scenario, number])[] = [
+const seedCounts: readonly (readonly [Scenario, number])[] = [
   [duel, 50],
   [remembers, 50],
   [learner, 50],
@@ -26,7 +26,7 @@ const seedsOf: readonly (readonly [Scenario, number])[] = [
   [late, 20],
 ]
 
-test.each(seedsOf.map(([scenario, seeds]) => [scenario.title, scenario, seeds] as const))(
+test.each(seedCounts.map(([scenario, seeds]) => [scenario.title, scenario, seeds] as const))(
   '%s',
   (_title, scenario, seeds) => {
     const reached = new Set<string>()

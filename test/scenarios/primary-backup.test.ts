@@ -1,3 +1,3 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('primary-backup', { 'servers-crash-at-any-time': 15 })
+itPassesScenarios('primary-backup', { 'servers-crash-at-any-time': 15 })

@@ -16,7 +16,7 @@ import {
 
 type Served = { type: 'served'; since: number }
 
-/** Customers come to it by themselves, each with 10 ms of work in the mean. */
+/** An M/M/c queue that generates its own arrivals, with a mean service time of 10 ms. */
 const office = defineNode<Record<never, never>, Served, { clerks: number; load: number }, 'arrival'>(
   'office',
   {
@@ -36,47 +36,50 @@ const office = defineNode<Record<never, never>, Served, { clerks: number; load: 
 )
 
 /**
- * What the means of some measures are found to be in some seeds: `holds` when one is within a share of what is expected, with its
- * whole confidence interval.
+ * Checks the means of metrics over some seeds. Each result is `holds` if the whole confidence
+ * interval is within a tolerance of the expected value.
  */
-function found(
-  world: Scenario,
+function checkMeans(
+  subject: Scenario,
   expected: Readonly<Record<string, number>>,
   within: number,
   seeds = [1, 2, 3, 4, 5, 6, 7, 8],
 ): string[] {
-  const runs = seeds.map((seed) => simulate(world, { seed }).measures)
+  const runs = seeds.map((seed) => simulate(subject, { seed }).measures)
   return Object.entries(expected).map(([measure, near]) => {
     const property = mean('formula', measure, { near, within: percent(within) })
-    const values = runs.map((measures) => measures[measure]!.between(world.measures.warmUp!).mean)
+    const values = runs.map((measures) => measures[measure]!.between(subject.measures.warmUp!).mean)
     const { answer, sentence } = property.judge!(values, '')
     return answer === 'holds' ? answer : sentence
   })
 }
 
-describe('queues are as Erlang has them', () => {
-  // Clerks, load; who has to wait; the time in the office, in times of service.
+describe('queues match the Erlang C formula', () => {
+  // Servers, offered load, probability of waiting, and time in the system in service times.
   it.each([
     [1, 0.5, 0.5, 2],
     [2, 1, 0.333_333, 1.333_333],
     [3, 2, 0.444_444, 1.444_444],
     [4, 3.2, 0.596_4, 1.746],
-  ])('%i clerks with a load of %f', (clerks, load, delayed, stay) => {
-    const world = scenario({
+  ])('%i clerks with a load of %f', (clerks, load, delayed, timeInSystem) => {
+    const subject = scenario({
       title: 'An office',
       nodes: { office: office({ clerks, load }) },
       until: seconds(40 / load + 2),
       measures: { warmUp: seconds(2) },
     })
-    expect(found(world, { delayed, stay: 10_000 * stay }, 10)).toEqual(['holds', 'holds'])
+    expect(checkMeans(subject, { delayed, stay: 10_000 * timeInSystem }, 10)).toEqual(['holds', 'holds'])
   })
 })
 
-// They are of infinitely many servers; the higher the load, the more it takes to be near that.
+// The expected values are for infinitely many servers. Higher loads need more servers to approach
+// them.
 it.each([
   [0.5, 10, 1.265_69],
   [0.7, 40, 1.614_45],
-])('two choices at a load of %f are as their differential equations have them', (load, servers, stay) => {
-  const world = withParameters(twoChoices, { load, servers })
-  expect(found(world, { 'latency of two': 10_000 * stay }, 10, [1, 2, 3, 4])).toEqual(['holds'])
+])('two choices at a load of %f match the mean-field equations', (load, servers, timeInSystem) => {
+  const subject = withParameters(twoChoices, { load, servers })
+  expect(checkMeans(subject, { 'latency of two': 10_000 * timeInSystem }, 10, [1, 2, 3, 4])).toEqual([
+    'holds',
+  ])
 })

@@ -7,9 +7,9 @@ import both from '../../scenarios/quorums/verify/one-promises-and-both-accept.ts
 import sizesSmall from '../../scenarios/quorums/verify/sizes-add-up-to-all.ts'
 import { quorumBugs } from '../../src/entries/quorums.ts'
 import { type Scenario, simulate, verify } from '../../src/lightcone.ts'
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('quorums', {
+itPassesScenarios('quorums', {
   'a-grid-of-four-acceptors': 10,
   'a-log-on-a-grid-under-chaos': 5,
   'four-of-nine-in-three-zones': 5,
@@ -26,12 +26,12 @@ it(weight.title, () => {
     ])
 })
 
-const worlds: Readonly<Record<keyof typeof quorumBugs, readonly [Scenario, Scenario]>> = {
+const scenarios: Readonly<Record<keyof typeof quorumBugs, readonly [Scenario, Scenario]>> = {
   'sizes-add-up-to-all': [sizes, sizesSmall],
   'majority-of-those-that-answered': [answered, answeredSmall],
 }
 
-it.each(Object.entries(worlds))('%s lets two values be chosen', (name, [scenario, small]) => {
+it.each(Object.entries(scenarios))('%s lets two values be chosen', (name, [scenario, small]) => {
   const { violates } = quorumBugs[name as keyof typeof quorumBugs]
   const found = seeds.flatMap((seed) => simulate(scenario, { seed }).violations)
   expect(found.map(({ property }) => property)).toContain(violates)

@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('ranges', {
+itPassesScenarios('ranges', {
   'a-bank-in-several-ranges': 2,
   'a-client-has-an-old-route': 2,
   'a-range-merges-while-a-replica-lags': 4,

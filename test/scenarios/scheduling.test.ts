@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('scheduling', {
+itPassesScenarios('scheduling', {
   'a-little-patience-for-locality': 1,
   'a-small-job-comes-behind-a-large-one': 1,
   'cpu-user-meets-memory-user': 1,

@@ -1,6 +1,6 @@
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('spark', {
+itPassesScenarios('spark', {
   'cached-parent-skips-a-stage': 1,
   'lineage-rebuilds-what-was-lost': 1,
   'long-lineage-wants-a-checkpoint': 1,

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import told from '../../scenarios/transaction-commit/two-phase-commit-is-consistent.ts'
 
 describe('two-phase commit is consistent', () => {
-  it('under every seed, and both ways to end are reached', () => {
+  it('for every seed, and both outcomes are reached', () => {
     const runs = Array.from({ length: 100 }, (_, seed) => simulate(told as Scenario, { seed: seed + 1 }))
     expect(runs.filter(({ verdict }) => verdict !== 'passed')).toEqual([])
     for (const { name } of told.reaches)
@@ -12,7 +12,7 @@ describe('two-phase commit is consistent', () => {
       ).toBe(true)
   })
 
-  it('in every state there is', () => {
+  it('in every reachable state', () => {
     expect(verify(told)).toMatchObject({
       verdict: 'verified',
       states: 288,

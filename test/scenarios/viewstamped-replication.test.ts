@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import chaotic from '../../scenarios/viewstamped-replication/replicated-log-under-chaos.ts'
 import { simulate } from '../../src/index.ts'
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('viewstamped-replication', {
+itPassesScenarios('viewstamped-replication', {
   'replicated-log-under-chaos': 15,
   'crashes-at-any-time': 30,
   'a-view-change-keeps-what-was-acknowledged': 10,

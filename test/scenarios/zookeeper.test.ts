@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import znodes from '../../scenarios/zookeeper/znodes-under-chaos.ts'
 import { zookeeper } from '../../src/entries/zookeeper.ts'
 import { cluster, ms, simulate } from '../../src/index.ts'
-import { passing } from './passing.ts'
+import { itPassesScenarios } from './passing.ts'
 
-passing('zookeeper', {
+itPassesScenarios('zookeeper', {
   'broadcast-under-chaos': 30,
   'a-follower-joins-while-proposals-are-made': 5,
   'a-leader-that-was-cut-off-truncates-its-history': 5,
@@ -16,7 +16,7 @@ passing('zookeeper', {
   'workers-take-turns-under-chaos': 15,
 })
 
-test('a client that comes to a server again before the leader has answered is admitted once', () => {
+test('a client that reconnects to a server before the leader has responded is admitted once', () => {
   // The seed was found without snapshots.
   const nodes = { ...znodes.nodes, ...cluster(5, zookeeper({ tick: ms(200) })) }
   expect(simulate({ ...znodes, nodes }, { seed: 2_771 }).violations).toEqual([])

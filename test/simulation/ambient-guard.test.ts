@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { restoreAmbient, withoutAmbient } from '../../src/simulation/ambient-guard.ts'
+import { restoreGlobals, withDeterminismGuard } from '../../src/simulation/ambient-guard.ts'
 
 const calls: [name: string, call: () => unknown, instead: string][] = [
   ['Math.random', () => Math.random(), 'ctx.random'],
@@ -25,14 +25,14 @@ const calls: [name: string, call: () => unknown, instead: string][] = [
 ]
 
 describe('simulated code', () => {
-  it.each(calls)('that calls %s (%s) is told what to use instead', (name, call, instead) => {
-    expect(() => withoutAmbient(call)).toThrow(
-      `Expected simulated code to be deterministic, but it called ${name}; use ${instead}.`,
+  it.each(calls)('that calls %s (%s) gets an error that names the alternative', (name, call, alternative) => {
+    expect(() => withDeterminismGuard(call)).toThrow(
+      `Expected simulated code to be deterministic, but it called ${name}; use ${alternative}.`,
     )
   })
 
-  it('may make dates of given times', () => {
-    const text = withoutAmbient(() => [
+  it('may create dates with explicit times', () => {
+    const text = withDeterminismGuard(() => [
       new Date(0).toISOString(),
       Date.UTC(2000, 0, 1),
       new Date(0) instanceof Date,
@@ -40,15 +40,15 @@ describe('simulated code', () => {
     expect(text).toEqual(['1970-01-01T00:00:00.000Z', 946_684_800_000, true])
   })
 
-  it('leaves everything as it was, after an error and within another run too', () => {
+  it('has the globals restored afterwards, also after an error or a nested run', () => {
     const before = [Math.random, Date, Date.now, setTimeout, process.hrtime, queueMicrotask]
     expect(() =>
-      withoutAmbient(() => {
+      withDeterminismGuard(() => {
         throw new Error('from within')
       }),
     ).toThrow('from within')
-    withoutAmbient(() => {
-      withoutAmbient(() => 1)
+    withDeterminismGuard(() => {
+      withDeterminismGuard(() => 1)
       expect(() => Math.random()).toThrow('ctx.random')
     })
     expect([Math.random, Date, Date.now, setTimeout, process.hrtime, queueMicrotask]).toEqual(before)
@@ -57,11 +57,11 @@ describe('simulated code', () => {
   })
 })
 
-it('restores all after code that was cut off while the traps were being lifted', () => {
+it('restores the globals after termination in the middle of restoring them', () => {
   const before = [Math.random, setTimeout]
   const cutOff = () => Object.defineProperty(Math, 'random', { writable: false })
-  expect(() => withoutAmbient(cutOff)).toThrow(TypeError)
+  expect(() => withDeterminismGuard(cutOff)).toThrow(TypeError)
   Object.defineProperty(Math, 'random', { writable: true })
-  restoreAmbient()
+  restoreGlobals()
   expect([Math.random, setTimeout]).toEqual(before)
 })

@@ -13,7 +13,7 @@ import { simulate } from '../../src/simulation/simulate.ts'
 type Offer = { type: 'offer'; list: number[] }
 type Timeout = 'offer' | 'change'
 
-/** Offers a list of its own again and again; a `fickle` one changes the list while it is on its way. */
+/** Repeatedly sends its own list; a `fickle` one mutates the list while it is in flight. */
 const giver = defineNode<{ mine: number[] }, Offer, { fickle?: boolean; copies?: boolean }, Timeout>(
   'giver',
   {
@@ -59,12 +59,16 @@ const taker = defineNode<{ got: number[] }, Offer, { use: Use }, 'change'>('take
 const stays = always('stays', giver, ([first]) => first!.mine.length === 2)
 const arrives = always('arrives', taker, ([first]) => first!.got.length <= 2)
 
-function world(nodes: Record<string, NodeSpec>, holds: Property[], faults: readonly TimedFault[] = []) {
+function createScenario(
+  nodes: Record<string, NodeSpec>,
+  holds: Property[],
+  faults: readonly TimedFault[] = [],
+) {
   const network = { latency: constant(ms(5)) }
   return scenario({ title: 'Lists are given away', nodes, network, faults, until: seconds(1), holds })
 }
 
-describe('a violation that comes of a message changed after it was sent says who did', () => {
+describe('a violation caused by mutating a sent message names the node responsible', () => {
   const crashes = [at(ms(20), crash('taker', { lasts: ms(5) }))]
   it.each([
     ['its receiver', { use: 'changes' }, {}, stays, [], "taker, .* as it handled 'offer' from giver"],
@@ -79,42 +83,42 @@ describe('a violation that comes of a message changed after it was sent says who
     ['its sender', { use: 'reads' }, { fickle: true }, arrives, [], "giver, .* in its timeout 'change'"],
     ['a restart, over what was kept', { use: 'keeps' }, {}, stays, crashes, 'taker, .* as it started'],
   ] as const)('%s', (_, taking, giving, property, faults, who) => {
-    const shared = world({ giver: giver(giving), taker: taker(taking) }, [property], faults)
+    const shared = createScenario({ giver: giver(giving), taker: taker(taking) }, [property], faults)
     const run = simulate(shared, { seed: 1 })
     const [violation] = run.violations
     expect(violation).toMatchObject({ property: property.name, node: property.kinds[0] })
     expect(violation!.message).toMatch(
-      new RegExp(`\nThis comes of ${who} \\(changed-messages\\.test\\.ts:\\d+\\): .* Change a copy`),
+      new RegExp(`\nThis is caused by ${who} \\(changed-messages\\.test\\.ts:\\d+\\): .* Change a copy`),
     )
-    // Whoever keeps more of the run is told the same.
+    // A recorded run gives the same diagnosis.
     expect(simulate(shared, { seed: 1, record: true })).toMatchObject({
       hash: run.hash,
       violations: [{ message: violation!.message }],
     })
     expect(explain(shared, run.plan, property.name).violation.message).toMatch(
-      `This comes of ${property === arrives ? 'giver' : 'taker'}`,
+      `This is caused by ${property === arrives ? 'giver' : 'taker'}`,
     )
   })
 })
 
-describe("a message that is changed to nobody's harm", () => {
+describe('a harmless message mutation', () => {
   const nodes = { giver: giver({ copies: true }), taker: taker({ use: 'changes' }) }
 
-  it('is no violation, however the run is made', () => {
-    const harmless = world(nodes, [stays])
+  it('is not a violation in any simulation mode', () => {
+    const harmless = createScenario(nodes, [stays])
     const { hash, verdict } = simulate(harmless, { seed: 1 })
     expect(verdict).toBe('passed')
-    for (const how of [{ record: true }, { states: 'immutable' }] as const)
-      expect(simulate(harmless, { seed: 1, ...how })).toMatchObject({ hash, verdict })
+    for (const options of [{ record: true }, { states: 'immutable' }] as const)
+      expect(simulate(harmless, { seed: 1, ...options })).toMatchObject({ hash, verdict })
   })
 
   it('is not blamed for other violations', () => {
-    const [violation] = simulate(world(nodes, [arrives]), { seed: 1 }).violations
+    const [violation] = simulate(createScenario(nodes, [arrives]), { seed: 1 }).violations
     expect(violation!.message).toBe('arrives does not hold')
   })
 
-  it('is told where it is changed if messages are frozen', () => {
-    const [violation] = simulate(world(nodes, [stays]), { seed: 1, freeze: true }).violations
+  it('throws at the mutation if messages are frozen', () => {
+    const [violation] = simulate(createScenario(nodes, [stays]), { seed: 1, freeze: true }).violations
     expect(violation).toMatchObject({ property: 'no-crash', node: 'taker', at: ms(6) })
     expect(violation!.message).toContain('messages may be frozen')
     expect(violation!.stack).toContain('changed-messages.test.ts')

@@ -14,7 +14,7 @@ import type { Scenario } from '../../src/simulation/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { type Run, Simulation } from '../../src/simulation/simulation.ts'
 import { cases } from '../cases.ts'
-import { randomWorld, worldOf } from './random-worlds.ts'
+import { buildRandomScenario, randomScenarioSpec } from './random-worlds.ts'
 
 type Talk = Disconnected | { type: 'ask' | 'answer'; value: number }
 
@@ -53,35 +53,35 @@ const askingOverConnections = scenario({
   until: seconds(2),
 })
 
-/** What two runs have in common if they are the same, but for what was said of them. */
-function whole({ events, endedAt, hash, stats, history }: Run): unknown {
+/** The fields that two identical runs share, excluding property results. */
+function getOutcome({ events, endedAt, hash, stats, history }: Run): unknown {
   return { events, endedAt, hash, stats, history }
 }
 
 describe('a checkpoint', () => {
-  it('is gone on with as the run went on, however often', () => {
+  it('resumes like the original run, any number of times', () => {
     let taken = 0
     fc.assert(
       fc.property(
-        randomWorld,
+        randomScenarioSpec,
         fc.nat(),
         fc.nat(300),
         fc.nat(300),
         fc.boolean(),
         (drawn, seed, first, then, immutable) => {
-          const scenario = { ...worldOf(drawn), holds: [], violates: [noCrash], reaches: [] }
+          const scenario = { ...buildRandomScenario(drawn), holds: [], violates: [noCrash], reaches: [] }
           const states = immutable ? 'immutable' : 'plain'
           const simulation = new Simulation(scenario, { seed, states, rewindable: true, deepHash: true })
           for (let step = 0; step < first; step++) simulation.step()
-          const early = Checkpoint.of(first, simulation)
+          const early = Checkpoint.tryCreate(first, simulation)
           for (let step = 0; step < then; step++) simulation.step()
-          const late = early && Checkpoint.of(first + then, simulation, early)
+          const late = early && Checkpoint.tryCreate(first + then, simulation, early)
           const run = simulation.run()
           expect(run.hash).toBe(simulate(scenario, { seed, deepHash: true }).hash)
           for (const checkpoint of [early, late, early, late]) {
             if (checkpoint === null) continue
             taken++
-            expect(whole(checkpoint.resume().run())).toEqual(whole(run))
+            expect(getOutcome(checkpoint.resume().run())).toEqual(getOutcome(run))
           }
         },
       ),
@@ -94,31 +94,32 @@ describe('a checkpoint', () => {
     ['messages on their way over connections', oldConnection],
     ['somebody in the network', orderComesAgain],
     ['programs that wait for an answer over a connection', askingOverConnections],
-  ])('has %s', (_what, world) => {
-    const scenario: Scenario = { ...world, holds: [], violates: [noCrash], reaches: [] }
+  ])('preserves %s', (_what, testScenario) => {
+    const scenario: Scenario = { ...testScenario, holds: [], violates: [noCrash], reaches: [] }
     const simulation = new Simulation(scenario, { seed: 1, rewindable: true, deepHash: true })
     const checkpoints: Checkpoint[] = []
     for (let step = 0; simulation.step(); step++)
-      if (step % 37 === 0) checkpoints.push(Checkpoint.of(step, simulation, checkpoints.at(-1))!)
+      if (step % 37 === 0) checkpoints.push(Checkpoint.tryCreate(step, simulation, checkpoints.at(-1))!)
     const run = simulation.run()
     expect(checkpoints.length).toBeGreaterThan(5)
-    for (const checkpoint of checkpoints) expect(whole(checkpoint.resume().run())).toEqual(whole(run))
+    for (const checkpoint of checkpoints)
+      expect(getOutcome(checkpoint.resume().run())).toEqual(getOutcome(run))
   })
 })
 
 describe('the checkpoints of a run', () => {
-  it('are the further apart the longer it is', () => {
+  it('are spaced further apart as it gets longer', () => {
     const positions: number[] = []
-    const kept = new Checkpoints(2)
-    const [drawn] = fc.sample(randomWorld, { numRuns: 1, seed: 1 })
-    const simulation = new Simulation(worldOf(drawn!), { seed: 1, rewindable: true })
+    const checkpoints = new Checkpoints(2)
+    const [drawn] = fc.sample(randomScenarioSpec, { numRuns: 1, seed: 1 })
+    const simulation = new Simulation(buildRandomScenario(drawn!), { seed: 1, rewindable: true })
     for (let position = 0; position < 20_000; position++) {
-      kept.offer(position, simulation)
-      const last = kept.latest(() => true)?.position
+      checkpoints.takeIfDue(position, simulation)
+      const last = checkpoints.findLatest(() => true)?.position
       if (last !== undefined && last !== positions.at(-1)) positions.push(last)
-      expect(kept.latest((checkpoint) => checkpoint.position > position)).toBeNull()
+      expect(checkpoints.findLatest((checkpoint) => checkpoint.position > position)).toBeNull()
     }
     expect(positions).toEqual([1536, 3072, 4608, 6912, 10_368, 15_552])
-    expect(kept.latest(({ position }) => position <= 5000)!.position).toBe(4608)
+    expect(checkpoints.findLatest(({ position }) => position <= 5000)!.position).toBe(4608)
   })
 })

@@ -31,14 +31,14 @@ type Message = Disconnected | { type: 'word'; word: number; connection: string }
 interface Talker {
   connection: string
   said: number
-  /** What has come over each connection, in order; of its end, why. */
+  /** The messages received on each connection in order, and its disconnect reason. */
   heard: Record<string, (number | string)[]>
-  /** When it was told of an end, ms. */
+  /** When it was notified of a disconnect, in ms. */
   toldAt: number | null
 }
 
 interface Options {
-  /** Whom to talk to. */
+  /** The node to connect to. */
   to?: string
   words?: number
   every?: number
@@ -82,14 +82,14 @@ function connect(state: Talker, ctx: Ctx): void {
   ctx.after(0, 'speak')
 }
 
-interface World {
+interface Setup {
   alice?: Options
   network?: NetworkOptions
   faults?: ScenarioParts<Record<'alice' | 'bob', NodeSpec>>['faults']
   handling?: number
 }
 
-const talk = ({ alice = {}, network = {}, faults = [], handling = 0 }: World) =>
+const talk = ({ alice = {}, network = {}, faults = [], handling = 0 }: Setup) =>
   scenario({
     title: 'Alice talks to Bob',
     nodes: { alice: talker({ to: 'bob', ...alice }), bob: talker() },
@@ -99,8 +99,8 @@ const talk = ({ alice = {}, network = {}, faults = [], handling = 0 }: World) =>
     until: seconds(10),
   })
 
-function statesAfter(world: World, seed = 1): { alice: Talker; bob: Talker; run: Run } {
-  const run = simulate(talk(world), { seed, record: true })
+function statesAfter(setup: Setup, seed = 1): { alice: Talker; bob: Talker; run: Run } {
+  const run = simulate(talk(setup), { seed, record: true })
   expect(run.violations).toEqual([])
   const { alice, bob } = rewind(run.trace!, run.endedAt) as unknown as { alice: Talker; bob: Talker }
   return { alice, bob, run }
@@ -109,7 +109,7 @@ function statesAfter(world: World, seed = 1): { alice: Talker; bob: Talker; run:
 const upTo = (last: number) => Array.from({ length: last }, (_, index) => index + 1)
 
 describe('a connection', () => {
-  it('brings each message once and in order, whatever the network does', () => {
+  it('delivers each message once and in order, despite network faults', () => {
     const network = { loss: percent(10), duplication: percent(20), corruption: percent(5) }
     const { alice, bob, run } = statesAfter({ alice: { words: 60 }, network })
     expect(bob.heard).toEqual({ 'alice~bob#1': upTo(60) })
@@ -117,7 +117,7 @@ describe('a connection', () => {
     expect(run.stats.messages.word).toMatchObject({ sent: 60, delivered: 60, dropped: 0, inFlight: 0 })
   })
 
-  it('brings what was sent before it was closed, and then tells the other end only', () => {
+  it('delivers earlier messages after a close, then notifies only the other end', () => {
     const { alice, bob } = statesAfter({
       alice: { words: 5, every: 0, closes: true },
       network: { loss: percent(30) },
@@ -132,7 +132,8 @@ describe('a connection', () => {
     expect(short.bob.heard['alice~bob#1']).toEqual(upTo(200))
     const long = statesAfter({ faults: [cut(seconds(5))] })
     expect(long.alice.heard['alice~bob#1']).toEqual(['timed out'])
-    // It sends, and so misses an answer at once; Bob asks only when he has heard nothing for a while.
+    // Alice is sending, so she misses an acknowledgement at once. Bob probes only after an idle
+    // period.
     expect(long.alice.toldAt).toBeGreaterThanOrEqual(2_500)
     expect(long.alice.toldAt).toBeLessThan(2_600)
     expect(long.bob.heard['alice~bob#1']!.at(-1)).toBe('timed out')
@@ -140,7 +141,7 @@ describe('a connection', () => {
     expect(long.bob.toldAt).toBeLessThanOrEqual(3_100)
   })
 
-  it('ends at one side first when answers alone are lost', () => {
+  it('ends on one side first if only acknowledgements are lost', () => {
     const { alice, bob } = statesAfter({
       alice: { every: ms(100) },
       faults: [{ at: ms(1_500), fault: partitionOneWay(['bob'], ['alice'], { lasts: seconds(3) }) }],
@@ -157,7 +158,7 @@ describe('a connection', () => {
     expect(down.alice.heard['alice~bob#1']).toEqual(['timed out'])
   })
 
-  it('tells who only listens that its peer is dead when keep-alive ends', () => {
+  it('detects a dead peer by keep-alive when idle', () => {
     const { bob } = statesAfter({
       network: { connections: { keepAlive: ms(300), timeout: ms(500) } },
       faults: [{ at: seconds(1), fault: crash('alice') }],
@@ -166,15 +167,15 @@ describe('a connection', () => {
     expect(bob.toldAt).toBeLessThanOrEqual(1_900)
   })
 
-  it('never brings anything after the next one has begun, under any faults', () => {
+  it('never delivers after a newer connection has started, under any faults', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
-        const world = { alice: { again: true }, network: { loss: percent(5) } }
+        const setup = { alice: { again: true }, network: { loss: percent(5) } }
         const faults = [chaos({ every: ms(400) })]
-        const { bob, alice, run } = statesAfter({ ...world, faults }, seed)
+        const { bob, alice, run } = statesAfter({ ...setup, faults }, seed)
         for (const heard of [...Object.values(bob.heard), ...Object.values(alice.heard)]) {
           const words = heard.filter((word) => typeof word === 'number')
-          // A node that has restarted has forgotten what it had heard before.
+          // A restarted node has forgotten its earlier messages.
           expect(words).toEqual(words.map((_, index) => (words[0] as number) + index))
           expect(heard.slice(0, -1).every((word) => typeof word === 'number')).toBe(true)
         }
@@ -192,15 +193,15 @@ describe('a connection', () => {
   })
 
   it('makes the same run whether it is recorded, handled immutably or rewound', () => {
-    const world = talk({
+    const setup = talk({
       alice: { again: true },
       faults: [chaos({ every: ms(400) })],
       network: { loss: percent(5) },
     })
-    const { hash } = simulate(world, { seed: 7 })
-    expect(simulate(world, { seed: 7, record: true }).hash).toBe(hash)
-    expect(simulate(world, { seed: 7, states: 'immutable' }).hash).toBe(hash)
-    expect(simulate(world, { seed: 7, recordSent: true }).hash).toBe(hash)
+    const { hash } = simulate(setup, { seed: 7 })
+    expect(simulate(setup, { seed: 7, record: true }).hash).toBe(hash)
+    expect(simulate(setup, { seed: 7, states: 'immutable' }).hash).toBe(hash)
+    expect(simulate(setup, { seed: 7, recordSent: true }).hash).toBe(hash)
   })
 
   it('keeps the order of messages that wait for a slow node', () => {
@@ -208,7 +209,7 @@ describe('a connection', () => {
     expect(bob.heard).toEqual({ 'alice~bob#1': upTo(50) })
   })
 
-  it('that its maker closes before a crash ends for the other in order', () => {
+  it('that its initiator closes before a crash ends gracefully for the peer', () => {
     const network = { latency: constant(ms(20)) }
     const faults = [at(ms(50), crash('alice'))]
     const { bob } = statesAfter({ alice: { words: 3, closes: true }, network, faults })
@@ -216,7 +217,7 @@ describe('a connection', () => {
   })
 })
 
-describe('programs', () => {
+describe('generator nodes', () => {
   type Talk = Disconnected | { type: 'ask'; value: number } | { type: 'answer'; value: number }
   const server = defineNode<{ asked: number }, Talk>('server', {
     initial: () => ({ asked: 0 }),
@@ -240,14 +241,14 @@ describe('programs', () => {
       state.got.push(last!.message, last!.caller.node === connection)
     },
   })
-  const world = scenario({
+  const setup = scenario({
     title: 'A program calls over a connection',
     nodes: { server: server(), client: client() },
     until: seconds(2),
   })
 
-  it('call over a connection, hear of its end, and can be rewound', () => {
-    const run = simulate(world, { seed: 1, record: true })
+  it('call over a connection, are notified of its end, and can be rewound', () => {
+    const run = simulate(setup, { seed: 1, record: true })
     expect(run.violations).toEqual([])
     const { client } = rewind(run.trace!, run.endedAt) as unknown as { client: { got: unknown[] } }
     const answers = [1, 2, 3].map((value) => ({ type: 'answer', value: value * 2 }))
@@ -255,7 +256,7 @@ describe('programs', () => {
   })
 })
 
-describe('an answer that takes work', () => {
+describe('a reply after asynchronous work', () => {
   type Ask = { type: 'ask' } | { type: 'think' } | { type: 'answer' }
   const node = defineNode<{ over: string[] }, Ask, { asks?: boolean }>('node', {
     initial: () => ({ over: [] }),
@@ -271,7 +272,7 @@ describe('an answer that takes work', () => {
     },
   })
 
-  it('goes over the connection over which the question came', () => {
+  it('uses the connection of the request', () => {
     const nodes = { client: node({ asks: true }), server: node() }
     const run = simulate(scenario({ title: 'Work', nodes, until: seconds(1) }), { seed: 1, record: true })
     const { client } = rewind(run.trace!, run.endedAt) as { client: { over: string[] } }
@@ -279,7 +280,7 @@ describe('an answer that takes work', () => {
   })
 })
 
-describe('a connection through network cards', () => {
+describe('a connection through bandwidth-limited interfaces', () => {
   type Block = Disconnected | { type: 'block'; number: number }
   const reader = defineNode<{ at: number[]; ends: string[] }, Block>('reader', {
     initial: () => ({ at: [], ends: [] }),
@@ -302,7 +303,7 @@ describe('a connection through network cards', () => {
     },
   })
   const arrivals = (parts: object, blocks = 1) => {
-    const world = scenario({
+    const setup = scenario({
       title: 'Blocks are sent',
       nodes: { alice: writer({ blocks }), bob: writer({ blocks }), reader: reader() },
       network: { latency: constant(ms(1)) },
@@ -310,7 +311,7 @@ describe('a connection through network cards', () => {
       until: seconds(3),
       ...parts,
     })
-    const run = simulate(world, { seed: 1, record: true })
+    const run = simulate(setup, { seed: 1, record: true })
     expect(run.violations).toEqual([])
     const { block } = run.stats.messages
     expect(block!.sent).toBe(block!.delivered + block!.dropped + block!.inFlight)
@@ -318,12 +319,12 @@ describe('a connection through network cards', () => {
   }
 
   it('shares them with others', () => {
-    // Two blocks of 1 MB through a card of 10 MB/s take 200 ms; before them there and back, behind them there again.
+    // Two 1 MB blocks at 10 MB/s take 200 ms, plus a handshake round trip and one more latency.
     expect(arrivals({}).at).toEqual([203, 203])
     expect(arrivals({}, 2).at).toEqual([203, 203, 403, 403])
   })
 
-  it('goes on where a short partition has stopped it, and ends in a long one', () => {
+  it('resumes after a short partition, and ends in a long one', () => {
     const cut = (lasts: number) => ({ faults: [{ at: ms(102), fault: isolate('alice', { lasts }) }] })
     const [bob, alice] = arrivals(cut(ms(300))).at
     expect(bob).toBe(153)
@@ -332,14 +333,14 @@ describe('a connection through network cards', () => {
     expect(arrivals(cut(seconds(2)))).toMatchObject({ at: [153], ends: ['timed out'] })
   })
 
-  it('does not go through them within a machine, which no partition cuts', () => {
+  it('bypasses them within a machine, where partitions do not apply', () => {
     const machines = { m1: { nodes: ['alice', 'reader'] } }
     const faults = [{ at: 0, fault: isolate('alice') }]
     expect(arrivals({ machines, faults }).at[0]).toBeLessThan(1)
   })
 })
 
-describe('a part of a node', () => {
+describe('a nested protocol', () => {
   type Talk = Disconnected | { type: 'hello' } | { type: 'welcome' }
   type Told = { told: string[] }
   const link = defineNode<Told, Talk, { to?: string }>('link', {
@@ -371,47 +372,47 @@ describe('a part of a node', () => {
     },
   })
 
-  it('has connections of its own, and hears of their end', () => {
-    const world = scenario({
+  it('has its own connections, and is notified of their end', () => {
+    const setup = scenario({
       title: 'Parts connect',
       nodes: { n1: holder({ to: 'n2' }), n2: holder() },
       faults: [{ at: seconds(1), fault: isolate('n1') }],
       until: seconds(4),
     })
-    const run = simulate(world, { seed: 1, record: true })
+    const run = simulate(setup, { seed: 1, record: true })
     expect(run.violations).toEqual([])
     const { n1, n2 } = rewind(run.trace!, run.endedAt) as Record<string, object>
     expect((links.at(n1!, 'a') as Told).told).toEqual(['n2 over n1~n2#1', 'n1~n2#1 timed out'])
     expect((links.at(n2!, 'a') as Told).told).toEqual(['n1~n2#1 timed out'])
   })
 
-  it('may connect to a node of another kind, which is told as by any other', () => {
-    const world = scenario({
+  it('may connect to another node kind, which gets ordinary notices', () => {
+    const setup = scenario({
       title: 'A part connects to a server',
       nodes: { n1: holder({ to: 'server' }), server: link() },
       faults: [at(seconds(1), isolate('n1'))],
       until: seconds(4),
     })
-    const run = simulate(world, { seed: 1, record: true })
+    const run = simulate(setup, { seed: 1, record: true })
     const { n1, server } = rewind(run.trace!, run.endedAt) as unknown as { n1: object; server: Told }
     expect((links.at(n1, 'a') as Told).told).toEqual(['n1~server#1 timed out'])
     expect(server.told).toEqual(['n1~server#1 timed out'])
   })
 })
 
-describe('a wrong use of connections', () => {
+describe('misuse of connections', () => {
   const failing = (boot: (ctx: Ctx) => void) => {
     const node = defineNode<object, Message, Options, 'speak'>('node', {
       initial: () => ({}),
       boot: (_state, ctx) => boot(ctx),
       timeout: { speak() {} },
     })
-    const world = scenario({
+    const setup = scenario({
       title: 'Wrong',
       nodes: { n1: node(), n2: node(), n3: node() },
       until: seconds(1),
     })
-    return simulate(world, { seed: 1 }).violations[0]?.message
+    return simulate(setup, { seed: 1 }).violations[0]?.message
   }
 
   it.each([
@@ -427,17 +428,17 @@ describe('a wrong use of connections', () => {
       (ctx: Ctx) => ctx.send('n2~n3#1', { type: 'word', word: 1, connection: '' }),
       'Expected n1 to use connections of its own',
     ],
-  ])('with %s is told', (_whom, boot, sentence) => {
-    expect(failing(boot)).toContain(sentence)
+  ])('with %s throws', (_whom, boot, message) => {
+    expect(failing(boot)).toContain(message)
   })
 
-  it('is to search them without a bound on how many break', () => {
+  it('includes model checking without the breaks bound', () => {
     expect(() => verify({ ...talk({}), verify: { timeouts: 1 } })).toThrow(
       'Write verify: { breaks: 1 }, or breaks: 0',
     )
   })
 
-  it('of time-outs is told', () => {
+  it('includes invalid timeouts', () => {
     expect(() => talk({ network: { connections: { timeout: 0 } } })).toThrow(
       'network.connections.timeout to be a time in whole µs, 1 or more, such as ms(100), got 0.',
     )

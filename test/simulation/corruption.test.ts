@@ -33,7 +33,7 @@ describe('silent corruption', () => {
     )
   })
 
-  it('keeps whole numbers whole and near, the largest too', () => {
+  it('changes integers to nearby integers, even the largest', () => {
     const value = 2 ** 53 - 65
     for (let bits = 0; bits < 100; bits++) {
       const { value: damaged } = corruptedCopy(
@@ -45,7 +45,7 @@ describe('silent corruption', () => {
     }
   })
 
-  it('damages alike by the same bits, and leaves alone what has no field', () => {
+  it('is deterministic in its bits, and leaves a message without fields unchanged', () => {
     const sent = { type: 'put', a: 1, b: 2, c: 'x' }
     expect(corruptedCopy(sent, 5)).toEqual(corruptedCopy(sent, 5))
     expect(

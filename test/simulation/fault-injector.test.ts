@@ -29,7 +29,7 @@ type Timed = readonly [time: number, fault: Fault]
 
 /** A run to its end over a network that takes 10 ms. */
 function run(nodes: Nodes, faults: readonly Timed[], parts: Partial<ScenarioParts<Nodes>> = {}) {
-  const world = scenario({
+  const testScenario = scenario({
     title: 'Faults on nodes',
     nodes,
     network: { latency: constant(ms(10)), order: 'fifo' },
@@ -37,7 +37,7 @@ function run(nodes: Nodes, faults: readonly Timed[], parts: Partial<ScenarioPart
     until: seconds(1),
     ...parts,
   })
-  const simulation = new Simulation(world, { seed: 1 })
+  const simulation = new Simulation(testScenario, { seed: 1 })
   const outcome = simulation.run()
   return { ...outcome, of: (node: string): Recorder => recorded(simulation.states, node) }
 }
@@ -45,11 +45,12 @@ function run(nodes: Nodes, faults: readonly Timed[], parts: Partial<ScenarioPart
 const sender = (numbers: number[], to = 'b') => recorder({ sends: [{ to, numbers }] })
 
 describe('a crash', () => {
-  it('takes volatile state and timers, and leaves persistent fields', () => {
+  it('discards volatile state and timers, and keeps persistent fields', () => {
     const { of } = run({ a: sender([1, 2]), b: recorder({ timers: [ms(20), ms(40)] }) }, [
       [ms(30), crash('b', { lasts: ms(50) })],
     ])
-    // The second timer of the first life never runs out; those of the second life run from its boot.
+    // The first incarnation's second timer never fires. The next incarnation's timers count from
+    // its boot.
     expect(of('b')).toEqual({
       log: ['80000 boot', '100000 alarm 20000', '120000 alarm 40000'],
       kept: [1, 2],
@@ -57,7 +58,7 @@ describe('a crash', () => {
     })
   })
 
-  it('shows at once what a restart will begin with', () => {
+  it('immediately shows the state that a restart will use', () => {
     const { of } = run({ a: sender([1]), b: recorder() }, [[ms(30), crash('b')]])
     expect(of('b')).toEqual({ log: [], kept: [1], boots: 1 })
   })
@@ -70,7 +71,7 @@ describe('a crash', () => {
     })
   })
 
-  it('lets messages for the node go on, to be lost only if it is still down when they arrive', () => {
+  it('loses inbound messages only if the node is still down when they arrive', () => {
     const back = run({ a: sender([1]), b: recorder() }, [[ms(5), crash('b', { lasts: ms(4) })]])
     expect(back.of('b').log).toEqual(['9000 boot', '10000 a: 1'])
     const down = run({ a: sender([1]), b: recorder() }, [[ms(5), crash('b', { lasts: ms(6) })]])
@@ -88,7 +89,7 @@ describe('a crash', () => {
     expect(stats.faults).toEqual({ crash: 1, restart: 1 })
   })
 
-  it('ends only the life it struck in: the end of an earlier one restarts nobody', () => {
+  it("is not ended by the expiry of an earlier incarnation's crash", () => {
     const { of } = run({ a: recorder() }, [
       [ms(10), crash('a', { lasts: ms(50) })],
       [ms(20), restart('a')],
@@ -100,7 +101,7 @@ describe('a crash', () => {
 })
 
 describe('a pause', () => {
-  it('has messages and timers come late, all at once, in order', () => {
+  it('delays messages and timers, then handles them in order', () => {
     const { of } = run(
       {
         a: recorder({ timers: [ms(20), ms(50)], reportsTo: 'b' }),
@@ -117,7 +118,7 @@ describe('a pause', () => {
     ])
   })
 
-  it('takes nothing from the node, and ends when it is resumed', () => {
+  it("keeps the node's state, and ends on resume", () => {
     const { of } = run({ a: sender([1]), b: recorder() }, [
       [ms(5), pause('b')],
       [ms(40), resume('b')],
@@ -125,7 +126,7 @@ describe('a pause', () => {
     expect(of('b')).toEqual({ log: ['0 boot', '40000 a: 1'], kept: [1], boots: 1 })
   })
 
-  it('is ended by its own end alone, not by that of one before it', () => {
+  it('is not ended by the expiry of an earlier pause', () => {
     const { of } = run({ a: sender([1]), b: recorder() }, [
       [ms(1), pause('b', { lasts: ms(50) })],
       [ms(2), resume('b')],
@@ -134,7 +135,7 @@ describe('a pause', () => {
     expect(of('b').log).toEqual(['0 boot', '103000 a: 1'])
   })
 
-  it('is over with the life of the node, and what waited for it is lost', () => {
+  it('is ended by a crash, which drops the queued events', () => {
     const { of, stats } = run({ a: sender([1]), b: recorder() }, [
       [ms(5), pause('b', { lasts: ms(100) })],
       [ms(50), crash('b', { lasts: ms(1) })],
@@ -158,7 +159,7 @@ describe('a slow node', () => {
     expect(of('b').log).toEqual(['0 boot', '10000 a: 1', '10134 a: 2', '10268 a: 3'])
   })
 
-  it('answers when it has handled the question, not before', () => {
+  it('replies only after its processing time', () => {
     const asking = defineNode<{ at: number }, { type: 'ask' | 'note'; number: number }>('asking', {
       initial: () => ({ at: 0 }),
       boot: (_state, ctx) => ctx.send('b', { type: 'ask', number: 1 }),
@@ -168,19 +169,19 @@ describe('a slow node', () => {
         },
       },
     })
-    const world = scenario({
+    const testScenario = scenario({
       title: 'A slow answer',
       nodes: { a: asking(), b: recorder() },
       network: { latency: constant(ms(10)) },
       faults: [at(0, slow('b', 50))],
       until: seconds(1),
     })
-    const simulation = new Simulation(world, { seed: 1 })
+    const simulation = new Simulation(testScenario, { seed: 1 })
     simulation.run()
     expect((simulation.states.a as { at: number }).at).toBe(ms(25))
   })
 
-  it('handles what came while it was busy before what comes as it gets ready', () => {
+  it('handles its backlog before events that arrive as it becomes free', () => {
     const numbers = Array.from({ length: 20 }, (_, i) => i)
     // Each takes 10 ms to handle, and the second sender's messages come in just then.
     const { of } = run(
@@ -194,7 +195,7 @@ describe('a slow node', () => {
     expect(of('b').kept).toEqual([...numbers, ms(10), ms(20), ms(30)])
   })
 
-  it('goes on after a message that it has no handler for', () => {
+  it('continues after an unhandled message', () => {
     const deaf = defineNode<{ heard: number[] }, { type: 'note' | 'other'; number: number }>('deaf', {
       initial: () => ({ heard: [] }),
       on: { note: (state, { number }, ctx) => state.heard.push(number * 1_000_000 + ctx.now) },
@@ -213,12 +214,12 @@ describe('a slow node', () => {
 })
 
 describe('a wipe', () => {
-  it('takes all that a node ever kept', () => {
+  it('erases all persistent state', () => {
     const { of } = run({ a: sender([1]), b: recorder() }, [[ms(30), wipe('b', { lasts: ms(10) })]])
     expect(of('b')).toEqual({ log: ['40000 boot'], kept: [], boots: 1 })
   })
 
-  it('takes it as well where storage takes time', () => {
+  it('also erases it when persisting takes time', () => {
     const { of } = run({ a: sender([1]), b: recorder() }, [[ms(30), wipe('b', { lasts: ms(10) })]], {
       storage: { persist: 100 },
     })
@@ -245,7 +246,7 @@ describe('an upgrade', () => {
     expect(stats.faults).toEqual({ upgrade: 1 })
   })
 
-  it('takes as long as it is told to', () => {
+  it('lasts for the given downtime', () => {
     const { of } = run({ a: recorder() }, [[ms(30), upgrade('a', 'same', { lasts: ms(20) })]], {
       versions: { same: recorder({ timers: [ms(1)] }) },
     })
@@ -271,14 +272,14 @@ describe('faults that overlap on one node end one by one', () => {
       [ms(100), clockDrift('a', 500_000, { lasts: ms(300) })],
       [ms(200), clockDrift('a', 0, { lasts: ms(100) })],
     ]
-    const world = scenario({
+    const testScenario = scenario({
       title: 'Drifts that overlap',
       nodes: { a: recorder() },
       clocks: { a: { drift: 1_000 } },
       faults: drifts.map(([time, fault]) => at(time, fault)),
       until: seconds(1),
     })
-    const simulation = new Simulation(world, { seed: 1 })
+    const simulation = new Simulation(testScenario, { seed: 1 })
     const shown: number[] = []
     for (const time of [100, 200, 300, 400, 500]) {
       simulation.runUntil(ms(time))
@@ -289,7 +290,7 @@ describe('faults that overlap on one node end one by one', () => {
   })
 
   it('disk faults', () => {
-    const world = scenario({
+    const testScenario = scenario({
       title: 'Disk faults that overlap',
       nodes: { a: recorder() },
       faults: [
@@ -299,7 +300,7 @@ describe('faults that overlap on one node end one by one', () => {
       ],
       until: seconds(1),
     })
-    const simulation = new Simulation(world, { seed: 1 })
+    const simulation = new Simulation(testScenario, { seed: 1 })
     const faultsAt = (time: number) => {
       simulation.runUntil(ms(time))
       return [...simulation.hosts[0]!.disk.faults]
@@ -362,8 +363,8 @@ describe('a node’s clock', () => {
 })
 
 describe('healing', () => {
-  it('restarts, resumes, speeds up, repairs and lets clocks run at their usual rate', () => {
-    const world = scenario({
+  it('restarts and resumes nodes, and resets slowdowns, disks and clock drift', () => {
+    const testScenario = scenario({
       title: 'All is well again',
       nodes: { a: recorder(), b: recorder(), c: recorder() },
       clocks: { c: { drift: 1_000 } },
@@ -377,7 +378,7 @@ describe('healing', () => {
       healAt: ms(50),
       until: seconds(1),
     })
-    const simulation = new Simulation(world, { seed: 1 })
+    const simulation = new Simulation(testScenario, { seed: 1 })
     simulation.runUntil(ms(49))
     const [a, b, c] = simulation.hosts
     expect([a!.up, b!.paused, c!.slowdown, c!.clock!.drift, [...c!.disk.faults]]).toEqual([
@@ -397,7 +398,7 @@ describe('healing', () => {
     ])
   })
 
-  it('finds the faults that end with it ended, whichever comes first', () => {
+  it('is consistent with faults that end at the same instant', () => {
     const { of } = run(
       { a: recorder(), b: recorder() },
       [
@@ -411,7 +412,7 @@ describe('healing', () => {
   })
 })
 
-describe('the steady clock', () => {
+describe('the monotonic clock', () => {
   interface Waits {
     rang: string[]
     shown: number[]
@@ -439,18 +440,18 @@ describe('the steady clock', () => {
   })
 
   const statesAfter = (by: number, spec: NodeSpec) => {
-    const world = scenario({
+    const testScenario = scenario({
       title: 'A jump',
       nodes: { n1: spec, n2: spec },
       faults: [at(ms(20), clockJump('n1', by))],
       until: seconds(2),
     })
-    const simulation = new Simulation(world, { seed: 1 })
+    const simulation = new Simulation(testScenario, { seed: 1 })
     simulation.run()
     return simulation.states as Record<string, Waits>
   }
 
-  it('makes timers that follow it ring in time, however the other is set', () => {
+  it('keeps its timers on schedule when the wall clock jumps', () => {
     expect(statesAfter(seconds(1), waiting()).n1!.rang).toEqual([
       `byDay ${ms(1_020)}`,
       `steadily ${ms(1_100)}`,
@@ -458,14 +459,14 @@ describe('the steady clock', () => {
     expect(statesAfter(-seconds(1), waiting()).n1!.rang).toEqual([`steadily ${-ms(900)}`, `byDay ${ms(100)}`])
   })
 
-  it("goes on as if nothing had happened, from a moment of the machine's own", () => {
+  it('ignores jumps, and has a different origin on each machine', () => {
     const { n1, n2 } = statesAfter(-seconds(1), waiting())
     expect(n1!.shown[1]! - n1!.shown[0]!).toBe(ms(100))
     expect(n2!.shown[1]! - n2!.shown[0]!).toBe(ms(100))
     expect(n1!.shown[0]).not.toBe(n2!.shown[0])
   })
 
-  it('is what the waits of a program follow, if it says so, also when it lives again', () => {
+  it('drives the waits of a steady generator node, also in a replay', () => {
     const sleeper = defineProgram<Waits, never>('sleeper', {
       initial: () => ({ rang: [], shown: [] }),
       steady: true,
@@ -477,20 +478,20 @@ describe('the steady clock', () => {
       },
     })
     expect(statesAfter(seconds(1), sleeper()).n1!.shown).toHaveLength(20)
-    const world = scenario({ title: 'Twice', nodes: { n1: sleeper() }, until: seconds(2) })
-    const { trace } = simulate(world, { seed: 1, record: true })
+    const testScenario = scenario({ title: 'Twice', nodes: { n1: sleeper() }, until: seconds(2) })
+    const { trace } = simulate(testScenario, { seed: 1, record: true })
     const whole = rewind(trace!, seconds(2)).n1 as Waits
     expect((rewind(trace!, seconds(1)).n1 as Waits).shown).toEqual(whole.shown.slice(0, 10))
   })
 
-  it('is followed by the timers of a part that say so', () => {
+  it('drives the steady timers of a nested protocol', () => {
     const waits = part('waits', waiting)
     const holder = defineNode<object, never>('holder', { initial: () => ({}), on: {}, parts: [waits] })
     const { n1 } = statesAfter(seconds(1), holder())
     expect(waits.at(n1!).rang).toEqual([`byDay ${ms(1_020)}`, `steadily ${ms(1_100)}`])
   })
 
-  it('is followed by timers that there are', () => {
+  it('rejects unknown timer names in steady', () => {
     const define = () =>
       defineNode<object, never, object, 'lease'>('wrong', {
         initial: () => ({}),

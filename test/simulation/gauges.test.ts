@@ -35,7 +35,7 @@ const server = defineNode<Record<never, never>, Message, { cost: number }>('serv
   },
 })
 
-const world = (cost: number, measures?: MeasureOptions) =>
+const createScenario = (cost: number, measures?: MeasureOptions) =>
   scenario({
     title: 'A server with two slots',
     nodes: { client: client(), server: server({ cost }) },
@@ -44,8 +44,8 @@ const world = (cost: number, measures?: MeasureOptions) =>
     ...(measures && { measures }),
   })
 
-it('reads what nodes do over each interval', () => {
-  const { measures } = simulate(world(ms(5), { every: ms(100) }), { seed: 1 })
+it('samples each node at every interval', () => {
+  const { measures } = simulate(createScenario(ms(5), { every: ms(100) }), { seed: 1 })
   expect(Object.keys(measures)).toEqual(['bytes', 'queue', 'served', 'throughput', 'utilisation'])
   const { queue, utilisation, throughput, bytes } = measures
   expect([...queue!.at('server').times]).toEqual(
@@ -59,22 +59,22 @@ it('reads what nodes do over each interval', () => {
 })
 
 it('sees a queue grow under overload', () => {
-  const { queue, utilisation } = simulate(world(ms(40), { every: ms(100) }), { seed: 1 }).measures
+  const { queue, utilisation } = simulate(createScenario(ms(40), { every: ms(100) }), { seed: 1 }).measures
   const [first, last] = [queue!.at('server').values[0]!, queue!.at('server').values[9]!]
   // 100 come and 50 go a second.
   expect(last - first).toBeCloseTo(45, 0)
   expect(utilisation!.at('server').between(ms(101)).mean).toBe(1)
 })
 
-it('is no event, and changes nothing that happens', () => {
+it('adds no events and does not affect the run', () => {
   const [plain, read] = [undefined, { every: ms(1) }].map((measures) =>
-    simulate(world(ms(5), measures), { seed: 1, record: true }),
+    simulate(createScenario(ms(5), measures), { seed: 1, record: true }),
   )
   expect([...read!.trace!.events]).toEqual([...plain!.trace!.events])
   expect(read!.measures.served).toEqual(plain!.measures.served)
 })
 
-it('has the hash cover what is measured', () => {
+it('includes metrics in the trace hash', () => {
   const measuring = (value: number, name = 'value') => {
     const node = defineNode('node', { initial: () => ({}), boot: (_state, ctx) => ctx.measure(name, value) })
     return simulate(scenario({ title: 'One value', nodes: { n: node() }, until: 1 }), { seed: 1 }).hash
@@ -83,7 +83,7 @@ it('has the hash cover what is measured', () => {
   expect(new Set([measuring(0.1), measuring(0.2), measuring(-0.1), measuring(0.1, 'other')]).size).toBe(4)
 })
 
-it('forgets nothing of a node that crashes', () => {
+it('keeps the samples of a node that crashes', () => {
   const falling = scenario({
     title: 'A crash',
     nodes: { client: client(), server: server({ cost: ms(40) }) },
@@ -120,11 +120,11 @@ it.each([
     { evry: 5 },
     "Unknown option 'evry' in measures of the scenario 'A server with two slots'. Did you mean 'every'?",
   ],
-])('refuses %o', (measures, sentence) => {
-  expect(() => world(1, measures as MeasureOptions)).toThrow(sentence)
+])('refuses %o', (measures, message) => {
+  expect(() => createScenario(1, measures as MeasureOptions)).toThrow(message)
 })
 
-it('names what is no value', () => {
+it('rejects invalid samples', () => {
   const node = (measure: () => [string, number, string?]) => {
     const kind = defineNode('node', { initial: () => ({}), boot: (_state, ctx) => ctx.measure(...measure()) })
     return simulate(scenario({ title: 'Values', nodes: { a: kind(), b: kind() }, until: 1 }), { seed: 1 })

@@ -5,7 +5,7 @@ import { undecided } from '../../src/checkers/property.ts'
 import { HistoryRecorder } from '../../src/simulation/history-recorder.ts'
 
 describe('a history', () => {
-  it('orders invocations and returns, and tells ok, failed and indeterminate apart', () => {
+  it('orders invocations and returns, and distinguishes ok, failed and indeterminate', () => {
     const recorder = new HistoryRecorder()
     const first = recorder.invoke('a', 'x', 10)
     const second = recorder.invoke('b', 'y', 10)
@@ -13,7 +13,7 @@ describe('a history', () => {
     recorder.end(second, 'failed', 'refused', 30)
     recorder.end(first, 'ok', undefined, 30)
     expect(third).toBe(2)
-    expect(recorder.history()).toEqual([
+    expect(recorder.getHistory()).toEqual([
       { process: 'a', input: 'x', outcome: 'ok', invoked: 0, returned: 4, invokedAt: 10, returnedAt: 30 },
       {
         process: 'b',
@@ -29,7 +29,7 @@ describe('a history', () => {
     ])
   })
 
-  it('gives a client that goes on after an open operation another process', () => {
+  it('assigns a new process to a client that continues after an indeterminate operation', () => {
     const recorder = new HistoryRecorder()
     recorder.end(recorder.invoke('a', 1, 0), 'ok', 1, 1)
     recorder.invoke('a', 2, 2)
@@ -37,7 +37,7 @@ describe('a history', () => {
     recorder.end(third, 'failed', undefined, 4)
     recorder.invoke('a', 4, 5)
     recorder.invoke('a', 5, 6)
-    expect(recorder.history().map(({ process, input }) => `${process} ${input}`)).toEqual([
+    expect(recorder.getHistory().map(({ process, input }) => `${process} ${input}`)).toEqual([
       'a 1',
       'a 2',
       'a#1 3',
@@ -46,7 +46,7 @@ describe('a history', () => {
     ])
   })
 
-  it('takes one return for each operation', () => {
+  it('accepts one return per operation', () => {
     const recorder = new HistoryRecorder()
     const operation = recorder.invoke('a', 1, 0)
     recorder.end(operation, 'ok', 1, 1)
@@ -58,7 +58,7 @@ describe('a history', () => {
     )
   })
 
-  it('is judged by linearizable, which says how it cannot be explained, or that it could not decide', () => {
+  it('is checked by linearizable, which reports a violation or that it is undecided', () => {
     const recorder = new HistoryRecorder()
     const write = recorder.invoke('a', { f: 'write', value: 1 }, 0)
     recorder.end(write, 'ok', undefined, 1)
@@ -66,7 +66,7 @@ describe('a history', () => {
     recorder.end(read, 'ok', 0, 3)
     const judged = (options = {}) => {
       const monitor = linearizable(register({ initial: 0 }), options).monitor([])
-      const answer = monitor.ended!({ at: 5, history: recorder.history(), notes: new Map() })
+      const answer = monitor.ended!({ at: 5, history: recorder.getHistory(), notes: new Map() })
       return [typeof answer === 'string' ? monitor.explained!() : answer, monitor.exercised()]
     }
     expect(judged()).toEqual([expect.stringContaining('read'), 2])

@@ -60,7 +60,11 @@ const bank = defineNode<Bank, Message>('bank', {
 
 type Parts = { machines?: Record<string, { nodes: ('alice' | 'bank')[] }> }
 
-const world = (connects: boolean, faults: readonly { at: number; fault: Fault }[], parts: Parts = {}) =>
+const createScenario = (
+  connects: boolean,
+  faults: readonly { at: number; fault: Fault }[],
+  parts: Parts = {},
+) =>
   scenario({
     title: 'Somebody is in the network',
     nodes: { alice: customer({ connects }), mallory: customer({ connects: false }), bank: bank() },
@@ -71,7 +75,7 @@ const world = (connects: boolean, faults: readonly { at: number; fault: Fault }[
   })
 
 function received(connects: boolean, faults: readonly { at: number; fault: Fault }[], parts: Parts = {}) {
-  const run = simulate(world(connects, faults, parts), { seed: 1, record: true })
+  const run = simulate(createScenario(connects, faults, parts), { seed: 1, record: true })
   expect(run.violations).toEqual([])
   const { pay } = run.stats.messages
   expect(pay!.sent + pay!.duplicated).toBe(pay!.delivered + pay!.dropped + pay!.inFlight)
@@ -86,7 +90,7 @@ describe.each([
   ['without a connection', false],
   ['over a connection', true],
 ])('a message %s', (_how, connects) => {
-  it('arrives again when somebody replays it, the last one or an older one', () => {
+  it('is delivered again by a replay of the last or an older message', () => {
     const faults = [at(ms(25), replayMessage(from)), at(ms(45), replayMessage({ from: 'alice', back: 3 }))]
     expect(received(connects, faults)).toMatchObject({
       numbers: [1, 2, 2, 3, 4, 1, 5],
@@ -94,32 +98,32 @@ describe.each([
     })
   })
 
-  it('arrives with other fields when somebody alters it', () => {
+  it('arrives with other fields after an alteration', () => {
     const { got, struck } = received(connects, [at(ms(25), alterMessage({ to: 'mallory' }, from))])
     expect(got[2]).toEqual([3, 'mallory', 'alice'])
     expect(got.filter(([, to]) => to === 'mallory')).toHaveLength(1)
     expect(struck).toEqual({ alter: 1 })
   })
 
-  it('arrives that nobody has sent when somebody forges it', () => {
+  it('can be forged', () => {
     const forged = forgeMessage({ type: 'pay', number: 99, to: 'mallory' }, from)
     expect(received(connects, [at(ms(25), forged)]).got[2]).toEqual([99, 'mallory', 'alice'])
   })
 
-  it('is made of what was heard where it is left to chance', () => {
+  it('is forged from observed messages if given a seed', () => {
     const faults = [0, 1, 2, 3].flatMap((chance) => [
       at(ms(35), { type: 'forge', ...from, message: chance } as Fault),
     ])
     const { got } = received(connects, faults)
     expect(got).toHaveLength(9)
     const heard = new Set(got.filter((_, index) => index < 3 || index > 6).map(String))
-    // Nobody is named of whom the network has not heard.
+    // Only observed values occur.
     for (const [, to, sender] of got) expect([payee.includes(to), sender]).toEqual([true, 'alice'])
     expect(got.some((message) => !heard.has(String(message)))).toBe(true)
   })
 })
 
-it('somebody in the network can do nothing where nothing was heard, or a link is cut, or there is no network', () => {
+it('an attack has no effect without observed messages, on a cut link or within a machine', () => {
   expect(received(false, [at(ms(5), replayMessage())]).struck).toEqual({})
   expect(received(false, [at(ms(25), replayMessage({ from: 'bank' }))]).struck).toEqual({})
   const forged = forgeMessage({ type: 'pay', number: 9, to: 'bob' }, { from: 'mallory', to: 'bank' })
@@ -132,7 +136,7 @@ it('somebody in the network can do nothing where nothing was heard, or a link is
   })
 })
 
-it('a message of a part is altered in what the part says', () => {
+it("altering a nested protocol's message changes the inner message", () => {
   const payer = defineNode<Bank, Message, Record<never, never>, 'pay'>('payer', {
     initial: () => ({ got: [] }),
     boot: (_state, ctx) => ctx.after(ms(10), 'pay'),
@@ -145,20 +149,20 @@ it('a message of a part is altered in what the part says', () => {
   })
   const teller = part('teller', payer)
   const office = defineNode<object, Message>('office', { initial: () => ({}), parts: [teller] })
-  const world = scenario({
+  const createScenario = scenario({
     title: 'Parts are overheard',
     nodes: { n1: office(), n2: office() },
     faults: [at(ms(5), alterMessage({ to: 'mallory' }, { from: 'n1' as const }))],
     until: seconds(1),
   })
-  const run = simulate(world, { seed: 1, record: true })
+  const run = simulate(createScenario, { seed: 1, record: true })
   const states = rewind(run.trace!, run.endedAt) as unknown as Record<string, object>
   expect(teller.at(states.n2!).got).toEqual([[1, 'mallory', 'n1']])
   expect(teller.at(states.n1!).got).toEqual([[1, 'bob', 'n2']])
 })
 
-it('an intrusion is drawn from the seed, and the run is the same however it is made', () => {
-  const overheard = world(true, [intrusions({ every: ms(5) })] as never)
+it('attacks are drawn from the seed, and the run is the same in every simulation mode', () => {
+  const overheard = createScenario(true, [intrusions({ every: ms(5) })] as never)
   const { hash, stats } = simulate(overheard, { seed: 3 })
   expect(Object.keys(stats.faults)).toEqual(expect.arrayContaining(['replay', 'alter', 'forge']))
   for (const options of [{ record: true }, { states: 'immutable' }, { recordSent: true }] as const)
@@ -166,7 +170,7 @@ it('an intrusion is drawn from the seed, and the run is the same however it is m
   expect(simulate(overheard, { seed: 4 }).hash).not.toBe(hash)
 })
 
-it('a bank that looks at numbers pays once, whatever is done to its orders', () => {
+it('a bank that checks sequence numbers pays once under any attack', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const { violations, properties } = simulate(orderComesAgain, { seed })
     expect(violations.map(({ property }) => property)).toEqual(['careless bank accepts each message once'])
@@ -175,7 +179,7 @@ it('a bank that looks at numbers pays once, whatever is done to its orders', () 
 })
 
 describe('a replay window', () => {
-  it('takes each number once, in any order, and none that is too old to tell', () => {
+  it('accepts each number once, in any order, and rejects those older than the window', () => {
     const window = newWindow()
     const taken = [1, 3, 2, 3, 2, 7, 4, 3, 8, 4, 5].filter((number) => isFresh(window, number, 4))
     expect(taken).toEqual([1, 3, 2, 7, 4, 8, 5])

@@ -40,8 +40,8 @@ describe('a message storm', () => {
   }
 
   it('of large messages ends when they take too much memory', () => {
-    const world = createHeavyStorm(() => new Uint8Array(1_000_000))
-    expect(() => simulate(world, { seed: 1 })).toThrow(/'sync' messages .* the limit is 400 MB/)
+    const testScenario = createHeavyStorm(() => new Uint8Array(1_000_000))
+    expect(() => simulate(testScenario, { seed: 1 })).toThrow(/'sync' messages .* the limit is 400 MB/)
   })
 
   it('counts data that messages share only once', () => {
@@ -72,8 +72,8 @@ it('timers that multiply end a run too', { tags: 'long' }, () => {
       },
     },
   })
-  const world = scenario({ title: 'Rabbits', nodes: { n1: rabbit() }, until: seconds(10) })
-  expect(() => simulate(world, { seed: 1 })).toThrow('pending timers')
+  const testScenario = scenario({ title: 'Rabbits', nodes: { n1: rabbit() }, until: seconds(10) })
+  expect(() => simulate(testScenario, { seed: 1 })).toThrow('pending timers')
 })
 
 it('a handler that sends without end fails its run', { tags: 'long' }, () => {
@@ -90,8 +90,8 @@ it('a handler that sends without end fails its run', { tags: 'long' }, () => {
 it('process.exit in a handler fails the run, and works again after the run', () => {
   const { exit } = process
   const quitter = defineNode('quitter', { initial: () => ({}), boot: () => process.exit(0) })
-  const world = scenario({ title: 'Exit', nodes: { n1: quitter() }, until: ms(1) })
-  expect(simulate(world, { seed: 1 }).violations).toMatchObject([
+  const testScenario = scenario({ title: 'Exit', nodes: { n1: quitter() }, until: ms(1) })
+  expect(simulate(testScenario, { seed: 1 }).violations).toMatchObject([
     { property: 'no-crash', message: expect.stringContaining('process.exit(0)') },
   ])
   expect(process.exit).toBe(exit)

@@ -20,7 +20,9 @@ interface Witness {
   written: boolean
 }
 
-/** Greets all others every 100 ms, and writes down when it heard of whom, where they stand and what its clock shows. */
+/**
+ * Greets all other nodes every 100 ms, and records each greeting's sender, location and local time.
+ */
 const witness = defineNode<Witness, { type: 'hello' }, Record<never, never>, 'greet'>('witness', {
   initial: () => ({ heard: {}, clock: 0, places: [], written: true }),
   boot: (_state, ctx) => ctx.after(ms(100), 'greet'),
@@ -43,7 +45,7 @@ const witness = defineNode<Witness, { type: 'hello' }, Record<never, never>, 'gr
 const nodes = cluster(4, witness())
 type Parts = Partial<ScenarioParts<typeof nodes>>
 
-function statesOf(parts: Parts, faults: readonly Fault[] = []): Record<string, Witness> {
+function getFinalStates(parts: Parts, faults: readonly Fault[] = []): Record<string, Witness> {
   const world = scenario({
     title: 'Machines',
     nodes,
@@ -59,14 +61,16 @@ function statesOf(parts: Parts, faults: readonly Fault[] = []): Record<string, W
 }
 
 describe('nodes of one machine', () => {
-  it('reach each other in microseconds, whatever befalls the network', () => {
-    const { n1 } = statesOf({ network: { latency: constant(ms(10)), loss: percent(100) } }, [isolate('n1')])
+  it('reach each other in microseconds, despite network faults', () => {
+    const { n1 } = getFinalStates({ network: { latency: constant(ms(10)), loss: percent(100) } }, [
+      isolate('n1'),
+    ])
     expect(n1!.heard).toEqual({ n2: ms(100) + us(5) })
   })
 
-  it('share a clock, from the start and when it is set or drifts', () => {
+  it('share a clock, including its jumps and drift', () => {
     const clocks = (parts: Parts, fault?: Fault) => {
-      const { n1, n2 } = statesOf(parts, fault ? [fault] : [])
+      const { n1, n2 } = getFinalStates(parts, fault ? [fault] : [])
       expect(n2!.clock).toBe(n1!.clock)
       return n1!.clock
     }
@@ -76,15 +80,15 @@ describe('nodes of one machine', () => {
     expect(clocks({ clocks: { n1: { drift: 500_000 } } }, clockDrift('n2', 200_000))).toBe(ms(100))
   })
 
-  it('share a disk and what is wrong with it', () => {
-    const { n1, n2, n3 } = statesOf({}, [diskFault('n2', 'full')])
+  it('share disk faults', () => {
+    const { n1, n2, n3 } = getFinalStates({}, [diskFault('n2', 'full')])
     expect([n1!.written, n2!.written, n3!.written]).toEqual([false, false, true])
   })
 })
 
-describe('where nodes stand', () => {
-  it('is what the scenario says, or nowhere in particular', () => {
-    const { n4 } = statesOf({
+describe('node locations', () => {
+  it('come from the scenario, or default to no rack or site', () => {
+    const { n4 } = getFinalStates({
       machines: { m1: { nodes: ['n1', 'n2'], rack: 'r1', site: 'east' }, m2: { nodes: ['n3'], rack: 'r2' } },
     })
     const shared = { machine: 'm1', rack: 'r1', site: 'east' }
@@ -96,7 +100,7 @@ describe('where nodes stand', () => {
     ])
   })
 
-  it('decides over latencies, with regions for sites', () => {
+  it('determine latencies, with sites as regions', () => {
     const topology = {
       regions: ['east', 'west'],
       placement: { n2: 'west' },
@@ -109,17 +113,17 @@ describe('where nodes stand', () => {
       b: { nodes: ['n3'], rack: 'r1', site: 'west' },
       c: { nodes: ['n4'], site: 'east' },
     } as const
-    const { n1 } = statesOf({ machines, network: { topology } })
+    const { n1 } = getFinalStates({ machines, network: { topology } })
     expect(n1!.places.map(({ site }) => site)).toEqual(['west', 'west', 'west', 'east'])
     expect(n1!.heard).toEqual({ n2: ms(101), n3: ms(100) + us(50), n4: ms(140) })
   })
 
-  it('is a region where the network has a topology and no machine says more', () => {
-    const { n1 } = statesOf({ machines: {}, network: { topology: worldWide({ n2: 'sydney' }) } })
+  it("default to the topology's regions", () => {
+    const { n1 } = getFinalStates({ machines: {}, network: { topology: worldWide({ n2: 'sydney' }) } })
     expect(n1!.places.map(({ site }) => site)).toEqual(['virginia', 'sydney', 'ireland', 'singapore'])
   })
 
-  it('is asked of nodes alone', () => {
+  it('can be queried only for nodes', () => {
     const lost = defineNode<object, never>('lost', {
       initial: () => ({}),
       boot(_state, ctx) {
@@ -134,12 +138,12 @@ describe('where nodes stand', () => {
   })
 })
 
-describe('what is said of machines and of their nodes', () => {
+describe('machine settings', () => {
   it.each<[string, Parts, string]>([
     [
       'site',
       { network: { topology: worldWide() }, machines: { m1: { nodes: ['n1'], site: 'east' } } },
-      'to stand at a site of network.topology (virginia',
+      'to be at a site of network.topology (virginia',
     ],
     [
       'placement',
@@ -148,12 +152,12 @@ describe('what is said of machines and of their nodes', () => {
     ],
     ['clocks', { clocks: { n1: {}, n2: {} } }, 'to name one of n1, n2, as they share the clock'],
     ['links', { network: { links: { 'n2>n1': {} } } }, "got 'n2>n1' within 'm1'"],
-  ])('fits together: %s', (_what, parts, message) => {
-    expect(() => statesOf(parts)).toThrow(UsageError)
-    expect(() => statesOf(parts)).toThrow(message)
+  ])('must be consistent: %s', (_what, parts, message) => {
+    expect(() => getFinalStates(parts)).toThrow(UsageError)
+    expect(() => getFinalStates(parts)).toThrow(message)
   })
 
-  it('is refused by an exhaustive search only where nodes share one', () => {
+  it('are rejected by the model checker only if nodes share a machine', () => {
     const asking = defineNode<{ rack: string | null }, never>('asking', {
       initial: () => ({ rack: null }),
       boot(state, ctx) {

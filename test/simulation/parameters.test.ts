@@ -9,7 +9,7 @@ const varied = scenario({ servers: 3, name: 'n' }, ({ servers }) => ({
 }))
 const plain = scenario({ title: 'One server', nodes: { n1: node() }, until: 1 })
 
-it('makes the scenario with usual values, and with others', () => {
+it('builds the scenario with default and with overridden values', () => {
   expect(Object.keys(varied.nodes)).toEqual(['n1', 'n2', 'n3'])
   const larger = withParameters(varied, { servers: 4 })
   expect(Object.keys(larger.nodes)).toHaveLength(4)
@@ -24,8 +24,8 @@ it.each<[typeof plain, Parameters, string]>([
     'the parameter servers of the scenario \'Some servers\' to be a number, such as 3, got "four"',
   ],
   [plain, { servers: 4 }, "Expected the scenario 'One server' to declare parameters"],
-])('refuses what it can not vary', (world, parameters, sentence) => {
-  expect(() => withParameters(world, parameters)).toThrow(sentence)
+])('rejects invalid parameters', (testScenario, parameters, message) => {
+  expect(() => withParameters(testScenario, parameters)).toThrow(message)
 })
 
 it('refuses parameters without values', () => {

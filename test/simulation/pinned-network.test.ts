@@ -3,37 +3,37 @@ import { UsageError } from '../../src/kernel/errors.ts'
 import { ms, seconds, us } from '../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../src/node/define-node.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
-import { type Pin, pinOf } from '../../src/simulation/pinned-network.ts'
+import { type Pin, toPin } from '../../src/simulation/pinned-network.ts'
 import { planOf } from '../../src/simulation/plan.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { rumourWorld } from '../browser/rumour-world.ts'
 
 describe('a pinned network', () => {
-  it('makes the same run without chance, when the fate of every message is pinned', () => {
+  it('reproduces a run without network randomness if every message is pinned', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const plan = planOf(rumourWorld, seed)
       const run = simulate(rumourWorld, { plan, recordSent: true, deepHash: true })
-      const network = { latency: ms(7), pins: run.sent!.map(pinOf) }
+      const network = { latency: ms(7), pins: run.sent!.map(toPin) }
       const again = simulate(rumourWorld, { plan: { ...plan, network }, deepHash: true })
       expect(again.hash).toBe(run.hash)
       expect(again.stats).toEqual(run.stats)
     }
   })
 
-  it('may pin single messages of a network with chance, and leaves all others to what they would have drawn', () => {
+  it('may pin single messages of a random network without affecting the others', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const plan = planOf(rumourWorld, seed)
       const run = simulate(rumourWorld, { plan, recordSent: true, deepHash: true })
-      const pins = run.sent!.filter((_, index) => index % 3 === 0).map(pinOf)
+      const pins = run.sent!.filter((_, index) => index % 3 === 0).map(toPin)
       expect(simulate(rumourWorld, { plan: { ...plan, pins }, deepHash: true }).hash).toBe(run.hash)
-      const lost = { ...pinOf(run.sent![40]!), arrivals: [] }
+      const lost = { ...toPin(run.sent![40]!), arrivals: [] }
       const without = simulate(rumourWorld, { plan: { ...plan, pins: [lost] }, recordSent: true })
       expect(without.sent!.slice(0, 40)).toEqual(run.sent!.slice(0, 40))
       expect(without.sent![40]).toMatchObject(lost)
     }
   })
 
-  it('refuses a pin that names a node which is none', () => {
+  it('rejects a pin that names an unknown node', () => {
     const pins = [{ from: 'n1', to: 'n9', nth: 1, arrivals: [] }]
     expect(() => simulate(rumourWorld, { plan: { ...planOf(rumourWorld, 1), pins } })).toThrow(UsageError)
   })
@@ -69,7 +69,7 @@ describe('a pinned network', () => {
     )
   }
 
-  it('gives every message the same time, to oneself 1 µs', () => {
+  it('gives every message the same latency, and loopback messages 1 µs', () => {
     expect(heard([])).toEqual([
       'n1 deliver 5 at 10001',
       'n2 deliver 1 at 12000',
@@ -79,7 +79,7 @@ describe('a pinned network', () => {
     ])
   })
 
-  it('loses, delays, doubles and damages the messages that are pinned', () => {
+  it('loses, delays, duplicates and corrupts pinned messages', () => {
     const link = { from: 'n1', to: 'n2' }
     expect(
       heard([

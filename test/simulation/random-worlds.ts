@@ -13,7 +13,7 @@ import type { Scenario } from '../../src/simulation/scenario.ts'
 import { diskFaultKinds } from '../../src/storage/disk.ts'
 import { encodeRecord } from '../../src/storage/records.ts'
 
-/** What a handler of a random protocol does, one thing after the other. */
+/** One action of a random protocol's handler. */
 export type Action =
   | { do: 'add'; amount: number }
   | { do: 'draw'; max: number }
@@ -231,7 +231,7 @@ const machine = defineNode<State, Message, { behaviour: Behaviour }, string, 'sy
   },
 })
 
-/** One thing that a random program waits for. */
+/** One blocking operation of a random generator node. */
 export type Step =
   | { wait: 'sleep'; delay: number }
   | { wait: 'call'; to: number; type: number; timeout: number }
@@ -343,7 +343,7 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 const actions = fc.array(action, { minLength: 1, maxLength: 6, size: 'max' })
 
 const behaviour: fc.Arbitrary<Behaviour> = fc.record({
-  // Something happens at the start, and again and again.
+  // Start activity at boot, and keep it going.
   boot: actions.map((some): Action[] => [
     { do: 'broadcast', type: 0 },
     { do: 'after', delay: ms(5), timer: 0, key: '' },
@@ -372,7 +372,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ wait: fc.constant('fsync' as const) }),
 )
 
-/** When faults end, and when the run does, µs. */
+/** The heal time and the end time, in µs. */
 const healAt = ms(150)
 const until = ms(200)
 const nodes = ['n1', 'n2', 'n3', 'client'] as const
@@ -454,7 +454,7 @@ const grows = alwaysStep(
 )
 
 /** Three nodes of one random protocol, a random client, a random network and random faults, as plain data. */
-export const randomWorld = fc.record({
+export const randomScenarioSpec = fc.record({
   behaviour,
   next: behaviour,
   steps: fc.array(step, { minLength: 1, maxLength: 5 }),
@@ -473,9 +473,9 @@ export const randomWorld = fc.record({
   heals: fc.boolean(),
 })
 
-/** The scenario of a drawn world. */
-export function worldOf(
-  drawn: typeof randomWorld extends fc.Arbitrary<infer Drawn> ? Drawn : never,
+/** Builds the scenario for a generated specification. */
+export function buildRandomScenario(
+  drawn: typeof randomScenarioSpec extends fc.Arbitrary<infer Drawn> ? Drawn : never,
 ): Scenario {
   return scenario({
     title: 'A random protocol in a random world',

@@ -1,22 +1,22 @@
 import { defineNode } from '../../src/node/define-node.ts'
 
-/** What the recorder below understands. */
+/** The recorder node's messages. */
 export type Message =
-  /** Is written down. */
+  /** Is logged. */
   | { readonly type: 'note'; readonly number: number }
   /** Is answered with a note of the same number. */
   | { readonly type: 'ask'; readonly number: number }
 
-/** A node that writes down, in fields that a crash takes and in one that it leaves, what happens to it and when. */
+/** A node that logs its events and their times, in both volatile and persistent fields. */
 export interface Recorder {
-  /** What happened in this life, as `<its own clock> <what>`. */
+  /** The events of this incarnation, as `<local time> <event>`. */
   log: string[]
-  /** The numbers of all notes ever. */
+  /** The numbers of all notes, across restarts. */
   readonly kept: number[]
   boots: number
 }
 
-/** What a recorder is told to do at the start. */
+/** The recorder's actions at boot. */
 export interface RecorderOptions {
   /** Sends notes of these numbers to a node as it boots. */
   readonly sends?: readonly { readonly to: string; readonly numbers: readonly number[] }[]

@@ -15,7 +15,7 @@ import { planOf } from '../../src/simulation/plan.ts'
 import type { ScenarioParts } from '../../src/simulation/scenario.ts'
 import { rewind, simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
-import { transcriptOf } from '../../src/trace/transcript.ts'
+import { formatTranscript } from '../../src/trace/transcript.ts'
 import { verify } from '../../src/verify/verify.ts'
 
 type Nodes = Readonly<Record<string, NodeSpec>>
@@ -29,7 +29,7 @@ interface Seen {
   hails: string[]
 }
 
-/** Tells what it knows of the others, and hails them as it starts. */
+/** Records its view of the cluster, and greets the other nodes at boot. */
 const member = defineNode<Seen, { type: 'hail' }>('member', {
   initial: () => ({ starts: 0, kept: 0, nodes: [], peers: [], hails: [] }),
   persistent: ['kept'],
@@ -57,14 +57,14 @@ function run(nodes: Nodes, faults: readonly Timed[] = [], parts: Partial<Scenari
   const simulation = new Simulation(world, { seed: 1, record: true })
   const outcome = simulation.run()
   const of = (node: string) => simulation.states[node] as Seen
-  const told = () => [...transcriptOf(simulation.journal!)].map((line) => line.trim())
+  const told = () => [...formatTranscript(simulation.journal!)].map((line) => line.trim())
   return { ...outcome, of, told }
 }
 
 const three = { a: member(), b: member(), c: later(member()) }
 
-describe('a node that comes later', () => {
-  it('is not there until a fault adds it, and then knows all who are; they learn of it as they start again', () => {
+describe('a node declared with later', () => {
+  it('is absent until added, then knows all members; they learn of it when they restart', () => {
     const before = run(three, [[ms(10), restart('c')]])
     expect(before.of('c').starts).toBe(0)
     expect(before.of('a').peers).toEqual(['b'])
@@ -81,7 +81,7 @@ describe('a node that comes later', () => {
     expect(stats.faults).toEqual({ add: 1, crash: 1 })
   })
 
-  it('is not brought by healing, nor twice', () => {
+  it('is not added by healing, nor twice', () => {
     expect(run(three, [], { healAt: ms(100) }).of('c').starts).toBe(0)
     const { stats } = run(three, [
       [ms(10), addNode('c')],
@@ -90,18 +90,18 @@ describe('a node that comes later', () => {
     expect(stats.faults).toEqual({ add: 1 })
   })
 
-  it('is declared by a node, and not by all', () => {
+  it('must wrap a node, and cannot apply to all nodes', () => {
     expect(() => later(member as unknown as NodeSpec)).toThrow(
       'the argument of later(…) to be made by a definition, such as raft({ … }), got a function; is a call () missing?',
     )
     expect(() => run({ a: later(member()) })).toThrow(
-      'Expected some node of a scenario to be there as the run begins, got later(…) for all of them (a).',
+      'Expected some node of a scenario to be present at the start, got later(…) for all of them (a).',
     )
   })
 })
 
-describe('a node that is taken away', () => {
-  it('stays away, whoever restarts and heals', () => {
+describe('a removed node', () => {
+  it('is not brought back by restart or healing', () => {
     const { of, told, stats } = run(
       three,
       [
@@ -118,7 +118,7 @@ describe('a node that is taken away', () => {
     expect(stats.nodes).toEqual({ added: 0, removed: 1 })
   })
 
-  it('has lost its disk when it comes again, unless that was kept', () => {
+  it('rejoins with an empty disk unless it was kept', () => {
     const comings = (fault: Fault) =>
       run(three, [
         [ms(10), fault],
@@ -129,7 +129,7 @@ describe('a node that is taken away', () => {
   })
 })
 
-describe('a node that has others come and go', () => {
+describe('a node that adds and removes others', () => {
   interface Scaler {
     came: (string | null)[]
   }
@@ -162,27 +162,27 @@ describe('a node that has others come and go', () => {
   }
   const next: Step = (ctx) => ctx.addNode(member)
 
-  it('gets names that nobody has had, until there are none', () => {
+  it('gets unused node ids until none are left', () => {
     const { came, of } = scaling([next, (ctx) => ctx.removeNode('w1'), next, next, next])
     expect(came).toEqual(['w1', 'w2', 'idle', null])
     expect(of('w2').nodes).toEqual(['boss', 'w2'])
   })
 
-  it('may name who is to come, also one that has been there', () => {
+  it('may add a node by id, including one that was removed', () => {
     const again: Step = (ctx) => ctx.addNode('w2')
     const { came, of } = scaling([again, again, (ctx) => ctx.removeNode('w2'), again])
     expect(came).toEqual(['w2', null, 'w2'])
     expect(of('w2').starts).toBe(1)
   })
 
-  it('waits for them to start, and may think better of it', () => {
+  it('may delay a join and cancel it', () => {
     const slow: Step = (ctx) => ctx.addNode(member, ms(35))
     const { came, told } = scaling([slow, slow, (ctx) => ctx.removeNode('w2')])
     expect(came).toEqual(['w1', 'w2'])
     expect(told().filter((line) => line.includes('is added'))).toEqual(['35 ms  w1  is added by boss'])
   })
 
-  it('may take itself away, when it is done with what it does', () => {
+  it('may remove itself after the current event', () => {
     const { told, came } = scaling([
       (ctx) => {
         ctx.removeNode(ctx.self)
@@ -194,7 +194,7 @@ describe('a node that has others come and go', () => {
     expect(told().slice(2, 4)).toEqual(['0 µs  boss  is removed by boss', '0 µs  w1  is added by boss'])
   })
 
-  it('is told what it got wrong', () => {
+  it('gets errors for invalid arguments', () => {
     const thrown = (step: Step) => scaling([step]).violations.map(({ message }) => message)
     const threw = 'a handler of boss (scaler) threw UsageError: Expected'
     expect(thrown((ctx) => ctx.addNode('w3'))).toEqual([
@@ -204,14 +204,14 @@ describe('a node that has others come and go', () => {
       `${threw} ctx.removeNode(node) at boss to name a node (boss, w1, w2, idle), got "w3".`,
     ])
     expect(thrown((ctx) => ctx.addNode(scaler as unknown as typeof member))).toEqual([
-      `${threw} the scenario to declare nodes of the kind 'scaler' that may come, as boss calls ctx.addNode(scaler); write nodes: { …, ...cluster(9, later(scaler()), 'w') }.`,
+      `${threw} the scenario to declare nodes of the kind 'scaler' that can join, as boss calls ctx.addNode(scaler); write nodes: { …, ...cluster(9, later(scaler()), 'w') }.`,
     ])
     expect(thrown((ctx) => ctx.addNode(member, -1))).toEqual([
       `${threw} the delay of ctx.addNode(node, delay) in whole µs, 0 or more (write ms(150)), got -1.`,
     ])
   })
 
-  it('does so again when the run is gone through once more', () => {
+  it('behaves the same in a replay', () => {
     const program = defineProgram<Scaler, never>('program', {
       initial: () => ({ came: [] }),
       *run(state, ctx) {
@@ -239,7 +239,7 @@ describe('a node that has others come and go', () => {
   })
 })
 
-describe('properties of nodes that come and go', () => {
+describe('properties under membership changes', () => {
   const judged = (holds: Property, faults: readonly Timed[], nodes: Nodes = three) =>
     run(nodes, faults, { holds: [holds] }).violations.map(({ at: time, node, message }) => ({
       time,
@@ -247,7 +247,7 @@ describe('properties of nodes that come and go', () => {
       message,
     }))
 
-  it('are shown those who are there, and asked as one goes', () => {
+  it('see the current members, and are evaluated on removal', () => {
     const enough = always('two', member, (all, nodes) => all.length >= 2 || nodes.map(({ id }) => id).join())
     expect(
       judged(enough, [
@@ -258,7 +258,7 @@ describe('properties of nodes that come and go', () => {
     expect(judged(enough, [[ms(10), removeNode('a')]])).toEqual([{ time: ms(10), node: 'a', message: 'b' }])
   })
 
-  it('are shown them also where they look at changes only', () => {
+  it('see them also if they only observe changes', () => {
     const most = always('most', member, (all) => all.filter(({ starts }) => starts === 1).length < 65)
     const many = { ...cluster(64, member()), last: later(member()) }
     expect(
@@ -274,7 +274,7 @@ describe('properties of nodes that come and go', () => {
     expect(judged(most, [[ms(20), addNode('last')]], many)).toHaveLength(1)
   })
 
-  it('wait for nobody who is not there', () => {
+  it('do not wait for absent nodes', () => {
     const all = eventually('all have heard c', member, (states) =>
       states.every(({ hails }) => hails.includes('c')),
     )
@@ -283,7 +283,7 @@ describe('properties of nodes that come and go', () => {
     expect(judged(others, [])).toEqual([])
   })
 
-  it('see no part of who has gone', () => {
+  it('do not see the nested protocols of removed nodes', () => {
     const log = part('log', member)
     const holder = defineNode<object, never>('holder', { initial: () => ({}), on: {}, parts: [log] })
     const nodes = { a: holder(), b: holder(), c: later(holder()) }
@@ -295,7 +295,7 @@ describe('properties of nodes that come and go', () => {
     expect(judged(enough, [[ms(10), addNode('c')]], nodes)).toMatchObject([{ message: 'log: 3' }])
   })
 
-  it('compare no node with what it was before it went', () => {
+  it('do not compare a rejoined node with its earlier state', () => {
     const grows = alwaysStep(
       'kept grows',
       member,
@@ -311,11 +311,11 @@ describe('properties of nodes that come and go', () => {
   })
 })
 
-it('a search knows no nodes that come and go, and says so', () => {
+it('the model checker rejects membership changes', () => {
   const searched = (nodes: Nodes) => () =>
     verify(scenario({ title: 'Searched', nodes, until: seconds(1), verify: { crashes: 1 } }))
   expect(searched(three)).toThrow(
-    "Expected the nodes of 'Searched' to be there from the beginning when it is verified, as none comes or goes in a search, but c is declared with later(…); leave it out, or declare it without.",
+    "Expected the nodes of 'Searched' to be there from the beginning when it is verified, because the model checker cannot add or remove nodes, but c is declared with later(…); leave it out, or declare it without.",
   )
   const leaver = defineNode<object, never>('leaver', {
     initial: () => ({}),
@@ -323,11 +323,11 @@ it('a search knows no nodes that come and go, and says so', () => {
     on: {},
   })
   expect(searched({ a: leaver() })).toThrow(
-    "Expected the handlers of 'leaver' to do without ctx.removeNode when they are verified, as nodes neither come nor go in a search. Let an option of the node leave the call out.",
+    "Expected the handlers of 'leaver' to do without ctx.removeNode when they are verified, as the model checker cannot add or remove nodes. Add a node option that skips the call.",
   )
 })
 
-it('an explanation tells who had whom come and go', () => {
+it('an explanation names the node that added or removed another', () => {
   const boss = defineNode<{ has: string | null }, never>('boss', {
     initial: () => ({ has: null }),
     boot(state, ctx) {

@@ -7,11 +7,11 @@ import type { Plan } from '../../src/simulation/plan.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { type Run, Simulation } from '../../src/simulation/simulation.ts'
 import { cases } from '../cases.ts'
-import { randomWorld, worldOf } from './random-worlds.ts'
+import { buildRandomScenario, randomScenarioSpec } from './random-worlds.ts'
 
-/** All that came of a run, its journal aside. */
+/** A run's result without its trace. */
 function withoutTrace(run: Run): Omit<Run, 'trace'> {
-  // Stacks differ by the way the engine took to the handler.
+  // Stack traces differ between the fast and slow paths.
   const violations = run.violations.map(({ stack: _, ...violation }) => violation)
   const { trace: _, ...rest } = { ...run, violations }
   return rest
@@ -19,11 +19,11 @@ function withoutTrace(run: Run): Omit<Run, 'trace'> {
 
 const seed = fc.integer({ min: 1, max: 1_000_000 })
 
-it('a random protocol runs the same again from the same seed, whatever is kept of the run', () => {
+it('a random protocol gives the same run for a seed, whatever is recorded', () => {
   const seen = new Set<string>()
   fc.assert(
-    fc.property(randomWorld, seed, (drawn, seed) => {
-      const world = worldOf(drawn)
+    fc.property(randomScenarioSpec, seed, (drawn, seed) => {
+      const world = buildRandomScenario(drawn)
       const run = withoutTrace(simulate(world, { seed, deepHash: true }))
       seen.add(run.hash)
       expect(withoutTrace(simulate(world, { seed, deepHash: true }))).toEqual(run)
@@ -37,11 +37,11 @@ it('a random protocol runs the same again from the same seed, whatever is kept o
   expect(seen.size).toBeGreaterThan(cases(35))
 })
 
-it('ordinary messages fare on their short way as they would on the long one', () => {
+it('ordinary messages behave the same on the fast and slow paths', () => {
   fc.assert(
-    fc.property(randomWorld, seed, (drawn, seed) => {
-      const world = worldOf(drawn)
-      // No message is sent the short way when all are written down, and none is delivered so with immutable states.
+    fc.property(randomScenarioSpec, seed, (drawn, seed) => {
+      const world = buildRandomScenario(drawn)
+      // `recordSent` disables the fast send path, and immutable states the fast delivery path.
       const { sent: _, ...long } = simulate(world, { seed, recordSent: true, states: 'immutable' })
       expect(withoutTrace(simulate(world, { seed }))).toEqual(withoutTrace(long))
     }),
@@ -51,8 +51,8 @@ it('ordinary messages fare on their short way as they would on the long one', ()
 
 it('a random protocol runs the same from its plan as from the seed that drew the plan, through JSON', () => {
   fc.assert(
-    fc.property(randomWorld, seed, (drawn, seed) => {
-      const world = worldOf(drawn)
+    fc.property(randomScenarioSpec, seed, (drawn, seed) => {
+      const world = buildRandomScenario(drawn)
       const run = withoutTrace(simulate(world, { seed, deepHash: true }))
       const plan = JSON.parse(JSON.stringify(run.plan)) as Plan
       expect(withoutTrace(simulate(world, { plan, deepHash: true }))).toEqual(run)
@@ -63,8 +63,8 @@ it('a random protocol runs the same from its plan as from the seed that drew the
 
 it('a random protocol runs the same step by step', () => {
   fc.assert(
-    fc.property(randomWorld, seed, (drawn, seed) => {
-      const world = worldOf(drawn)
+    fc.property(randomScenarioSpec, seed, (drawn, seed) => {
+      const world = buildRandomScenario(drawn)
       const run = withoutTrace(simulate(world, { seed, deepHash: true }))
       const simulation = new Simulation(world, { seed, deepHash: true })
       while (simulation.step());
@@ -74,25 +74,31 @@ it('a random protocol runs the same step by step', () => {
   )
 })
 
-it('a recorded run that was not looked at on its way has the same trace as one that was, whatever ended it', () => {
+it('a lazy trace equals an eagerly recorded one, however the run ended', () => {
   let stopped = 0
   fc.assert(
-    fc.property(randomWorld, seed, fc.nat({ max: 400_000 }), fc.boolean(), (drawn, seed, until, isPlain) => {
-      const world = worldOf(drawn)
-      const judged = { ...world, holds: world.violates, violates: [] }
-      const options = { seed, until, record: true, states: isPlain ? 'plain' : 'immutable' } as const
-      const run = simulate(judged, options)
-      if (run.violations.length > 0) stopped++
-      const simulation = new Simulation(judged, options)
-      simulation.runUntil(world.until)
-      expect([...run.trace!.events]).toEqual([...simulation.finish().trace!.events])
-    }),
+    fc.property(
+      randomScenarioSpec,
+      seed,
+      fc.nat({ max: 400_000 }),
+      fc.boolean(),
+      (drawn, seed, until, isPlain) => {
+        const world = buildRandomScenario(drawn)
+        const judged = { ...world, holds: world.violates, violates: [] }
+        const options = { seed, until, record: true, states: isPlain ? 'plain' : 'immutable' } as const
+        const run = simulate(judged, options)
+        if (run.violations.length > 0) stopped++
+        const simulation = new Simulation(judged, options)
+        simulation.runUntil(world.until)
+        expect([...run.trace!.events]).toEqual([...simulation.finish().trace!.events])
+      },
+    ),
     { numRuns: 40 },
   )
   expect(stopped).toBeGreaterThan(0)
 })
 
-it('a run that goes another way when it is repeated says so to who looks at its messages', () => {
+it('a lazy trace throws if the rerun diverges', () => {
   let lives = 1
   const forgetful = defineNode<{ lives: number }, { type: 'late' }>('forgetful', {
     initial: () => ({ lives: 0 }),
@@ -113,8 +119,8 @@ it('every message of a random protocol is accounted for: sent + duplicated = del
   let sent = 0
   const dropped = new Set<string>()
   fc.assert(
-    fc.property(randomWorld, seed, fc.nat({ max: 200_000 }), (drawn, seed, until) => {
-      const world = worldOf(drawn)
+    fc.property(randomScenarioSpec, seed, fc.nat({ max: 200_000 }), (drawn, seed, until) => {
+      const world = buildRandomScenario(drawn)
       const { stats } = simulate(world, { seed, until })
       let lost = 0
       for (const counts of Object.values(stats.messages)) {

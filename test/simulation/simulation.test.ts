@@ -16,7 +16,7 @@ import type { ScenarioParts } from '../../src/simulation/scenario.ts'
 import { rewind, simulate } from '../../src/simulation/simulate.ts'
 import { Simulation } from '../../src/simulation/simulation.ts'
 import { cases } from '../cases.ts'
-import { randomWorld, worldOf } from './random-worlds.ts'
+import { buildRandomScenario, randomScenarioSpec } from './random-worlds.ts'
 import { recorded, recorder } from './recorder-node.ts'
 
 type Ball = { readonly type: 'ball'; readonly hits: number }
@@ -47,7 +47,7 @@ const fewerThan = (count: number) =>
 
 // Some go through a million events, which takes seconds on a busy machine.
 describe('a run', () => {
-  it('goes on until its time, everything at that time included', () => {
+  it('continues up to and including its end time', () => {
     const run = simulate(game(), { seed: 1 })
     expect(run).toMatchObject({ verdict: 'passed', endedAt: seconds(1), events: 2 + 100, violations: [] })
     expect(run.stats.messages.ball).toEqual({
@@ -59,14 +59,14 @@ describe('a run', () => {
     })
   })
 
-  it('that is told to end earlier, or has too few events, is undecided and ends where it was', () => {
+  it('that ends early or reaches its event limit is undecided', () => {
     const early = simulate(game(), { seed: 1, until: ms(50) })
     expect(early).toMatchObject({ verdict: 'undecided', endedAt: ms(50), events: 2 + 5 })
     const short = simulate(game({ events: 12 }), { seed: 1 })
     expect(short).toMatchObject({ verdict: 'undecided', endedAt: ms(100), events: 12 })
   })
 
-  it('ends where a property that had to hold is violated', () => {
+  it('ends when a required property is violated', () => {
     const run = simulate(game({ holds: [fewerThan(5)] }), { seed: 1 })
     expect(run).toMatchObject({ verdict: 'violated', endedAt: ms(50), events: 7 })
     expect(run.violations).toEqual([
@@ -80,7 +80,7 @@ describe('a run', () => {
     ])
   })
 
-  it('goes on after the violation of what the scenario shows, reported once', () => {
+  it('continues after an expected violation, which is reported once', () => {
     const run = simulate(game({ violates: [fewerThan(5)] }), { seed: 1 })
     expect(run).toMatchObject({ verdict: 'violated', endedAt: seconds(1), events: 102 })
     expect(run.violations).toHaveLength(1)
@@ -89,7 +89,7 @@ describe('a run', () => {
     ])
   })
 
-  it('asks a property that says what is news to it only where there is some', () => {
+  it('evaluates a property with a dirty tracker only after a change', () => {
     let asked = 0
     const everyThird: Property = {
       ...always('hits are few', player, () => ++asked < 100),
@@ -119,11 +119,11 @@ describe('a run', () => {
     expect(asked).toBeGreaterThan(events / 4)
     expect(asked).toBeLessThan(events / 1.4)
     expect(() => simulate(game({ holds: [unknown] }), { seed: 1 })).toThrow(
-      "Expected the property 'unknown' to answer for every state, but it threw TypeError: no such field",
+      "Expected the property 'unknown' to return a result for every state, but it threw TypeError: no such field",
     )
   })
 
-  it('counts a property as looked at where nothing that it reads is new, and spares it the look', () => {
+  it('counts a skipped evaluation as exercising the property', () => {
     let asked = 0
     let parity = 0
     const news = () => ({ of: () => ((parity = 1 - parity) === 0 ? 1 : 2) })
@@ -137,7 +137,7 @@ describe('a run', () => {
     expect(Math.abs(asked - exercised / 2)).toBeLessThanOrEqual(1)
   })
 
-  it('does not count a property as looked at that says of itself that nothing is at risk where nothing it reads is new', () => {
+  it('does not count skipped evaluations if the property opts out', () => {
     let asked = 0
     let parity = 0
     const property: Property = {
@@ -151,7 +151,7 @@ describe('a run', () => {
     expect(asked).toBeLessThan(events / 1.5)
   })
 
-  it('shows changes to those only whom they can tell something', () => {
+  it('reports changes only to active properties', () => {
     const shown: number[] = []
     let isOver = false
     const property: Property = {
@@ -180,17 +180,17 @@ describe('a run', () => {
       throw new TypeError('no such field')
     })
     expect(() => simulate(game({ holds: [broken] }), { seed: 1 })).toThrow(
-      "Expected the property 'broken' to answer for every state, but it threw TypeError: no such field",
+      "Expected the property 'broken' to return a result for every state, but it threw TypeError: no such field",
     )
   })
 
-  it('without time between its events is a mistake that names the place', () => {
+  it('whose time stops advancing throws an error that names the node', () => {
     expect(() => simulate(game({ network: { latency: constant(0) } }), { seed: 1 })).toThrow(
       /^Expected time to advance, but 1000000 events happened at 0 µs, the last at n[12] \(deliver {"type":"ball","hits":\d+}\); does a handler send or set a timer without delay/,
     )
   })
 
-  it('of a million events keeps nothing of them', () => {
+  it('of a million events retains none of them', () => {
     setFlagsFromString('--expose-gc')
     const collect = runInNewContext('gc') as () => void
     const simulation = new Simulation(game({ network: { latency: constant(1) }, until: seconds(2) }), {
@@ -241,7 +241,7 @@ describe('a handler that throws', () => {
     expect(violations[0]!.stack).toContain('simulation.test.ts')
   })
 
-  it('crashes its node and no more, where the scenario shows just that', () => {
+  it('only crashes its node if no-crash is an expected violation', () => {
     const run = simulate(world({ violates: [noCrash] }), { seed: 1 })
     expect(run).toMatchObject({ verdict: 'violated', endedAt: seconds(1) })
     expect(run.properties).toEqual([{ name: 'no-crash', type: 'always', violated: true, exercised: 4 }])
@@ -274,13 +274,13 @@ describe('a handler that throws', () => {
       (ctx: { complete: (operation: number) => void }) => ctx.complete(7),
       'Expected the number that ctx.invoke(…) gave, got 7; 0 operations were invoked.',
     ],
-  ])('may have used its context wrongly: %s', (_, act, sentence) => {
+  ])('may have used its context wrongly: %s', (_, act, message) => {
     const clumsy = defineNode<{ hits: number }, Ball>('player', {
       initial: () => ({ hits: 0 }),
       boot: (_state, ctx) => act(ctx as never),
     })
     const { violations } = simulate(game({ nodes: { n1: clumsy(), n2: player() } } as Parts), { seed: 1 })
-    expect(violations[0]!.message).toContain(sentence)
+    expect(violations[0]!.message).toContain(message)
   })
 })
 
@@ -319,7 +319,7 @@ describe('stepping', () => {
     expect(hits()).toEqual([ms(55), 4, 5])
   })
 
-  it('lets faults strike between events', () => {
+  it('allows faults to be injected between events', () => {
     const simulation = new Simulation(game(), { seed: 1 })
     simulation.runUntil(ms(55))
     simulation.inject(pause('n1', { lasts: ms(100) }))
@@ -333,7 +333,7 @@ describe('stepping', () => {
     expect(() => simulation.inject(crash('n9'))).toThrow("got 'n9'. This is about the injected fault.")
   })
 
-  it('has come to the end of the run when nothing is left to happen', () => {
+  it('completes the run when no events remain', () => {
     const quiet = defineNode<{ done: number }, { type: 'none' }>('quiet', { initial: () => ({ done: 0 }) })
     const served = eventually('served', quiet, ([first]) => first!.done === 1)
     const world = scenario({ title: 'Quiet', nodes: { a: quiet() }, until: seconds(1), holds: [served] })
@@ -358,8 +358,8 @@ describe('stepping', () => {
 describe('rewinding', () => {
   it('gives at every moment the states that a stepped run has there', () => {
     fc.assert(
-      fc.property(randomWorld, fc.nat(), (drawn, seed) => {
-        const world = worldOf(drawn)
+      fc.property(randomScenarioSpec, fc.nat(), (drawn, seed) => {
+        const world = buildRandomScenario(drawn)
         const { trace } = simulate(world, { seed, record: true })
         const simulation = new Simulation(world, { seed })
         for (let time = 0; time <= ms(200); time += ms(20)) {
@@ -371,7 +371,7 @@ describe('rewinding', () => {
     )
   })
 
-  it('knows what was injected', () => {
+  it('replays injected faults', () => {
     const simulation = new Simulation(game(), { seed: 1, record: true })
     simulation.runUntil(ms(55))
     simulation.inject(pause('n1', { lasts: ms(100) }))
@@ -404,22 +404,19 @@ describe('a plan', () => {
     [{ faults: [{ at: 0.5, fault: crash('n1') }] }, 'Expected the time of plan.faults[0] to be whole µs'],
     [
       { faults: [{ at: ms(900), fault: crash('n1') }] },
-      'Expected plan.faults[0] to strike before the scenario heals, at 900 ms',
+      'Expected plan.faults[0] to start before the scenario heals, at 900 ms',
     ],
     [{ faults: undefined as never }, 'Expected plan.faults to be a list'],
     [{ conditions: [0] }, 'Expected plan.conditions to be indexes of conditional faults'],
     [{ operations: { n9: [] } }, "Expected the plan to name nodes of its scenario (n1, n2), got 'n9'."],
-  ])('that does not fit its scenario is told so: %j', (part, sentence) => {
-    expect(() => simulate(world, { plan: { ...plan, ...part } })).toThrow(sentence)
+  ])('that does not match its scenario is rejected: %j', (part, message) => {
+    expect(() => simulate(world, { plan: { ...plan, ...part } })).toThrow(message)
   })
 })
 
 describe('a scenario', () => {
   it.each<[object, string]>([
-    [
-      { title: '' },
-      "scenario({ title }) to be a title that says what one learns, such as 'A leader dies', got ''.",
-    ],
+    [{ title: '' }, "scenario({ title }) to be a descriptive title, such as 'A leader dies', got ''."],
     [{ nodes: {} }, 'Expected a scenario to have nodes'],
     [{ nodes: { 1: player() } }, "got '1'; write 'n1'."],
     [
@@ -474,12 +471,12 @@ describe('a scenario', () => {
       { holds: [always('x', recorder, () => true)] },
       "Expected the scenario 'A game' to have nodes of the kind 'recorder', which its property 'x' reads; it has player.",
     ],
-  ])('that does not fit together is told where: %j', (part, sentence) => {
-    expect(() => game(part)).toThrow(sentence)
+  ])('that is inconsistent is rejected with the location: %j', (part, message) => {
+    expect(() => game(part)).toThrow(message)
   })
 })
 
-it('nodes start in the order of their declaration, and events at one time in that of their scheduling', () => {
+it('nodes boot in declaration order, and simultaneous events run in scheduling order', () => {
   const world = scenario({
     title: 'Order',
     nodes: {

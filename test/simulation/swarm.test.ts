@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { recordingOf } from '../../src/explore/recording/recording.ts'
+import { recordRun } from '../../src/explore/recording/recording.ts'
 import {
   always,
   cluster,
@@ -55,7 +55,7 @@ describe('a scenario with a swarm', () => {
   test('replays, records and explains a plan that went through JSON', () => {
     const plan = JSON.parse(JSON.stringify(failing))
     expect(simulate(greeters, { plan, record: true }).trace!.scenario.nodes).toHaveProperty('n5')
-    expect(recordingOf(greeters, plan).nodes).toHaveLength(5)
+    expect(recordRun(greeters, plan).nodes).toHaveLength(5)
     expect(explain(greeters, plan, 'few greetings').script).toContain('parameters size=5 limit=3')
   })
 

@@ -16,7 +16,7 @@ interface Fired {
   at: { readonly timer: string; readonly at: number }[]
 }
 
-/** Writes down when its timers fire: `beat` is set anew each time, `alarm` has a key and a random delay. */
+/** Records when its timers fire. `beat` is periodic, and `alarm` has a key and a random delay. */
 const clock = defineNode<Fired, { type: 'none' }, Record<never, never>, 'beat' | 'alarm'>('clock', {
   initial: () => ({ at: [] }),
   persistent: ['at'],
@@ -56,7 +56,7 @@ const times = (all: Fired['at'], name: string) =>
   all.filter(({ timer }) => timer === name).map(({ at }) => at)
 
 describe("a plan's pinned timers", () => {
-  it('fire when the plan says, and all later settings after their usual time', () => {
+  it('fire when the plan says, without affecting later settings', () => {
     const pins = [
       { node: 'n1', timer: 'beat', nth: 1, after: ms(3) },
       { node: 'n1', timer: 'beat', nth: 3, after: ms(30) },
@@ -64,13 +64,13 @@ describe("a plan's pinned timers", () => {
     expect(times(fired(pins), 'beat')).toEqual([ms(3), ms(13), ms(43), ms(53), ms(63)])
   })
 
-  it('are told apart by their keys, and override what was drawn', () => {
+  it('are distinguished by key, and override the drawn delay', () => {
     expect(times(fired([{ node: 'n1', timer: 'alarm', key: 'a', nth: 1, after: 5 }]), 'alarm a')).toEqual([5])
     const [drawn] = times(fired([{ node: 'n1', timer: 'alarm', nth: 1, after: 5 }]), 'alarm a')
     expect(drawn).toBeGreaterThanOrEqual(ms(40))
   })
 
-  it('are counted through crashes', () => {
+  it('are counted across crashes', () => {
     const faults: { at: number; fault: Fault }[] = [{ at: ms(15), fault: crash('n1', { lasts: ms(1) }) }]
     // Set at 0 and 10 ms, and for the third time as it boots again.
     expect(
@@ -83,7 +83,7 @@ describe("a plan's pinned timers", () => {
     { node: 'n1', timer: 'beat', nth: 0, after: 1 },
     { node: 'n1', timer: 'beat', nth: 1, after: -1 },
     { node: 'n1', nth: 1, after: 1 } as unknown as TimerPin,
-  ])('that make no sense are refused: %j', (pin) => {
+  ])('that are invalid are rejected: %j', (pin) => {
     expect(() => fired([pin])).toThrow(
       /Expected a timer's pin to be { node, timer, nth, after } with a node of n1/,
     )

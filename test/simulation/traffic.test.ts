@@ -25,11 +25,11 @@ import {
 } from '../../src/index.ts'
 
 type Message = { type: 'data'; name: string; size: number; path: readonly string[] }
-/** What is sent when: ms, a name, bytes, and by whom it goes. */
-type Sending = readonly [at: number, name: string, size: number, ...path: string[]]
+/** A planned send: time in ms, name, size in bytes and route. */
+type PlannedSend = readonly [at: number, name: string, size: number, ...path: string[]]
 
-/** Writes down when it has got what; it sends on what has not come to the end of its path. */
-const node = defineNode<{ got: Record<string, number> }, Message, { sends?: readonly Sending[] }, 'send'>(
+/** Records arrival times, and forwards messages that have not reached the end of their route. */
+const node = defineNode<{ got: Record<string, number> }, Message, { sends?: readonly PlannedSend[] }, 'send'>(
   'node',
   {
     initial: () => ({ got: {} }),
@@ -56,13 +56,13 @@ const node = defineNode<{ got: Record<string, number> }, Message, { sends?: read
 const latency: Micros = ms(1)
 const names = ['a', 'b', 'c', 'd', 'e'] as const
 
-interface World {
+interface Setup {
   readonly hardware?: Hardware
   readonly machines?: Readonly<Record<string, MachineOptions<(typeof names)[number]>>>
   readonly faults?: readonly TimedFault<(typeof names)[number]>[]
 }
 
-function worldOf(sends: Partial<Record<string, readonly Sending[]>>, world: World = {}): Scenario {
+function createScenario(sends: Partial<Record<string, readonly PlannedSend[]>>, setup: Setup = {}): Scenario {
   const nodes = Object.fromEntries(names.map((name) => [name, node({ sends: sends[name] ?? [] })]))
   return scenario({
     title: 'Flows',
@@ -70,13 +70,13 @@ function worldOf(sends: Partial<Record<string, readonly Sending[]>>, world: Worl
     hardware: { card: gigabits(1) },
     network: { latency: constant(latency) },
     until: seconds(10),
-    ...world,
+    ...setup,
   })
 }
 
-/** When each node got what, ms after it left the cards. */
-function arrivals(...[sends, world]: Parameters<typeof worldOf>): Record<string, number> {
-  const run = simulate(worldOf(sends, world), { seed: 1, record: true })
+/** Returns each message's arrival time in ms, excluding link latency. */
+function arrivals(...[sends, setup]: Parameters<typeof createScenario>): Record<string, number> {
+  const run = simulate(createScenario(sends, setup), { seed: 1, record: true })
   const states = Object.values(rewind(run.trace!, run.endedAt)) as { got: Record<string, number> }[]
   const all = states.flatMap(({ got }) => Object.entries(got))
   return Object.fromEntries(all.map(([name, time]) => [name, (time - latency) / ms(1)]))
@@ -87,7 +87,7 @@ const block = megabytes(64)
 const one = 512
 
 describe('a network card', () => {
-  it('takes its time for a block', () => {
+  it('takes time proportional to the size of a block', () => {
     expect(arrivals({ a: [[0, 'x', block, 'b']] })).toEqual({ x: one })
   })
 
@@ -109,7 +109,7 @@ describe('a network card', () => {
     expect(arrivals(sends)).toEqual({ x: one, y: one })
   })
 
-  it('gives a flow more as soon as another ends', () => {
+  it('gives a flow more bandwidth as soon as another ends', () => {
     // Half of the card for 256 ms each, then x has it alone for the other 48 MB.
     const sends = {
       a: [
@@ -132,14 +132,14 @@ describe('a network card', () => {
     expect(arrivals(sends)).toEqual({ x: one + 0.001, y: one + 0.002, z: 1.002 })
   })
 
-  it('leaves to others what a flow cannot use', () => {
+  it("gives a flow's unusable share to the others", () => {
     // Ten times as fast as the others' cards, it is used at a tenth by each.
     const machines = { fast: { nodes: ['a'], card: gigabits(10) } } as const
     const sends = { b: [[0, 'x', block, 'a']], c: [[0, 'y', block, 'a']], a: [[0, 'z', block, 'd']] } as const
     expect(arrivals(sends, { machines })).toEqual({ x: one, y: one, z: one })
   })
 
-  it('is no matter between nodes of one machine, which share that to others', () => {
+  it('is bypassed within a machine, and shared by its nodes for other traffic', () => {
     const machines = { m: { nodes: ['a', 'b'] } } as const
     const sends = {
       a: [
@@ -152,9 +152,9 @@ describe('a network card', () => {
     expect(arrivals(sends, { machines })).toEqual({ x: (us(5) - latency) / ms(1), y: 2 * one, z: 2 * one })
   })
 
-  it('sends small messages one after the other without a loss of time', () => {
+  it('sends small messages back to back without losing time to rounding', () => {
     // 1,500 bytes take 1.2 µs at ten gigabits a second.
-    const sends = Array.from({ length: 1_000 }, (_, index): Sending => [0, `${index}`, 1_500, 'b'])
+    const sends = Array.from({ length: 1_000 }, (_, index): PlannedSend => [0, `${index}`, 1_500, 'b'])
     expect(arrivals({ a: sends }, { hardware: { card: gigabits(10) } })['999']).toBe(1.2)
   })
 })
@@ -183,13 +183,13 @@ it('the uplink of a rack is shared by what leaves it', () => {
 })
 
 describe('three copies', () => {
-  const packets = (count: number, size: number, ...paths: string[][]): Sending[] =>
+  const packets = (count: number, size: number, ...paths: string[][]): PlannedSend[] =>
     Array.from({ length: count }, (_, index) =>
-      paths.map((path): Sending => [0, `${index} by ${path[0]}`, size, ...path]),
+      paths.map((path): PlannedSend => [0, `${index} by ${path[0]}`, size, ...path]),
     ).flat()
 
   it('take three times as long as one in a star, and little longer than one in a pipeline', () => {
-    const last = (sends: readonly Sending[]) => Math.max(...Object.values(arrivals({ a: sends })))
+    const last = (sends: readonly PlannedSend[]) => Math.max(...Object.values(arrivals({ a: sends })))
     expect(last(packets(64, megabytes(1), ['b'], ['c'], ['d']))).toBe(3 * one)
     // The last packet takes 8 ms again from the first node to the second, and from there to the third.
     expect(last(packets(64, megabytes(1), ['b', 'c', 'd']))).toBe(one + 2 * (8 + latency / ms(1)))
@@ -202,7 +202,7 @@ describe('three copies', () => {
   })
 })
 
-describe('what is on its way through a card', () => {
+describe('a message being transferred', () => {
   const sends = {
     a: [
       [0, 'x', block, 'b'],
@@ -212,7 +212,7 @@ describe('what is on its way through a card', () => {
 
   it('is lost when its sender crashes, and counted', () => {
     const faults = [at(ms(100), crash('a'))]
-    const { stats } = simulate(worldOf(sends, { faults }), { seed: 1 })
+    const { stats } = simulate(createScenario(sends, { faults }), { seed: 1 })
     expect(stats.dropped['crashed before sending']).toBe(2)
     expect(stats.messages.data).toMatchObject({ sent: 2, dropped: 2, inFlight: 0 })
   })
@@ -222,13 +222,13 @@ describe('what is on its way through a card', () => {
     expect(arrivals(sends, { faults })).toEqual({ y: 256 + 512 })
   })
 
-  it('is counted at the end', () => {
-    const { stats } = simulate(worldOf(sends), { seed: 1, until: ms(100) })
+  it('is counted as in flight at the end', () => {
+    const { stats } = simulate(createScenario(sends), { seed: 1, until: ms(100) })
     expect(stats.messages.data).toMatchObject({ sent: 2, delivered: 0, inFlight: 2 })
   })
 })
 
-it('messages count for the bandwidth of single links as they do for cards', () => {
+it('declared sizes apply to link bandwidth as well', () => {
   const faults = [at(0, degrade({ bandwidth: gigabits(1) }))]
   const sends = { a: [[1, 'x', block, 'b']] } as const
   expect(arrivals(sends, { faults, hardware: {} })).toEqual({ x: 1 + one })
@@ -247,15 +247,15 @@ describe('a disk', () => {
     },
   })
 
-  it('moves one thing after the other, whichever node of its machine has it', () => {
-    const world = scenario({
+  it('serves the nodes of its machine one request at a time', () => {
+    const setup = scenario({
       title: 'Disks',
       nodes: { a: writer({ bytes: block }), b: writer({ bytes: 1 }), c: writer({ bytes: block }) },
       machines: { shared: { nodes: ['a', 'b'] }, fast: { nodes: ['c'], disk: megabytes(640) } },
       hardware: { disk: megabytes(100) },
       until: seconds(2),
     })
-    const run = simulate(world, { seed: 1, record: true })
+    const run = simulate(setup, { seed: 1, record: true })
     expect(rewind(run.trace!, run.endedAt)).toEqual({
       a: { written: [ms(640), ms(1_280)] },
       b: { written: [ms(1_280), ms(1_280)] },
@@ -281,8 +281,8 @@ it('an fsync waits for the disk to write what it covers', () => {
   })
   const storage = { fsync: ms(1) }
   const syncedWith = (hardware: Hardware) => {
-    const world = scenario({ title: 'Logs', nodes: { n: logger() }, storage, hardware, until: seconds(1) })
-    const run = simulate(world, { seed: 1, record: true })
+    const setup = scenario({ title: 'Logs', nodes: { n: logger() }, storage, hardware, until: seconds(1) })
+    const run = simulate(setup, { seed: 1, record: true })
     return (rewind(run.trace!, run.endedAt).n as { synced: number[] }).synced
   }
   expect(syncedWith({})).toEqual([ms(1), ms(1), ms(1)])
@@ -290,7 +290,7 @@ it('an fsync waits for the disk to write what it covers', () => {
   expect(syncedWith({ disk: kilobytes(100) })).toEqual([ms(11), ms(21), ms(41)])
 })
 
-describe('a wrong use of sizes and hardware', () => {
+describe('invalid sizes and hardware', () => {
   it.each([
     [
       { card: 0 },
@@ -301,28 +301,28 @@ describe('a wrong use of sizes and hardware', () => {
       { cart: 1 } as Hardware,
       "Unknown option 'cart' in hardware of the scenario 'Flows'. Did you mean 'card'?",
     ],
-  ])('is told: %j', (hardware, message) => {
-    expect(() => worldOf({}, { hardware })).toThrow(message)
+  ])('are rejected: %j', (hardware, message) => {
+    expect(() => createScenario({}, { hardware })).toThrow(message)
   })
 
-  it('is told where a size is none', () => {
-    const { violations } = simulate(worldOf({ a: [[0, 'x', Number.NaN, 'b']] }), { seed: 1 })
+  it('include a size that is not a number', () => {
+    const { violations } = simulate(createScenario({ a: [[0, 'x', Number.NaN, 'b']] }), { seed: 1 })
     expect(violations[0]?.message).toContain("Expected sizes.data of the node 'node' to be a number of bytes")
   })
 })
 
 describe('a run with flows', () => {
-  it('goes on from a checkpoint as it did', () => {
-    const sends = Array.from({ length: 2_000 }, (_, index): Sending => [0, `${index}`, 12_500, 'b'])
-    const world = worldOf({ a: sends, c: [[0, 'x', block, 'b']] })
-    const { trace } = simulate(world, { seed: 1, record: true })
-    expect(trace!.checkpoints.latest(({ now }) => now < ms(100))).not.toBeNull()
-    const again = new Simulation(world, { seed: 1 })
+  it('resumes identically from a checkpoint', () => {
+    const sends = Array.from({ length: 2_000 }, (_, index): PlannedSend => [0, `${index}`, 12_500, 'b'])
+    const setup = createScenario({ a: sends, c: [[0, 'x', block, 'b']] })
+    const { trace } = simulate(setup, { seed: 1, record: true })
+    expect(trace!.checkpoints.findLatest(({ now }) => now < ms(100))).not.toBeNull()
+    const again = new Simulation(setup, { seed: 1 })
     again.runUntil(ms(300))
     expect(rewind(trace!, ms(300))).toEqual({ ...again.states })
   })
 
-  it('is the same on states that are kept apart, and when its messages are written down', () => {
+  it('is the same with immutable states and with recordSent', () => {
     const sends = {
       a: [
         [0, 'x', block, 'b'],
@@ -330,24 +330,24 @@ describe('a run with flows', () => {
       ],
       d: [[1, 'z', block, 'b']],
     } as const
-    const { hash } = simulate(worldOf(sends), { seed: 1 })
-    expect(simulate(worldOf(sends), { seed: 1, states: 'immutable' }).hash).toBe(hash)
-    expect(simulate(worldOf(sends), { seed: 1, recordSent: true }).hash).toBe(hash)
+    const { hash } = simulate(createScenario(sends), { seed: 1 })
+    expect(simulate(createScenario(sends), { seed: 1, states: 'immutable' }).hash).toBe(hash)
+    expect(simulate(createScenario(sends), { seed: 1, recordSent: true }).hash).toBe(hash)
   })
 })
 
-it('counts the bytes between racks as they go, those of a lost message too, and none within a rack', () => {
+it('counts cross-rack bytes as they are sent, including those of lost messages', () => {
   const machines = {
     m1: { nodes: ['a'], rack: 'r1' },
     m2: { nodes: ['b'], rack: 'r1' },
     m3: { nodes: ['c'], rack: 'r2' },
   } as const
-  const a: Sending[] = [
+  const a: PlannedSend[] = [
     [0, 'near', megabytes(1), 'b'],
     [100, 'far', 1_000_001, 'c'],
     [200, 'lost', megabytes(100), 'c'],
   ]
-  const simulation = new Simulation(worldOf({ a }, { machines, faults: [at(ms(216), crash('a'))] }), {
+  const simulation = new Simulation(createScenario({ a }, { machines, faults: [at(ms(216), crash('a'))] }), {
     seed: 1,
   })
   const counted = [50, 104, 150, 300].map((time) => {

@@ -38,8 +38,8 @@ describe("a scenario's bounds for verify", () => {
     [{ timeouts: { n1: -1 } }, /timeouts.n1 of .* to be a whole number/],
     [{ timeouts: -1 }, /timeouts of .* to be a whole number/],
     [{ symmetry: [['n1', 'n1']] }, /groups of nodes, each named once/],
-  ])('are refused as %j', (verify, sentence) => {
-    expect(bounded(verify)).toThrow(sentence)
+  ])('are refused as %j', (verify, message) => {
+    expect(bounded(verify)).toThrow(message)
     expect(bounded(verify)).toThrow(UsageError)
   })
 })

@@ -23,10 +23,10 @@ import type { Pool } from '../../src/node/work.ts'
 type Message = { type: 'job'; cost: Micros } | { type: 'done'; cost: Micros } | { type: 'answer' }
 
 interface Worker {
-  /** When each piece was done, ms. */
+  /** Each job's completion time in ms. */
   done: number[]
   refused: number
-  /** What it saw of its load as it asked for each piece. */
+  /** The node's load when it submitted each job. */
   loads: string[]
 }
 
@@ -64,7 +64,7 @@ const worker = defineNode<
   },
 })
 
-/** The states in which one worker ends. */
+/** Returns the final state of a single worker. */
 function workerAfter(options: Parameters<typeof worker>[0], faults: readonly TimedFault<'w'>[] = []): Worker {
   const world = scenario({ title: 'Work', nodes: { w: worker(options) }, faults, until: seconds(1) })
   const run = simulate(world, { seed: 1, record: true })
@@ -85,16 +85,16 @@ describe('work', () => {
     expect(workerAfter({ costs: three, pool: { slots: 2 } }).done).toEqual([10, 10, 20])
   })
 
-  it('is refused when no more may wait', () => {
+  it('is refused when the queue is full', () => {
     expect(workerAfter({ costs: three, pool: { queue: 1 } })).toMatchObject({ done: [10, 20], refused: 1 })
     expect(workerAfter({ costs: three, pool: { queue: 0 } })).toMatchObject({ done: [10], refused: 2 })
   })
 
-  it('can be cancelled, begun or not', () => {
+  it('can be cancelled, whether running or queued', () => {
     expect(workerAfter({ costs: three, gives: ms(12) })).toMatchObject({ done: [10], refused: 2 })
   })
 
-  it('goes on more slowly, not at all, or as before, when its node does', () => {
+  it('slows down, pauses and resumes with its node', () => {
     const doneUnder = (fault: Fault<'w'>) => workerAfter({ costs: [ms(10)] }, [at(ms(4), fault)]).done
     // 4 ms are done, and 6 are left.
     expect(doneUnder(slow('w', 3))).toEqual([4 + 18])
@@ -107,7 +107,7 @@ describe('work', () => {
     expect(workerAfter({ costs: three }, faults).done).toEqual([110, 120, 130])
   })
 
-  it('answers whom the node was serving as it asked for it', () => {
+  it('replies to the sender of the event that submitted it', () => {
     const client = defineProgram<{ answers: string[] }, Message>('client', {
       initial: () => ({ answers: [] }),
       *run(state, ctx) {
@@ -121,7 +121,7 @@ describe('work', () => {
     expect([...a!.answers, ...b!.answers].sort()).toEqual(['answer after 10 ms', 'answer after 20 ms'])
   })
 
-  it('is waited for by programs, which live again as they did', () => {
+  it('blocks generator nodes, which replay identically', () => {
     const mapper = defineProgram<{ done: string[] }, Message>('mapper', {
       initial: () => ({ done: [] }),
       pool: { queue: 0 },
@@ -142,7 +142,7 @@ describe('work', () => {
       })
   })
 
-  it('comes to the same on states that are kept apart', () => {
+  it('gives the same result with immutable states', () => {
     const world = scenario({ title: 'Work', nodes: { w: worker({ costs: three }) }, until: seconds(1) })
     const [plain, immutable] = (['plain', 'immutable'] as const).map((states) =>
       simulate(world, { seed: 1, states, deepHash: true }),
@@ -152,7 +152,7 @@ describe('work', () => {
 })
 
 describe('cores', () => {
-  /** When the pieces of two workers were done, 10 ms each, that share a machine. */
+  /** Returns the completion times of the 10 ms jobs of two workers on one machine. */
   function doneOn(cores: number, pool: Pool, faults: readonly TimedFault<'a' | 'b'>[] = []): number[][] {
     const node = worker({ costs: three, pool })
     const machines = { m: { nodes: ['a', 'b'], cores } } as const
@@ -167,7 +167,7 @@ describe('cores', () => {
     return Object.values(rewind(run.trace!, run.endedAt) as Record<string, Worker>).map(({ done }) => done)
   }
 
-  it('serve the nodes of their machine in the order in which these asked', () => {
+  it('serve the nodes of their machine in submission order', () => {
     expect(doneOn(1, {})).toEqual([
       [10, 20, 30],
       [40, 50, 60],
@@ -178,7 +178,7 @@ describe('cores', () => {
     ])
   })
 
-  it('pass over a node that has no free slot', () => {
+  it('skip a node that has no free slot', () => {
     expect(doneOn(2, { slots: 1 })).toEqual([
       [10, 20, 30],
       [10, 20, 30],
@@ -190,7 +190,7 @@ describe('cores', () => {
   })
 })
 
-describe('a wrong use of work', () => {
+describe('misuse of ctx.work', () => {
   const thrown = (options: Parameters<typeof worker>[0]) =>
     simulate(scenario({ title: 'Wrong', nodes: { w: worker(options) }, until: seconds(1) }), { seed: 1 })
       .violations[0]?.message
@@ -199,11 +199,11 @@ describe('a wrong use of work', () => {
     [{ costs: [0.5] }, 'with a time in whole µs, 0 or more (write ms(5)'],
     [{ costs: [ms(1)], pool: { slots: 0 } }, "Expected pool.slots of the node 'worker' to be a whole number"],
     [{ costs: [ms(1)], pool: { queues: 1 } as Pool }, "Did you mean 'queue'?"],
-  ])('is told: %j', (options, message) => {
+  ])('throws: %j', (options, message) => {
     expect(thrown(options)).toContain(message)
   })
 
-  it('names the handlers that there are, where there is none', () => {
+  it('without a handler lists the existing handlers', () => {
     const node = defineNode<Record<never, never>, Message>('lost', {
       initial: () => ({}),
       boot(_state, ctx) {
@@ -217,7 +217,7 @@ describe('a wrong use of work', () => {
     )
   })
 
-  it('is told by an exhaustive search, which has no cores', () => {
+  it('includes calling it under the model checker', () => {
     const nodes = { w: worker({ costs: three }) }
     const world = scenario({ title: 'Work', nodes, until: seconds(1), verify: {} })
     expect(() => verify(world)).toThrow("Expected the handlers of 'worker' to do without ctx.work")

@@ -6,21 +6,21 @@ import { type DiskFaultKind, DiskImage } from '../../src/storage/disk.ts'
 const bytes = (text: string) => Uint8Array.from(text, (letter) => letter.charCodeAt(0))
 const text = (of: Uint8Array) => String.fromCharCode(...of)
 
-/** A disk and what it told of faults that had an effect. */
-function disk(seed = 'disk'): DiskImage & { readonly told: DiskFaultKind[] } {
-  const told: DiskFaultKind[] = []
+/** Creates a disk that records the faults that took effect. */
+function disk(seed = 'disk'): DiskImage & { readonly effects: DiskFaultKind[] } {
+  const effects: DiskFaultKind[] = []
   const world = {
     random: (label: string) => new Random(label),
-    diskFault: (kind: DiskFaultKind) => told.push(kind),
+    recordDiskFault: (kind: DiskFaultKind) => effects.push(kind),
   }
   const image = new DiskImage(world, seed)
-  return Object.assign(image, { told })
+  return Object.assign(image, { effects })
 }
 
 /** Appends and makes durable. */
 function store(image: DiskImage, content: string, file = 'log'): void {
   image.append(file, bytes(content))
-  image.synced(file, image.writes(file))
+  image.completeFsync(file, image.countWrites(file))
 }
 
 describe('a disk without faults', () => {
@@ -35,13 +35,13 @@ describe('a disk without faults', () => {
     expect(image.read('other')).toEqual(new Uint8Array(0))
   })
 
-  it('hands out copies, and keeps one of what it was given', () => {
+  it('copies data on both reads and writes', () => {
     const image = disk()
     const given = bytes('abc')
     image.append('log', given)
     given.fill(0)
     image.read('log').fill(0)
-    image.synced('log', 1)
+    image.completeFsync('log', 1)
     image.crash()
     expect(text(image.read('log'))).toBe('abc')
   })
@@ -62,22 +62,22 @@ describe('a disk without faults', () => {
   it('syncs what was written before the fsync began, not what came while it ran', () => {
     const image = disk()
     image.append('log', bytes('before'))
-    const covered = image.writes('log')
+    const covered = image.countWrites('log')
     image.append('log', bytes(' while'))
-    expect(image.synced('log', covered)).toBe(true)
+    expect(image.completeFsync('log', covered)).toBe(true)
     image.crash()
     expect(text(image.read('log'))).toBe('before')
   })
 
-  it('lets two fsyncs that overlap cover no more than each began with', () => {
+  it('limits each of two overlapping fsyncs to the writes before its start', () => {
     const image = disk()
     image.append('log', bytes('a'))
-    const first = image.writes('log')
+    const first = image.countWrites('log')
     image.append('log', bytes('b'))
-    const second = image.writes('log')
+    const second = image.countWrites('log')
     image.append('log', bytes('c'))
-    image.synced('log', first)
-    image.synced('log', second)
+    image.completeFsync('log', first)
+    image.completeFsync('log', second)
     image.crash()
     expect(text(image.read('log'))).toBe('ab')
   })
@@ -90,7 +90,7 @@ describe('a disk without faults', () => {
     expect([image.read('log').length, image.read('snapshot').length]).toEqual([0, 0])
   })
 
-  it('behaves as an array of bytes does, of which crashes keep the last synced state', () => {
+  it('behaves like a byte array that crashes reset to its last synced state', () => {
     const write = fc.record({ at: fc.nat({ max: 40 }), content: fc.string({ minLength: 1, maxLength: 8 }) })
     const step = fc.oneof(
       { weight: 5, arbitrary: write },
@@ -104,7 +104,7 @@ describe('a disk without faults', () => {
         let durable: number[] = []
         for (const move of steps) {
           if (move === 'sync') {
-            image.synced('f', image.writes('f'))
+            image.completeFsync('f', image.countWrites('f'))
             durable = [...cache]
           } else if (move === 'crash') {
             image.crash()
@@ -135,21 +135,21 @@ describe('a torn write', () => {
       const left = text(image.read('log'))
       expect('kept12345'.startsWith(left)).toBe(true)
       ends.add(left.length)
-      expect(image.told).toEqual(['torn-write'])
+      expect(image.effects).toEqual(['torn-write'])
     }
     expect([...ends].sort()).toEqual([4, 5, 6, 7, 8, 9])
   })
 
-  it('leaves alone what was synced, and tells of nothing when nothing was torn', () => {
+  it('keeps synced data, and is not reported if nothing was torn', () => {
     const image = disk()
     image.faults.add('torn-write')
     store(image, 'kept')
     image.crash()
     expect(text(image.read('log'))).toBe('kept')
-    expect(image.told).toEqual([])
+    expect(image.effects).toEqual([])
   })
 
-  it('draws anew for each file and each crash', () => {
+  it('is drawn independently for each file and crash', () => {
     const image = disk()
     image.faults.add('torn-write')
     const lengths = new Set<number>()
@@ -163,7 +163,7 @@ describe('a torn write', () => {
 })
 
 describe('bit rot', () => {
-  it('flips one bit with each read, another each time, and for good', () => {
+  it('permanently flips one random bit on each read', () => {
     const image = disk()
     const content = '0123456789'
     store(image, content)
@@ -178,7 +178,7 @@ describe('bit rot', () => {
     image.faults.clear()
     image.crash()
     expect(flipped(image.read('log'))).toEqual(second)
-    expect(image.told).toEqual(['bit-rot', 'bit-rot'])
+    expect(image.effects).toEqual(['bit-rot', 'bit-rot'])
   })
 
   it('does nothing to files that are empty', () => {
@@ -187,34 +187,34 @@ describe('bit rot', () => {
     image.read('log')
     image.append('log', new Uint8Array(0))
     image.read('log')
-    expect(image.told).toEqual([])
+    expect(image.effects).toEqual([])
   })
 })
 
 describe('an fsync', () => {
-  it('that fails says so, and drops what it was to write, though reads still show it', () => {
+  it('that fails drops its writes, although reads still see them', () => {
     const image = disk()
     store(image, 'kept')
     image.faults.add('fsync-fails')
     image.append('log', bytes(' lost'))
-    expect(image.synced('log', image.writes('log'))).toBe(false)
+    expect(image.completeFsync('log', image.countWrites('log'))).toBe(false)
     image.faults.clear()
     // The pages count as clean now: a second fsync reports success without them (Rebello et al. 2020, §3).
-    expect(image.synced('log', image.writes('log'))).toBe(true)
+    expect(image.completeFsync('log', image.countWrites('log'))).toBe(true)
     expect(text(image.read('log'))).toBe('kept lost')
     image.crash()
     expect(text(image.read('log'))).toBe('kept')
-    expect(image.told).toEqual(['fsync-fails'])
+    expect(image.effects).toEqual(['fsync-fails'])
   })
 
-  it('that lies reports success and writes nothing, until a true one comes', () => {
+  it('that lies reports success and writes nothing until an honest one follows', () => {
     const image = disk()
     image.faults.add('fsync-lies')
     image.append('log', bytes('a'))
-    expect(image.synced('log', 1)).toBe(true)
+    expect(image.completeFsync('log', 1)).toBe(true)
     image.faults.clear()
     image.append('log', bytes('b'))
-    image.synced('log', 2)
+    image.completeFsync('log', 2)
     image.crash()
     expect(text(image.read('log'))).toBe('ab')
 
@@ -222,7 +222,7 @@ describe('an fsync', () => {
     store(image, 'lost')
     image.crash()
     expect(text(image.read('log'))).toBe('ab')
-    expect(image.told).toEqual(['fsync-lies', 'fsync-lies'])
+    expect(image.effects).toEqual(['fsync-lies', 'fsync-lies'])
   })
 })
 
@@ -236,6 +236,6 @@ describe('a full disk', () => {
     expect(text(image.read('log'))).toBe('kept')
     image.faults.clear()
     expect(image.append('log', bytes('!'))).toBe(true)
-    expect(image.told).toEqual(['full', 'full'])
+    expect(image.effects).toEqual(['full', 'full'])
   })
 })

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { cloneGraph } from '../../src/data/clone.ts'
 import { at, crash, defineNode, diskFault, ms, Simulation, scenario } from '../../src/index.ts'
 import { LongLogs } from '../../src/storage/long-logs.ts'
-import { needsWrite, revive, type Snapshot, snapshotOfFields } from '../../src/storage/snapshot.ts'
+import { needsWrite, restoreSnapshot, type Snapshot, snapshotFields } from '../../src/storage/snapshot.ts'
 
 type Entry = { readonly term: number } | undefined
 type Held = { list: Entry[]; record: Record<string, Entry> }
@@ -22,8 +22,8 @@ class Node {
   }
 
   snapshot(earlier: Snapshot | null): Snapshot {
-    return this.logs.reading(this.state, paths, () =>
-      snapshotOfFields(this.state, ['held'], [], earlier, paths),
+    return this.logs.withVersions(this.state, paths, () =>
+      snapshotFields(this.state, ['held'], [], earlier, paths),
     )
   }
 
@@ -62,7 +62,7 @@ const event = fc.record({
     fc.tuple(fc.constantFrom(...Object.keys(writes)), fc.integer({ min: 68, max: 71 }), fc.nat(2)),
     { maxLength: 3 },
   ),
-  /** A disk that is slow, or lies, has an earlier snapshot than the last. */
+  /** With a slow or lying disk, the durable snapshot is older than the latest. */
   behind: fc.nat(2),
   afterwards: fc.constantFrom('nothing', 'nothing', 'nothing', 'idle', 'copy'),
 })
@@ -74,13 +74,13 @@ describe('a long log', () => {
         let node = new Node()
         const plain = new Node().state
         const taken = [{ kept: node.idle(), text: JSON.stringify({ held: plain.held }) }]
-        expect(node.logs.areWatched).toBe(true)
+        expect(node.logs.hasWatchedLogs).toBe(true)
         for (const { handler, behind, afterwards } of events) {
           const handle = (state: State) => {
             for (const [name, place, term] of handler)
               writes[name]!(state, place, term < 2 ? { term } : undefined)
           }
-          node.logs.writing(node.state, () => handle(node.state))
+          node.logs.withProxies(node.state, () => handle(node.state))
           handle(plain)
           const earlier = taken.at(-1 - behind) ?? taken[0]!
           const now = { kept: node.snapshot(earlier.kept), text: JSON.stringify({ held: plain.held }) }
@@ -89,12 +89,12 @@ describe('a long log', () => {
           if (afterwards === 'idle') node.idle()
           if (afterwards === 'copy') node = cloneGraph(node).copy
         }
-        for (const { kept, text } of taken) expect(JSON.stringify(revive(kept))).toBe(text)
+        for (const { kept, text } of taken) expect(JSON.stringify(restoreSnapshot(kept))).toBe(text)
       }),
     )
   })
 
-  it('is not walked, whether it is written or not', () => {
+  it('is never traversed, whether or not it is written', () => {
     const node = new Node()
     const [first] = node.state.held.list
     let reads = 0
@@ -102,11 +102,11 @@ describe('a long log', () => {
     let kept = node.idle()
     reads = 0
     for (let term = 0; term < 100; term++) {
-      node.logs.writing(node.state, () => node.state.held.list.push({ term }))
+      node.logs.withProxies(node.state, () => node.state.held.list.push({ term }))
       kept = node.snapshot(node.snapshot(kept))
     }
     expect(reads).toBe(0)
-    expect(revive(kept)).toEqual({ held: node.state.held })
+    expect(restoreSnapshot(kept)).toEqual({ held: node.state.held })
   })
 })
 
@@ -151,17 +151,17 @@ describe('a node with logs', () => {
     expect(violation.message).toContain('could not be cloned')
   })
 
-  it('has the run that it has without, and plain data for a state', () => {
+  it('has the same run as without them, and its state stays plain data', () => {
     const watched = run({ logs: ['log'] })
     expect(watched.violations).toEqual([])
     expect(watched).toEqual(run({}))
   })
 
-  it('fails where it changes an entry', () => {
+  it('fails if it mutates an entry', () => {
     expect(run({ logs: ['log'] }, (log) => log[145]!.at++).violations[0]?.message).toContain('read only')
   })
 
-  it('is told of a log that is not persistent', () => {
+  it('is rejected if a log is not persistent', () => {
     expect(() => run({ logs: ['lgo.*' as never] })).toThrow("got 'lgo.*'; persistent are log")
   })
 })

@@ -45,7 +45,7 @@ describe('records', () => {
     expect(decodeRecords(file).records).toEqual([{ index: 1 }])
   })
 
-  it('cut off anywhere are torn there, and those before are whole', () => {
+  it('truncated anywhere are torn there, and earlier ones are intact', () => {
     const list = [{ term: 1 }, ['two'], 3]
     const records = list.map(encodeRecord)
     const file = joined(...records)
@@ -88,7 +88,7 @@ describe('records', () => {
       })
   })
 
-  it('written on from the end overwrite the damage', () => {
+  it('written from the end offset overwrite the damage', () => {
     const file = joined(encodeRecord(1), encodeRecord(2).subarray(0, 5))
     const { end } = decodeRecords(file)
     expect(decodeRecords(joined(file.subarray(0, end), encodeRecord(3))).records).toEqual([1, 3])

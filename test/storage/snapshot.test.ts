@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest'
 import { clone } from '../../src/data/clone.ts'
 import { identical } from '../../src/data/equal.ts'
 import { formatValue } from '../../src/data/format.ts'
-import { needsWrite, revive, type Snapshot, snapshotOfFields } from '../../src/storage/snapshot.ts'
+import { needsWrite, restoreSnapshot, type Snapshot, snapshotFields } from '../../src/storage/snapshot.ts'
 import { cases } from '../cases.ts'
 import { data, graph, reachable } from '../data/values.ts'
 
 const snapshot = (value: unknown, earlier: Snapshot | null = null) =>
-  snapshotOfFields({ value }, ['value'], [], earlier)
+  snapshotFields({ value }, ['value'], [], earlier)
 const anyValue = fc.oneof(data, graph)
 const many = { numRuns: cases(1_000) }
 
@@ -19,10 +19,10 @@ describe('a snapshot', () => {
         const live = { common, part: first }
         const before = snapshot(live)
         live.part = second
-        const { value } = revive(snapshot(live, before))
+        const { value } = restoreSnapshot(snapshot(live, before))
         expect(identical(value, live)).toBe(true)
         expect(reachable(value).size).toBe(reachable(live).size)
-        expect(identical(revive(before).value, { common, part: first })).toBe(true)
+        expect(identical(restoreSnapshot(before).value, { common, part: first })).toBe(true)
       }),
       many,
     )
@@ -67,7 +67,7 @@ describe('a snapshot', () => {
       change(state)
       const after = snapshot(state, before)
       expect(needsWrite(after, before)).toBe(true)
-      expect([revive(before).value, revive(after).value]).toStrictEqual([create(), state])
+      expect([restoreSnapshot(before).value, restoreSnapshot(after).value]).toStrictEqual([create(), state])
     }
   })
 
@@ -86,24 +86,24 @@ describe('a snapshot', () => {
 describe('a snapshot of some fields', () => {
   it('is that of an object with these fields alone, in their order, as far as the record has them', () => {
     const record = { volatile: 1, log: ['a'], term: 2, votedFor: undefined }
-    const kept = snapshotOfFields(record, ['term', 'votedFor', 'missing', 'log'], [])
-    expect(JSON.stringify(revive(kept))).toBe('{"term":2,"log":["a"]}')
+    const kept = snapshotFields(record, ['term', 'votedFor', 'missing', 'log'], [])
+    expect(JSON.stringify(restoreSnapshot(kept))).toBe('{"term":2,"log":["a"]}')
   })
 
   it('is the earlier one while none of them is written', () => {
     const record = { volatile: 1, log: ['a'], term: 2 }
-    const before = snapshotOfFields(record, ['term', 'log'], [])
+    const before = snapshotFields(record, ['term', 'log'], [])
     record.volatile = 2
-    expect(snapshotOfFields(record, ['term', 'log'], [], before)).toBe(before)
+    expect(snapshotFields(record, ['term', 'log'], [], before)).toBe(before)
     record.log.push('b')
-    expect(snapshotOfFields(record, ['term', 'log'], [], before)).not.toBe(before)
+    expect(snapshotFields(record, ['term', 'log'], [], before)).not.toBe(before)
   })
 
   it('keeps a field that has become undefined', () => {
     const record: { vote: string | null | undefined } = { vote: null }
-    const before = snapshotOfFields(record, ['vote'], [])
+    const before = snapshotFields(record, ['vote'], [])
     record.vote = undefined
-    expect(revive(snapshotOfFields(record, ['vote'], [], before))).toStrictEqual({ vote: undefined })
+    expect(restoreSnapshot(snapshotFields(record, ['vote'], [], before))).toStrictEqual({ vote: undefined })
   })
 })
 
@@ -111,7 +111,7 @@ describe('entries', () => {
   type Entry = { readonly term: number; readonly command: { readonly put: string } }
   const entry = (term: number, put = 'x'): Entry => ({ term, command: { put } })
   const of = (log: unknown, entries: readonly string[], earlier: Snapshot | null = null) =>
-    snapshotOfFields({ log }, ['log'], entries, earlier)
+    snapshotFields({ log }, ['log'], entries, earlier)
 
   it('are frozen with all that is in them, and their list is not', () => {
     const log = [entry(1)]
@@ -123,20 +123,20 @@ describe('entries', () => {
 
   it('are the same objects when they come back', () => {
     const first = entry(1)
-    const { log } = revive(of([first], ['log'])) as { log: Entry[] }
+    const { log } = restoreSnapshot(of([first], ['log'])) as { log: Entry[] }
     expect(log[0]).toBe(first)
     log.push(entry(2))
   })
 
-  it('of a record are told by their names', () => {
+  it('of a record are identified by key', () => {
     const chosen: Record<number, Entry> = { 3: entry(1), 1: entry(1) }
     const before = of(chosen, ['log'])
     expect(of(chosen, ['log'], before)).toBe(before)
     delete chosen[1]
-    expect(revive(of(chosen, ['log'], before))).toEqual({ log: { 3: entry(1) } })
+    expect(restoreSnapshot(of(chosen, ['log'], before))).toEqual({ log: { 3: entry(1) } })
   })
 
-  it('tell what was written as well as comparing all that is in them does', () => {
+  it('detect writes as accurately as a deep comparison', () => {
     const change = fc.oneof(
       fc.record({ type: fc.constant('push' as const), term: fc.nat(2) }),
       fc.record({ type: fc.constant('cut' as const), at: fc.nat(4), count: fc.nat(2) }),
@@ -159,7 +159,7 @@ describe('entries', () => {
           compared = of(log, [], compared)
           if (before[0] && before[1])
             expect(needsWrite(known, before[0])).toBe(needsWrite(compared, before[1]))
-          expect(revive(known)).toEqual({ log })
+          expect(restoreSnapshot(known)).toEqual({ log })
         }
       }),
     )
@@ -167,9 +167,9 @@ describe('entries', () => {
 })
 
 it('an unreadable object that a restart replaces by its public fields needs no write', () => {
-  const take = (record) => snapshotOfFields(record, ['value'], [])
+  const take = (record) => snapshotFields(record, ['value'], [])
   const durable = take({ value: Object.assign(new WeakMap(), { count: 1 }) })
-  const restarted = revive(durable)
+  const restarted = restoreSnapshot(durable)
   expect(needsWrite(take(restarted), durable)).toBe(false)
   restarted.value.count++
   expect(needsWrite(take(restarted), durable)).toBe(true)

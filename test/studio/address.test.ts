@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { type Address, addressOf, isSamePlace, parseAddress } from '../../src/studio/address.ts'
+import { formatUrlState, isSameLocation, parseUrlState, type UrlState } from '../../src/studio/address.ts'
 import type { Change } from '../../src/studio/model/changes.ts'
 
 const change: fc.Arbitrary<Change> = fc.oneof(
@@ -10,8 +10,8 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   fc.nat().map((nth): Change => ({ type: 'pin', pin: { from: 'n1', to: 'n2', nth: nth + 1, arrivals: [] } })),
 )
 
-it('carries the state of the page there and back', () => {
-  const address: fc.Arbitrary<Address> = fc.record(
+it("round-trips the viewer's state", () => {
+  const address: fc.Arbitrary<UrlState> = fc.record(
     {
       event: fc.nat(),
       panel: fc.constantFrom('state', 'events'),
@@ -29,30 +29,32 @@ it('carries the state of the page there and back', () => {
   )
   fc.assert(
     fc.property(address, (given) => {
-      expect(parseAddress(addressOf(given))).toEqual(given)
+      expect(parseUrlState(formatUrlState(given))).toEqual(given)
     }),
   )
 })
 
-it('shows another place with another event, panel, run or change, and the same from nearer', () => {
-  const here = addressOf({ event: 7, view: [0, 10] })
-  expect(isSamePlace(here, addressOf({ event: 7, view: [2, 9], axis: 'order', cone: true }))).toBe(true)
+it('treats another event, panel, run or change as a new location, but not another zoom', () => {
+  const here = formatUrlState({ event: 7, view: [0, 10] })
+  expect(isSameLocation(here, formatUrlState({ event: 7, view: [2, 9], axis: 'order', cone: true }))).toBe(
+    true,
+  )
   for (const other of [
     { event: 8 },
     { event: 7, panel: 'why' },
     { event: 7, run: 'branch' as const },
     { event: 7, changes: [{ type: 'shrunk' as const }] },
   ])
-    expect(isSamePlace(here, addressOf(other))).toBe(false)
+    expect(isSameLocation(here, formatUrlState(other))).toBe(false)
 })
 
-it('leaves out what it does not understand', () => {
+it('ignores invalid parameters', () => {
   const hash =
     '#event=x&view=9..1&change={"type":"nothing"}&change=oops&change={"type":"seed"}&run=both&axis=up'
-  expect(parseAddress(hash)).toEqual({})
+  expect(parseUrlState(hash)).toEqual({})
   fc.assert(
     fc.property(fc.string(), (text) => {
-      parseAddress(`#${text}`)
+      parseUrlState(`#${text}`)
     }),
   )
 })

@@ -5,37 +5,42 @@ import { Simulation } from '../../src/simulation/simulation.ts'
 import type { ProtocolView, ViewedNode } from '../../src/studio/views/protocol-view.ts'
 import { viewCode, viewFrom } from '../../vite.views.ts'
 
-/** What a view of the page shows of a scenario's run at a time: each row a line, its cells parted by bars. */
-export async function viewInWords(view: string, scenario: Scenario, at: Micros, seed = 1): Promise<string> {
-  const { kinds, standing, Picture } = viewFrom(
+/** Renders a protocol view of a run as text: one line per row, with cells separated by bars. */
+export async function renderViewAsText(
+  view: string,
+  scenario: Scenario,
+  at: Micros,
+  seed = 1,
+): Promise<string> {
+  const { kinds, getStatus, Panel } = viewFrom(
     await viewCode(`${view}-view.tsx`),
-    (name) => inWords[name as keyof typeof inWords],
-  ) as ProtocolView & { readonly Picture: (props: { readonly nodes: readonly ViewedNode[] }) => string }
+    (name) => textModules[name as keyof typeof textModules],
+  ) as ProtocolView & { readonly Panel: (props: { readonly nodes: readonly ViewedNode[] }) => string }
   const simulation = new Simulation(scenario, { plan: planOf(scenario, seed) })
   simulation.runUntil(at)
   const nodes = simulation.hosts.flatMap((host) => {
-    const { id, up, paused, state, localNow: now, world } = host
+    const { id, up, paused, state, localNow: now, environment } = host
     const { kind } = scenario.nodes[id]!
     return kinds.includes(kind)
-      ? [{ id, kind, up, paused, state, now, steadyNow: world.steadyNow(host) }]
+      ? [{ id, kind, up, paused, state, now, steadyNow: environment.steadyNow(host) }]
       : []
   })
-  const roles = nodes.map(({ id, state }) => `${id}: ${standing(state, id)?.role}\n`)
-  return roles.join('') + text(Picture({ nodes }))
+  const roles = nodes.map(({ id, state }) => `${id}: ${getStatus(state, id)?.role}\n`)
+  return roles.join('') + text(Panel({ nodes }))
 }
 
 interface Props {
   readonly children?: unknown
 }
 
-/** Preact as far as text goes. */
+/** A minimal JSX runtime that produces text. */
 const jsx = (type: string | ((props: Props) => unknown), props: Props): unknown => {
   if (typeof type === 'function') return type(props)
   const end = /^t[dh]$/.test(type) ? '|' : /^(?:tr|p|figcaption)$/.test(type) ? '\n' : ''
   return `${text(props.children)}${end}`
 }
 
-const inWords = {
+const textModules = {
   'preact/jsx-runtime': { jsx, jsxs: jsx, Fragment: ({ children }: Props) => children },
   'preact/hooks': { useState: (value: unknown) => [value], useRef: () => ({}), useEffect: () => undefined },
 }

@@ -23,9 +23,9 @@ import viewstamped from '../../scenarios/viewstamped-replication/a-view-change-k
 import zookeeper from '../../scenarios/zookeeper/workers-take-turns-under-chaos.ts'
 import { ms } from '../../src/kernel/time.ts'
 import type { Scenario } from '../../src/simulation/scenario.ts'
-import { viewInWords } from './view-in-words.ts'
+import { renderViewAsText } from './view-in-words.ts'
 
-// What stands first says what each node is, as its lane does.
+// The text starts with each node's role, as shown on its lane.
 test.each<[view: string, Scenario, at: number, shown: string[]]>([
   [
     'chain-replication',
@@ -67,7 +67,7 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
     ms(1_600),
     ['cooperative1|cooperative|3|orders-0 orders-1|', 'modern2|kip-848|2|orders-2|'],
   ],
-  ['redlock', redlock, ms(500), ['r1: keeps early#1', 'r1|early#1|502 ms|', 'most|early#1|']],
+  ['redlock', redlock, ms(500), ['r1: keeps early#1', 'r1|early#1|502 ms|', 'majority|early#1|']],
   [
     'viewstamped-replication',
     viewstamped,
@@ -85,7 +85,7 @@ test.each<[view: string, Scenario, at: number, shown: string[]]>([
       'n3-1|n3|',
     ],
   ],
-])('%s has a view that shows how it stands', async (view, scenario, at, shown) => {
-  const text = await viewInWords(view, scenario, at)
+])("the %s view shows the protocol's state", async (view, scenario, at, shown) => {
+  const text = await renderViewAsText(view, scenario, at)
   for (const part of shown) expect(text).toContain(part)
 })

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it } from 'vitest'
-import { callerFile } from '../../src/testing/caller-file.ts'
+import { findCallerFile } from '../../src/testing/caller-file.ts'
 
 it('the caller is the file of the test', () => {
-  expect(callerFile()).toBe(import.meta.filename)
+  expect(findCallerFile()).toBe(import.meta.filename)
 })
 
 it('there is none where no file is on the stack', () => {
-  expect(callerFile('Error\n    at new Promise (<anonymous>)')).toBe(undefined)
+  expect(findCallerFile('Error\n    at new Promise (<anonymous>)')).toBe(undefined)
 })
 
 it('the path may contain spaces and parentheses', () => {
@@ -18,6 +18,6 @@ it('the path may contain spaces and parentheses', () => {
   const path = join(folder, 'a.test.ts')
   writeFileSync(path, '')
   for (const frame of [`${path}:1:2`, `run (${path}:1:2)`, `async ${pathToFileURL(path)}:1:2`])
-    expect(callerFile(`Error\n    at ${frame}`)).toBe(path)
+    expect(findCallerFile(`Error\n    at ${frame}`)).toBe(path)
   rmSync(folder, { recursive: true })
 })

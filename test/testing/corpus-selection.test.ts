@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import '../../src/testing/vitest.ts'
 import { saveFailure } from '../../src/corpus/corpus.ts'
-import { failureOf } from '../../src/explore/replay/failure-of.ts'
+import { createFailureRecord } from '../../src/explore/replay/failure-of.ts'
 import { withParameters } from '../../src/simulation/parameters.ts'
 import { planOf } from '../../src/simulation/plan.ts'
 import type { Scenario } from '../../src/simulation/scenario.ts'
@@ -33,7 +33,10 @@ function createProject(files: Record<string, string>): string {
 const load = async (...path: string[]): Promise<Scenario> => (await import(join(...path))).default
 
 function save(root: string, name: string, scenario = createRare('Rare'), property = 'never 7'): string {
-  const failure = failureOf(scenario, planOf(scenario, rareSeed), property, { engine: '0', scenario: name })
+  const failure = createFailureRecord(scenario, planOf(scenario, rareSeed), property, {
+    engine: '0',
+    scenario: name,
+  })
   return saveFailure(join(root, 'corpus'), failure).path
 }
 
@@ -138,7 +141,10 @@ it('a saved failure of a swarm is replayed only for parameters that can draw it'
   })
   const swarm = await load(root, 'swarm.ts')
   const plan = { ...planOf(swarm, 1), parameters: { limit: 7 } }
-  saveFailure(join(root, 'corpus'), failureOf(swarm, plan, 'never 7', { engine: '0', scenario: 'swarm' }))
+  saveFailure(
+    join(root, 'corpus'),
+    createFailureRecord(swarm, plan, 'never 7', { engine: '0', scenario: 'swarm' }),
+  )
   expectFailure(swarm, 'saved before')
   expectFailure(withParameters(swarm, { limit: 7 }), 'saved before')
   expectPass(withParameters(swarm, { limit: 9 }))

@@ -3,7 +3,7 @@ import { test } from '@fast-check/vitest'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import '../../src/testing/vitest.ts'
-import { withinBudget } from '../../src/faults/budget.ts'
+import { filterByBudget } from '../../src/faults/budget.ts'
 import { crash, pause } from '../../src/faults/fault.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import { defineNode } from '../../src/node/define-node.ts'
@@ -69,7 +69,7 @@ function expectLawfulSchedules(
     (faults) =>
       faults.length <= maxLength &&
       isAscending(faults.map(({ at }) => at)) &&
-      withinBudget(faults, nodes, budget).length === faults.length &&
+      filterByBudget(faults, nodes, budget).length === faults.length &&
       faults.every(({ at, fault }) => {
         const lasts = 'lasts' in fault ? fault.lasts! : Number.NaN
         const isTimed =

@@ -8,7 +8,10 @@ import { scenario } from '../../src/simulation/define-scenario.ts'
 
 type Message = { type: 'acquire' } | { type: 'granted' } | { type: 'release' }
 
-/** Lends a lock to one client at a time; what it lent it forgets in a crash, unless it is told to remember. */
+/**
+ * Grants a lock to one client at a time. A crash loses the holder unless it is listed in
+ * `persistent`.
+ */
 export function lockServer(persistent: readonly 'holder'[] = []) {
   return defineNode<{ holder: string | null }, Message>('server', {
     initial: () => ({ holder: null }),
@@ -60,7 +63,7 @@ const parts = {
   reaches: [lockIsHeld, bothWait],
 } as const
 
-/** The same, with a server that remembers. */
+/** The same scenario with a server that persists the holder. */
 export const persistentLock = scenario({
   ...parts,
   title: 'A lock server that remembers lends the lock once',

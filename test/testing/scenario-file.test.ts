@@ -32,12 +32,12 @@ it('without a loaded module, as under other test runners, the imports of the tes
   rmSync(folder, { recursive: true })
 })
 
-it('a scenario that is written in a test has no file, and none that only shares a file with another', () => {
+it('a scenario that is defined in a test, or is not a default export, has no file', () => {
   expect(scenarioNameOf(written('Nothing happens'), { test: here })).toBe(null)
   expect(scenarioNameOf(persistentLock, { test: here })).toBe(null)
 })
 
-it('a file that is told has its name, whether it is in scenarios/ or not', () => {
+it('an explicit file option gives the name, whether or not the file is in scenarios/', () => {
   const names = [
     'lock.ts',
     './lock.ts',

@@ -1,14 +1,14 @@
-import { type Complaint, complain, isNode, type Source, type SyntaxNode } from './syntax.ts'
+import { formatViolation, isNode, type RuleViolation, type Source, type SyntaxNode } from './syntax.ts'
 
 /** Where users' values are compared and described. `checkers/formats` reads and writes JSON. */
 const handlesUserValues = /^src\/(checkers(?!\/formats)|problems|protocols|systems|workloads)\//
 
 /** JSON loses maps, sets and infinities, throws on a bigint and depends on key order. */
-export function dataComplaints(source: Source): Complaint[] {
+export function findDataViolations(source: Source): RuleViolation[] {
   const isStrict = handlesUserValues.test(source.path)
   return source.nodes.flatMap((node) => {
-    const sentence = describeMisuse(node, isStrict)
-    return sentence === null ? [] : [complain(source, node.start, sentence)]
+    const message = describeMisuse(node, isStrict)
+    return message === null ? [] : [formatViolation(source, node.start, message)]
   })
 }
 

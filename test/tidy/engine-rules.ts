@@ -1,9 +1,9 @@
 import {
-  type Complaint,
-  complain,
-  declaredNames,
+  formatViolation,
   isNode,
-  referencesOf,
+  listDeclaredNames,
+  listReferences,
+  type RuleViolation,
   type Source,
   type SyntaxNode,
 } from './syntax.ts'
@@ -11,9 +11,9 @@ import {
 /** The one file that must name the ambient functions, in order to trap them. */
 export const ambientGuard = 'src/simulation/ambient-guard.ts'
 
-/** Globals through which time, chance or the host would get into a run. */
+/** Globals that would leak wall-clock time, randomness or the host into a run. */
 const ambientGlobals: Readonly<Record<string, string>> = {
-  ...globals('virtual time (`ctx.now`, `ctx.after`)', [
+  ...mapToAlternative('virtual time (`ctx.now`, `ctx.after`)', [
     'Date',
     'Temporal',
     'setTimeout',
@@ -26,8 +26,8 @@ const ambientGlobals: Readonly<Record<string, string>> = {
     'requestAnimationFrame',
     'requestIdleCallback',
   ]),
-  ...globals('a labelled random stream', ['crypto', 'webcrypto', 'Crypto']),
-  ...globals('generators, which run synchronously', [
+  ...mapToAlternative('a labelled random stream', ['crypto', 'webcrypto', 'Crypto']),
+  ...mapToAlternative('generators, which run synchronously', [
     'Promise',
     'PromiseLike',
     'AsyncGenerator',
@@ -35,10 +35,16 @@ const ambientGlobals: Readonly<Record<string, string>> = {
     'AsyncIterator',
     'AsyncIterableIterator',
   ]),
-  ...globals('code unit comparison and plain formatting', ['Intl']),
-  ...globals('what the garbage collector cannot disturb', ['WeakRef', 'FinalizationRegistry']),
-  ...globals('one thread', ['Atomics', 'SharedArrayBuffer', 'Worker', 'MessageChannel', 'BroadcastChannel']),
-  ...globals('what the engine is handed by its caller', [
+  ...mapToAlternative('code unit comparison and plain formatting', ['Intl']),
+  ...mapToAlternative('what the garbage collector cannot disturb', ['WeakRef', 'FinalizationRegistry']),
+  ...mapToAlternative('one thread', [
+    'Atomics',
+    'SharedArrayBuffer',
+    'Worker',
+    'MessageChannel',
+    'BroadcastChannel',
+  ]),
+  ...mapToAlternative('what the engine is handed by its caller', [
     'globalThis',
     'console',
     'eval',
@@ -55,7 +61,7 @@ const ambientGlobals: Readonly<Record<string, string>> = {
   ]),
 }
 
-/** Globals of hosts whose names are good words too: a file that declares the name itself may use it. */
+/** Host globals whose names are also common words. A file may use one that it declares itself. */
 const hostGlobals = new Set([
   ...['performance', 'process', 'global', 'module', 'fetch', 'structuredClone'],
   ...[
@@ -77,26 +83,27 @@ const exactMath = new Set([
   ...['E', 'LN10', 'LN2', 'LOG10E', 'LOG2E', 'PI', 'SQRT1_2', 'SQRT2'],
 ])
 
-/** What the engine never uses, since it may differ between two runs, two engines or two locales. */
-export function engineComplaints(source: Source): Complaint[] {
-  return [...globalComplaints(source), ...mathComplaints(source), ...syntaxComplaints(source)]
+/** Finds features whose results may differ between runs, JavaScript engines or locales. */
+export function findEngineViolations(source: Source): RuleViolation[] {
+  return [...findGlobalViolations(source), ...findMathViolations(source), ...findSyntaxViolations(source)]
 }
 
-function globalComplaints(source: Source): Complaint[] {
+function findGlobalViolations(source: Source): RuleViolation[] {
   if (source.path === ambientGuard) return []
-  const declared = declaredNames(source)
-  return referencesOf(source).flatMap(({ name, start }) => {
+  const declared = listDeclaredNames(source)
+  return listReferences(source).flatMap(({ name, start }) => {
     // State may contain dates, which have to be copied.
     if (name === 'Date' && source.path === 'src/data/dates.ts') return []
-    const instead = Object.hasOwn(ambientGlobals, name) ? ambientGlobals[name] : undefined
-    if (instead !== undefined) return [complain(source, start, `names \`${name}\`; use ${instead}`)]
+    const alternative = Object.hasOwn(ambientGlobals, name) ? ambientGlobals[name] : undefined
+    if (alternative !== undefined)
+      return [formatViolation(source, start, `names \`${name}\`; use ${alternative}`)]
     return hostGlobals.has(name) && !declared.has(name)
-      ? [complain(source, start, `names \`${name}\`, which not every host has`)]
+      ? [formatViolation(source, start, `names \`${name}\`, which not every host has`)]
       : []
   })
 }
 
-function mathComplaints(source: Source): Complaint[] {
+function findMathViolations(source: Source): RuleViolation[] {
   if (source.path === ambientGuard) return []
   const exact = new Set<unknown>()
   for (const node of source.nodes)
@@ -104,7 +111,7 @@ function mathComplaints(source: Source): Complaint[] {
   return source.nodes.flatMap((node) =>
     node.type === 'Identifier' && node.name === 'Math' && !exact.has(node)
       ? [
-          complain(
+          formatViolation(
             source,
             node.start,
             `takes more of \`Math\` than ${[...exactMath].slice(0, 12).join(', ')}`,
@@ -125,14 +132,14 @@ function isExactMath(member: SyntaxNode): boolean {
   )
 }
 
-function syntaxComplaints(source: Source): Complaint[] {
+function findSyntaxViolations(source: Source): RuleViolation[] {
   return source.nodes.flatMap((node) => {
-    const sentence = forbiddenSyntax(node)
-    return sentence === null ? [] : [complain(source, node.start, sentence)]
+    const message = describeForbiddenSyntax(node)
+    return message === null ? [] : [formatViolation(source, node.start, message)]
   })
 }
 
-function forbiddenSyntax(node: SyntaxNode): string | null {
+function describeForbiddenSyntax(node: SyntaxNode): string | null {
   if (node.async === true) return 'has an `async` function; the engine is synchronous'
   if (node.type === 'AwaitExpression' || node.await === true || node.kind === 'await using')
     return 'has an `await`; the engine is synchronous'
@@ -141,15 +148,15 @@ function forbiddenSyntax(node: SyntaxNode): string | null {
     return 'names `import.meta`, which differs between hosts'
   if (node.operator === '**' || node.operator === '**=')
     return 'has the operator `**`, whose result differs between engines'
-  const name = localeMethod(node.property) ?? localeMethod(node.key)
+  const name = findLocaleMethod(node.property) ?? findLocaleMethod(node.key)
   return name === null ? null : `calls \`${name}\`, whose result depends on the locale`
 }
 
-function localeMethod(property: unknown): string | null {
+function findLocaleMethod(property: unknown): string | null {
   const name = isNode(property) ? `${property.name ?? property.value}` : ''
   return /^(localeCompare|toLocale\w*)$/.test(name) ? name : null
 }
 
-function globals(instead: string, names: readonly string[]): Record<string, string> {
-  return Object.fromEntries(names.map((name) => [name, instead]))
+function mapToAlternative(alternative: string, names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(names.map((name) => [name, alternative]))
 }

@@ -1,7 +1,7 @@
-import { type Complaint, complain, isNode, type Source, type SyntaxNode } from './syntax.ts'
+import { formatViolation, isNode, type RuleViolation, type Source, type SyntaxNode } from './syntax.ts'
 
-/** What stands in `test/` for the project rather than for one of its files. */
-const testsOfTheProject = [
+/** Tests of the project as a whole, which need not mirror a source file. */
+const projectTests = [
   'test/tidy.test.ts',
   'test/tidy/',
   'test/modes.test.ts',
@@ -22,51 +22,54 @@ const testsOfTheProject = [
 
 const testFunctions = new Set(['describe', 'suite', 'test', 'it', 'bench'])
 
-/** Complaints about the file's name alone; `exists` tells of a file or folder, from the root of the project. */
-export function pathComplaints(path: string, exists: (path: string) => boolean): Complaint[] {
-  const complaints: Complaint[] = []
+/** Checks a file's path. `exists` takes the path of a file or folder from the project root. */
+export function findPathViolations(path: string, exists: (path: string) => boolean): RuleViolation[] {
+  const violations: RuleViolation[] = []
   const segments = path.split('/')
   for (const segment of segments.slice(1))
     if (/^(.*-)?(utils?|helpers?)(\.|$)|^(common|misc)(\.|$)/.test(segment))
-      complaints.push(`${path} is a drawer; name what is in it, one concept a file`)
+      violations.push(`${path} has a catch-all name; name it after its one concept`)
   const name = segments.at(-1)
-  if (name === 'types.ts') complaints.push(`${path} is a drawer; a type lives with what it is the type of`)
+  if (name === 'types.ts')
+    violations.push(`${path} has a catch-all name; put each type next to the code that it describes`)
   if (name === 'index.ts' && path !== 'src/index.ts')
-    complaints.push(`${path} is a barrel; only src/index.ts is a table of contents`)
+    violations.push(`${path} is a barrel; only src/index.ts is a table of contents`)
   if (
     segments[0] === 'scenarios' &&
     !/^scenarios\/[a-z][a-z0-9-]*\/(bugs\/|verify\/)?[a-z][a-z0-9]*(-[a-z0-9]+)+\.ts$/.test(path)
   )
-    complaints.push(
+    violations.push(
       `${path} is not of the form scenarios/<protocol>/<what-happens>.ts or scenarios/<protocol>/bugs/<broken-rule>.ts, or scenarios/<protocol>/verify/<what-is-small-enough-to-be-searched>.ts`,
     )
   if (segments[0] === 'test' && !mirrorsSomething(path, exists))
-    complaints.push(
-      `${path} mirrors nothing; a test stands at the path of what it tests in src/, course/ or scenarios/`,
+    violations.push(
+      `${path} mirrors nothing; put a test at the path of what it tests in src/, course/ or scenarios/`,
     )
-  return complaints
+  return violations
 }
 
-/** Complaints about what any file of the project, engine or not, may hold. */
-export function houseComplaints(source: Source): Complaint[] {
+/** Checks the content rules that apply to every file of the project. */
+export function findHouseViolations(source: Source): RuleViolation[] {
   return [
     ...source.comments.flatMap(({ text, start }) => {
-      const sentence = forbiddenComment(source.path, text)
-      return sentence === null ? [] : [complain(source, start, sentence)]
+      const message = describeForbiddenComment(source.path, text)
+      return message === null ? [] : [formatViolation(source, start, message)]
     }),
     ...source.nodes.flatMap((node) => {
-      const sentence =
-        forbiddenNode(node) ??
-        (source.path.startsWith('test/') ? (leftBehind(node) ?? untold(node, source)) : null)
-      return sentence === null ? [] : [complain(source, node.start, sentence)]
+      const message =
+        describeForbiddenNode(node) ??
+        (source.path.startsWith('test/')
+          ? (describeProcessChange(node) ?? describeCasesImport(node, source))
+          : null)
+      return message === null ? [] : [formatViolation(source, node.start, message)]
     }),
   ]
 }
 
 function mirrorsSomething(path: string, exists: (path: string) => boolean): boolean {
-  if (testsOfTheProject.some((own) => (own.endsWith('/') ? path.startsWith(own) : path === own))) return true
+  if (projectTests.some((own) => (own.endsWith('/') ? path.startsWith(own) : path === own))) return true
   const inside = path.slice('test/'.length)
-  // What is no test itself (goldens, generators, published vectors) serves the tests of its folder.
+  // Support files (goldens, generators, published vectors) only need their folder to be mirrored.
   const mirrored = inside.endsWith('.test.ts')
     ? inside.slice(0, -'.test.ts'.length)
     : inside.split('/').slice(0, -1).join('/')
@@ -76,7 +79,7 @@ function mirrorsSomething(path: string, exists: (path: string) => boolean): bool
   )
 }
 
-function forbiddenComment(path: string, comment: string): string | null {
+function describeForbiddenComment(path: string, comment: string): string | null {
   if (/\b(TODO|FIXME)\b/.test(comment)) return 'leaves work undone; do it, or write an issue'
   if (/@ts-(ignore|nocheck)\b/.test(comment)) return 'silences the compiler'
   if (/@ts-expect-error\b/.test(comment) && !path.startsWith('test/'))
@@ -84,22 +87,22 @@ function forbiddenComment(path: string, comment: string): string | null {
   return null
 }
 
-function forbiddenNode(node: SyntaxNode): string | null {
+function describeForbiddenNode(node: SyntaxNode): string | null {
   if (node.type === 'TSAnyKeyword') return 'has the type `any`; say what it is, or `unknown`'
   if (node.type === 'MemberExpression' && isNode(node.property)) {
-    const root = rootOf(node)
+    const root = findRootName(node)
     const property = `${node.property.name}`
     if (testFunctions.has(root) && /^(skip|only|todo|fails|skipIf|runIf)$/.test(property))
       return `has a \`${root}.${property}\`; every test runs, always`
     if (root === 'vi' && /mock|^(fn|spyOn|stubGlobal)$/i.test(property))
       return `has \`vi.${property}\`; the simulator is the fake, nothing else is`
   }
-  if (node.type === 'CallExpression') return forbiddenTest(node)
+  if (node.type === 'CallExpression') return describeForbiddenTest(node)
   return null
 }
 
-/** What would be there for the next file, as tests share their process. */
-function leftBehind(node: SyntaxNode): string | null {
+/** Detects changes to the process, which test files share. */
+function describeProcessChange(node: SyntaxNode): string | null {
   const changed =
     node.type === 'AssignmentExpression'
       ? node.left
@@ -109,21 +112,24 @@ function leftBehind(node: SyntaxNode): string | null {
   const changesProcess =
     isNode(changed) &&
     changed.type === 'MemberExpression' &&
-    /^(process|globalThis|console|Math|Date)$/.test(rootOf(changed))
+    /^(process|globalThis|console|Math|Date)$/.test(findRootName(changed))
   const { callee } = node
   const callsForChange =
     isNode(callee) &&
     isNode(callee.property) &&
     /^(process\.(chdir|on|once)|vi\.(stub|useFake|setSystem).*)$/.test(
-      `${rootOf(callee)}.${callee.property.name}`,
+      `${findRootName(callee)}.${callee.property.name}`,
     )
   return changesProcess || callsForChange
     ? 'changes the process, which it shares with the tests of other files; start one, or pass the value'
     : null
 }
 
-/** A test file that asks for fewer cases is found by its imports (vitest.config.ts names them), and runs with all by `npm run test:exhaustive`. */
-function untold({ type, source: from }: SyntaxNode, { path }: Source): string | null {
+/**
+ * Only test files may import `cases.ts`: vitest.config.ts finds them by that import, and
+ * `npm run test:exhaustive` runs them with all cases.
+ */
+function describeCasesImport({ type, source: from }: SyntaxNode, { path }: Source): string | null {
   return type === 'ImportDeclaration' &&
     isNode(from) &&
     /\/cases\.ts$/.test(`${from.value}`) &&
@@ -132,14 +138,14 @@ function untold({ type, source: from }: SyntaxNode, { path }: Source): string | 
     : null
 }
 
-function forbiddenTest(call: SyntaxNode): string | null {
-  const callee = isNode(call.callee) ? rootOf(call.callee) : ''
+function describeForbiddenTest(call: SyntaxNode): string | null {
+  const callee = isNode(call.callee) ? findRootName(call.callee) : ''
   if (/^(xit|xtest|xdescribe|fit|fdescribe)$/.test(callee))
     return `has \`${callee}\`; every test runs, always`
   if (!testFunctions.has(callee) || !Array.isArray(call.arguments)) return null
   const [title, ...rest] = call.arguments.filter(isNode)
   if (title?.type === 'Literal' && /\bshould\b/.test(`${title.value}`))
-    return `is named "${title.value}"; name the fact, not the wish`
+    return `is named "${title.value}"; state a fact, without "should"`
   const options = rest.flatMap(({ properties }) =>
     Array.isArray(properties) ? properties.filter(isNode) : [],
   )
@@ -148,9 +154,9 @@ function forbiddenTest(call: SyntaxNode): string | null {
     : null
 }
 
-/** `test` of `test`, `test.only`, `test.each(rows)` and so on; empty where the chain begins with no name. */
-function rootOf(node: SyntaxNode): string {
+/** Returns the first identifier of a chain such as `test.only` or `test.each(rows)`, or ''. */
+function findRootName(node: SyntaxNode): string {
   if (node.type === 'Identifier') return `${node.name}`
   const inner = node.object ?? node.callee ?? node.tag
-  return isNode(inner) ? rootOf(inner) : ''
+  return isNode(inner) ? findRootName(inner) : ''
 }

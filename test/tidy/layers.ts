@@ -1,11 +1,19 @@
 import { posix } from 'node:path'
-import { type Complaint, complain, computed, importsOf, isNode, referencesOf, type Source } from './syntax.ts'
+import {
+  computed,
+  formatViolation,
+  isNode,
+  listImports,
+  listReferences,
+  type RuleViolation,
+  type Source,
+} from './syntax.ts'
 
 /**
- * The layer rule, and the one place where it is written down: what stands in `src/` imports from its own folder
- * and from lower ranks only, never from an upper rank nor from a neighbour of its own.
+ * The layer rule: a file in `src/` may import only from its own folder and from lower ranks, not
+ * from a higher rank or another folder of the same rank.
  */
-const rankOf: Readonly<Record<string, number>> = {
+const ranks: Readonly<Record<string, number>> = {
   kernel: 0,
   data: 1,
   options: 2,
@@ -42,8 +50,11 @@ const rankOf: Readonly<Record<string, number>> = {
 /** The highest rank of the engine, which runs unchanged in a browser. */
 const engineRank = 12
 
-/** All that a protocol or a system sees of the lower ranks: it could be run by another engine than the simulator. */
-const protocolsSee = [
+/**
+ * The only lower-rank modules that protocols and systems may import, so that they can run outside
+ * the simulator.
+ */
+const protocolImports = [
   'kernel/errors.ts',
   'kernel/time.ts',
   'kernel/exponential.ts',
@@ -55,9 +66,9 @@ const protocolsSee = [
   'problems/',
 ]
 
-/** Systems are built from protocols, and bring clients along. */
-const systemsSee = [
-  ...protocolsSee,
+/** Systems are built from protocols, and include their clients. */
+const systemImports = [
+  ...protocolImports,
   'kernel/bytes.ts',
   'kernel/nearest.ts',
   'kernel/random.ts',
@@ -67,8 +78,11 @@ const systemsSee = [
   'workloads/',
 ]
 
-/** The systems that run on others, as their originals do; `batch` is what MapReduce and Spark share. */
-const standsOn: Readonly<Record<string, readonly string[]>> = {
+/**
+ * Systems that build on other systems, as the originals do. `batch` is shared by MapReduce and
+ * Spark.
+ */
+const systemDependencies: Readonly<Record<string, readonly string[]>> = {
   batch: ['hdfs'],
   mapreduce: ['batch'],
   spark: ['batch'],
@@ -101,22 +115,22 @@ const outerPackages: Readonly<Record<string, readonly string[]>> = {
   studio: ['preact', '@preact/signals', 'd3-selection', 'd3-zoom'],
 }
 
-/** Whether the layer rule counts the file to the engine. */
+/** Whether a file is part of the engine. */
 export function isEngine(path: string): boolean {
-  return path.startsWith('src/') && (rankOf[unitOf(path)] ?? 0) <= engineRank
+  return path.startsWith('src/') && (ranks[getUnit(path)] ?? 0) <= engineRank
 }
 
 /** The imports of one file of `src/` that the layer rule forbids. */
-export function layerComplaints(source: Source): Complaint[] {
-  const unit = unitOf(source.path)
-  const rank = rankOf[unit]
+export function findLayerViolations(source: Source): RuleViolation[] {
+  const unit = getUnit(source.path)
+  const rank = ranks[unit]
   if (rank === undefined)
     return [`${source.path} stands in src/${unit}, which has no rank; give it one in test/tidy/layers.ts`]
-  return importsOf(source).flatMap(({ specifier, start }) => {
-    const sentence = specifier.startsWith('.')
-      ? relativeImport(source.path, unit, rank, posix.join(posix.dirname(source.path), specifier))
-      : packageImport(unit, rank, specifier)
-    return sentence === null ? [] : [complain(source, start, sentence)]
+  return listImports(source).flatMap(({ specifier, start }) => {
+    const message = specifier.startsWith('.')
+      ? checkRelativeImport(source.path, unit, rank, posix.join(posix.dirname(source.path), specifier))
+      : checkPackageImport(unit, rank, specifier)
+    return message === null ? [] : [formatViolation(source, start, message)]
   })
 }
 
@@ -124,8 +138,8 @@ export function layerComplaints(source: Source): Complaint[] {
 const userConsole = 'src/runner/loader/user-console.ts'
 
 /** Finds uses of the terminal or the command line in `src/runner`; those belong to `src/cli`. */
-export function findTerminalAccess(source: Source): Complaint[] {
-  if (unitOf(source.path) !== 'runner' || source.path === userConsole) return []
+export function findTerminalAccess(source: Source): RuleViolation[] {
+  if (getUnit(source.path) !== 'runner' || source.path === userConsole) return []
   const processMembers = source.nodes.filter(
     ({ type, object, property }) =>
       type === 'MemberExpression' &&
@@ -135,48 +149,49 @@ export function findTerminalAccess(source: Source): Complaint[] {
   )
   return [
     ...processMembers,
-    ...referencesOf(source).filter(({ name }) => name === 'console'),
-    ...importsOf(source).filter(({ specifier }) => /^node:(console|process)$/.test(specifier)),
+    ...listReferences(source).filter(({ name }) => name === 'console'),
+    ...listImports(source).filter(({ specifier }) => /^node:(console|process)$/.test(specifier)),
   ].map(({ start }) =>
-    complain(source, start, 'uses the terminal; return a value or call a callback instead'),
+    formatViolation(source, start, 'uses the terminal; return a value or call a callback instead'),
   )
 }
 
 /** Finds import cycles among the given files, type-only and dynamic imports included. */
-export function findImportCycles(sources: readonly Source[]): Complaint[] {
+export function findImportCycles(sources: readonly Source[]): RuleViolation[] {
   const unvisited = new Map(sources.map((source) => [source.path, source]))
-  const visit = (path: string, importers: readonly string[]): Complaint[] => {
+  const visit = (path: string, importers: readonly string[]): RuleViolation[] => {
     if (importers.includes(path)) return [[...importers.slice(importers.indexOf(path)), path].join(' -> ')]
     const source = unvisited.get(path)
     if (source === undefined) return []
     unvisited.delete(path)
-    return importsOf(source).flatMap(({ specifier }) =>
+    return listImports(source).flatMap(({ specifier }) =>
       visit(posix.join(posix.dirname(path), specifier), [...importers, path]),
     )
   }
   return sources.flatMap(({ path }) => visit(path, []))
 }
 
-function relativeImport(path: string, unit: string, rank: number, target: string): string | null {
+function checkRelativeImport(path: string, unit: string, rank: number, target: string): string | null {
   if (!target.startsWith('src/')) return `imports ${target}, which lies outside src/`
-  const targetUnit = unitOf(target)
-  const targetRank = rankOf[targetUnit]
+  const targetUnit = getUnit(target)
+  const targetRank = ranks[targetUnit]
   if (targetRank === undefined) return `imports ${target}, whose folder has no rank`
   if (targetUnit === unit) {
-    if (unit === 'systems' && standsOn[nameOf(path)]?.includes(nameOf(target))) return null
-    return (unit === 'protocols' || unit === 'systems') && nameOf(target) !== nameOf(path)
+    if (unit === 'systems' && systemDependencies[getProtocolName(path)]?.includes(getProtocolName(target)))
+      return null
+    return (unit === 'protocols' || unit === 'systems') && getProtocolName(target) !== getProtocolName(path)
       ? `imports ${target}: ${unit} never import each other; what they share belongs to a lower rank`
       : null
   }
   if (targetRank > rank) return `imports ${target}: rank ${rank} (${unit}) never imports rank ${targetRank}`
   if (targetRank === rank) return `imports ${target}: folders of one rank (${rank}) never import each other`
-  const seen = unit === 'protocols' ? protocolsSee : unit === 'systems' ? systemsSee : null
-  if (seen !== null && !seen.some((part) => target.slice('src/'.length).startsWith(part)))
-    return `imports ${target}: ${unit} see only ${seen.join(', ')}`
+  const allowedPaths = unit === 'protocols' ? protocolImports : unit === 'systems' ? systemImports : null
+  if (allowedPaths !== null && !allowedPaths.some((part) => target.slice('src/'.length).startsWith(part)))
+    return `imports ${target}: ${unit} see only ${allowedPaths.join(', ')}`
   return null
 }
 
-function packageImport(unit: string, rank: number, specifier: string): string | null {
+function checkPackageImport(unit: string, rank: number, specifier: string): string | null {
   if (rank > engineRank && (specifier.startsWith('node:') || specifier === computed)) return null
   const allowed = [...enginePackages, ...(outerPackages[unit] ?? [])]
   return allowed.some((name) => specifier === name || specifier.startsWith(`${name}/`))
@@ -184,8 +199,8 @@ function packageImport(unit: string, rank: number, specifier: string): string | 
     : `imports ${specifier}: of packages, ${unit} may import ${allowed.join(', ')}`
 }
 
-/** The folder of `src/` in which the file stands, or the file's own name where it stands in none. */
-function unitOf(path: string): string {
+/** Returns a file's top-level folder in `src/`, or its own name if it is in none. */
+function getUnit(path: string): string {
   // The entry points that need Node.
   if (/^src\/entries\/(host|maelstrom)\.ts$/.test(path)) return 'host'
   if (path.startsWith('src/learn/grading/')) return 'learn/grading'
@@ -193,6 +208,6 @@ function unitOf(path: string): string {
 }
 
 /** The protocol or system that a file belongs to. */
-function nameOf(path: string): string {
+function getProtocolName(path: string): string {
   return (path.split('/')[2] ?? '').replace(/\.ts$/, '')
 }

@@ -17,8 +17,8 @@ export interface Source {
   readonly comments: readonly { readonly text: string; readonly start: number }[]
 }
 
-/** One broken rule: where, and what to do instead. */
-export type Complaint = string
+/** A rule violation: its location, and what to do instead. */
+export type RuleViolation = string
 
 /** @throws Error when the text is not TypeScript. */
 export function parseSource(path: string, text: string): Source {
@@ -29,29 +29,33 @@ export function parseSource(path: string, text: string): Source {
   return { path, text, nodes, comments: comments.map(({ value, start }) => ({ text: value, start })) }
 }
 
-/** The complaint, led by the file and line where `start` lies. */
-export function complain(source: Source, start: number, sentence: string): Complaint {
+/** Prefixes a message with the file and line of offset `start`. */
+export function formatViolation(source: Source, start: number, message: string): RuleViolation {
   const line = source.text.slice(0, start).split('\n').length
-  return `${source.path}:${line} ${sentence}`
+  return `${source.path}:${line} ${message}`
 }
 
-/** What stands for the module of an `import(…)` that works out its path. */
+/** The placeholder specifier of an `import(…)` with a computed path. */
 export const computed = 'a computed path'
 
-/** What the file imports or re-exports: statements, `import()` and the `import('…')` of types alike. */
-export function importsOf(source: Source): { specifier: string; start: number }[] {
+/** Lists a file's imports and re-exports, including `import()` expressions and types. */
+export function listImports(source: Source): { specifier: string; start: number }[] {
   return source.nodes.flatMap((node) => {
     const origin =
-      node.type === 'TSImportType' || importing.has(node.type) ? (node.source ?? node.argument) : undefined
+      node.type === 'TSImportType' || importNodeTypes.has(node.type)
+        ? (node.source ?? node.argument)
+        : undefined
     return isNode(origin) ? [{ specifier: String(origin.value ?? computed), start: node.start }] : []
   })
 }
 
-/** Identifiers that stand for a variable or a type, not for a property, a label or a parameter of a type. */
-export function referencesOf(source: Source): { name: string; start: number }[] {
+/**
+ * Lists the identifiers that refer to a variable or a type, excluding property names and labels.
+ */
+export function listReferences(source: Source): { name: string; start: number }[] {
   const names = new Set<unknown>()
   for (const node of source.nodes) {
-    for (const field of naming[node.type] ?? []) if (node.computed !== true) names.add(node[field])
+    for (const field of nameFields[node.type] ?? []) if (node.computed !== true) names.add(node[field])
     if (node.type === 'ExportNamedDeclaration' && node.source && Array.isArray(node.specifiers))
       for (const { local } of node.specifiers.filter(isNode)) names.add(local)
   }
@@ -61,7 +65,7 @@ export function referencesOf(source: Source): { name: string; start: number }[] 
 }
 
 /** Names that the file itself declares or imports, in whatever scope. */
-export function declaredNames(source: Source): Set<string> {
+export function listDeclaredNames(source: Source): Set<string> {
   const declared = new Set<string>()
   const bind = (pattern: unknown): void => {
     if (Array.isArray(pattern)) pattern.forEach(bind)
@@ -83,7 +87,7 @@ export function isNode(value: unknown): value is SyntaxNode {
   return typeof value === 'object' && value !== null && 'type' in value && typeof value.type === 'string'
 }
 
-const importing = new Set([
+const importNodeTypes = new Set([
   'ImportDeclaration',
   'ImportExpression',
   'ExportAllDeclaration',
@@ -91,7 +95,7 @@ const importing = new Set([
 ])
 
 /** Fields that hold a bare name rather than a reference, unless computed. */
-const naming: Readonly<Record<string, readonly string[]>> = {
+const nameFields: Readonly<Record<string, readonly string[]>> = {
   MemberExpression: ['property'],
   Property: ['key'],
   PropertyDefinition: ['key'],
@@ -110,7 +114,7 @@ const naming: Readonly<Record<string, readonly string[]>> = {
   MetaProperty: ['meta', 'property'],
 }
 
-/** Where a destructuring pattern has its parts. */
+/** The fields that hold the sub-patterns of a destructuring pattern. */
 const patternParts: Readonly<Record<string, readonly string[]>> = {
   ObjectPattern: ['properties'],
   Property: ['value'],

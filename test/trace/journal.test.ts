@@ -23,7 +23,7 @@ it('a journal gives back what was added, in order', () => {
   ])
 })
 
-it('a journal has nothing where nothing was added', () => {
+it('a journal returns undefined for an invalid index', () => {
   const journal = new Journal(['a'])
   journal.add('boot', 0, 0, -1, -1, null)
   expect([-1, 1, 0.5, Number.NaN].map((index) => journal.at(index)?.kind)).toEqual([
@@ -34,7 +34,7 @@ it('a journal has nothing where nothing was added', () => {
   ])
 })
 
-it('a journal grows and keeps what it had', () => {
+it('a journal keeps its entries as it grows', () => {
   const journal = new Journal(['a', 'b', 'c'])
   for (let i = 0; i < 9_000; i++) journal.add('timeout', i * 3, i % 3, -1, i - 1, `timer ${i}`)
   expect(journal.length).toBe(9_000)
@@ -52,7 +52,7 @@ it('a journal grows and keeps what it had', () => {
   }
 })
 
-it('a journal has room for 65,534 nodes, and says so', () => {
+it('a journal supports 65,534 nodes and rejects more', () => {
   const names = Array.from({ length: 65_535 }, (_, i) => `n${i + 1}`)
   expect(() => new Journal(names)).toThrow(
     /^Expected a recorded run to have fewer than 65535 nodes, got 65535/,

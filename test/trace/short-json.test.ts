@@ -11,7 +11,7 @@ it.each([
   expect(shortJson(value)).toBe(text)
 })
 
-it('counts the items of long lists where the whole is too long, and cuts what is too long still', () => {
+it('abbreviates long lists to a count, then truncates', () => {
   const entries = Array.from({ length: 50 }, (_, index) => ({ term: index }))
   expect(shortJson({ term: 3, entries })).toBe('{term: 3, entries: [50 items]}')
   expect(shortJson('x'.repeat(500), 20)).toHaveLength(20)

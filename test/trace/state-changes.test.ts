@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
-import { stateChanges } from '../../src/trace/state-changes.ts'
+import { describeStateChanges } from '../../src/trace/state-changes.ts'
 
 it.each([
   [{ term: 1 }, { term: 1 }, []],
   [{ term: 1, votedFor: null }, { term: 2, votedFor: 'n1' }, ['term: 1 → 2', 'votedFor: null → "n1"']],
   [{ log: [1] }, { log: [1, { term: 2 }] }, ['log + {term: 2}']],
-  [{ log: [1, 2, 3] }, { log: [1] }, ['log: the last 2 of 3 gone']],
+  [{ log: [1, 2, 3] }, { log: [1] }, ['log: the last 2 of 3 removed']],
   [{ log: [1, 2] }, { log: [1, 3] }, ['log[1]: 2 → 3']],
   [{ log: [1, 2] }, { log: [4, 5, 6] }, ['log: [1, 2] → [4, 5, 6]']],
   [
@@ -20,7 +20,7 @@ it.each([
     ['log.term: 1 → 2', 'ranges a: {term: 1} → undefined', 'ranges b: undefined → {term: 1}'],
   ],
 ])('from %j to %j is %j', (before, after, changes) => {
-  expect(stateChanges(before, after)).toEqual(changes)
+  expect(describeStateChanges(before, after)).toEqual(changes)
 })
 
 it.each([
@@ -30,5 +30,5 @@ it.each([
   [Uint8Array.of(0, 0), Uint8Array.of(0, 7), ['x[1]: 0 → 7']],
   [Infinity, -Infinity, ['x: Infinity → -Infinity']],
 ])('a change that JSON cannot show is described: %#', (before, after, changes) => {
-  expect(stateChanges({ x: before }, { x: after })).toEqual(changes)
+  expect(describeStateChanges({ x: before }, { x: after })).toEqual(changes)
 })

@@ -11,7 +11,7 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { transcriptOf } from '../../src/trace/transcript.ts'
+import { formatTranscript } from '../../src/trace/transcript.ts'
 
 type Message = { type: 'ping'; count: number } | { type: 'pong' }
 
@@ -45,9 +45,9 @@ const game = scenario({
   holds: [always('few pongs', player, (players) => players.every(({ pongs }) => pongs < 2) || 'two pongs')],
 })
 
-it('has a line for each event, in words', () => {
+it('has one line per event', () => {
   const { trace } = simulate(game, { seed: 1, record: true })
-  expect([...transcriptOf(trace!.events)].join('\n')).toMatchInlineSnapshot(`
+  expect([...formatTranscript(trace!.events)].join('\n')).toMatchInlineSnapshot(`
     "         0 µs  n1  starts
              0 µs  n2  starts
             10 ms  n1  timeout serve

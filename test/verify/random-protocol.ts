@@ -1,22 +1,25 @@
 import fc from 'fast-check'
 import { defineNode, type NodeSpec, type Scenario, scenario, seconds, type VerifyBounds } from 'lightcone'
 
-/** What a node does on an input: it goes into another mode, sends, and sets or stops its timers. */
+/** A node's response to an input: a new mode, messages to send, and timers to set or cancel. */
 export interface Reaction {
   readonly mode: number
   readonly kept: number
   readonly sends: readonly { readonly to: number; readonly word: number }[]
   readonly timers: readonly { readonly set: boolean; readonly timer: number }[]
-  /** What it does as a client: it writes, reads, or has its answer. */
+  /** The client action: invoke a write or a read, or complete the pending operation. */
   readonly call: 'none' | 'write' | 'read' | 'return'
 }
 
-/** A small protocol as a table: by mode, what to do at boot, on words 0 and 1, and on timers 0 and 1. */
+/**
+ * A small protocol as a table. Each mode has a reaction to boot, to messages 0 and 1, and to timers
+ * 0 and 1.
+ */
 export interface Table {
   readonly rows: readonly (readonly Reaction[])[]
-  /** How often a node sends at most in one life. */
+  /** The maximum number of sends per node. */
   readonly fuel: number
-  /** `to: 0` means the node itself then, and all else all others. */
+  /** If set, `to: 0` means the node itself, and any other value means all peers. */
   readonly isSymmetric?: boolean
 }
 
@@ -24,18 +27,18 @@ export interface TableState {
   mode: number
   kept: number
   fuel: number
-  /** The number of the operation under way; -1 for none. */
+  /** The id of the operation in flight; -1 for none. */
   operation: number
 }
 
-/** Nobody has a handler for word 2. */
+/** The message types. No node has a handler for `word2`. */
 const words = ['word0', 'word1', 'word2'] as const
 
 export interface TableMessage {
   readonly type: (typeof words)[number]
 }
 
-interface Doing {
+interface ReactionContext {
   readonly self: string
   readonly nodes: readonly string[]
   send(to: string, message: TableMessage): void
@@ -45,13 +48,18 @@ interface Doing {
   complete(operation: number, output?: unknown): void
 }
 
-/** A node that has not run; what survives a crash is `kept` and `fuel`. */
+/** The initial state. `kept` and `fuel` are persistent. */
 export function initialState(fuel: number, kept = 0): TableState {
   return { mode: 0, kept, fuel, operation: -1 }
 }
 
-/** Handles an input: 0 is the boot, 1 and 2 are words, 3 and 4 timers. */
-export function react({ rows, isSymmetric }: Table, state: TableState, input: number, ctx: Doing): void {
+/** Handles an input: 0 is the boot, 1 and 2 are messages, 3 and 4 are timers. */
+export function react(
+  { rows, isSymmetric }: Table,
+  state: TableState,
+  input: number,
+  ctx: ReactionContext,
+): void {
   const { mode, kept, sends, timers, call } = rows[state.mode % rows.length]![input]!
   state.mode = mode
   state.kept = kept
@@ -79,7 +87,7 @@ export function react({ rows, isSymmetric }: Table, state: TableState, input: nu
 
 export const tableNode = defineNode<TableState, TableMessage, Table, 'timer0' | 'timer1'>('table', {
   initial: ({ fuel }) => initialState(fuel),
-  // Fuel survives, lest crashes make the protocol endless.
+  // Fuel is persistent, so that crashes do not make the state space infinite.
   persistent: ['kept', 'fuel'],
   boot: (state, ctx) => react(ctx.options, state, 0, ctx),
   on: {
@@ -101,22 +109,22 @@ const reaction: fc.Arbitrary<Omit<Reaction, 'call'>> = fc.record({
 
 const inputs = 5
 
-function tableOf(call: fc.Arbitrary<Reaction['call']>): fc.Arbitrary<Table> {
-  const cell = fc.tuple(reaction, call).map(([rest, what]) => ({ ...rest, call: what }))
+function arbitraryTable(call: fc.Arbitrary<Reaction['call']>): fc.Arbitrary<Table> {
+  const cell = fc.tuple(reaction, call).map(([rest, callType]) => ({ ...rest, call: callType }))
   return fc.record({
     rows: fc.array(fc.array(cell, { minLength: inputs, maxLength: inputs }), { minLength: 1, maxLength: 3 }),
     fuel: fc.integer({ min: 1, max: 2 }),
   })
 }
 
-const table = tableOf(fc.constant('none'))
-const callingTable = tableOf(fc.constantFrom('none', 'write', 'read', 'return'))
+const table = arbitraryTable(fc.constant('none'))
+const callingTable = arbitraryTable(fc.constantFrom('none', 'write', 'read', 'return'))
 
 export type RandomBounds = Required<Pick<VerifyBounds, 'network' | 'crashes' | 'drops' | 'duplicates'>> & {
   readonly timeouts: number
 }
 
-const boundsUpTo = (most: number): fc.Arbitrary<RandomBounds> =>
+const boundsUpTo = (max: number): fc.Arbitrary<RandomBounds> =>
   fc
     .record({
       network: fc.constantFrom(
@@ -125,9 +133,9 @@ const boundsUpTo = (most: number): fc.Arbitrary<RandomBounds> =>
         'set' as const,
         'duplicating' as const,
       ),
-      crashes: fc.nat(most),
-      drops: fc.nat(most),
-      duplicates: fc.nat(most),
+      crashes: fc.nat(max),
+      drops: fc.nat(max),
+      duplicates: fc.nat(max),
       timeouts: fc.nat(2),
     })
     .map((all) => ({
@@ -146,19 +154,22 @@ export const randomProtocol: fc.Arbitrary<RandomProtocol> = fc.record({
   bounds: boundsUpTo(1),
 })
 
-/** One with several failures of a kind, so that bounds are shared before they run out. */
+/** Allows several faults of each kind, so that steps compete for shared bounds. */
 export const failingProtocol: fc.Arbitrary<RandomProtocol> = fc.record({
   tables: fc.array(table, { minLength: 2, maxLength: 3 }),
   bounds: boundsUpTo(2),
 })
 
-/** One whose nodes call themselves, as clients do, what they write and read. */
+/** The nodes also invoke and complete reads and writes, like clients. */
 export const callingProtocol: fc.Arbitrary<RandomProtocol> = fc.record({
   tables: fc.array(callingTable, { minLength: 2, maxLength: 3 }),
   bounds: boundsUpTo(1),
 })
 
-/** The same table for all nodes, whose words go to all others, or to the node itself: names have no part in it. */
+/**
+ * All nodes have the same table, and send only to themselves or to all peers, so names do not
+ * matter.
+ */
 export const symmetricProtocol: fc.Arbitrary<RandomProtocol> = fc
   .record({ one: table, nodes: fc.integer({ min: 2, max: 3 }), bounds: boundsUpTo(1) })
   .map(({ one, nodes, bounds: within }) => ({
@@ -166,12 +177,11 @@ export const symmetricProtocol: fc.Arbitrary<RandomProtocol> = fc
     bounds: within,
   }))
 
-/** The scenario of a random protocol. */
-export function scenarioOf(
+export function createScenario(
   { tables, bounds: verify }: RandomProtocol,
-  parts: Partial<Scenario> = {},
+  overrides: Partial<Scenario> = {},
 ): Scenario {
   const nodes: Record<string, NodeSpec<TableState>> = {}
   for (const [index, one] of tables.entries()) nodes[`n${index + 1}`] = tableNode(one)
-  return scenario({ title: 'A table', nodes, until: seconds(1), verify, ...(parts as object) })
+  return scenario({ title: 'A table', nodes, until: seconds(1), verify, ...(overrides as object) })
 }

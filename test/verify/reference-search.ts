@@ -28,8 +28,8 @@ interface ReferenceState {
 }
 
 /**
- * What a search should come to, found in the plainest way: whole states as text, copied at every step. `null` when
- * there are more than `limit` states.
+ * A naive reference model checker, which copies whole states and compares them as text. Returns
+ * `null` if there are more than `limit` states.
  */
 export function referenceSearch(protocol: RandomProtocol, limit: number) {
   const start = initial(protocol)
@@ -46,9 +46,9 @@ export function referenceSearch(protocol: RandomProtocol, limit: number) {
     depth = at
     const next = successors(protocol, state)
     generated += next.length
-    const still = next.filter((other) => key(other) === here).length
-    unchanged += still
-    if (still === next.length) ends++
+    const selfLoops = next.filter((other) => key(other) === here).length
+    unchanged += selfLoops
+    if (selfLoops === next.length) ends++
     for (const other of next) {
       if (seen.has(key(other))) continue
       seen.set(key(other), at + 1)
@@ -58,7 +58,7 @@ export function referenceSearch(protocol: RandomProtocol, limit: number) {
   return { states: seen.size, generated, unchanged, depth, ends, snapshots: queue.map(snapshot) }
 }
 
-/** Of a state, what visitors see of it. */
+/** Serializes the part of a state that `visit` receives. */
 function snapshot({ nodes, network }: ReferenceState): string {
   return JSON.stringify({
     nodes: nodes.map(({ up, state }) => ({ up, state })),
@@ -85,7 +85,7 @@ function handle(
   { nodes, network }: ReferenceState,
   node: number,
   input: number,
-  waiting: readonly Sent[],
+  pending: readonly Sent[],
 ): void {
   const self = nodes[node]!
   const before = JSON.stringify(self)
@@ -95,7 +95,7 @@ function handle(
     nodes: tables.map((_, index) => `n${index + 1}`),
     send(to, { type }) {
       const sent = { from: node, to: Number(to.slice(1)) - 1, type }
-      if (isSet(bounds) && sent.to !== node && network.some((one) => same(one, sent))) return
+      if (isSet(bounds) && sent.to !== node && network.some((one) => isSameMessage(one, sent))) return
       sends.push(sent)
       if (sent.to !== node) network.push(sent)
     },
@@ -110,19 +110,19 @@ function handle(
   })
   const mayRepeat = isSet(bounds) && before === JSON.stringify(self) && input !== 0
   for (const sent of sends.filter(({ to }) => to === node))
-    if (!mayRepeat || waiting.filter((one) => same(one, sent)).length < 2) network.push(sent)
+    if (!mayRepeat || pending.filter((one) => isSameMessage(one, sent)).length < 2) network.push(sent)
 }
 
 function noCall(): never {
-  throw new Error('nobody calls in the protocols that are searched here')
+  throw new Error('the reference search does not support client operations')
 }
 
 function isSet({ network }: RandomProtocol['bounds']): boolean {
   return network === 'set' || network === 'duplicating'
 }
 
-function hear(protocol: RandomProtocol, next: ReferenceState, { to, type }: Sent, waiting: Sent[]): void {
-  if (type !== 'word2') handle(protocol, next, to, type === 'word0' ? 1 : 2, waiting)
+function deliver(protocol: RandomProtocol, next: ReferenceState, { to, type }: Sent, pending: Sent[]): void {
+  if (type !== 'word2') handle(protocol, next, to, type === 'word0' ? 1 : 2, pending)
 }
 
 function successors(protocol: RandomProtocol, state: ReferenceState): ReferenceState[] {
@@ -140,19 +140,19 @@ function successors(protocol: RandomProtocol, state: ReferenceState): ReferenceS
     const isHidden =
       bounds.network === 'ordered' || isLoopback
         ? earlier.some(({ from, to }) => from === sent.from && to === sent.to)
-        : earlier.some((one) => same(one, sent))
+        : earlier.some((one) => isSameMessage(one, sent))
     if (isHidden) continue
     const isUp = state.nodes[sent.to]!.up
     if (isUp || !isKept)
       step((next) => {
         if (!isKept) next.network.splice(index, 1)
-        if (isUp) hear(protocol, next, sent, state.network)
+        if (isUp) deliver(protocol, next, sent, state.network)
       })
     if (isLoopback) continue
     if (isUp && state.duplicates < bounds.duplicates)
       step((next) => {
         next.duplicates++
-        hear(protocol, next, sent, state.network)
+        deliver(protocol, next, sent, state.network)
       })
     if (state.drops < bounds.drops)
       step((next) => {
@@ -182,13 +182,13 @@ function successors(protocol: RandomProtocol, state: ReferenceState): ReferenceS
         next.nodes[node] = { up: false, state: initialState(fuel, kept), timers: [] }
       })
   }
-  // Of a network without order, the order of the list means nothing.
+  // In an unordered network, the order of the list is irrelevant.
   if (bounds.network !== 'ordered') for (const next of all) next.network.sort(byText)
   else for (const next of all) next.network.sort(byLink)
   return all
 }
 
-function same(a: Sent, b: Sent): boolean {
+function isSameMessage(a: Sent, b: Sent): boolean {
   return a.from === b.from && a.to === b.to && a.type === b.type
 }
 
@@ -198,7 +198,7 @@ function byText(a: Sent, b: Sent): number {
   return text(a).localeCompare(text(b))
 }
 
-/** Sorting is stable: those of one link keep their order. */
+/** The sort is stable, so messages on one link keep their order. */
 function byLink(a: Sent, b: Sent): number {
   return a.from - b.from || a.to - b.to
 }

@@ -1,8 +1,8 @@
 import { defineNode } from 'lightcone'
 
 /**
- * TLA+ specifications whose actions read all variables at once, as a single node: each action that is enabled is a
- * timer that may fire.
+ * TLA+ specifications whose actions read all variables, modelled as a single node. Each enabled
+ * action is a timer that may fire.
  */
 
 interface TransactionCommit {

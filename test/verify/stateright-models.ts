@@ -11,8 +11,9 @@ import {
 } from 'lightcone'
 
 /**
- * Three of Stateright's examples, message by message: registers, and clients that put one value and then get one. What
- * clients saw is a part of the state there, and linearizable.
+ * Ports of three Stateright examples, message for message: registers with clients that put one
+ * value and then get one. As in Stateright, the client history is part of the state and must be
+ * linearizable.
  */
 type RegisterMessage =
   | { readonly type: 'put'; readonly request: number; readonly value: string }
@@ -29,7 +30,7 @@ interface Client {
 }
 
 interface ClientOptions {
-  /** Counted after the servers. */
+  /** Clients are numbered after the servers. */
   readonly index: number
   readonly servers: readonly NodeId[]
 }
@@ -64,7 +65,10 @@ const client = defineNode<Client, RegisterMessage, ClientOptions>('client', {
   },
 })
 
-function world(servers: number, server: (id: NodeId, peers: readonly NodeId[]) => NodeSpec): Scenario {
+function createScenario(
+  servers: number,
+  server: (id: NodeId, peers: readonly NodeId[]) => NodeSpec,
+): Scenario {
   const ids = Array.from({ length: servers }, (_, index) => `s${index}`)
   const nodes: Record<NodeId, NodeSpec> = {}
   for (const id of ids)
@@ -94,9 +98,9 @@ const singleCopy = defineNode<{ value: string }, RegisterMessage>('single-copy',
 })
 
 /** A register of one copy, and two clients. */
-export const singleCopyRegister = (): Scenario => world(1, () => singleCopy())
+export const singleCopyRegister = (): Scenario => createScenario(1, () => singleCopy())
 
-/** When a value was written, and by whom. */
+/** A write's logical timestamp and its writer. */
 type Sequence = readonly [number: number, writer: NodeId]
 
 interface Copy {
@@ -124,7 +128,7 @@ type AbdContext = Context<AbdMessage, { readonly peers: readonly NodeId[] }>
 const isAfter = (a: Sequence, b: Sequence) => a[0] > b[0] || (a[0] === b[0] && a[1] > b[1])
 const isMajority = (count: number, peers: number) => count === Math.floor((peers + 1) / 2) + 1
 
-function ask(state: Abd, request: number, write: string | null, ctx: AbdContext): void {
+function startQuery(state: Abd, request: number, write: string | null, ctx: AbdContext): void {
   if (state.phase !== null) return
   ctx.broadcast({ type: 'query', request }, ctx.options.peers)
   state.phase = { type: 'query', request, by: ctx.from, write, responses: { [ctx.self]: state.copy } }
@@ -133,8 +137,8 @@ function ask(state: Abd, request: number, write: string | null, ctx: AbdContext)
 const abd = defineNode<Abd, AbdMessage, { readonly peers: readonly NodeId[] }>('abd', {
   initial: (_options, self) => ({ copy: { sequence: [0, self], value: unset }, phase: null }),
   on: {
-    put: (state, { request, value }, ctx) => ask(state, request, value, ctx),
-    get: (state, { request }, ctx) => ask(state, request, null, ctx),
+    put: (state, { request, value }, ctx) => startQuery(state, request, value, ctx),
+    get: (state, { request }, ctx) => startQuery(state, request, null, ctx),
     query: ({ copy }, { request }, ctx) => ctx.reply({ type: 'ackQuery', request, ...copy }),
     ackQuery(state, { request, sequence, value }, ctx) {
       const { phase } = state
@@ -169,9 +173,9 @@ const abd = defineNode<Abd, AbdMessage, { readonly peers: readonly NodeId[] }>('
 })
 
 /** The register of Attiya, Bar-Noy & Dolev with two servers, and two clients. */
-export const abdRegister = (): Scenario => world(2, (_id, peers) => abd({ peers }))
+export const abdRegister = (): Scenario => createScenario(2, (_id, peers) => abd({ peers }))
 
-/** Ordered as lists are: by round, then by leader. */
+/** Ordered lexicographically: by round, then by leader. */
 type PaxosBallot = readonly [round: number, leader: NodeId]
 
 interface Proposal {
@@ -206,7 +210,7 @@ const isSame = (a: PaxosBallot, b: PaxosBallot) => a[0] === b[0] && a[1] === b[1
 
 const paxos = defineNode<Paxos, PaxosMessage, { readonly peers: readonly NodeId[] }>('paxos', {
   initial: () => ({
-    // Below the ballots of all servers, the first of them included, as a round comes first.
+    // Lower than any server's first ballot, because the round is compared first.
     ballot: [0, 's0'],
     proposal: null,
     prepares: {},
@@ -270,4 +274,4 @@ const paxos = defineNode<Paxos, PaxosMessage, { readonly peers: readonly NodeId[
 })
 
 /** Single-decree Paxos as a register that is written once, with three servers, and two clients. */
-export const paxosRegister = (): Scenario => world(3, (_id, peers) => paxos({ peers }))
+export const paxosRegister = (): Scenario => createScenario(3, (_id, peers) => paxos({ peers }))

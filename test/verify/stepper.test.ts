@@ -3,13 +3,13 @@ import { Stepper, scenario, seconds, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import told from '../../scenarios/two-phase-commit/bugs/aborts-when-uncertain.ts'
 import { cases } from '../cases.ts'
-import { randomProtocol, scenarioOf, tableNode } from './random-protocol.ts'
+import { createScenario, randomProtocol, tableNode } from './random-protocol.ts'
 
-describe('a walk step by step', () => {
-  it('goes to states that a search visits, and back to where it came from', () => {
+describe('the stepper', () => {
+  it('reaches only states that a search visits, and can undo its steps', () => {
     fc.assert(
       fc.property(randomProtocol, fc.array(fc.nat(20), { maxLength: 12 }), (protocol, picks) => {
-        const walked = scenarioOf(protocol)
+        const walked = createScenario(protocol)
         const known = new Set<string>()
         const { verdict } = verify(walked, {
           bounds: { states: 2_000 },
@@ -35,7 +35,7 @@ describe('a walk step by step', () => {
     )
   })
 
-  it('says what each step changes, and which properties it violates', () => {
+  it('reports what each step changes, and which properties it violates', () => {
     const stepper = new Stepper(told)
     const take = (type: string, node: string) =>
       stepper.take(stepper.choices.findIndex((choice) => choice.type === type && choice.node === node))
@@ -48,7 +48,7 @@ describe('a walk step by step', () => {
     expect(abort.violations).toMatchObject([{ property: 'AC1 agreement' }])
   })
 
-  it('has no choice that there is not', () => {
+  it('rejects a choice that does not exist', () => {
     const still = scenario({
       title: 'Nothing happens',
       nodes: { n1: tableNode({ rows: [[0, 1, 2, 3, 4].map(() => nothing)], fuel: 0 }) },

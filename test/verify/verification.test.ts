@@ -61,7 +61,7 @@ describe('liveness in run and verify', () => {
     expect(play(eventuallyAlways, values)).toEqual(stays)
   })
 
-  it('tell a goal that recurs for ever from one that stays', () => {
+  it('distinguish a goal that recurs forever from one that stays true', () => {
     expect(play(eventually, [0, 1], { loop: 0, healAt: ms(500) })).toEqual(pass)
     expect(play(eventuallyAlways, [0, 1], { loop: 0 })).toEqual(fail)
     expect(play(eventuallyAlways, [0, 1, 1], { loop: 1 })).toEqual(pass)
@@ -123,7 +123,7 @@ describe('messages from a node to itself', () => {
     expect(verdicts({ nodes: { n1: worker() }, network, holds, verify: bounds })).toEqual(pass)
   })
 
-  it('leave a search finite where a set redelivers what causes them', () => {
+  it('keep a search finite when a set network redelivers their cause', () => {
     const relay = defineNode('relay', {
       initial: () => ({ hasWorked: false }),
       boot: (_state, ctx) => ctx.broadcast({ type: 'ask' }),

@@ -26,13 +26,16 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { cases } from '../cases.ts'
-import { randomProtocol, scenarioOf, tableNode } from './random-protocol.ts'
+import { createScenario, randomProtocol, tableNode } from './random-protocol.ts'
 
 interface Counter {
   value: number
 }
 
-/** Counts what it is told, and tells its peer when its timer fires, up to three times. */
+/**
+ * Counts the messages that it receives, and sends one to its peer when its timer fires, up to three
+ * times.
+ */
 const counter = defineNode<Counter, { type: 'tell' }, Record<never, never>, 'tell'>('counter', {
   initial: () => ({ value: 0 }),
   boot: (_state, ctx) => ctx.after(ms(10), 'tell'),
@@ -71,7 +74,7 @@ function counters(
 }
 
 describe('verify', () => {
-  it('says verified when everything within the bounds was seen, and nothing is violated', () => {
+  it('returns verified if all states within the bounds were explored without a violation', () => {
     const { verdict, exhausted, violations } = verify(counters({ timeouts: 2 }, { holds: [below(3)] }))
     expect({ verdict, exhausted, violations }).toEqual({
       verdict: 'verified',
@@ -80,9 +83,9 @@ describe('verify', () => {
     })
   })
 
-  it('finds a shortest counterexample, as a plan whose run violates the same', () => {
-    const told = counters({ timeouts: 2 }, { holds: [below(2)] })
-    const { verdict, violations } = verify(told)
+  it('finds a shortest counterexample, with a plan that reproduces it', () => {
+    const model = counters({ timeouts: 2 }, { holds: [below(2)] })
+    const { verdict, violations } = verify(model)
     expect(verdict).toBe('violated')
     const [violation] = violations
     // Two timeouts at one node, and two deliveries at the other.
@@ -90,10 +93,10 @@ describe('verify', () => {
     const types = violation!.steps.map(({ type }) => type)
     expect(types.filter((type) => type === 'timeout')).toHaveLength(2)
     expect(types.filter((type) => type === 'deliver')).toHaveLength(2)
-    expect(simulate(told, { plan: violation!.plan }).violations[0]).toMatchObject({ property: 'below 2' })
+    expect(simulate(model, { plan: violation!.plan }).violations[0]).toMatchObject({ property: 'below 2' })
   })
 
-  it('finds what only a crash, a loss or a duplicate can bring about, and replays it', () => {
+  it('finds and replays violations that need a crash, a loss or a duplicate', () => {
     const forgets = alwaysStep(
       'never forgets',
       counter,
@@ -104,8 +107,8 @@ describe('verify', () => {
       [counters({ timeouts: 1, crashes: 1 }, { holds: [forgets] }), 'crash'],
       [counters({ timeouts: 1, duplicates: 1 }, { holds: [below(2)] }), 'duplicate'],
     ] as const
-    for (const [told, type] of cases) {
-      const { violations } = verify(told)
+    for (const [model, type] of cases) {
+      const { violations } = verify(model)
       expect(violations).toMatchObject([{ replays: true }])
       expect(violations[0]!.steps.map((step) => step.type)).toContain(type)
     }
@@ -125,8 +128,8 @@ describe('verify', () => {
           tableNode({ rows: [], fuel: 0 }),
           (states) => states.reduce((all, { mode }) => all + mode, 0) !== sum + 2,
         )
-        const told = scenarioOf(protocol, { holds: [modes] })
-        const { violations, verdict } = verify(told, { bounds: { states: 5_000 } })
+        const model = createScenario(protocol, { holds: [modes] })
+        const { violations, verdict } = verify(model, { bounds: { states: 5_000 } })
         fc.pre(verdict === 'violated')
         expect(violations).toMatchObject([{ property: 'not these modes', replays: true }])
       }),
@@ -134,23 +137,23 @@ describe('verify', () => {
     )
   })
 
-  it('never finds less than random simulations see', () => {
+  it('visits every state that random simulations reach', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(1_000), (protocol, seed) => {
         const { bounds } = protocol
-        const told = scenarioOf({
+        const model = createScenario({
           ...protocol,
           bounds: { ...bounds, network: 'duplicating', crashes: 0, drops: 0, duplicates: 0, timeouts: 3 },
         })
         const known = new Set<string>()
-        const { verdict } = verify(told, {
+        const { verdict } = verify(model, {
           bounds: { states: 20_000 },
           visit: ({ nodes }) => known.add(JSON.stringify(Object.values(nodes).map(({ state }) => state))),
         })
         fc.pre(verdict === 'verified')
         const seen: string[] = []
         const watched = {
-          ...told,
+          ...model,
           events: 30,
           holds: [
             always('seen', tableNode({ rows: [], fuel: 0 }), (states, nodes) => {
@@ -167,9 +170,9 @@ describe('verify', () => {
     )
   })
 
-  it('shrinks a counterexample to its bones: two proposers of one millisecond', { tags: 'long' }, () => {
+  it('shrinks a counterexample to two proposers in the same millisecond', { tags: 'long' }, () => {
     const bug = 'accepts-below-its-promise'
-    const told = scenario({
+    const model = scenario({
       title: 'An acceptor accepts below its promise',
       nodes: {
         ...cluster(2, proposer({ bug, acceptors: ['a1', 'a2', 'a3'] }), 'p'),
@@ -180,10 +183,10 @@ describe('verify', () => {
       holds: [oneValueChosenByAcceptors(3)],
       verify: { timeouts: 1, network: 'ordered' },
     })
-    const { violations, depth } = verify(told)
+    const { violations, depth } = verify(model)
     expect(violations).toMatchObject([{ property: 'one value is chosen', depth: 14, replays: true }])
     expect(depth).toBe(14)
-    const { script } = explain(told, violations[0]!.plan, 'one value is chosen')
+    const { script } = explain(model, violations[0]!.plan, 'one value is chosen')
     expect(script).toEqual([
       'nodes p1 p2 a1 a2 a3 l1',
       'every message takes 1 ms',
@@ -192,7 +195,7 @@ describe('verify', () => {
     ])
   })
 
-  it('says which bound of the search ran out, and nothing more', () => {
+  it('reports which search bound was reached', () => {
     for (const [bounds, exhausted] of [
       [{ depth: 3 }, 'depth'],
       [{ states: 5 }, 'states'],
@@ -210,8 +213,8 @@ describe('verify', () => {
     expect(stopped).toMatchObject({ verdict: 'undecided', exhausted: 'stopped' })
   })
 
-  it('counts the states of nodes and what is known of them to its memory, and stops with what was found', () => {
-    // A state of the whole is no more than the number of this one.
+  it('counts node states and caches towards its memory bound, and stops with a partial result', () => {
+    // A global state is only the id of this node's state.
     const logger = defineNode<{ log: string[] }, { type: 'none' }, Record<never, never>, 'a' | 'b'>(
       'logger',
       {
@@ -257,18 +260,18 @@ describe('verify', () => {
     expect(verify(counters({ timeouts: 1, depth: all.depth + 1 }, {})).verdict).toBe('verified')
   })
 
-  it('leaves out what comes after a state that is not within the bounds', () => {
+  it('does not expand states outside the within constraint', () => {
     const within = ({ n1, n2 }: { readonly n1: Counter; readonly n2: Counter }) => n1.value + n2.value < 2
     const seen: number[] = []
     verify(counters({ timeouts: 2, within }, {}), {
       visit: ({ nodes }) => seen.push(value(nodes.n1!.state) + value(nodes.n2!.state)),
     })
     expect(Math.max(...seen)).toBe(1)
-    // The states just outside are judged all the same.
+    // States just outside the constraint are still checked.
     expect(verify(counters({ timeouts: 2, within }, { holds: [below(2)] })).verdict).toBe('violated')
   })
 
-  it('lets no timer of a synchronous system fire before messages have arrived, nor before shorter ones', () => {
+  it('fires a synchronous timer only after all messages and shorter timers', () => {
     const punctual = defineNode<
       { seen: string },
       { type: 'tell' },
@@ -296,14 +299,14 @@ describe('verify', () => {
       },
     })
     const seen = (synchronous: boolean, long: number | readonly [number, number]) => {
-      const told = scenario({
+      const model = scenario({
         title: 'Two are punctual',
         nodes: cluster(2, punctual({ long })),
         until: seconds(1),
         verify: { synchronous },
       })
       const all = new Set<string>()
-      verify(told, { visit: ({ nodes }) => all.add((nodes.n1!.state as { seen: string }).seen) })
+      verify(model, { visit: ({ nodes }) => all.add((nodes.n1!.state as { seen: string }).seen) })
       return [...all].filter((one) => one.includes('long') && one.includes('tell') && one.includes('short'))
     }
     expect(seen(true, ms(10)).sort()).toEqual([' short tell long', ' tell short long'])
@@ -311,7 +314,7 @@ describe('verify', () => {
     expect(() => seen(true, [ms(10), ms(20)])).toThrow(/set for a fixed time .* that of 'long' is drawn/)
   })
 
-  it('keeps a message under way until its receiver is ready for it, and in a queue all behind it', () => {
+  it('holds a message until its receive guard passes, and in a queue also those behind it', () => {
     type Word = { readonly type: 'first' } | { readonly type: 'second' }
     const speaker = defineNode<Record<never, never>, Word>('speaker', {
       initial: () => ({}),
@@ -338,7 +341,7 @@ describe('verify', () => {
       },
     })
     const ends = (bounds: VerifyBounds) => {
-      const told = scenario({
+      const model = scenario({
         title: 'One hears in order',
         nodes: { speaker: speaker(), hearer: hearer() },
         until: seconds(1),
@@ -347,7 +350,7 @@ describe('verify', () => {
         },
       })
       const all = new Set<string>()
-      verify(told, {
+      verify(model, {
         bounds,
         visit: ({ nodes }) => all.add((nodes.hearer!.state as { heard: string }).heard),
       })
@@ -360,7 +363,7 @@ describe('verify', () => {
     expect(ends({ synchronous: true, network: 'ordered' })).toEqual([' rest'])
   })
 
-  it('begins in each of the initial states, and looks at what they share once', () => {
+  it('starts from each initial state, and explores their common states once', () => {
     const orders = ['breadth', 'depth', 'deepening'] as const
     const seen = (
       initial: NonNullable<VerifyBounds['initial']>,
@@ -385,7 +388,7 @@ describe('verify', () => {
     expect(() => counters({ initial: [] }, {})).toThrow(/verify.initial .* a list of 1 or more/)
   })
 
-  it('shows what a scenario declares to be violated, and finds it missing where nothing violates it', () => {
+  it('returns shown for an expected violation, and reports one that does not occur', () => {
     expect(verify(counters({ timeouts: 2 }, { violates: [below(2)] }))).toMatchObject({
       verdict: 'shown',
       notShown: [],
@@ -396,10 +399,12 @@ describe('verify', () => {
     })
   })
 
-  it('tells after how many steps a situation is reached first', () => {
-    const both = sometimes('both were told', counter, (states) => states.every(({ value: told }) => told > 0))
+  it('reports the depth at which a situation is first reached', () => {
+    const both = sometimes('both were told', counter, (states) =>
+      states.every(({ value: model }) => model > 0),
+    )
     const reached = verify(counters({ timeouts: 1 }, { reaches: [both, sometimes('told')] }))
-    expect(reached).toMatchObject({ verdict: 'verified', reached: { 'both were told': 4, told: 1 } })
+    expect(reached).toMatchObject({ verdict: 'verified', reached: { 'both were told': 4, model: 1 } })
     for (const order of ['breadth', 'depth', 'deepening'] as const) {
       const { witnesses } = verify(counters({ timeouts: 1 }, { reaches: [both, sometimes('told')] }), {
         order,
@@ -413,11 +418,11 @@ describe('verify', () => {
       expect(steps.filter(({ type }) => type === 'timeout')).toHaveLength(2)
     }
     const never = verify(counters({ timeouts: 0 }, { reaches: [both, sometimes('told')] }))
-    expect(never).toMatchObject({ verdict: 'violated', reached: { 'both were told': null, told: null } })
+    expect(never).toMatchObject({ verdict: 'violated', reached: { 'both were told': null, model: null } })
   })
 
-  it('makes what a property remembers a part of the state', () => {
-    // Both runs of n1 and n2 end alike; only who counted first differs.
+  it('includes property memories in the state', () => {
+    // Both orders of n1 and n2 end in the same node states; only the first to count differs.
     const first = alwaysWithMemory(
       'n1 counts first',
       counter,
@@ -432,7 +437,7 @@ describe('verify', () => {
     ])
   })
 
-  it('takes a handler that throws for a violation', () => {
+  it('treats a throwing handler as a violation', () => {
     const fragile = defineNode<Counter, { type: 'go' }, Record<never, never>, 'go'>('fragile', {
       initial: () => ({ value: 0 }),
       boot: (_state, ctx) => ctx.after(ms(1), 'go'),
@@ -442,14 +447,14 @@ describe('verify', () => {
         },
       },
     })
-    const told = scenario({ title: 'It breaks', nodes: { n1: fragile() }, until: seconds(1), verify: {} })
-    expect(verify(told).violations).toMatchObject([
+    const model = scenario({ title: 'It breaks', nodes: { n1: fragile() }, until: seconds(1), verify: {} })
+    expect(verify(model).violations).toMatchObject([
       { property: 'no-crash', message: 'a handler of n1 (fragile) threw Error: it broke', replays: true },
     ])
   })
 
-  it('judges what clients saw: a stale read is found, where the order of time forbids it', () => {
-    const told = (isCareful: boolean) =>
+  it('checks client histories, and finds a stale read', () => {
+    const model = (isCareful: boolean) =>
       scenario({
         title: 'Two copies of a register',
         nodes: {
@@ -462,14 +467,14 @@ describe('verify', () => {
         holds: [linearizable(registerModel({ initial: 0 }))],
         verify: {},
       })
-    expect(verify(told(true))).toMatchObject({ verdict: 'verified' })
-    expect(verify(told(false)).violations).toMatchObject([{ property: 'linearizability', replays: true }])
+    expect(verify(model(true))).toMatchObject({ verdict: 'verified' })
+    expect(verify(model(false)).violations).toMatchObject([{ property: 'linearizability', replays: true }])
   })
 
   it.each([
     ['now', /without ctx.now .* no time passes: .* let time pass with verify: { clock: /],
     ['random', /without ctx.random .* write ctx.after\(\[min, max\], …\)/],
-  ] as const)('refuses a handler that uses ctx.%s, even one that hides the error', (what, sentence) => {
+  ] as const)('refuses a handler that uses ctx.%s, even one that hides the error', (what, pattern) => {
     const node = defineNode<Counter, { type: 'go' }>('curious', {
       initial: () => ({ value: 0 }),
       boot(_state, ctx) {
@@ -478,12 +483,12 @@ describe('verify', () => {
         } catch {}
       },
     })
-    const told = scenario({ title: 'It asks', nodes: { n1: node() }, until: seconds(1), verify: {} })
-    expect(() => verify(told)).toThrow(sentence)
-    expect(() => verify(told)).toThrow(UsageError)
+    const model = scenario({ title: 'It asks', nodes: { n1: node() }, until: seconds(1), verify: {} })
+    expect(() => verify(model)).toThrow(pattern)
+    expect(() => verify(model)).toThrow(UsageError)
   })
 
-  it('refuses programs, properties that it can not ask, and scenarios without bounds or with clocks and delays', () => {
+  it('rejects generator nodes, properties without a rule, and scenarios without bounds or with clocks or delays', () => {
     const program = defineProgram<Counter, { type: 'go' }>('program', {
       initial: () => ({ value: 0 }),
       *run(_state, ctx) {
@@ -507,15 +512,15 @@ describe('verify', () => {
     expect(refused({ clocks: { n1: { offset: ms(1) } } })).toThrow(/without clocks when it is verified/)
     const secretive: Property = { ...below(3), name: 'secretive' }
     const { rule: _, ...withoutRule } = secretive
-    expect(refused({ holds: [withoutRule] })).toThrow(/'secretive' keeps what it remembers to itself/)
+    expect(refused({ holds: [withoutRule] })).toThrow(/'secretive' keeps private state/)
   })
 
-  it('refuses states that are no plain data', () => {
+  it('rejects states that are not plain data', () => {
     const node = defineNode<{ seen: WeakSet<object> }, { type: 'go' }>('collector', {
       initial: () => ({ seen: new WeakSet() }),
     })
-    const told = scenario({ title: 'It collects', nodes: { n1: node() }, until: seconds(1), verify: {} })
-    expect(() => verify(told)).toThrow(/plain data in the state of n1, got an instance of WeakSet at seen/)
+    const model = scenario({ title: 'It collects', nodes: { n1: node() }, until: seconds(1), verify: {} })
+    expect(() => verify(model)).toThrow(/plain data in the state of n1, got an instance of WeakSet at seen/)
   })
 })
 
@@ -534,7 +539,7 @@ const copy = defineNode<
   },
 })
 
-/** Writes to both copies, and is done when one has answered; or, being careful, when both have. */
+/** Writes to both copies, and completes after one has replied or, if careful, after both have. */
 const writer = defineNode<
   { answers: number },
   { type: 'write' | 'written' },

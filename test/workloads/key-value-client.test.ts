@@ -31,7 +31,7 @@ interface Server {
   puts: Cell[]
 }
 
-/** One server alone, or one that sends everybody away. */
+/** A single server or, with `away`, one that always responds `unavailable`. */
 const server = defineNode<Server, KeyValueRequest | KeyValueResponse, { readonly away?: boolean }>('server', {
   initial: () => ({ cells: {}, puts: [] }),
   persistent: ['cells', 'puts'],
@@ -63,7 +63,7 @@ function run(
   until: Micros = seconds(20),
 ): { run: Run; puts: Cell[] } {
   let puts: Cell[] = []
-  const world = scenario({
+  const runScenario = scenario({
     title: 'one server',
     nodes: {
       s1: server(),
@@ -91,18 +91,18 @@ function run(
     ],
     violates: [everyKeyValueOperationReturns()],
   })
-  return { run: simulate(world, { seed: 3 }), puts }
+  return { run: simulate(runScenario, { seed: 3 }), puts }
 }
 
 describe('a key-value client', () => {
-  it('performs its operations one after the other, and goes on to the next server when it is sent away', () => {
+  it('runs its operations in order, and tries the next server when one is unavailable', () => {
     const { run: done } = run({})
     expect(done.violations).toEqual([])
     expect(done.history).toHaveLength(60)
     expect(done.history.every(({ outcome }) => outcome === 'ok')).toBe(true)
   })
 
-  it('repeats a put under one version until it is answered, so that it stays one write', () => {
+  it('retries a put with the same version, so that it stays one write', () => {
     const { run: done, puts } = run({ timeout: ms(20) }, [
       at(0, degrade({ loss: percent(30) }, { lasts: seconds(15) })),
     ])
@@ -118,7 +118,7 @@ describe('a key-value client', () => {
     expect(repeated).toBeGreaterThan(0)
   })
 
-  it('gives two writes of its own never one version, even after it gave one up', () => {
+  it('never gives two of its writes the same version, even after abandoning one', () => {
     const { puts } = run({ timeout: ms(20), giveUpAfter: ms(60), thinkTime: [0, ms(30)] }, [
       at(ms(200), crash('s1', { lasts: ms(300) })),
     ])
@@ -129,7 +129,7 @@ describe('a key-value client', () => {
     }
   })
 
-  it('leaves what it gives up indeterminate, and says for whom it waits if it never gives up', () => {
+  it('leaves abandoned operations indeterminate, and names the server that it is stuck on', () => {
     const down = [at(ms(100), crash('s1'))]
     const given = run({ giveUpAfter: ms(500), thinkTime: [0, ms(10)] }, down, seconds(8)).run
     expect(given.history.filter(({ outcome }) => outcome === 'indeterminate').length).toBeGreaterThan(5)
@@ -143,12 +143,12 @@ describe('a key-value client', () => {
     expect(simulate(stuck, { seed: 1 }).violations[0]?.message).toContain('c1 waits for s2 with 3 to go')
   })
 
-  it('refuses to ask nobody', () => {
-    const world = () =>
+  it('rejects an empty server list', () => {
+    const runScenario = () =>
       simulate(
         scenario({ title: 'no server', nodes: { c1: keyValueClient({ servers: [] }) }, until: seconds(1) }),
         { seed: 1 },
       )
-    expect(world).toThrow(UsageError)
+    expect(runScenario).toThrow(UsageError)
   })
 })

@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../src/kernel/errors.ts'
 import { Random } from '../../src/kernel/random.ts'
-import { keyChooser } from '../../src/workloads/keys.ts'
+import { createKeyChooser } from '../../src/workloads/keys.ts'
 import { registerWorkload } from '../../src/workloads/mixes.ts'
 
-function frequencies(options: Parameters<typeof keyChooser>[0], draws = 60_000): Record<string, number> {
-  const choose = keyChooser(options)
+function frequencies(
+  options: Parameters<typeof createKeyChooser>[0],
+  draws = 60_000,
+): Record<string, number> {
+  const choose = createKeyChooser(options)
   const random = new Random('keys')
   const counts: Record<string, number> = {}
   for (let i = 0; i < draws; i++) {
@@ -15,14 +18,14 @@ function frequencies(options: Parameters<typeof keyChooser>[0], draws = 60_000):
   return counts
 }
 
-describe('keyChooser', () => {
-  it('asks for all keys alike unless told', () => {
+describe('createKeyChooser', () => {
+  it('picks keys uniformly by default', () => {
     const counts = frequencies({ keys: 4 })
     expect(Object.keys(counts).sort()).toEqual(['k1', 'k2', 'k3', 'k4'])
     for (const count of Object.values(counts)) expect(Math.abs(count - 15_000)).toBeLessThan(600)
   })
 
-  it.each([1, 2] as const)('asks for key k in proportion to 1 / k^%i', (skew) => {
+  it.each([1, 2] as const)('picks key k in proportion to 1 / k^%i', (skew) => {
     const counts = frequencies({ keys: 5, skew })
     const weights = [1, 2, 3, 4, 5].map((key) => 1 / key ** skew)
     const total = weights.reduce((sum, weight) => sum + weight, 0)
@@ -33,7 +36,7 @@ describe('keyChooser', () => {
   })
 
   it('draws among a million keys', () => {
-    const choose = keyChooser({ keys: 1_000_000, skew: 1 })
+    const choose = createKeyChooser({ keys: 1_000_000, skew: 1 })
     const random = new Random('many')
     const drawn = Array.from({ length: 2_000 }, () => Number(choose(random).slice(1)))
     expect(Math.max(...drawn)).toBeLessThanOrEqual(1_000_000)

@@ -36,7 +36,10 @@ import type { Workload } from '../../src/workloads/workload.ts'
 
 const clients = ['c1', 'c2', 'c3']
 
-/** What three clients see who take turns, in an order drawn from the seed, at a machine that serves one at a time. */
+/**
+ * Returns the history of three clients that run one at a time, in a random order, against a state
+ * machine.
+ */
 function sequentialHistory(machine: StateMachine, workload: Workload, seed: number, length = 200): History {
   const random = new Random(`mixes/${seed}`)
   const state = machine.initial()
@@ -52,7 +55,7 @@ function sequentialHistory(machine: StateMachine, workload: Workload, seed: numb
   })
 }
 
-/** The same machine, but every `n`th command that changes something is answered and forgotten. */
+/** Wraps a machine so that every `n`th mutating command is acknowledged but not applied. */
 function forgetful(machine: StateMachine, n: number): StateMachine {
   let count = 0
   return {
@@ -83,14 +86,14 @@ const cases: [Workload, StateMachine, Model<unknown, unknown, unknown>][] = [
 describe.each(cases.map((parts) => [parts[0].name, ...parts] as const))(
   '%s',
   (_name, workload, machine, model) => {
-    it('is served by its state machine as its model has it', () => {
+    it('is linearizable when served by its state machine', () => {
       for (let seed = 0; seed < 20; seed++) {
         const history = sequentialHistory(machine, workload, seed)
         expect(checkLinearizability(history, model, { explain: false }).verdict).toBe('linearizable')
       }
     })
 
-    it('shows a machine that forgets every tenth command', () => {
+    it('exposes a machine that drops every tenth command', () => {
       const history = sequentialHistory(forgetful(machine, 10), workload, 1)
       expect(checkLinearizability(history, model, { explain: false }).verdict).toBe('not-linearizable')
     })
@@ -115,7 +118,7 @@ describe('list-append', () => {
     expect(checkListAppend(history, { level: 'strict-serializable' }).verdict).toBe('valid')
   })
 
-  it('shows a store that forgets', () => {
+  it('exposes a store that drops transactions', () => {
     const history = sequentialHistory(forgetful(listAppendStore, 10), listAppendWorkload(), 1)
     expect(checkListAppend(history, { level: 'strict-serializable' }).verdict).toBe('invalid')
   })

@@ -3,23 +3,23 @@ import { UsageError } from '../../src/kernel/errors.ts'
 import { Random } from '../../src/kernel/random.ts'
 import { ms, seconds } from '../../src/kernel/time.ts'
 import * as is from '../../src/options/checks.ts'
-import { paceShape, pauseDrawer } from '../../src/workloads/pace.ts'
+import { createThinkTimeSampler, paceShape } from '../../src/workloads/pace.ts'
 
-function pauses(options: Parameters<typeof pauseDrawer>[0], count = 20_000): number[] {
-  const draw = pauseDrawer(options)
+function pauses(options: Parameters<typeof createThinkTimeSampler>[0], count = 20_000): number[] {
+  const draw = createThinkTimeSampler(options)
   const random = new Random('pauses')
   return Array.from({ length: count }, () => draw(random))
 }
 
-describe('pauseDrawer', () => {
-  it('draws pauses from 0 to 200 ms unless told', () => {
+describe('createThinkTimeSampler', () => {
+  it('samples from 0 to 200 ms by default', () => {
     const drawn = pauses({})
     expect(Math.min(...drawn)).toBeLessThan(100)
     expect(Math.max(...drawn)).toBeGreaterThan(ms(199))
     expect(Math.max(...drawn)).toBeLessThanOrEqual(ms(200))
   })
 
-  it('draws exponential pauses for a rate: the mean is its inverse, and so is the deviation', () => {
+  it('samples exponential delays for a rate, with mean and deviation 1 / rate', () => {
     const drawn = pauses({ rate: 50 })
     const mean = drawn.reduce((sum, pause) => sum + pause, 0) / drawn.length
     const variance = drawn.reduce((sum, pause) => sum + (pause - mean) ** 2, 0) / drawn.length
@@ -35,6 +35,6 @@ describe('pauseDrawer', () => {
     { thinkTime: [ms(2), ms(1)] as const },
     { thinkTime: [0.5, 2] as const },
   ])('refuses %o', (options) => {
-    expect(() => pauseDrawer(is.options(paceShape)(options, 'client()'))).toThrow(UsageError)
+    expect(() => createThinkTimeSampler(is.options(paceShape)(options, 'client()'))).toThrow(UsageError)
   })
 })

@@ -23,7 +23,7 @@ import {
 const machine = keyValueStore as unknown as StateMachine
 
 interface Options {
-  /** Who serves; the others send clients there, or nowhere. */
+  /** The server that serves requests. The others redirect clients, with or without a hint. */
   readonly leader: string
   readonly hints?: boolean
   readonly sessionsMax?: number
@@ -31,7 +31,7 @@ interface Options {
   readonly forgetful?: boolean
 }
 
-/** A replicated log of one: the leader alone applies. */
+/** A stand-in for a replicated log, in which only the leader applies commands. */
 const server = defineNode<{ replica: Replica; index: number }, LogRequest | LogResponse, Options>('server', {
   initial: () => ({ replica: newReplica(machine), index: 0 }),
   persistent: ['replica', 'index'],
@@ -68,7 +68,7 @@ interface Parts {
 
 const servers = ['s1', 's2', 's3']
 
-function world(options: Options, parts: Parts = {}, client: object = {}) {
+function createScenario(options: Options, parts: Parts = {}, client: object = {}) {
   return scenario({
     title: 'Clients of a log',
     nodes: {
@@ -90,8 +90,8 @@ const badNetwork = {
 }
 
 describe('a client of a replicated log', () => {
-  it('finds the server that serves by its hint, and stays with it', () => {
-    const simulation = new Simulation(world({ leader: 's3' }), { seed: 1 })
+  it('follows a leader hint, and stays with that server', () => {
+    const simulation = new Simulation(createScenario({ leader: 's3' }), { seed: 1 })
     const { verdict, history, stats } = simulation.run()
     expect(verdict).toBe('passed')
     expect(history).toHaveLength(30)
@@ -100,20 +100,20 @@ describe('a client of a replicated log', () => {
     expect((simulation.states.c1 as LogClient).favourite).toBe('s3')
   })
 
-  it('tries one after the other where nobody knows who serves', () => {
-    const { verdict, stats } = simulate(world({ leader: 's3', hints: false }), { seed: 1 })
+  it('tries each server in turn if there are no hints', () => {
+    const { verdict, stats } = simulate(createScenario({ leader: 's3', hints: false }), { seed: 1 })
     expect(verdict).toBe('passed')
     expect(stats.messages.notLeader!.sent).toBe(4)
   })
 
   it('retries without harm over a network that loses and duplicates', () => {
     for (let seed = 1; seed <= 20; seed++)
-      expect(simulate(world({ leader: 's2' }, badNetwork), { seed }).violations).toEqual([])
+      expect(simulate(createScenario({ leader: 's2' }, badNetwork), { seed }).violations).toEqual([])
   })
 
-  it('shows a server that applies retries twice', () => {
+  it('exposes a server that applies retries twice', () => {
     const violated = Array.from({ length: 20 }, (_, seed) =>
-      simulate(world({ leader: 's2', forgetful: true }, badNetwork), { seed }).violations.map(
+      simulate(createScenario({ leader: 's2', forgetful: true }, badNetwork), { seed }).violations.map(
         ({ property }) => property,
       ),
     )
@@ -121,7 +121,9 @@ describe('a client of a replicated log', () => {
   })
 
   it('opens another session when its own has expired, and leaves the operation open', () => {
-    const run = simulate(world({ leader: 's1', sessionsMax: 1 }, { until: seconds(120) }), { seed: 1 })
+    const run = simulate(createScenario({ leader: 's1', sessionsMax: 1 }, { until: seconds(120) }), {
+      seed: 1,
+    })
     expect(run.verdict).toBe('passed')
     expect(run.stats.messages.sessionExpired!.sent).toBeGreaterThan(1)
     const open = run.history.filter(({ outcome }) => outcome === 'indeterminate')
@@ -130,7 +132,7 @@ describe('a client of a replicated log', () => {
 
   it('waits for a server that is down, and says so when it waits for ever', () => {
     const down = { faults: [at(ms(500), crash('s1'))] }
-    const { violations } = simulate(world({ leader: 's1' }, down), { seed: 1 })
+    const { violations } = simulate(createScenario({ leader: 's1' }, down), { seed: 1 })
     expect(violations).toHaveLength(1)
     expect(violations[0]!.property).toBe('every operation returns')
     expect(violations[0]!.message).toMatch(
@@ -138,9 +140,9 @@ describe('a client of a replicated log', () => {
     )
   })
 
-  it('gives up after a while if told to, and leaves the operation indeterminate', () => {
+  it('gives up after giveUpAfter, and leaves the operation indeterminate', () => {
     const down = { faults: [at(ms(500), crash('s1'))] }
-    const run = simulate(world({ leader: 's1' }, down, { giveUpAfter: seconds(1) }), { seed: 1 })
+    const run = simulate(createScenario({ leader: 's1' }, down, { giveUpAfter: seconds(1) }), { seed: 1 })
     expect(run.verdict).toBe('passed')
     expect(run.history).toHaveLength(30)
     expect(new Set(run.history.map(({ outcome }) => outcome))).toEqual(new Set(['ok', 'indeterminate']))

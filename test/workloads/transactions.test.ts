@@ -6,7 +6,7 @@ import { listAppendTransactions, transfers } from '../../src/workloads/transacti
 describe('transfers', () => {
   const workload = transfers({ north: ['n1', 'n2'], south: ['s1'] })
 
-  it('let every account lose what another gains, at its holder', () => {
+  it('debit and credit each account at its participant', () => {
     expect(workload.work({ f: 'transfer', from: 'n1', to: 's1', amount: 7 })).toEqual({
       north: { f: 'move', by: { n1: -7 } },
       south: { f: 'move', by: { s1: 7 } },
@@ -31,7 +31,7 @@ describe('transfers', () => {
 })
 
 describe('list-append transactions', () => {
-  it('deal keys to participants in turn, and put results back in the order asked', () => {
+  it('assign keys to participants round-robin, and return results in request order', () => {
     const workload = listAppendTransactions(['north', 'south'])
     const input = { f: 'txn' as const, value: [['r', 'k2', null] as const, ['append', 'k1', 'a'] as const] }
     expect(workload.work(input)).toEqual({ south: [['r', 'k2', null]], north: [['append', 'k1', 'a']] })

@@ -1,4 +1,5 @@
-// Searches two-phase commit, without symmetry: <managers>. Prints how many states it has.
+// Model-checks two-phase commit without symmetry reduction: <managers>. Prints the number of
+// states.
 import {
   cluster,
   resourceManager,

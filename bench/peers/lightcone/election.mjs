@@ -4,7 +4,7 @@ import { cluster, defineNode, ms, percent, scenario, seconds, simulate, uniform 
 const [seeds, events] = process.argv.slice(2).map(Number)
 const electionTimeout = [ms(150), ms(300)]
 
-/** Takes up a later term; false for an earlier one. */
+/** Adopts a later term. Returns false for a message of an earlier one. */
 function isCurrent(state, { term }) {
   if (term > state.term) Object.assign(state, { term, voted: false, votes: 0 })
   return term === state.term

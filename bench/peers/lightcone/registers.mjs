@@ -1,4 +1,4 @@
-// Judges a history of registers: <file> <times>. Prints how many operations were found linearizable.
+// Checks a register history: <file> <times>. Prints how many operations were found linearizable.
 import { readFileSync } from 'node:fs'
 import { checkLinearizability, registerModel } from 'lightcone'
 

@@ -11,8 +11,11 @@ export default fillIn<typeof solution>({
       until: ms(100),
       holds: [
         always('a letter is read later than it was sent', friend, (friends) => {
-          const odd = friends.find(({ last }) => last !== null && last.readAt <= last.sentAt)
-          return odd === undefined || `sent at ${odd.last!.sentAt}, and read at ${odd.last!.readAt}`
+          const violating = friends.find(({ last }) => last !== null && last.readAt <= last.sentAt)
+          return (
+            violating === undefined ||
+            `sent at ${violating.last!.sentAt}, and read at ${violating.last!.readAt}`
+          )
         }),
         alwaysStep(
           'time goes forward',

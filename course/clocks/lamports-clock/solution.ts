@@ -3,9 +3,9 @@ import { type Context, defineNode } from 'lightcone'
 export type Message = { type: 'letter'; time: number; page: number }
 
 interface Friend {
-  /** A counter, and no clock on the wall. */
+  /** A logical clock, not wall-clock time. */
   time: number
-  /** When the last letter was sent, by its writer's time, and when it was read here. */
+  /** The last letter's send time by the sender's clock, and its receive time by this one. */
   last: { sentAt: number; readAt: number } | null
 }
 

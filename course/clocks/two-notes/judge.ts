@@ -2,13 +2,13 @@ import { always, defineProgram, ms, scenario, uniform } from 'lightcone'
 import { fillIn } from 'lightcone/course'
 import type * as solution from './solution.ts'
 
-/** Opens the note, adds a word, and saves it; three times. */
+/** Opens the note, adds a word and saves it, three times. */
 const device = defineProgram<Record<never, never>, solution.Message>('device', {
   initial: () => ({}),
   *run(_state, ctx) {
     for (let change = 1; change <= 3; change++) {
-      const answer = yield* ctx.call('cloud', { type: 'open' }, ms(100))
-      const versions = answer?.type === 'versions' ? answer.versions : []
+      const response = yield* ctx.call('cloud', { type: 'open' }, ms(100))
+      const versions = response?.type === 'versions' ? response.versions : []
       const clock: solution.Clock = {}
       for (const version of versions)
         for (const [other, count] of Object.entries(version.clock))

@@ -1,6 +1,9 @@
 import { defineNode } from 'lightcone'
 
-/** How many changes of each device a version knows of, such as { phone: 2, laptop: 1 }. */
+/**
+ * A vector clock: the number of changes from each device that a version includes, such as { phone:
+ * 2, laptop: 1 }.
+ */
 export type Clock = Record<string, number>
 
 export interface Version {
@@ -14,14 +17,17 @@ export type Message =
   | { type: 'save'; version: Version }
   | { type: 'saved' }
 
-/** Whether who wrote the new version knew of the old one. */
+/** Whether the writer of the new version had seen the old one. */
 function knows(newer: Clock, older: Clock): boolean {
   // <compare>
   return Object.keys(older).every((device) => (newer[device] ?? 0) >= older[device]!)
   // </compare>
 }
 
-/** Keeps a note. There may be several versions of it: who opens it gets them all, and puts them together. */
+/**
+ * Stores a note. It may have several versions; a device that opens it gets them all and merges
+ * them.
+ */
 export const cloud = defineNode<{ versions: Version[]; received: string[] }, Message>('cloud', {
   initial: () => ({ versions: [], received: [] }),
   on: {

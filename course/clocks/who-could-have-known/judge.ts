@@ -10,15 +10,18 @@ export default predict({
     until: ms(40),
   }),
   truth: (run) => {
-    const before = lettersBefore(run)
+    const before = computeHappenedBefore(run)
     return { beforeC: before.get('C'), beforeD: before.get('D') }
   },
 })
 
-/** For each letter, those that happened before it: what its writer had read or written, and what was known to who wrote that. */
-function lettersBefore(run: Run): Map<string, string[]> {
+/**
+ * For each letter, the letters that happened before it: those its writer had sent or received,
+ * transitively.
+ */
+function computeHappenedBefore(run: Run): Map<string, string[]> {
   const before = new Map<string, string[]>()
-  /** What each node knew after each event, by the event's number. */
+  /** The letters known to the node after each event, by event index. */
   const known = new Map<number, ReadonlySet<string>>()
   const knownTo = new Map<string, ReadonlySet<string>>()
   const events = [...run.trace!.events].filter(({ node }) => node !== null)

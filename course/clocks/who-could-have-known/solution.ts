@@ -1,6 +1,6 @@
 import { defineProgram, ms } from 'lightcone'
 
-// To be read. Your answers are at the end.
+// Read this code. Your answers go at the end.
 
 type Message = { type: 'letter'; name: string }
 type Nothing = Record<never, never>
@@ -9,7 +9,7 @@ export const ann = defineProgram<Nothing, Message>('ann', {
   initial: () => ({}),
   *run(_state, ctx) {
     ctx.send('ben', { type: 'letter', name: 'A' })
-    // Now she reads what comes.
+    // Then she receives whatever arrives.
     for (;;) yield* ctx.receive()
   },
 })
@@ -32,12 +32,12 @@ export const cat = defineProgram<Nothing, Message>('cat', {
   },
 })
 
-/** Which letters may have made a difference to what stands in letter C? In the order of the alphabet. */
+/** Which letters could have influenced letter C? In alphabetical order. */
 // <before-c>
 export const beforeC = ['A', 'B']
 // </before-c>
 
-/** And to what stands in letter D? */
+/** And which could have influenced letter D? */
 // <before-d>
 export const beforeD = ['B']
 // </before-d>

@@ -1,6 +1,6 @@
 import { constant, ms, scenario } from 'lightcone'
 import { predict } from 'lightcone/course'
-import { heardBy } from '../../what-happened.ts'
+import { listReceived } from '../../what-happened.ts'
 import { anna, ben, carla, wall } from './solution.ts'
 
 export default predict({
@@ -11,5 +11,5 @@ export default predict({
     clocks: { anna: { offset: ms(50) } },
     until: ms(80),
   }),
-  truth: (run) => ({ carlaSees: heardBy(run, 'carla')[0]!.message.colour }),
+  truth: (run) => ({ carlaSees: listReceived(run, 'carla')[0]!.message.colour }),
 })

@@ -1,6 +1,6 @@
 import { defineNode, defineProgram, ms } from 'lightcone'
 
-// To be read. Your answer is at the end.
+// Read this code. Your answer goes at the end.
 
 type Message =
   | { type: 'paint'; colour: string; time: number }

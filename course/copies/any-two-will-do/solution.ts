@@ -8,9 +8,9 @@ export type Message =
   | { type: 'read' }
   | { type: 'value'; value: number }
 
-/** Where the value belongs. */
+/** The value's home replicas. */
 const home = ['ada', 'bob', 'cleo']
-/** Who takes it when too few at home can be reached. */
+/** Fallback replicas, used when too few home replicas are reachable. */
 const helpers = ['dan', 'eve']
 
 export const copy = defineNode<{ value: number }, Message>('copy', {

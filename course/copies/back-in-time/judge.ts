@@ -11,7 +11,7 @@ const writer = defineProgram<Nothing, solution.Message>('writer', {
   },
 })
 
-/** Lets ann and ben look in turn: one has seen it before the other begins. */
+/** Makes ann and ben read in turn, so that one read finishes before the next starts. */
 const guide = defineProgram<Nothing, solution.Message>('guide', {
   initial: () => ({}),
   *run(_state, ctx) {
@@ -23,18 +23,18 @@ const guide = defineProgram<Nothing, solution.Message>('guide', {
 })
 
 interface Memory {
-  /** How often each has looked. */
+  /** Number of reads by each reader. */
   looks: Record<string, number>
   greatest: number
   seenBy: string
 }
 
-const slow = { latency: uniform(ms(1), ms(100)) }
+const slowLink = { latency: uniform(ms(1), ms(100)) }
 
 export default fillIn<typeof solution>({
   world: ({ copy, reader }) =>
     scenario({
-      title: 'Two readers look in turn while somebody writes',
+      title: 'Two readers take turns while a write is in progress',
       nodes: {
         writer: writer(),
         ann: reader(),
@@ -44,7 +44,7 @@ export default fillIn<typeof solution>({
       },
       network: {
         latency: uniform(ms(1), ms(3)),
-        links: { 'writer>copy1': slow, 'writer>copy2': slow, 'writer>copy3': slow },
+        links: { 'writer>copy1': slowLink, 'writer>copy2': slowLink, 'writer>copy3': slowLink },
       },
       until: ms(150),
       holds: [

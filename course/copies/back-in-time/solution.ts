@@ -9,7 +9,7 @@ export type Message =
 
 const copies = ['copy1', 'copy2', 'copy3']
 
-/** Keeps the greatest value that it has been told. */
+/** Keeps the greatest value that it has received. */
 export const copy = defineNode<{ value: number }, Message>('copy', {
   initial: () => ({ value: 0 }),
   on: {
@@ -22,11 +22,11 @@ export const copy = defineNode<{ value: number }, Message>('copy', {
 })
 
 interface Reader {
-  /** Each value that it has seen, and the two copies that it had asked. */
+  /** Each value read, and the two copies that it came from. */
   saw: { value: number; at: string[] }[]
 }
 
-/** Looks at two copies whenever it is told to, and sees the greater value. */
+/** On request, reads two copies and takes the greater value. */
 export const reader = defineProgram<Reader, Message>('reader', {
   initial: () => ({ saw: [] }),
   *run(state, ctx) {

@@ -9,7 +9,7 @@ export type Message =
 // <quorums>
 /** How many copies must have a new value before the write is done. */
 const copiesToWrite = 2
-/** How many copies are asked for a value; the greatest that they have counts. */
+/** How many copies a read must hear from; it takes the greatest value. */
 const copiesToRead = 2
 // </quorums>
 
@@ -37,7 +37,7 @@ export const client = defineProgram<Client, Message>('client', {
   initial: () => ({ reads: [] }),
   *run(state, ctx) {
     for (const value of [1, 2, 3, 4]) {
-      // All copies are told. `gather` goes on as soon as enough have answered.
+      // Send to all copies. `gather` returns as soon as enough have replied.
       const done = yield* ctx.gather(copies, { type: 'write', value }, copiesToWrite, ms(70))
       if (done.length < copiesToWrite) return
       const answers = yield* ctx.gather(copies, { type: 'read' }, copiesToRead, ms(70))

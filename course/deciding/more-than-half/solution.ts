@@ -3,7 +3,7 @@ import { defineNode, ms } from 'lightcone'
 export type Message = { type: 'vote for me' } | { type: 'you have my vote' }
 
 interface Member {
-  /** Each has one vote, and keeps it from itself once it is given. */
+  /** Each member has one vote, which it may give to itself or to another. */
   votedFor: string | null
   votes: number
   leads: boolean
@@ -26,7 +26,7 @@ export const member = defineNode<Member, Message, Record<never, never>, 'impatie
     },
   },
   timeout: {
-    /** Whoever hasn't voted by then stands for election, and votes for itself. */
+    /** A member that has not voted yet becomes a candidate and votes for itself. */
     impatience(state, ctx) {
       if (state.votedFor !== null) return
       state.votedFor = ctx.self

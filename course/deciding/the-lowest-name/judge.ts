@@ -1,6 +1,6 @@
 import { at, constant, defineProgram, ms, partition, scenario } from 'lightcone'
 import { predict } from 'lightcone/course'
-import { heardBy } from '../../what-happened.ts'
+import { listReceived } from '../../what-happened.ts'
 import { type Message, member } from './solution.ts'
 
 const members = ['ada', 'bob', 'cleo']
@@ -23,7 +23,7 @@ export default predict({
     until: ms(200),
   }),
   truth: (run) => ({
-    leaders: heardBy(run, 'reporter')
+    leaders: listReceived(run, 'reporter')
       .filter(({ message }) => message.type === 'I do')
       .map(({ from }) => from)
       .sort(),

@@ -1,10 +1,12 @@
 import { defineNode, ms } from 'lightcone'
 
-// To be read. Your answer is at the end.
+// Read this code. Your answer goes at the end.
 
 export type Message = { type: 'beat' } | { type: 'who leads?' } | { type: 'I do' } | { type: 'not me' }
 
-/** Leads when it has heard for 30 ms from nobody whose name comes before its own in the alphabet. */
+/**
+ * Becomes leader after 30 ms without a heartbeat from any member whose name sorts before its own.
+ */
 export const member = defineNode<{ leads: boolean }, Message, Record<never, never>, 'beat' | 'silence'>(
   'member',
   {
@@ -22,7 +24,7 @@ export const member = defineNode<{ leads: boolean }, Message, Record<never, neve
       'who leads?': (state, _message, ctx) => ctx.reply({ type: state.leads ? 'I do' : 'not me' }),
     },
     timeout: {
-      /** Tells all others every 10 ms that it is there. */
+      /** Broadcasts a heartbeat every 10 ms. */
       beat(_state, ctx) {
         ctx.broadcast({ type: 'beat' })
         ctx.after(ms(10), 'beat')

@@ -4,7 +4,7 @@ import { at, defineNode, defineProgram, isolate, ms } from 'lightcone'
 
 export type Message = { type: 'attack at dawn?' } | { type: 'yes' } | { type: 'then we attack' }
 
-/** Asks the other general, attacks when she has his answer, and lets him know. */
+/** Proposes the attack, attacks once she has his reply, and confirms. */
 export const anna = defineProgram<{ attacks: boolean }, Message>('anna', {
   initial: () => ({ attacks: false }),
   *run(state, ctx) {
@@ -15,7 +15,7 @@ export const anna = defineProgram<{ attacks: boolean }, Message>('anna', {
   },
 })
 
-/** Says yes, but attacks only when he knows that she has heard it. */
+/** Agrees, but attacks only once he knows that she got his reply. */
 export const bert = defineNode<{ attacks: boolean }, Message>('bert', {
   initial: () => ({ attacks: false }),
   on: {

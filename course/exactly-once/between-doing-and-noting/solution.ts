@@ -2,7 +2,7 @@ import { at, crash, defineNode, defineProgram, ms } from 'lightcone'
 
 export type Message = { type: 'send parcel'; order: string } | { type: 'sent' }
 
-/** Sends a parcel for each order. What it has done is on its disk, so that it goes on from there after a crash. */
+/** Sends a parcel for each order. Completed orders are on disk, so it resumes after a crash. */
 export const office = defineProgram<{ done: string[] }, Message>('office', {
   initial: () => ({ done: [] }),
   persistent: ['done'],

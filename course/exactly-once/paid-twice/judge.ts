@@ -1,6 +1,6 @@
 import { at, constant, ms, partitionOneWay, scenario } from 'lightcone'
 import { predict } from 'lightcone/course'
-import { heardBy } from '../../what-happened.ts'
+import { listReceived } from '../../what-happened.ts'
 import { bank, shop } from './solution.ts'
 
 export default predict({
@@ -11,5 +11,5 @@ export default predict({
     faults: [at(0, partitionOneWay(['bank'], ['shop'], { lasts: ms(40) }))],
     until: ms(200),
   }),
-  truth: (run) => ({ bookedInTheEnd: 10 * heardBy(run, 'bank').length }),
+  truth: (run) => ({ bookedInTheEnd: 10 * listReceived(run, 'bank').length }),
 })

@@ -1,10 +1,10 @@
 import { defineNode, defineProgram, ms } from 'lightcone'
 
-// To be read. Your answer is at the end.
+// Read this code. Your answer goes at the end.
 
 type Message = { type: 'pay'; amount: number } | { type: 'paid' }
 
-/** Pays 10 euros, and asks again until it hears that they are paid. */
+/** Pays 10 euros, retrying until the payment is acknowledged. */
 export const shop = defineProgram<{ isPaid: boolean }, Message>('shop', {
   initial: () => ({ isPaid: false }),
   *run(state, ctx) {

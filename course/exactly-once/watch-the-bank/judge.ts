@@ -19,7 +19,7 @@ const shop = defineProgram<Record<never, never>, Message>('shop', {
   },
 })
 
-/** It books whatever it is asked for, as often as it is asked. */
+/** The bug: it books every request, including retries. */
 const eagerBank = defineNode<{ booked: string[] }, Message>('bank', {
   initial: () => ({ booked: [] }),
   on: {

@@ -4,7 +4,7 @@ import { at, defineNode, defineProgram, ms, pause } from 'lightcone'
 
 export type Message = { type: 'lend' } | { type: 'lent'; until: number } | { type: 'write'; line: string }
 
-/** Lends the right to write to one writer at a time, for 50 ms. Who asks meanwhile gets no answer. */
+/** Grants one writer at a time a 50 ms lease. Requests during a lease get no reply. */
 export const lock = defineNode<{ lentUntil: number }, Message>('lock', {
   initial: () => ({ lentUntil: 0 }),
   on: {
@@ -16,7 +16,7 @@ export const lock = defineNode<{ lentUntil: number }, Message>('lock', {
   },
 })
 
-/** Writes three lines into the file, as long as the right to write is its own. */
+/** Writes three lines to the file, as long as its lease is valid. */
 export const writer = defineProgram<Record<never, never>, Message>('writer', {
   initial: () => ({}),
   *run(_state, ctx) {

@@ -22,7 +22,7 @@ const writer = defineProgram<Record<never, never>, solution.Message>('writer', {
 export default repair<typeof solution>({
   world: ({ lock, file }) =>
     scenario({
-      title: 'Ann and Ben write into one file, in turn, and stand still at times',
+      title: 'Ann and Ben take turns writing to one file, and are sometimes paused',
       nodes: { lock: lock(), ann: writer(), ben: writer(), file: file() },
       network: { latency: uniform(ms(1), ms(2)), order: 'fifo' },
       faults: [pauses({ nodes: ['ann'], every: ms(20), lastFor: [ms(50), ms(70)] })],

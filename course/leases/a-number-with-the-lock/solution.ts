@@ -5,7 +5,7 @@ export type Message =
   | { type: 'lent'; until: number; token: number }
   | { type: 'write'; line: string; token: number }
 
-/** Lends the right to write for 50 ms. With each lease goes a number: 1, 2, 3, … */
+/** Grants 50 ms leases, each with an increasing fencing token: 1, 2, 3, … */
 export const lock = defineNode<{ lentUntil: number; token: number }, Message>('lock', {
   initial: () => ({ lentUntil: 0, token: 0 }),
   on: {

@@ -4,7 +4,7 @@ import { log } from '../log-and-warehouse.ts'
 import { type Message, worker } from '../where-was-i/solution.ts'
 import { warehouse } from './solution.ts'
 
-/** It notes that an order is done, and then does it. */
+/** The bug: it commits the offset before it processes the order. */
 const hastyWorker = defineProgram<{ offset: number }, Message>('worker', {
   initial: () => ({ offset: 0 }),
   persistent: ['offset'],

@@ -1,7 +1,7 @@
 import { defineNode } from 'lightcone'
 
 export interface Event {
-  /** All events are counted: 0, 1, 2, … */
+  /** A sequence number over all events: 0, 1, 2, … */
   number: number
   account: string
   what: 'open' | 'pay in'
@@ -9,7 +9,7 @@ export interface Event {
 
 export type Message = { type: 'append'; event: Event } | { type: 'event'; event: Event }
 
-/** In which of the two partitions an event goes: 0 or 1. */
+/** The partition of an event: 0 or 1. */
 function partitionOf(event: Event): number {
   // <choose>
   return event.account.length % 2

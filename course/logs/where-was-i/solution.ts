@@ -6,7 +6,9 @@ export type Message =
   | { type: 'send'; parcel: number }
   | { type: 'sent' }
 
-/** Reads orders from a log, and has a parcel sent for each. Its place in the log, the offset, survives a crash. */
+/**
+ * Reads orders from a log and has a parcel sent for each. Its offset in the log survives a crash.
+ */
 export const worker = defineProgram<{ offset: number }, Message>('worker', {
   initial: () => ({ offset: 0 }),
   persistent: ['offset'],

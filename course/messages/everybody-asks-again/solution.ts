@@ -16,7 +16,7 @@ export const guest = defineProgram<{ isServed: boolean }, Message>('guest', {
   },
 })
 
-/** Takes one order after the other, 2 ms each, in the order in which they come. */
+/** Handles orders one at a time in arrival order, 2 ms each. */
 export const waiter = defineNode<{ orders: number }, Message>('waiter', {
   initial: () => ({ orders: 0 }),
   on: {

@@ -1,6 +1,6 @@
 import { constant, ms, scenario } from 'lightcone'
 import { predict } from 'lightcone/course'
-import { heardBy } from '../../what-happened.ts'
+import { listReceived } from '../../what-happened.ts'
 import { alice, bob } from './solution.ts'
 
 export default predict({
@@ -10,5 +10,5 @@ export default predict({
     network: { latency: constant(ms(3)) },
     until: ms(20),
   }),
-  truth: (run) => ({ aliceKnowsAfter: heardBy(run, 'alice')[0]!.at }),
+  truth: (run) => ({ aliceKnowsAfter: listReceived(run, 'alice')[0]!.at }),
 })

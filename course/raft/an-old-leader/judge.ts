@@ -11,11 +11,11 @@ import {
 } from 'lightcone'
 import { breakIt } from 'lightcone/course'
 
-/** Its leader answers reads at once, out of its own memory. */
-const server = (patience: number) =>
+/** The leader serves reads from local state, without confirming its leadership. */
+const server = (timeoutMs: number) =>
   raft({
     bug: 'reads-without-confirming',
-    electionTimeout: [ms(patience), ms(patience)],
+    electionTimeout: [ms(timeoutMs), ms(timeoutMs)],
     preVote: false,
     checkQuorum: false,
   })

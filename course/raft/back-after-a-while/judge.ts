@@ -13,7 +13,7 @@ import {
 } from 'lightcone'
 import { predict } from 'lightcone/course'
 
-const back = ms(1500)
+const downtime = ms(1500)
 
 export default predict({
   world: scenario({
@@ -23,14 +23,14 @@ export default predict({
       client: logClient({ servers: ['n1', 'n2'], operations: 40, thinkTime: [ms(10), ms(10)] }),
     },
     network: { latency: constant(ms(5)) },
-    faults: [at(ms(1), crash('n3', { lasts: back }))],
+    faults: [at(ms(1), crash('n3', { lasts: downtime }))],
     until: seconds(3),
   }),
   truth({ trace }) {
     const first = [...trace!.events].find(({ at, kind, node, detail }) => {
       const { type, entries = [] } = (detail ?? {}) as { type?: string; entries?: readonly unknown[] }
-      const isNews = type === 'installSnapshot' || (type === 'appendEntries' && entries.length > 0)
-      return at > back && kind === 'deliver' && node === 'n3' && isNews
+      const carriesData = type === 'installSnapshot' || (type === 'appendEntries' && entries.length > 0)
+      return at > downtime && kind === 'deliver' && node === 'n3' && carriesData
     })!
     const states = Object.values(rewind(trace!, seconds(3))) as RaftServer[]
     const leader = states.find(({ role }) => role?.type === 'leader')!

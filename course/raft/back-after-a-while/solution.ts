@@ -1,6 +1,6 @@
 // <answer>
-/** What n3 gets first of the leader that has something for it: 'entries' of the log, or a 'snapshot'. */
+/** What the leader first sends n3 to catch it up: 'entries' of the log, or a 'snapshot'. */
 export const sent = 'snapshot'
-/** Whether the leader's log still begins with the first entry, at the end. */
+/** Whether, at the end, the leader's log still begins with the first entry. */
 export const isWhole = false
 // </answer>

@@ -17,8 +17,8 @@ import {
 import { repair } from 'lightcone/course'
 import type * as edition from '../../editions/raft.ts'
 
-// Who has the faster clock becomes a candidate first: so the servers lead in the order of the figure. Raft must not depend on
-// clocks.
+// Servers with faster clocks time out first, so they become leader in the figure's order. Raft's
+// safety must not depend on clocks.
 const clocks = {
   n1: { drift: 999_999 },
   n2: { drift: -700_000 },
@@ -31,10 +31,10 @@ type Server = ReturnType<typeof edition.raft> extends NodeSpec<infer State> ? St
 export default repair<typeof edition>({
   seeds: 60,
   world: ({ raft }) => {
-    const leads = (server: Server) => server.role === 'leader'
+    const isLeader = (server: Server) => server.role === 'leader'
     /** n1 leads again, and a majority has its entry of an older term. */
-    const isSpread = ({ n1, n2, n3, n4 }: Record<'n1' | 'n2' | 'n3' | 'n4', Server>) =>
-      leads(n1) &&
+    const isReplicatedToMajority = ({ n1, n2, n3, n4 }: Record<'n1' | 'n2' | 'n3' | 'n4', Server>) =>
+      isLeader(n1) &&
       n1.log.length > 0 &&
       [n2, n3, n4].filter(({ log }) => log[0]?.term === n1.log[0]!.term).length > 1
     return scenario({
@@ -49,21 +49,21 @@ export default repair<typeof edition>({
       faults: [
         // (a) n1 leads, and its first entry reaches n2 alone; then it crashes.
         {
-          when: ({ n1 }) => leads(n1),
+          when: ({ n1 }) => isLeader(n1),
           fault: partition([
             ['n1', 'n2'],
             ['n3', 'n4', 'n5'],
           ]),
         },
         { when: ({ n2 }) => n2.log.length > 0, fault: crash('n1') },
-        // (b) n5 leads with the votes of n3 and n4, has another entry at that place, and is cut off.
-        { when: ({ n5 }) => leads(n5) && n5.log.length > 0, fault: heal() },
-        { when: ({ n5 }) => leads(n5) && n5.log.length > 0, fault: isolate('n5') },
+        // (b) n5 is elected by n3 and n4, appends a different entry at that index, and is cut off.
+        { when: ({ n5 }) => isLeader(n5) && n5.log.length > 0, fault: heal() },
+        { when: ({ n5 }) => isLeader(n5) && n5.log.length > 0, fault: isolate('n5') },
         // (c) n1 leads again, and spreads its entry.
-        { when: ({ n5 }) => leads(n5) && n5.log.length > 0, fault: restart('n1') },
-        { when: isSpread, fault: heal(), delay: ms(6) },
+        { when: ({ n5 }) => isLeader(n5) && n5.log.length > 0, fault: restart('n1') },
+        { when: isReplicatedToMajority, fault: heal(), delay: ms(6) },
         // (d) n5 may be elected once more.
-        { when: isSpread, fault: isolate('n1'), delay: ms(6) },
+        { when: isReplicatedToMajority, fault: isolate('n1'), delay: ms(6) },
       ],
       healAt: seconds(5),
       until: seconds(6),

@@ -6,15 +6,15 @@ const before = ['n1', 'n2', 'n3']
 const after = ['n3', 'n4', 'n5']
 const all = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-/** Every group of servers, with all the others. */
+/** Every split of the servers into a group and its complement. */
 const splits = Array.from({ length: 2 ** all.length }, (_, bits) => {
   const isIn = (_name: string, index: number) => (bits >> index) % 2 === 1
   return [all.filter(isIn), all.filter((name, index) => !isIn(name, index))] as const
 })
-const more = (votes: readonly string[], members: readonly string[]) =>
+const hasMajority = (votes: readonly string[], members: readonly string[]) =>
   members.filter((member) => votes.includes(member)).length > 1
 
-/** Nothing needs to happen: all groups there are can be tried. */
+/** A placeholder node: the properties enumerate all groups, so nothing needs to run. */
 const cluster = defineNode('cluster', { initial: () => ({}) })
 
 export default fillIn<typeof solution>({
@@ -37,12 +37,12 @@ export default fillIn<typeof solution>({
       holds: [
         never(
           'who knows the old members alone decides nothing else',
-          (some, others) => enough(some) && more(others, before),
+          (some, others) => enough(some) && hasMajority(others, before),
           'decide one thing, and another is decided by',
         ),
         never(
           'who knows the new members alone decides nothing else',
-          (some, others) => enough(some) && more(others, after),
+          (some, others) => enough(some) && hasMajority(others, after),
           'decide one thing, and another is decided by',
         ),
         never(

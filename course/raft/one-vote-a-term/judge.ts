@@ -1,8 +1,8 @@
 import { fillIn } from 'lightcone/course'
 import type * as edition from '../../editions/raft.ts'
-import { servers } from '../cluster.ts'
+import { createRaftScenario } from '../cluster.ts'
 
 export default fillIn<typeof edition>({
-  world: (answer) => servers(answer, { title: 'Three servers, of which any may fail' }),
+  world: (answer) => createRaftScenario(answer, { title: 'Three servers, of which any may fail' }),
   seeds: 60,
 })

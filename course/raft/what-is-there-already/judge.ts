@@ -1,11 +1,11 @@
 import { ms, percent, uniform } from 'lightcone'
 import { repair } from 'lightcone/course'
 import type * as edition from '../../editions/raft.ts'
-import { servers } from '../cluster.ts'
+import { createRaftScenario } from '../cluster.ts'
 
 export default repair<typeof edition>({
   world: (answer) =>
-    servers(answer, {
+    createRaftScenario(answer, {
       title: 'Messages that overtake each other',
       clients: 5,
       network: { latency: uniform(ms(1), ms(100)), duplication: percent(30) },

@@ -1,12 +1,12 @@
 import { at, constant, crash, ms, type RaftServer, raft, rewind, scenario, seconds } from 'lightcone'
 import { predict } from 'lightcone/course'
 
-const server = (patience: number) =>
-  raft({ electionTimeout: [ms(patience), ms(patience)], preVote: false, checkQuorum: false })
+const server = (timeoutMs: number) =>
+  raft({ electionTimeout: [ms(timeoutMs), ms(timeoutMs)], preVote: false, checkQuorum: false })
 
 export default predict({
   world: scenario({
-    title: 'Three servers, of which one is more patient than the other',
+    title: 'Three servers with different election timeouts',
     nodes: { n1: server(150), n2: server(200), n3: server(300) },
     network: { latency: constant(ms(5)) },
     faults: [at(ms(500), crash('n1', { lasts: ms(500) }))],

@@ -6,13 +6,13 @@ const keys = Array.from({ length: 200 }, (_, index) => `key ${index}`)
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
 const replicas = 3
 
-/** Nothing needs to happen: who holds which key follows from the names alone. */
+/** A placeholder node: placement depends only on the names, so nothing needs to run. */
 const map = defineNode('map', { initial: () => ({}) })
 
 export default fillIn<typeof edition>({
   seeds: 1,
   world({ ringOf, preferenceList }) {
-    const placementOf = (members: readonly string[]) => {
+    const createPlacement = (members: readonly string[]) => {
       const ring = ringOf(members)
       return { nodes: members, place: (key: string, count: number) => preferenceList(ring, key, count) }
     }
@@ -22,9 +22,9 @@ export default fillIn<typeof edition>({
       nodes: { map: map() },
       until: ms(1),
       holds: [
-        holds('each key is on three nodes', () => replicationFactor(placementOf(nodes), keys, replicas)),
+        holds('each key is on three nodes', () => replicationFactor(createPlacement(nodes), keys, replicas)),
         holds('a node that joins only takes keys', () =>
-          monotonicity(placementOf(nodes.slice(1)), placementOf(nodes), keys, replicas),
+          monotonicity(createPlacement(nodes.slice(1)), createPlacement(nodes), keys, replicas),
         ),
       ],
     })

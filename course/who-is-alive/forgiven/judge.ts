@@ -11,7 +11,7 @@ import {
 import { findTheBug } from 'lightcone/course'
 import { type Message, member } from './solution.ts'
 
-/** Once silent, always suspected. */
+/** The bug: it never clears a suspicion. */
 const grudgingMember = defineNode<{ suspects: string[] }, Message, Record<never, never>, 'beat' | 'silence'>(
   'member',
   {

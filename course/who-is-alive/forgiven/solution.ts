@@ -4,7 +4,7 @@ import { defineNode, eventually, ms } from 'lightcone'
 
 export type Message = { type: 'beat' }
 
-/** Each member beats every 10 ms, and suspects whom it has not heard for 30 ms. */
+/** Each member sends a heartbeat every 10 ms, and suspects a peer after 30 ms of silence. */
 export const member = defineNode<{ suspects: string[] }, Message, Record<never, never>, 'beat' | 'silence'>(
   'member',
   {

@@ -2,7 +2,7 @@ import { defineProgram, ms } from 'lightcone'
 
 export type Message = { type: 'beat' }
 
-/** Tells the watcher every 10 ms that it is alive. */
+/** Sends the watcher a heartbeat every 10 ms. */
 export const heart = defineProgram<{ beats: number }, Message>('heart', {
   initial: () => ({ beats: 0 }),
   *run(state, ctx) {

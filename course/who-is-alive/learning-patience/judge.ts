@@ -13,7 +13,7 @@ import { fillIn } from 'lightcone/course'
 import { neverForLong } from '../../never-for-long.ts'
 import type * as solution from './solution.ts'
 
-const mostMistakes = 4
+const maxFalseSuspicions = 4
 
 const heart = defineProgram<Record<never, never>, solution.Message>('heart', {
   initial: () => ({}),
@@ -25,13 +25,13 @@ const heart = defineProgram<Record<never, never>, solution.Message>('heart', {
   },
 })
 
-const isBlind = ({ state }: NodeView) => !(state as { suspects: boolean }).suspects
+const suspectsNothing = ({ state }: NodeView) => !(state as { suspects: boolean }).suspects
 
 export default fillIn<typeof solution>({
   world: ({ watcher }) => {
     const noticesDeath = (name: 'near' | 'far', within: Micros) =>
       neverForLong(`the ${name} watcher suspects who is dead`, [heart, watcher], within, (nodes) =>
-        nodes.heart?.up === false && nodes[name] !== undefined && isBlind(nodes[name])
+        nodes.heart?.up === false && nodes[name] !== undefined && suspectsNothing(nodes[name])
           ? 'the heart is dead, and it does not know'
           : null,
       )
@@ -57,7 +57,7 @@ export default fillIn<typeof solution>({
             const watched = memory[id]
             if (watched.suspected && !suspects) watched.mistakes++
             watched.suspected = suspects
-            return watched.mistakes <= mostMistakes || `${id} was wrong ${watched.mistakes} times`
+            return watched.mistakes <= maxFalseSuspicions || `${id} was wrong ${watched.mistakes} times`
           },
         ),
         noticesDeath('near', ms(80)),

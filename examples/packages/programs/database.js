@@ -1,11 +1,11 @@
-// NeDB behind Express. With COMPACTS, a write is answered only after a compaction, which syncs.
+// NeDB behind Express. With COMPACTS, a write is acknowledged only after a compaction, which syncs.
 import Datastore from '@seald-io/nedb'
 import express from 'express'
 
 const database = new Datastore({ filename: 'registers.db' })
 await database.loadDatabaseAsync()
 
-// One request at a time, so that none reads what is not on disk yet.
+// Handle one request at a time, so that no read sees data that is not yet on disk.
 let latest = Promise.resolve()
 const inTurn = (handle) => (request, response) => {
   latest = latest.then(async () =>

@@ -1,4 +1,4 @@
-// What liferaft's log needs of LevelDB, which is a native addon: sorted keys, and changes that take the time of a write.
+// Replaces LevelDB, a native addon, for liferaft's log: sorted keys, and writes with disk latency.
 import { appendFile } from 'node:fs'
 
 export const entries = new Map()

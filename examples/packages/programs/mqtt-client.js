@@ -1,4 +1,4 @@
-// The node `subscriber` listens in a session that outlives its connections; any other publishes.
+// The node `subscriber` subscribes with a persistent session. Any other node publishes.
 import { hostname } from 'node:os'
 import { expose, note, operations } from 'lightcone/probe'
 import mqtt from 'mqtt'
@@ -8,7 +8,7 @@ const client = mqtt.connect('mqtt://broker', {
   clean: false,
   resubscribe: false,
   keepalive: 1,
-  // After a CONNACK that is lost, it would wait for 30 s.
+  // By default, the client would wait 30 s after a lost CONNACK.
   connectTimeout: 1000,
   reconnectPeriod: 100,
 })
@@ -20,7 +20,7 @@ const qos = Number(process.env.QOS)
 const publish = (at) =>
   client.publish('numbers', `${at}`, { qos }, (error) => error || state.acknowledged.push(at))
 
-// The publisher begins when the subscriber has said that it listens.
+// The publisher starts once the subscriber has announced that it is subscribed.
 if (hostname() === 'subscriber') {
   const announce = (error) => error || client.publish('ready', 'yes', { qos: 1, retain: true })
   client.on('connect', () => client.subscribe('numbers', { qos }, announce))

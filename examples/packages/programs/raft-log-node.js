@@ -1,4 +1,4 @@
-// liferaft with its own log. Whoever leads is given AT_ONCE commands every 200 ms.
+// liferaft with its own log. The leader receives AT_ONCE commands every 200 ms.
 import Raft from '@markwylde/liferaft'
 import Log from '@markwylde/liferaft/log.js'
 import { expose } from 'lightcone/probe'

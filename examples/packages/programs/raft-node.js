@@ -1,8 +1,8 @@
-// liferaft's elections. With LOG, it has an empty log in a file.
+// liferaft's leader election. With LOG, it has an empty log in a file.
 import { readFile } from 'node:fs/promises'
 import { start } from './raft-over-tcp.js'
 
-// The package's own log, too, asks its database for this.
+// The package's own log also reads this asynchronously from its database.
 class Log {
   committedIndex = 0
   getLastInfo = async () => JSON.parse(await readFile(process.env.LOG, 'utf8'))

@@ -1,4 +1,4 @@
-// As much of Redis as redlock needs: its protocol, keys that expire, and what the two scripts do. Nothing is on disk.
+// The subset of Redis that redlock needs: RESP, expiring keys and its two scripts. In memory only.
 import { createServer } from 'node:net'
 
 const keys = new Map()

@@ -1,4 +1,4 @@
-// Orders ten tickets by axios, each until it is answered, and listens to the announcements.
+// Orders ten tickets with axios, retrying each until it succeeds, and listens for announcements.
 import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import axios from 'axios'

@@ -1,4 +1,4 @@
-// fastify, which logs by pino, gives each order one ticket, and ws announces the new ones.
+// A fastify service (logging with pino) issues one ticket per order and announces it over ws.
 import Fastify from 'fastify'
 import { WebSocketServer } from 'ws'
 

@@ -1,4 +1,4 @@
-// Takes a lock for a second, and works under it for 300 ms at most.
+// Acquires a one-second lock and holds it for at most 300 ms.
 import { setTimeout as sleep } from 'node:timers/promises'
 import Redis from 'ioredis'
 import { expose, note } from 'lightcone/probe'

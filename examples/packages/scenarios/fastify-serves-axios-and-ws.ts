@@ -8,9 +8,12 @@ const buyer = program('../programs/ticket-buyer.js', {
   fragmentation,
 })
 
-/** An order that timed out may have been served. It has a name, so to send it again does no harm. */
+/**
+ * An order that timed out may have been served. Orders have unique names, so retries are
+ * idempotent.
+ */
 export default scenario({
-  title: 'A service of fastify and ws gives each order one ticket, however often axios sends it',
+  title: 'A fastify and ws service issues one ticket per order, however often axios retries',
   nodes: { office: program('../programs/ticket-office.js', { fragmentation }), alice: buyer, bob: buyer },
   faults: [
     partitions({ every: ms(500), lastFor: [ms(100), ms(400)] }),

@@ -1,9 +1,9 @@
 import { at, crash, isolate, ms, scenario, seconds } from 'lightcone'
-import { oneLeaderATerm, servers } from '../elections.ts'
+import { oneLeaderPerTerm, servers } from '../elections.ts'
 
 /**
- * Both are only in memory (index.js:83 and 113), where Raft wants them on disk. The leader is cut off, its
- * followers restart, and they elect another one for the same term.
+ * The term and vote are only in memory (index.js:83 and 113), although Raft requires them on disk.
+ * The leader is isolated, its followers restart, and they elect another leader for the same term.
  */
 export default scenario({
   title: 'liferaft forgets its term and its vote in a crash',
@@ -14,5 +14,5 @@ export default scenario({
     at(seconds(1), crash('n3', { lasts: ms(5) })),
   ],
   until: seconds(2),
-  violates: [oneLeaderATerm],
+  violates: [oneLeaderPerTerm],
 })

@@ -1,13 +1,14 @@
 import { scenario, seconds } from 'lightcone'
-import { oneCommandAnIndex, servers } from '../logs.ts'
+import { oneCommandPerIndex, servers } from '../logs.ts'
 
 /**
- * It reads the last index (log.js:58), and awaits its write of the next (74). A second command in between gets the same
- * index, and each node keeps the one that it has written last. No fault is needed.
+ * liferaft reads the last index (log.js:58) and then awaits the write of the next (line 74). A
+ * second command in between gets the same index, and each node keeps the one it wrote last. No
+ * fault is needed.
  */
 export default scenario({
   title: 'liferaft gives two commands one index',
   nodes: servers(2),
   until: seconds(1),
-  violates: [oneCommandAnIndex],
+  violates: [oneCommandPerIndex],
 })

@@ -1,11 +1,11 @@
 import { scenario, seconds } from 'lightcone'
-import { allCommit, oneCommandAnIndex, servers } from '../logs.ts'
+import { allCommit, oneCommandPerIndex, servers } from '../logs.ts'
 
-/** The leader stays, and each command is in its log before the next one comes. */
+/** The leader does not change, and each command is in its log before the next one arrives. */
 export default scenario({
   title: 'Without faults, the logs of liferaft agree',
   nodes: servers(),
   until: seconds(1.5),
-  holds: [oneCommandAnIndex],
+  holds: [oneCommandPerIndex],
   reaches: [allCommit],
 })

@@ -1,10 +1,11 @@
 import { scenario, seconds } from 'lightcone'
-import { oneLeaderATerm, servers } from '../elections.ts'
+import { oneLeaderPerTerm, servers } from '../elections.ts'
 
 /**
- * It looks whether it has voted (index.js:218), awaits its log (229), and only then notes its vote (246). A second
- * request in between is granted too. No fault is needed, only two candidates and a disk that takes time.
- * Time-outs from 150 to 165 ms make that frequent; with the usual ones, up to 300 ms, seed 20 shows it.
+ * liferaft checks whether it has voted (index.js:218), awaits its log (line 229) and only then
+ * records its vote (line 246). A second request in between is also granted. This needs no fault,
+ * only two candidates and disk latency. Timeouts of 150 to 165 ms make it frequent; with the
+ * default of up to 300 ms, seed 20 shows it.
  */
 export default scenario({
   title: 'liferaft votes twice in a term while it reads its log',
@@ -13,5 +14,5 @@ export default scenario({
     files: { 'last.json': '{ "index": 0, "term": 0 }' },
   }),
   until: seconds(1),
-  violates: [oneLeaderATerm],
+  violates: [oneLeaderPerTerm],
 })

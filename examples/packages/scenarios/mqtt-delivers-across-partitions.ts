@@ -1,7 +1,9 @@
 import { ms, partitions, scenario, seconds, sometimes, uniform } from 'lightcone'
 import { atLeastOnce, nodes } from '../messaging.ts'
 
-/** Connections break before messages of QoS 1 are acknowledged, and sessions go on over new ones. */
+/**
+ * Connections break before QoS 1 messages are acknowledged, and sessions resume on new connections.
+ */
 export default scenario({
   title: 'aedes and MQTT.js deliver at least once across partitions',
   nodes: nodes(1),

@@ -2,9 +2,10 @@ import { at, isolate, ms, scenario, seconds, uniform } from 'lightcone'
 import { atMostOnce, nodes } from '../messaging.ts'
 
 /**
- * The broker's store is to replace a PUBLISH by its PUBREL. It finds packets by brokerId and brokerCounter, which no PUBREL
- * has (aedes-persistence, asyncPersistence.js:237): so a second PUBREL matches the first, and its own PUBLISH stays. That
- * is sent again over the next connection, though its handshake was complete.
+ * The broker's store should replace a PUBLISH with its PUBREL. It matches packets by brokerId and
+ * brokerCounter, which a PUBREL lacks (aedes-persistence, asyncPersistence.js:237). So a second
+ * PUBREL matches the first, and its own PUBLISH remains. That is resent on the next connection
+ * although its handshake completed.
  */
 export default scenario({
   title: 'aedes delivers a message of QoS 2 twice',

@@ -2,8 +2,8 @@ import { at, crash, ms, scenario, seconds } from 'lightcone'
 import { atLeastOnce, nodes } from '../messaging.ts'
 
 /**
- * No bug: its usual store is in memory. Until the subscriber notices and subscribes again, messages are for
- * nobody.
+ * Not a bug: the default store is in memory. Messages are dropped until the subscriber notices the
+ * crash and subscribes again.
  */
 export default scenario({
   title: 'A crash of aedes loses messages that it acknowledges afterwards',

@@ -3,11 +3,12 @@ import { program } from 'lightcone/host'
 import { clients } from '../../store/clients.ts'
 
 /**
- * Half a last line counts as corruption, of which a tenth of all lines is allowed (lib/persistence.js:274). With
- * fewer than ten lines, one power cut is too much; corruptAlertThreshold moves the limit.
+ * A partial last line counts as corruption, and NeDB tolerates 10% corrupt lines
+ * (lib/persistence.js:274). With fewer than ten lines, one power cut exceeds that.
+ * `corruptAlertThreshold` changes the limit.
  */
 export default scenario({
-  title: 'After a torn write, a small database of NeDB does not open again',
+  title: 'A small NeDB database fails to open after a torn write',
   nodes: { store: program('../programs/database.js'), ...clients },
   faults: [at(0, diskFault('store', 'torn-write')), crashes({ every: ms(300), downFor: [ms(1), ms(10)] })],
   until: seconds(3),

@@ -1,9 +1,9 @@
 import { crashes, ms, partitions, pauses, scenario, seconds, sometimes } from 'lightcone'
 import { mutualExclusion, nodes } from '../locking.ts'
 
-/** Commands time out, and a server that has crashed stays down for longer than a lock lasts. */
+/** Commands time out, and a crashed server stays down for longer than a lock's lifetime. */
 export default scenario({
-  title: 'redlock keeps workers apart while servers stand still, or are cut off',
+  title: 'redlock provides mutual exclusion while servers are paused or partitioned',
   nodes: nodes({ TIMEOUT: '50' }),
   faults: [
     partitions({ every: ms(500), lastFor: [ms(100), seconds(1)] }),

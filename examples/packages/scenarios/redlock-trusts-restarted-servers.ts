@@ -2,11 +2,11 @@ import { crashes, ms, scenario, seconds } from 'lightcone'
 import { mutualExclusion, nodes } from '../locking.ts'
 
 /**
- * No bug of the package: the algorithm needs servers that keep their keys, or stay down until all locks have
- * expired.
+ * Not a bug in the package: the algorithm requires servers to persist their keys, or to stay down
+ * until all locks have expired.
  */
 export default scenario({
-  title: 'Servers that restart at once give a lock of redlock twice',
+  title: 'redlock grants a lock twice if servers restart immediately',
   nodes: nodes(),
   faults: [crashes({ every: ms(150), downFor: [ms(1), ms(10)] })],
   until: seconds(3),

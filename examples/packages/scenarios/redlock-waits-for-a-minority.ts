@@ -2,11 +2,11 @@ import { at, pause, scenario, seconds } from 'lightcone'
 import { nodes, progress } from '../locking.ts'
 
 /**
- * It counts the votes only when all servers have answered (redlock.js:411), and has no time-out of its own. With
- * commandTimeout of ioredis, which TIMEOUT sets here, the lock is given.
+ * redlock counts votes only after all servers have responded (redlock.js:411), and has no timeout
+ * of its own. With ioredis's `commandTimeout`, which TIMEOUT sets here, the lock is granted.
  */
 export default scenario({
-  title: 'One server of three that stands still stops redlock',
+  title: 'One paused server out of three blocks redlock',
   nodes: nodes(),
   faults: [at(0, pause('r3'))],
   until: seconds(5),

@@ -4,7 +4,7 @@ import { correspondent, noReplay } from 'lightcone/authentication'
 const writer = correspondent({ secrets: ['unknown to mallory'], bug: 'forgets-its-windows' })
 
 export default scenario({
-  title: 'A receiver restarts, and accepts a recorded letter again',
+  title: 'A receiver restarts and accepts a replayed message',
   nodes: { alice: writer, bob: writer },
   faults: [
     at(ms(100), crash('bob', { lasts: ms(1) })),

@@ -8,7 +8,7 @@ const writer = correspondent({
 })
 
 export default scenario({
-  title: 'A sender takes the echo of its own letter for an answer',
+  title: 'A sender accepts its own reflected message as a reply',
   nodes: { alice: writer, bob: writer, mallory: meddler({ tricks: ['reflect'] }) },
   until: ms(400),
   violates: [authenticity],

@@ -8,7 +8,7 @@ const writer = correspondent({
 })
 
 export default scenario({
-  title: 'An old letter is accepted again under a new number',
+  title: 'An old message is accepted again under a new number',
   nodes: { alice: writer, bob: writer, mallory: meddler({ tricks: ['renumber'] }) },
   until: ms(200),
   violates: [noReplay],

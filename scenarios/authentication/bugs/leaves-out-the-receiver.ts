@@ -8,7 +8,7 @@ const writer = correspondent({
 })
 
 export default scenario({
-  title: 'A letter is accepted by somebody for whom it was not meant',
+  title: 'A message is accepted by the wrong receiver',
   nodes: { alice: writer, bob: writer, carol: writer, mallory: meddler({ tricks: ['redirect'] }) },
   until: ms(200),
   violates: [authenticity],

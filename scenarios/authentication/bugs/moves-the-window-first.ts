@@ -8,7 +8,7 @@ const writer = correspondent({
 })
 
 export default scenario({
-  title: 'A forgery with a high number is refused, and so is every real letter after it',
+  title: 'A rejected forgery with a high number blocks every later authentic message',
   nodes: { alice: writer, bob: writer, mallory: meddler({ tricks: ['renumber'] }) },
   until: ms(200),
   violates: [honestMessagesGetThrough],

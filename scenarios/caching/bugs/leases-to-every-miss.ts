@@ -3,7 +3,7 @@ import { oneFillAtATime } from 'lightcone/caching'
 import { herd } from '../herd-waits-for-one-fill.ts'
 
 export default scenario({
-  title: 'A thundering herd: all who miss a hot key run to the database',
+  title: 'A thundering herd: every client that misses a hot key queries the database',
   ...herd({ bug: 'leases-to-every-miss' }),
   violates: [oneFillAtATime],
 })

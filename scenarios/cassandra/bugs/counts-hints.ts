@@ -7,7 +7,7 @@ const workload = registerWorkload({ keys: 1 })
 
 export default scenario({
   title:
-    'A coordinator that is cut off keeps hints, calls them a quorum, and the others never hear of the write',
+    'A partitioned coordinator counts its hints as a quorum, so other replicas miss an acknowledged write',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(100), bug })),
     ...cluster(

@@ -6,7 +6,7 @@ const nodes = ['n1', 'n2', 'n3']
 const workload = registerWorkload({ keys: 1 })
 
 export default scenario({
-  title: 'A hint is handed over as if it had just been written, and takes the place of what came after it',
+  title: 'A hint is delivered with a fresh timestamp and overwrites a newer write',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(100), gossipEvery: ms(200), bug })),
     ...cluster(

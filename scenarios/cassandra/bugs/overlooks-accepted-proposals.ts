@@ -1,7 +1,7 @@
 import { casRegisterModel, cluster, linearizable, ms, type Random, scenario, seconds } from 'lightcone'
 import { cassandra, cassandraClient } from 'lightcone/cassandra'
 
-/** All turn the same switch. */
+/** All clients toggle the same switch. */
 const workload = {
   name: 'switch',
   next(random: Random, _client: string, number: number) {
@@ -14,7 +14,7 @@ const workload = {
 const client = { workload, serial: true, operations: 10, thinkTime: [0, ms(5)] } as const
 
 export default scenario({
-  title: 'A coordinator takes the place of what had been agreed on, as nobody had written it yet',
+  title: 'A coordinator overwrites a proposal that was chosen but not yet committed',
   nodes: {
     ...cluster(3, cassandra({ bug: 'overlooks-accepted-proposals' })),
     ...cluster(3, cassandraClient({ ...client, nodes: ['n1', 'n2', 'n3'] }), 'client'),

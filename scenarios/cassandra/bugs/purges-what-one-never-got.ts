@@ -1,6 +1,6 @@
 import { ms, type Scenario, seconds } from 'lightcone'
 import { cassandra } from 'lightcone/cassandra'
-import risen from '../deleted-row-rises-again.ts'
+import baseScenario from '../deleted-row-rises-again.ts'
 
 const node = cassandra({
   gcGrace: seconds(2),
@@ -9,10 +9,10 @@ const node = cassandra({
   bug: 'purges-what-one-never-got',
 })
 
-const world: Scenario = {
-  ...risen,
-  title: 'A tombstone that is to stay until all replicas have it goes when its grace is over',
-  nodes: { ...risen.nodes, n1: node, n2: node, n3: node },
+const buggyScenario: Scenario = {
+  ...baseScenario,
+  title: 'A tombstone that should wait for a repair is purged when its grace period ends',
+  nodes: { ...baseScenario.nodes, n1: node, n2: node, n3: node },
 }
 
-export default world
+export default buggyScenario

@@ -17,13 +17,13 @@ const setter = defineNode<{ operation: number }, Message, { node: string }>('set
   },
   on: {
     compared: (state, { isApplied }, ctx) => ctx.complete(state.operation, isApplied),
-    // Whether it is set, nobody can tell.
+    // The outcome is unknown, so the operation stays open.
     timedOut() {},
   },
 })
 
 export default scenario({
-  title: 'Of two compare-and-sets one at most succeeds, in whatever order messages arrive',
+  title: 'At most one of two compare-and-sets succeeds, in any message order',
   nodes: {
     ...cluster(2, cassandra({ replication: 2, gossipEvery: seconds(10) })),
     alice: setter({ node: 'n1' }),

@@ -15,7 +15,7 @@ import { chainMaster, chainServer } from 'lightcone/chain-replication'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'A server comes back without its history, and reads are answered from what it has',
+  title: 'A restarted server becomes the tail without its history, and serves stale reads',
   nodes: {
     ...cluster(3, chainServer({ master: 'master', bug: 'a-new-tail-answers-at-once' })),
     master: chainMaster({ servers }),

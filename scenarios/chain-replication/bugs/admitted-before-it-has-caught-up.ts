@@ -23,7 +23,7 @@ const writing: typeof workload = {
   next: (_random, _client, number) => ({ f: 'write', key: 'k1', value: [number] }),
 }
 
-// No message takes as long as the master waits (200 ms), none is lost, and the master never errs.
+// No message is lost or exceeds the master's 200 ms timeout, and no live server is removed.
 export default scenario({
   title: 'The old tail dies before it has admitted the new one, which lacks its last updates',
   nodes: {

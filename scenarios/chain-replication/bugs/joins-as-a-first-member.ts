@@ -21,9 +21,9 @@ const writing: typeof workload = {
   ...workload,
   next: (_random, _client, number) => ({ f: 'write', key: 'k1', value: [number] }),
 }
-const late = (time: number) => ({ latency: constant(ms(time)) })
+const withLatency = (time: number) => ({ latency: constant(ms(time)) })
 
-// No message takes as long as the master waits (200 ms), none is lost, and the master never errs.
+// No message is lost or exceeds the master's 200 ms timeout, and no live server is removed.
 export default scenario({
   title:
     'A server crashes before its first start is on its disk, and comes back as a member of the first chain',
@@ -42,9 +42,9 @@ export default scenario({
   storage: { persist: ms(2) },
   faults: [
     at(ms(1), crash('n3', { lasts: ms(1020) })),
-    // The chain without n3 reaches it after the one that it is to join.
-    at(ms(1000), degrade(late(150), { from: ['master'], to: ['n3'], lasts: ms(45) })),
-    at(ms(1000), degrade(late(150), { from: ['n2'], to: ['n3'], lasts: ms(100) })),
+    // n3 receives the configuration that removes it after the one that lets it rejoin.
+    at(ms(1000), degrade(withLatency(150), { from: ['master'], to: ['n3'], lasts: ms(45) })),
+    at(ms(1000), degrade(withLatency(150), { from: ['n2'], to: ['n3'], lasts: ms(100) })),
   ],
   until: seconds(2),
   violates: [linearizable(keyValueModel())],

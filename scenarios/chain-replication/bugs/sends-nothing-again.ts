@@ -4,7 +4,7 @@ import { chainMaster, chainServer, updatePropagation } from 'lightcone/chain-rep
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'The middle of a chain dies with updates that the tail never gets',
+  title: 'The middle server crashes with in-flight updates that never reach the tail',
   nodes: {
     ...cluster(3, chainServer({ master: 'master', bug: 'sends-nothing-again' })),
     master: chainMaster({ servers }),

@@ -20,9 +20,9 @@ const writing: typeof workload = {
   ...workload,
   next: (_random, _client, number) => ({ f: 'write', key: 'k1', value: [number] }),
 }
-const late = (time: number) => ({ latency: constant(ms(time)) })
+const withLatency = (time: number) => ({ latency: constant(ms(time)) })
 
-// No message is lost or takes as long as the master waits (200 ms).
+// No message is lost or exceeds the master's 200 ms timeout.
 export default scenario({
   title: 'A late second copy makes an inner CRAQ server read an update that the tail lacks',
   nodes: {
@@ -54,11 +54,11 @@ export default scenario({
   faults: [
     // While n3 waits for its copy, n1 is removed. The new configuration makes n3 ask again.
     at(ms(300), crash('n3', { lasts: ms(10) })),
-    at(ms(340), degrade(late(60), { from: ['n3'], to: ['n2'], lasts: ms(90) })),
+    at(ms(340), degrade(withLatency(60), { from: ['n3'], to: ['n2'], lasts: ms(90) })),
     at(ms(410), crash('n1', { lasts: ms(10) })),
     // The second request arrives when n1 has become the tail behind n3.
-    at(ms(440), degrade(late(190), { from: ['n3'], to: ['n2'], lasts: ms(20) })),
-    at(ms(600), degrade(late(100), { from: ['n3'], to: ['n1'], lasts: ms(50) })),
+    at(ms(440), degrade(withLatency(190), { from: ['n3'], to: ['n2'], lasts: ms(20) })),
+    at(ms(600), degrade(withLatency(100), { from: ['n3'], to: ['n1'], lasts: ms(50) })),
   ],
   until: seconds(1),
   violates: [linearizable(keyValueModel())],

@@ -4,7 +4,7 @@ import { chainMaster, chainServer } from 'lightcone/chain-replication'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'Clients hear from the head that an update is done, and the tail knows nothing of it yet',
+  title: 'The head acknowledges an update before the tail has it',
   nodes: {
     ...cluster(3, chainServer({ master: 'master', bug: 'the-head-answers-updates' })),
     master: chainMaster({ servers }),

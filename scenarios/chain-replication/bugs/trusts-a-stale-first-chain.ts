@@ -20,9 +20,9 @@ const writing: typeof workload = {
   ...workload,
   next: (_random, _client, number) => ({ f: 'write', key: 'k1', value: [number] }),
 }
-const late = (time: number) => ({ latency: constant(ms(time)) })
+const withLatency = (time: number) => ({ latency: constant(ms(time)) })
 
-// No message is lost or takes as long as the master waits (200 ms).
+// No message is lost or exceeds the master's 200 ms timeout.
 export default scenario({
   title: 'A server starts late, and serves as the tail of a first chain that has dropped it',
   nodes: {
@@ -47,10 +47,11 @@ export default scenario({
   faults: [
     // n2 crashes before its first start is durable.
     at(ms(1), crash('n2', { lasts: ms(150) })),
-    // n1 passes on the first chain when n2 is back, and the master hears of n2 too late.
-    at(0, degrade(late(160), { from: ['master'], to: ['n1'], lasts: ms(160) })),
-    at(0, degrade(late(100), { from: ['n2'], to: ['master'], lasts: ms(300) })),
-    at(0, degrade(late(190), { from: ['master'], to: ['n2'], lasts: ms(400) })),
+    // n1 forwards the first configuration when n2 is back, and n2's heartbeat reaches the master
+    // too late.
+    at(0, degrade(withLatency(160), { from: ['master'], to: ['n1'], lasts: ms(160) })),
+    at(0, degrade(withLatency(100), { from: ['n2'], to: ['master'], lasts: ms(300) })),
+    at(0, degrade(withLatency(190), { from: ['master'], to: ['n2'], lasts: ms(400) })),
   ],
   until: seconds(1),
   violates: [linearizable(keyValueModel())],

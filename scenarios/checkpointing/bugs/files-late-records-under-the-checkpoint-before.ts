@@ -6,8 +6,7 @@ const barriers = 'unaligned'
 const bug = 'files-late-records-under-the-checkpoint-before'
 
 export default scenario({
-  title:
-    'A record comes after the barrier that has overtaken it, is filed under its checkpoint, and that is over',
+  title: "A record overtaken by a barrier is assigned to that barrier's completed checkpoint, and is lost",
   nodes: {
     ...cluster(2, streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(10) }), 'source'),
     ...cluster(

@@ -5,7 +5,8 @@ const process = tokenRing()
 const bug = 'forgets-what-is-on-its-way'
 
 export default scenario({
-  title: 'The token comes between a state and its marker, and is in neither: the snapshot has none',
+  title:
+    'The token is in flight during a snapshot that records no channel state, so the snapshot has no token',
   nodes: {
     ...cluster(2, chandyLamport({ process, bug })),
     watcher: chandyLamport({ process, snapshotEvery: ms(10), bug }),

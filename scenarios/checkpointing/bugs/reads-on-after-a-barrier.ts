@@ -6,8 +6,7 @@ const barriers = 'aligned'
 const bug = 'reads-on-after-a-barrier'
 
 export default scenario({
-  title:
-    'What came after one barrier and before the other is in the checkpoint, and comes once more after a crash',
+  title: "Records between two inputs' barriers enter the checkpoint, and are applied again after a crash",
   nodes: {
     ...cluster(2, streamTask({ manager, outputs: ['counter1', 'counter2'], cost: ms(10) }), 'source'),
     ...cluster(

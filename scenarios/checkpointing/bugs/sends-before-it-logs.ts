@@ -5,7 +5,7 @@ const process = payments()
 const bug = 'sends-before-it-logs'
 
 export default scenario({
-  title: 'Others act upon what a process has forgotten when it restarts',
+  title: 'A process sends messages before logging their cause, so its crash orphans the receivers',
   nodes: {
     ...cluster(3, recoverable({ process, coordinator: 'coordinator', logging: 'pessimistic', bug })),
     coordinator: recoveryCoordinator({ processes: ['n1', 'n2', 'n3'] }),

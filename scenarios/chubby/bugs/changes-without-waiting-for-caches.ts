@@ -13,16 +13,21 @@ import { chubby, chubbyFileClient } from 'lightcone/chubby'
 
 const bug = 'changes-without-waiting-for-caches'
 const cell = ['c1', 'c2', 'c3'] as const
-const pace = { cell, retryEvery: ms(100), bug } as const
+const clientOptions = { cell, retryEvery: ms(100), bug } as const
 const workload = registerWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 
 export default scenario({
-  title: 'A write that does not wait for old copies to be forgotten: who is cut off goes on reading one',
+  title: 'A write does not wait for cache invalidation, so a partitioned client keeps reading stale data',
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), masterLease: ms(200), bug }), 'c'),
-    writer: chubbyFileClient({ ...pace, workload, operations: 15, thinkTime: [ms(200), ms(400)] }),
-    reader: chubbyFileClient({ ...pace, workload: reading, operations: 150, thinkTime: [ms(20), ms(50)] }),
+    writer: chubbyFileClient({ ...clientOptions, workload, operations: 15, thinkTime: [ms(200), ms(400)] }),
+    reader: chubbyFileClient({
+      ...clientOptions,
+      workload: reading,
+      operations: 150,
+      thinkTime: [ms(20), ms(50)],
+    }),
   },
   faults: [at(ms(1_500), isolate('reader', { lasts: ms(900) }))],
   until: seconds(4),

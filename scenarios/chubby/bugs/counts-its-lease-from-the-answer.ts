@@ -15,16 +15,21 @@ import { chubby, chubbyFileClient } from 'lightcone/chubby'
 
 const bug = 'counts-its-lease-from-the-answer'
 const cell = ['c1', 'c2', 'c3'] as const
-const pace = { cell, retryEvery: ms(100), bug } as const
+const clientOptions = { cell, retryEvery: ms(100), bug } as const
 const workload = registerWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 
 export default scenario({
-  title: 'A lease that is counted from when the answer came outlives the one that the master knows of',
+  title: "A client lease that is counted from the reply outlasts the master's lease",
   nodes: {
     ...cluster(3, chubby({ lease: seconds(1), longLease: seconds(1), masterLease: ms(200) }), 'c'),
-    writer: chubbyFileClient({ ...pace, workload, operations: 10, thinkTime: [ms(400), ms(900)] }),
-    reader: chubbyFileClient({ ...pace, workload: reading, operations: 150, thinkTime: [ms(20), ms(50)] }),
+    writer: chubbyFileClient({ ...clientOptions, workload, operations: 10, thinkTime: [ms(400), ms(900)] }),
+    reader: chubbyFileClient({
+      ...clientOptions,
+      workload: reading,
+      operations: 150,
+      thinkTime: [ms(20), ms(50)],
+    }),
   },
   faults: [
     at(0, degrade({ latency: constant(ms(200)) }, { from: cell, to: ['reader'] })),

@@ -13,14 +13,18 @@ import { chubby, chubbyLock } from 'lightcone/chubby'
 
 const bug = 'shortens-leases'
 const worker = lockWorker(chubbyLock)
-const plan = { service: { cell: ['c1'], lockDelay: ms(1), retryEvery: ms(100) }, store: 'store', turns: 1 }
+const workerOptions = {
+  service: { cell: ['c1'], lockDelay: ms(1), retryEvery: ms(100) },
+  store: 'store',
+  turns: 1,
+}
 
 export default scenario({
-  title: 'A new master gives usual leases, though the old one had promised more: two workers have the lock',
+  title: 'A new master grants shorter leases than the old one promised, so two workers hold the lock',
   nodes: {
     c1: chubby({ lease: ms(500), longLease: seconds(5), busyFrom: 1, masterLease: ms(100), bug }),
-    early: worker({ ...plan, thinkTime: [0, ms(50)], writes: 100 }),
-    late: worker({ ...plan, thinkTime: [seconds(1), ms(1_050)] }),
+    early: worker({ ...workerOptions, thinkTime: [0, ms(50)], writes: 100 }),
+    late: worker({ ...workerOptions, thinkTime: [seconds(1), ms(1_050)] }),
     store: guardedStore({ checksTokens: false }),
   },
   // The early worker still reaches the store, but not the cell.

@@ -15,7 +15,7 @@ const client = (
   })
 
 export default scenario({
-  title: 'In whatever order messages arrive, a cached copy is not read after a write has returned',
+  title: 'In any message order, a stale cached copy is not read after a write has returned',
   nodes: {
     c1: chubby({ masterLease: ms(100), driftBound: 0 }),
     writer: client({ f: 'write', key: 'k', value: 'new' }, 1),

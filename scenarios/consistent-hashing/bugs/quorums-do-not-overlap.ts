@@ -18,7 +18,7 @@ import {
 const servers = ['n1', 'n2', 'n3']
 
 export default scenario({
-  title: 'Q2: with R + W ≤ N a read asks a replica that the write before it did not reach',
+  title: 'Q2: with R + W ≤ N, a read queries a replica that the previous write did not reach',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(3, storeNode({ membership: 'membership', bug: 'quorums-do-not-overlap' })),

@@ -37,7 +37,7 @@ export default scenario({
       'c',
     ),
   },
-  // A write reaches its replicas one after the other, some only when it is repeated.
+  // Message loss spreads a write over time: some replicas get it only on a retry.
   faults: [at(0, degrade({ loss: percent(40) }, { from: servers, to: servers }))],
   healAt: seconds(5),
   until: seconds(8),

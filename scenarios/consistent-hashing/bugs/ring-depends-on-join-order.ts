@@ -20,7 +20,7 @@ import {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 export default scenario({
-  title: 'H3: a node leaves and joins again, and with the very same members keys are elsewhere',
+  title: 'H3: a node leaves and rejoins, and the same members now place keys differently',
   nodes: {
     membership: membershipService({ members: servers }),
     ...cluster(5, storeNode({ membership: 'membership', bug: 'ring-depends-on-join-order' })),
@@ -35,7 +35,7 @@ export default scenario({
   },
   healAt: seconds(4),
   until: seconds(6),
-  // Members behind the leaver are numbered anew, so more keys move than need be as well.
+  // The members after the one that left are renumbered, so bounded movement fails too.
   holds: [
     ...storeSafety.filter((property) => property !== sameMembersPlaceAlike && property !== movementBounded),
     ...storeLiveness(),

@@ -12,12 +12,12 @@ export default scenario({
   title:
     'H2: an owner that has handed over a range still takes writes for it; they are acknowledged and lost',
   nodes: {
-    // n1 holds nothing, and only passes requests on.
+    // n1 holds no keys, and only coordinates requests.
     membership: membershipService({ members: ['n2', 'n3'], replicas: 1 }),
     ...cluster(4, storeNode({ membership: 'membership', replicas: 1, bug: 'write-during-handoff-is-lost' })),
     administrator: administrator({
       membership: 'membership',
-      // It is strong, and takes most of the keys.
+      // With this weight, n4 takes most of the keys.
       changes: [{ after: ms(100), join: { id: 'n4', weight: 8 } }],
     }),
     ...cluster(
@@ -33,7 +33,7 @@ export default scenario({
     ),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // A write is held up on its way, until its key has moved.
+  // Delay a write until its key has moved.
   faults: [
     {
       when: ({ n1 }) => n1.operations.some(({ phase }) => phase === 'update'),
@@ -41,7 +41,7 @@ export default scenario({
     },
   ],
   until: seconds(2),
-  // Who reads the old value of a lost write sees that reads are not linearizable either.
+  // A lost write also causes stale reads, so linearizability is excluded too.
   holds: storeSafety.filter(
     (property) => property !== noAcknowledgedStoreWriteLost && property !== registersLinearizable,
   ),

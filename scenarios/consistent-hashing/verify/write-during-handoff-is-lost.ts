@@ -7,11 +7,11 @@ import {
 } from 'lightcone/consistent-hashing'
 
 const bug = 'write-during-handoff-is-lost'
-/** It is on n2, and moves to n3 as that joins. */
+/** This key is on n2, and moves to n3 when n3 joins. */
 const key = 'i'
 
-/** Asks one thing once, and does not look at the answer. */
-const asker = defineNode<
+/** Sends one request and ignores the response. */
+const oneShotClient = defineNode<
   Record<never, never>,
   StoreMessage,
   { readonly to: string; readonly asks: StoreMessage }
@@ -27,8 +27,11 @@ export default scenario({
   nodes: {
     membership: membershipService({ members: ['n1', 'n2'], replicas: 1 }),
     ...cluster(3, storeNode({ membership: 'membership', replicas: 1, virtualNodes: 8, incarnation: 1, bug })),
-    writer: asker({ to: 'n1', asks: { type: 'put', key, counter: 1, writer: 'writer', value: 'plums' } }),
-    administrator: asker({
+    writer: oneShotClient({
+      to: 'n1',
+      asks: { type: 'put', key, counter: 1, writer: 'writer', value: 'plums' },
+    }),
+    administrator: oneShotClient({
       to: 'membership',
       asks: { type: 'change', sequence: 1, change: { join: { id: 'n3' } } },
     }),
@@ -36,7 +39,8 @@ export default scenario({
   network: {
     latency: uniform(ms(1), ms(10)),
     links: {
-      // They ask when there is a view to ask of, and n1 hears late that there is another.
+      // The requests arrive after the first view is installed, and n1 learns of the second view
+      // late.
       'administrator>membership': { latency: uniform(ms(20), ms(40)) },
       'writer>n1': { latency: uniform(ms(20), ms(120)) },
       'membership>n1': { latency: uniform(ms(10), ms(200)) },

@@ -5,7 +5,7 @@ const client = (replica: string) => crdtClient({ replica, updates: additions, th
 
 export default scenario({
   title:
-    'A replica that forgets what it has counted counts under its old name from nothing, and others go by the old count',
+    'A replica that loses its counts restarts from zero under the same id, and its old count masks new additions',
   nodes: {
     ...cluster(3, crdtReplica({ data: pnCounter, bug: 'forgets-its-counts' })),
     client1: client('n1'),

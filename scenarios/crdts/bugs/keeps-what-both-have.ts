@@ -11,7 +11,7 @@ const client = (replica: string, pause: number) =>
   })
 
 export default scenario({
-  title: 'An element that both sides have may have been taken back on both',
+  title: 'An element present on both sides of a merge may have been removed on both',
   nodes: {
     ...cluster(
       3,
@@ -21,9 +21,9 @@ export default scenario({
     client2: client('n2', ms(250)),
   },
   faults: [
-    // The third replica copies what the first has, and misses that it is taken back.
+    // The third replica copies the first one's state and misses the removal.
     at(ms(180), partition([['n1'], ['n3']], { lasts: ms(170) })),
-    // The second hears nothing, and tells the first alone that it has the element, too.
+    // The second receives nothing, and tells only the first that it also has the element.
     at(0, partitionOneWay(['n1', 'n3'], ['n2'], { lasts: ms(520) })),
     at(0, partitionOneWay(['n2'], ['n1'], { lasts: ms(300) })),
     at(ms(350), partitionOneWay(['n2'], ['n1'], { lasts: ms(170) })),

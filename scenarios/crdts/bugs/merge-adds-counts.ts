@@ -4,7 +4,7 @@ import { additions, crdtClient, crdtReplica, dataMeansItsUpdates, pnCounter } fr
 const client = (replica: string) => crdtClient({ replica, updates: additions, thinkTime: [0, ms(400)] })
 
 export default scenario({
-  title: 'Counts that are added in a merge grow with every repetition',
+  title: 'Summing counts in a merge inflates them with every repeated merge',
   nodes: {
     ...cluster(3, crdtReplica({ data: pnCounter, bug: 'merge-adds-counts' })),
     client1: client('n1'),

@@ -4,14 +4,14 @@ import { crdtClient, crdtReplica, dataMeansItsUpdates, lwwRegister, writes } fro
 const client = (replica: string) => crdtClient({ replica, updates: writes, thinkTime: [ms(99), ms(99)] })
 
 export default scenario({
-  title: 'Two writes of the same time leave each replica with the one that it heard of last',
+  title: 'Two writes with equal timestamps leave each replica with the one that it merged last',
   nodes: {
     ...cluster(3, crdtReplica({ data: lwwRegister, bug: 'the-last-merged-wins' })),
     client1: client('n1'),
     client2: client('n2'),
     client3: client('n3'),
   },
-  // All ask at the same moments, and all clocks are right.
+  // All clients write at the same times, and all clocks are exact.
   network: { latency: constant(ms(1)) },
   until: seconds(3),
   violates: [dataMeansItsUpdates(lwwRegister)],

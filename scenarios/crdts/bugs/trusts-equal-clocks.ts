@@ -4,7 +4,7 @@ import { crdtClient, crdtReplica, dataMeansItsUpdates, elements, orSet } from 'l
 const client = (replica: string) => crdtClient({ replica, updates: elements, thinkTime: [0, ms(400)] })
 
 export default scenario({
-  title: 'Who knows the same updates has the same elements only if removals count as updates',
+  title: 'Equal version vectors imply equal sets only if removals count as updates',
   nodes: {
     ...cluster(3, crdtReplica({ data: orSet, bug: 'trusts-equal-clocks' })),
     client1: client('n1'),

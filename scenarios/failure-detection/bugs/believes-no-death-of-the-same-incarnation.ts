@@ -4,7 +4,7 @@ import { everybodyKnowsWhoHasGone, swim } from 'lightcone/failure-detection'
 const bug = 'believes-no-death-of-the-same-incarnation'
 
 export default scenario({
-  title: 'News of a death convinces nobody, and each has to find out by itself',
+  title: 'Members ignore gossip about a failure, so each has to detect it by itself',
   nodes: cluster(30, swim({ period: ms(100), suspicion: 0, bug })),
   faults: [at(ms(1), removeNode('n1'))],
   until: seconds(3),

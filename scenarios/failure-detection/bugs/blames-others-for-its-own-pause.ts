@@ -4,7 +4,7 @@ import { heartbeats, nobodyIsGivenUp } from 'lightcone/failure-detection'
 const period = ms(200)
 
 export default scenario({
-  title: 'A member stands still, and when it looks again it takes all others for dead',
+  title: 'A member resumes after a pause, and declares all the others faulty',
   nodes: {
     hasty: heartbeats({ period, bug: 'blames-others-for-its-own-pause' }),
     ...cluster(4, heartbeats({ period, timeout: seconds(10) })),

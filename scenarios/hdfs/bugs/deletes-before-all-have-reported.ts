@@ -1,17 +1,17 @@
 import { at, crash, ms, partition, scenario, seconds } from 'lightcone'
 import { hdfsCluster, hdfsUser, noBlockLosesItsLastReplica } from 'lightcone/hdfs'
-import { blocks } from '../sample-files.ts'
+import { fileWithBlocks } from '../sample-files.ts'
 
 const { nodes, machines, client } = hdfsCluster({
   racks: { r1: ['d1'], r2: ['d2'] },
   standby: true,
   heartbeat: ms(500),
-  files: { '/data': blocks(1, 2) },
+  files: { '/data': fileWithBlocks(1, 2) },
   bug: 'deletes-before-all-have-reported',
 })
 
 export default scenario({
-  title: 'The old Active has one of two replicas deleted, and the new one the other',
+  title: 'The old Active deletes one of two replicas, and the new Active deletes the other',
   nodes: {
     ...nodes,
     admin: hdfsUser({
@@ -21,7 +21,8 @@ export default scenario({
   },
   machines,
   faults: [
-    // Each NameNode picks the DataNode that it has not heard for longer: nn1 picks d1, and nn2, which misses that deletion, d2.
+    // Each NameNode picks the DataNode with the oldest heartbeat: nn1 picks d1, and nn2, which
+    // misses that deletion, picks d2.
     at(ms(400), partition([['nn1'], ['d1']], { lasts: ms(700) })),
     at(ms(400), partition([['nn2'], ['d2']], { lasts: seconds(5) })),
     at(seconds(1), partition([['nn2'], ['d1']])),

@@ -9,7 +9,7 @@ const { nodes, machines } = hdfsCluster({
 })
 
 export default scenario({
-  title: 'An Active that stood still goes on writing the journal beside its successor',
+  title: 'A paused Active resumes and keeps writing the journal alongside its successor',
   nodes,
   machines,
   faults: [at(ms(700), pause('nn1', { lasts: seconds(3) }))],

@@ -8,7 +8,7 @@ const { nodes, machines, client } = hdfsCluster({
 })
 
 export default scenario({
-  title: 'Half a block bears the same generation stamp as the whole one',
+  title: 'A partial replica has the same generation stamp as the complete one',
   nodes: { ...nodes, writer: hdfsUser({ hdfs: client, script: slowWrite }) },
   machines,
   faults: [at(seconds(1), crash('d3'))],

@@ -10,7 +10,7 @@ const { nodes, machines, client } = hdfsCluster({
 
 export default scenario({
   title:
-    'A packet is stuck in the pipeline as the writer dies, and the block is recovered to a length that not all have',
+    'The writer dies with a packet stuck in the pipeline, and the block is recovered to a length that some replicas lack',
   nodes: {
     ...nodes,
     writer: hdfsUser({ hdfs: client, script: slowWrite }),

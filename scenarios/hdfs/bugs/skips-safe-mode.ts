@@ -1,16 +1,16 @@
 import { at, crash, ms, partition, scenario, seconds } from 'lightcone'
 import { hdfsCluster, noReplicationBeforeTheThreshold } from 'lightcone/hdfs'
-import { blocks } from '../sample-files.ts'
+import { fileWithBlocks } from '../sample-files.ts'
 
 const { nodes, machines } = hdfsCluster({
   racks: { r1: ['d1', 'd2'], r2: ['d3', 'd4'], r3: ['d5', 'd6'] },
-  files: { '/data': blocks(12, 2) },
+  files: { '/data': fileWithBlocks(12, 2) },
   heartbeat: ms(500),
   bug: 'skips-safe-mode',
 })
 
 export default scenario({
-  title: 'A NameNode restarts, and has blocks copied whose holders are just slow to report',
+  title: 'A restarted NameNode re-replicates blocks whose DataNodes are merely slow to report',
   nodes,
   machines,
   faults: [

@@ -8,7 +8,7 @@ const { nodes, machines, client } = hdfsCluster({
 })
 
 export default scenario({
-  title: 'A file is closed on the word of a DataNode that dropped out of its pipeline',
+  title: 'A file is closed based on the report of a DataNode that dropped out of its pipeline',
   nodes: { ...nodes, writer: hdfsUser({ hdfs: client, script: slowWrite }) },
   machines,
   faults: [at(seconds(1), crash('d3'))],

@@ -9,8 +9,7 @@ const member = kafkaConsumer({
 })
 
 export default scenario({
-  title:
-    'An expelled member comes back and names the partition that it had, which is long since that of another',
+  title: 'An expelled member rejoins and claims a partition that has long since been reassigned',
   nodes: {
     ...kafka({
       brokers: 1,

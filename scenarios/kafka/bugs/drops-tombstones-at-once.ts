@@ -2,7 +2,7 @@ import { ms, scenario } from 'lightcone'
 import { kafka, kafkaConsumer, kafkaProducer, readersEndWithLatestValues } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'A reader is busy with a value while its tombstone comes and goes, and keeps the value for ever',
+  title: 'A tombstone is written and dropped while a reader is busy, so the reader keeps the deleted value',
   nodes: {
     ...kafka({
       brokers: 1,

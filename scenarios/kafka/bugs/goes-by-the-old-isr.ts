@@ -9,7 +9,7 @@ import {
 
 export default scenario({
   title:
-    'The controller has taken a follower back, the leader commits without it, and the follower is elected',
+    'The controller adds a follower to the ISR, the leader commits without it, and the follower is elected',
   nodes: {
     ...kafka({ brokers: 2, topics: { orders: {} }, replicaLagTime: ms(500), bug: 'goes-by-the-old-isr' }),
     producer: kafkaProducer({

@@ -9,7 +9,7 @@ const member = {
 } as const
 
 export default scenario({
-  title: 'A newcomer hears that a partition is its own before the owner hears that it is not',
+  title: 'A new member is assigned a partition before its owner learns of the revocation',
   nodes: {
     ...kafka({
       brokers: 1,

@@ -2,7 +2,8 @@ import { at, constant, degrade, intactLogs, ms, scenario } from 'lightcone'
 import { kafka, kafkaConsumer, kafkaProducer, producerOrder } from 'lightcone/kafka'
 
 export default scenario({
-  title: 'A batch goes again when the next is there: the broker has forgotten it, and gets it in a new epoch',
+  title:
+    'A batch is retried after the next one arrived: the broker has forgotten it and appends it again in a new epoch',
   nodes: {
     ...kafka({ brokers: 1, topics: { orders: {} }, bug: 'remembers-one-batch' }),
     producer: kafkaProducer({

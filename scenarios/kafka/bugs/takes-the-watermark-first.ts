@@ -2,8 +2,7 @@ import { at, clog, ms, scenario, seconds } from 'lightcone'
 import { kafka, kafkaConsumer, kafkaProducer, readConsistency } from 'lightcone/kafka'
 
 export default scenario({
-  title:
-    "A former leader takes its successor's watermark for its own log, and serves a record that was never committed",
+  title: "A former leader applies its successor's watermark to its own log and serves an uncommitted record",
   nodes: {
     ...kafka({
       brokers: 2,

@@ -14,15 +14,14 @@ type Nodes = Record<'n1' | 'n2' | 'n3', LeaseServer>
 
 const servers = ['n1', 'n2', 'n3'] as const
 const worker = lockWorker(leaseLock)
-const plan = { service: { servers, ttl: seconds(2) }, store: 'store', turns: 1 } as const
+const workerOptions = { service: { servers, ttl: seconds(2) }, store: 'store', turns: 1 } as const
 
 export default scenario({
-  title:
-    'A leader that is cut off gives the lock, and the next leader gives it once more, with the same token',
+  title: 'A partitioned leader grants the lock, and the next leader grants it again with the same token',
   nodes: {
     ...cluster(3, leaseServer({ ttl: seconds(2), bug: 'answers-before-a-majority-knows' })),
-    early: worker({ ...plan, thinkTime: [0, 0], writes: 30 }),
-    late: worker({ ...plan, thinkTime: [ms(800), ms(900)] }),
+    early: worker({ ...workerOptions, thinkTime: [0, 0], writes: 30 }),
+    late: worker({ ...workerOptions, thinkTime: [ms(800), ms(900)] }),
     store: guardedStore(),
   },
   faults: servers.map((id) => ({

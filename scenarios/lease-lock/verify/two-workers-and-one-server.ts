@@ -14,7 +14,7 @@ const worker = lockWorker(leaseLock)({
 })
 
 export default scenario({
-  title: 'Whether a lock is released or its lease ends, tokens keep two workers apart',
+  title: 'Whether a lock is released or its lease expires, fencing tokens preserve mutual exclusion',
   nodes: {
     n1: leaseServer({ ttl, lookEvery: ttl, electionTimeout: [ttl, ttl], heartbeat: tick }),
     ...cluster(2, worker, 'worker'),

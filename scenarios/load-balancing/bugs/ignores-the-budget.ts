@@ -2,7 +2,7 @@ import { at, evenly, ms, pause, scenario, seconds } from 'lightcone'
 import { backend, balancer, goodputRecovers, traffic } from 'lightcone/load-balancing'
 
 export default scenario({
-  title: 'Retries beyond the budget keep a database busy with what nobody waits for',
+  title: 'Retries beyond the budget keep a database busy with abandoned requests',
   nodes: {
     users: traffic({ to: ['lb'], arrivals: evenly(10) }),
     lb: balancer({ servers: ['db'], timeout: ms(300), retry: {}, budget: {}, bug: 'ignores-the-budget' }),

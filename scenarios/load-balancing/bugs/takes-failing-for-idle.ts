@@ -2,7 +2,7 @@ import { cluster, lan, ms, percent, poisson, scenario } from 'lightcone'
 import { backend, balancer, errorsDoNotAttract, traffic } from 'lightcone/load-balancing'
 
 export default scenario({
-  title: 'Fast errors attract: a server that fails at once is always the least loaded',
+  title: 'A server that fails fast always looks least loaded, and so attracts requests',
   nodes: {
     users: traffic({ to: ['lb'], arrivals: poisson(300) }),
     lb: balancer({

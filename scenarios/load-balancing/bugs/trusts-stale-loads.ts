@@ -2,7 +2,7 @@ import { cluster, ms, poisson, scenario, seconds } from 'lightcone'
 import { backend, balancer, noServerIsSwamped, traffic } from 'lightcone/load-balancing'
 
 export default scenario({
-  title: 'Balancers that share one old view of the loads all run to the same server',
+  title: 'Balancers that share stale load reports all pick the same server',
   nodes: {
     users: traffic({ to: ['lb1', 'lb2'], arrivals: poisson(140) }),
     ...cluster(

@@ -7,7 +7,7 @@ const { holds, ...parts } = maelstrom('../../../examples/maelstrom/broadcast.js'
   program: { args: ['--once'] },
 })
 
-/** Who was cut off for a moment never hears what was said meanwhile. */
+/** A briefly partitioned node never receives the messages sent in the meantime. */
 export default scenario({
   title: 'A broadcast that is sent once does not cross a partition',
   ...parts,

@@ -7,7 +7,7 @@ const { holds, ...parts } = maelstrom('../../../examples/maelstrom/counter.js', 
   program: { args: ['--trusting'] },
 })
 
-/** Sequential consistency lets a node read the past for as long as it changes nothing. */
+/** Sequential consistency allows a node that never writes to read stale values indefinitely. */
 export default scenario({
   title: 'A counter that only reads seq-kv may end with an old sum',
   ...parts,

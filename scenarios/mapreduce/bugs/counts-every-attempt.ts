@@ -5,7 +5,7 @@ import { dyingWorker } from '../dying-worker.ts'
 const { hadoop, world } = dyingWorker({ bug: 'counts-every-attempt' })
 
 export default scenario({
-  title: 'A map runs again as its output was lost, and its records are counted twice',
+  title: 'A map re-runs after its output is lost, and its records are counted twice',
   ...world,
   violates: [eachTaskCountsOnce(hadoop)],
 })

@@ -1,17 +1,17 @@
 import { partition, scenario, seconds } from 'lightcone'
 import { mapReduceCluster, outputEqualsSequential, wordCount } from 'lightcone/mapreduce'
-import { linesOfText } from '../../big-data/sample-data.ts'
+import { generateLines } from '../../big-data/sample-data.ts'
 
 const hadoop = mapReduceCluster({
   bug: 'writes-in-place',
-  files: { '/text': linesOfText(4) },
+  files: { '/text': generateLines(4) },
   jobs: [wordCount({ input: '/text', output: '/counts', reducers: 4 })],
   hdfs: { blockSize: 20 },
 })
 
 export default scenario({
   title:
-    'A reducer is lost as it writes into the output, and what it left stands beside the part of its retry',
+    'A reducer is lost while writing directly to the output, and its partial file remains beside that of its retry',
   nodes: hadoop.nodes,
   machines: hadoop.machines,
   faults: [

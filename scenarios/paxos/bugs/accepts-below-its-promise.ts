@@ -23,9 +23,9 @@ export default scenario({
   },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
-    // What p1 proposes is held up, until p2 has been promised more and has had its own value accepted.
+    // Delay p1's proposal until p2 has a higher promise and its own value is accepted.
     { when: ({ p1 }) => p1.attempt?.promises === null, fault: clog(['p1'], acceptors, { lasts: ms(60) }) },
-    // One learner hears of that; the other is down, and asks later what has been accepted.
+    // One learner learns p2's value. The other is down, and queries the acceptors later.
     { when: ({ a1 }) => a1.accepted !== null, fault: crash('l2', { lasts: ms(60) }) },
   ],
   until: seconds(3),

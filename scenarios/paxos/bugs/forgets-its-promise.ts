@@ -13,12 +13,12 @@ export default scenario({
   },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
-    // What n1 proposes is held up, until the others have promised n2 to refuse it.
+    // Delay n1's proposal until the others have promised n2's higher ballot.
     { when: ({ n1 }) => n1.attempt?.promises === null, fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(60) }) },
-    // They accept what n2 proposes, and crash.
+    // They accept n2's proposal, and crash.
     { when: ({ n2 }) => n2.accepted !== null, fault: crash('n2', { lasts: ms(1) }) },
     { when: ({ n3 }) => n3.accepted !== null, fault: crash('n3', { lasts: ms(1) }) },
-    // Once n3 has accepted n1's proposal, it crashes again, and has to learn anew what has been chosen.
+    // Once n3 has accepted n1's proposal, it crashes again and has to relearn the chosen value.
     { when: ({ n3 }) => n3.accepted?.value === 'n1', fault: crash('n3', { lasts: ms(1) }) },
   ],
   until: seconds(3),

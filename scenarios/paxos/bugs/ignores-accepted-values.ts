@@ -23,14 +23,14 @@ export default scenario({
   network: {
     latency: uniform(ms(1), ms(25)),
     links: {
-      // Proposers never hear that a value has been chosen, and go on.
+      // Proposers never learn that a value is chosen, and keep proposing.
       'l1>p1': { loss: percent(100) },
       'l1>p2': { loss: percent(100) },
       'l2>p1': { loss: percent(100) },
       'l2>p2': { loss: percent(100) },
     },
   },
-  // Learners that restart learn anew.
+  // Restarted learners have to learn the value again.
   faults: [crashes({ every: ms(60), downFor: [ms(1), ms(20)], nodes: learners })],
   until: seconds(3),
   holds: [learnersValidity(proposers)],

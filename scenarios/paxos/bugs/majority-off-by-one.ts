@@ -2,11 +2,11 @@ import { cluster, ms, scenario, seconds, uniform } from 'lightcone'
 import { oneValueChosenByPaxos, paxos, paxosAgreement, paxosValidity } from 'lightcone/paxos'
 
 export default scenario({
-  title: 'A majority that is none: one acceptor of three decides alone',
+  title: 'An off-by-one majority lets one acceptor of three decide alone',
   nodes: cluster(3, paxos({ bug: 'majority-off-by-one', backOff: [ms(5), ms(40)] })),
   network: {
     latency: uniform(ms(1), ms(10)),
-    // What the others have chosen reaches n2 late.
+    // n2 learns late what the others have chosen.
     links: { 'n1>n2': { latency: uniform(ms(30), ms(50)) }, 'n3>n2': { latency: uniform(ms(30), ms(50)) } },
   },
   until: seconds(3),

@@ -17,15 +17,16 @@ export default scenario({
   network: {
     latency: uniform(ms(4), ms(10)),
     links: {
-      // a1 is near, but its answers come late.
+      // Requests reach a1 quickly, but its responses are slow.
       'p1>a1': { latency: uniform(ms(1), ms(3)) },
       'a1>p1': { latency: uniform(ms(20), ms(40)) },
-      // The learners hear of the same votes in another order.
+      // The learners receive the same votes in different orders.
       'a1>l1': { latency: uniform(ms(120), ms(150)) },
       'a3>l1': { latency: uniform(ms(200), ms(300)) },
     },
   },
-  // The proposer dies as a1 has accepted its proposal, and what is on its way to a2 and a3 is lost.
+  // The proposer crashes when a1 has accepted its proposal, and the messages in flight to a2 and a3
+  // are lost.
   faults: [
     { when: ({ a1 }) => a1.accepted !== null, fault: crash('p1', { lasts: ms(1) }) },
     { when: ({ a1 }) => a1.accepted !== null, fault: partition([['p1'], ['a2', 'a3']], { lasts: ms(20) }) },

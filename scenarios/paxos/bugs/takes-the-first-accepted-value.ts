@@ -25,7 +25,7 @@ export default scenario({
     latency: uniform(ms(5), ms(10)),
     links: { 'p1>a1': { latency: uniform(ms(1), ms(2)) }, 'a1>p1': { latency: uniform(ms(1), ms(2)) } },
   },
-  // What p1 proposes reaches a1 alone; while those two are cut off, the others choose what p2 proposes.
+  // p1's proposal reaches only a1. While those two are partitioned, the others choose p2's value.
   faults: [
     {
       when: ({ a1 }) => a1.accepted !== null,

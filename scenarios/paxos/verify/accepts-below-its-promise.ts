@@ -3,7 +3,7 @@ import { acceptor, oneValueChosenByAcceptors, proposer } from 'lightcone/paxos'
 
 const bug = 'accepts-below-its-promise'
 const acceptors = ['a1', 'a2', 'a3'] as const
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 export default scenario({

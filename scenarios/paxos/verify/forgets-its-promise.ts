@@ -3,7 +3,7 @@ import { acceptor, oneValueChosenByAcceptors, proposer } from 'lightcone/paxos'
 
 const bug = 'forgets-its-promise'
 const acceptors = ['a1', 'a2', 'a3'] as const
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 export default scenario({
@@ -15,7 +15,7 @@ export default scenario({
   },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
-    // What p1 proposes is held up, until p2 has been promised more; by then acceptors have crashed.
+    // Delay p1's proposal until p2 has a higher promise and the acceptors have crashed.
     { when: ({ p1 }) => p1.attempt?.promises === null, fault: clog(['p1'], acceptors, { lasts: ms(60) }) },
     { when: ({ a1 }) => a1.accepted !== null, fault: crash('a1', { lasts: ms(1) }) },
     { when: ({ a2 }) => a2.accepted !== null, fault: crash('a2', { lasts: ms(1) }) },

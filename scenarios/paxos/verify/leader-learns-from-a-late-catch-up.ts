@@ -31,7 +31,8 @@ const replica = (timeout: number) =>
 export default scenario({
   title: 'P6, small: a replaced leader learns what its successor chose',
   nodes: { n1: replica(100), n2: replica(200), n3: replica(5000), writer: writer() },
-  // For seeds: n2 misses a command, asks for it, leads, and is replaced without noticing.
+  // For seeded runs: n2 misses a command, requests it, becomes leader, and is deposed without
+  // noticing.
   faults: [
     at(ms(1), crash('n2', { lasts: ms(200) })),
     at(ms(1), delayMessages({ type: 'catchUp', by: seconds(1) })),

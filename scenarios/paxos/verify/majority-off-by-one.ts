@@ -3,11 +3,11 @@ import { acceptor, oneValueChosenByAcceptors, proposer } from 'lightcone/paxos'
 
 const bug = 'majority-off-by-one'
 const acceptors = ['a1', 'a2', 'a3'] as const
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 export default scenario({
-  title: 'P2, small: a third of the promises is taken for a majority',
+  title: 'P2, small: one promise of three is counted as a majority',
   nodes: {
     p1: proposer({ bug, acceptors, backOff: [ms(60), ms(70)] }),
     p2: proposer({ bug, acceptors, backOff: [ms(80), ms(120)] }),
@@ -15,7 +15,7 @@ export default scenario({
   },
   network: {
     latency: uniform(ms(1), ms(10)),
-    // a3 hears of p2 sooner than of what p1 proposes.
+    // a3 receives p2's messages before p1's proposal.
     links: { 'p1>a3': { latency: uniform(ms(60), ms(100)) } },
   },
   until: seconds(1),

@@ -8,12 +8,12 @@ export default scenario({
   title: 'P5, small: a proposer that restarts uses its first ballot again, for another value',
   nodes: {
     p1: proposer({ bug, acceptors, values: ['apples', 'pears'], backOff: [ms(60), ms(80)] }),
-    // What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+    // Whether a value is chosen is checked on acceptor state, so no real learner is needed.
     ...cluster(3, acceptor({ bug, learners: ['p1'] }), 'a'),
   },
   network: { latency: uniform(ms(1), ms(10)) },
   faults: [
-    // What it proposes is slow on its way: it has crashed and asked for new promises before that arrives.
+    // The proposal is delayed, so p1 crashes and sends new prepare requests before it arrives.
     {
       when: ({ p1 }) => p1.attempt?.promises?.length === 1,
       fault: degrade({ latency: uniform(ms(95), ms(115)) }, { from: ['p1'], lasts: ms(10) }),

@@ -3,11 +3,11 @@ import { type Acceptor, acceptor, compareBallots, oneValueChosenByAcceptors, pro
 
 const bug = 'takes-the-first-accepted-value'
 const acceptors = ['a1', 'a2', 'a3'] as const
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 /** Whether a proposal of that ballot, or of a higher one, was accepted. */
-const isReached = (round: number, name: string, ...states: readonly Acceptor[]) =>
+const hasAcceptedAtLeast = (round: number, name: string, ...states: readonly Acceptor[]) =>
   states.some(
     ({ accepted }) => accepted !== null && compareBallots(accepted.ballot, { round, proposer: name }) >= 0,
   )
@@ -23,7 +23,7 @@ export default scenario({
     latency: uniform(ms(5), ms(10)),
     links: { 'p1>a1': { latency: uniform(ms(1), ms(2)) }, 'a1>p1': { latency: uniform(ms(1), ms(2)) } },
   },
-  // What p1 proposes reaches a1 alone; while those two are cut off, the others choose what p2 proposes.
+  // p1's proposal reaches only a1. While those two are partitioned, the others choose p2's value.
   faults: [
     {
       when: ({ a1 }) => a1.accepted !== null,
@@ -42,8 +42,9 @@ export default scenario({
     network: 'ordered',
     timeouts: { p1: 2, p2: 1 },
     symmetry: [acceptors],
-    // Three proposals, each of which begins as the one before has been accepted by somebody.
+    // Three proposals, each starting only after some acceptor has accepted the previous one.
     within: ({ p1, p2, a1, a2, a3 }) =>
-      (p2.round === 0 || isReached(1, 'p1', a1, a2, a3)) && (p1.round < 2 || isReached(1, 'p2', a1, a2, a3)),
+      (p2.round === 0 || hasAcceptedAtLeast(1, 'p1', a1, a2, a3)) &&
+      (p1.round < 2 || hasAcceptedAtLeast(1, 'p2', a1, a2, a3)),
   },
 })

@@ -14,8 +14,11 @@ const writer = defineNode<object, LogRequest, { to: string }, 'write'>('writer',
   },
 })
 
-/** The rivals do not hear each other's requests, so n3 decides. A command waits until its replica leads. */
-const isReady = ({ role }: MultiPaxosNode, { type }: { type: string }) =>
+/**
+ * The competing leaders do not receive each other's requests, so n3 decides. A command waits until
+ * its replica leads.
+ */
+const mayReceive = ({ role }: MultiPaxosNode, { type }: { type: string }) =>
   type === 'command' ? role.type === 'leader' : !['prepareAll', 'acceptSlot', 'heartbeat'].includes(type)
 
 export default scenario({
@@ -27,6 +30,6 @@ export default scenario({
     network: 'unordered',
     timeouts: { n1: 2, n2: 1, n3: 0, alice: 1, bob: 1 },
     mayFire: ['leader', 'write'],
-    receives: { n1: isReady, n2: isReady },
+    receives: { n1: mayReceive, n2: mayReceive },
   },
 })

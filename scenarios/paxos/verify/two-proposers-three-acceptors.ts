@@ -2,7 +2,7 @@ import { cluster, ms, scenario, seconds, uniform } from 'lightcone'
 import { acceptor, oneValueChosenByAcceptors, proposer } from 'lightcone/paxos'
 
 const acceptors = ['a1', 'a2', 'a3'] as const
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 export default scenario({

@@ -14,7 +14,7 @@ import { primaryBackup, primaryBackupMaster } from 'lightcone/primary-backup'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'The primary has answered, and dies before a backup knows of it',
+  title: 'The primary responds, and crashes before any backup has the update',
   nodes: {
     ...cluster(3, primaryBackup({ master: 'master', bug: 'answers-before-the-backups-have-it' })),
     master: primaryBackupMaster({ servers }),

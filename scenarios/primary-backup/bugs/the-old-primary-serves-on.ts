@@ -14,15 +14,15 @@ import {
 import { primaryBackup, primaryBackupMaster } from 'lightcone/primary-backup'
 
 const servers = ['n1', 'n2', 'n3'] as const
-const usual = keyValueWorkload({ keys: 1 })
-const reading: typeof usual = { ...usual, next: () => ({ f: 'read', key: 'k1' }) }
+const baseWorkload = keyValueWorkload({ keys: 1 })
+const reading: typeof baseWorkload = { ...baseWorkload, next: () => ({ f: 'read', key: 'k1' }) }
 
 export default scenario({
-  title: 'The primary is cut off from the others, and goes on telling those who reach it what it knows',
+  title: 'A partitioned primary keeps serving stale reads to the clients that can reach it',
   nodes: {
     ...cluster(3, primaryBackup({ master: 'master', bug: 'the-old-primary-serves-on' })),
     master: primaryBackupMaster({ servers }),
-    ...cluster(2, logClient({ servers: ['n2', 'n3'], operations: 20, workload: usual }), 'c'),
+    ...cluster(2, logClient({ servers: ['n2', 'n3'], operations: 20, workload: baseWorkload }), 'c'),
     ...cluster(2, logClient({ servers, operations: 20, workload: reading }), 'reader'),
   },
   network: { latency: uniform(ms(1), ms(5)) },

@@ -15,7 +15,7 @@ const client = defineNode<{ isAnswered: boolean }, LogRequest | LogResponse, obj
 })
 
 export default scenario({
-  title: 'Whomever the master takes for dead, the primary that it names has what was answered',
+  title: 'Whichever server the master declares dead, its primary has every acknowledged operation',
   nodes: {
     ...cluster(2, primaryBackup({ master: 'master', heartbeat: ms(300), lease: ms(150) })),
     master: primaryBackupMaster({ servers: ['n1', 'n2'], timeout: ms(200), heartbeat: ms(100) }),

@@ -2,7 +2,7 @@ import { crashes, linearizable, ms, registerModel, scenario, seconds } from 'lig
 import { program } from 'lightcone/host'
 import { clients } from '../../../examples/store/clients.ts'
 
-/** The file is whole, but it is the old one: a write that was answered is gone. */
+/** After a crash the file is intact but old, so an acknowledged write is lost. */
 export default scenario({
   title: 'A crash undoes a rename whose directory was not synced',
   nodes: {

@@ -10,10 +10,10 @@ const zones = [
 const quorums = hierarchical(zones, { bug: 'majority-of-those-that-answered' })
 
 export default scenario({
-  title: 'One server speaks for its zone, as long as no other has answered: two decide, and so do two others',
+  title: "The first responder counts as its zone's majority, so two disjoint sets of servers both decide",
   nodes: cluster(6, paxos({ quorums, backOff: [ms(5), ms(40)] })),
   network: { latency: uniform(ms(1), ms(10)) },
-  // The first server of each zone is in touch with the others of its kind, and so is the second.
+  // Partition the first server of each zone from the second.
   faults: [
     at(
       0,

@@ -10,10 +10,10 @@ const quorums = flexible({
 })
 
 export default scenario({
-  title: 'Two of three promise and one accepts: a new proposer does not hear of what that one has accepted',
+  title: 'With quorums of two and one out of three, a new proposer can miss an accepted value',
   nodes: cluster(3, paxos({ quorums, backOff: [ms(5), ms(40)] })),
   network: { latency: uniform(ms(1), ms(10)) },
-  // What n1 proposes, and accepts by itself, reaches the others late.
+  // n1 accepts its own proposal, which reaches the others late.
   faults: [
     { when: ({ n1 }) => n1.attempt?.promises === null, fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(60) }) },
   ],

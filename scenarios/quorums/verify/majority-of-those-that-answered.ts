@@ -3,11 +3,11 @@ import { acceptor, oneValueChosenByAcceptors, proposer } from 'lightcone/paxos'
 import { hierarchical } from 'lightcone/quorums'
 
 const quorums = hierarchical([['a1', 'a2', 'a3']], { bug: 'majority-of-those-that-answered' })
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 export default scenario({
-  title: 'G2, small: whoever answers first is a majority of those that have answered',
+  title: 'G2, small: the first responder counts as a majority of the responders',
   nodes: {
     ...cluster(2, proposer({ quorums, backOff: [ms(10), ms(40)] }), 'p'),
     ...cluster(3, acceptor({ learners }), 'a'),

@@ -4,11 +4,11 @@ import { flexible } from 'lightcone/quorums'
 
 const acceptors = ['a1', 'a2'] as const
 const quorums = flexible({ servers: acceptors, phase1: 1, phase2: 2 })
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 export default scenario({
-  title: 'Two acceptors, small: the promise of one is enough, where a value takes both',
+  title: 'Two acceptors, small: one promise is enough if both must accept',
   nodes: {
     ...cluster(2, proposer({ quorums, backOff: [ms(10), ms(20)] }), 'p'),
     ...cluster(2, acceptor({ learners }), 'a'),

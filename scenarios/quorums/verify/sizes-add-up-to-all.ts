@@ -4,7 +4,7 @@ import { flexible } from 'lightcone/quorums'
 
 const acceptors = ['a1', 'a2', 'a3'] as const
 const quorums = flexible({ servers: acceptors, phase1: 2, phase2: 1, bug: 'sizes-add-up-to-all' })
-// What is chosen can be told from what acceptors have accepted: nobody here has to learn it.
+// Whether a value is chosen is checked on acceptor state, so no real learner is needed.
 const learners = ['p1', 'p2'] as const
 
 export default scenario({
@@ -14,7 +14,7 @@ export default scenario({
     ...cluster(3, acceptor({ learners }), 'a'),
   },
   network: { latency: uniform(ms(1), ms(10)) },
-  // What p1 proposes reaches a1 alone at first.
+  // At first, p1's proposal reaches only a1.
   faults: [
     {
       when: ({ p1 }) => p1.attempt?.promises === null,

@@ -4,7 +4,7 @@ import { electionSafety, leaderAppendOnly, leaderCompleteness, logMatching, raft
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'Acknowledged before it is durable: a crash takes a committed entry from the majority that had it',
+  title: 'Entries are acknowledged before they are durable, so a crash loses a committed entry',
   nodes: {
     ...cluster(3, raft({ bug: 'acknowledges-before-durable' })),
     client: logClient({ servers, operations: 20 }),

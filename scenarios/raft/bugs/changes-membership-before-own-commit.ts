@@ -17,20 +17,20 @@ const options = {
   preVote: false,
   checkQuorum: false,
 } as const
-const patient = raft({ ...options, electionTimeout: [ms(400), ms(500)] })
+const slowToCampaign = raft({ ...options, electionTimeout: [ms(400), ms(500)] })
 
 const hasVoters = ({ log }: RaftServer, count: number) =>
   log.some((entry) => entry.type === 'configuration' && entry.configuration.voters.length === count)
 
 export default scenario({
   title:
-    'One server at a time, but too early: one leader adds a server, the next removes one, and majorities part',
+    'Premature single-server changes: one leader adds a server, the next removes one, and their majorities are disjoint',
   nodes: {
     n1: raft({ ...options, electionTimeout: [ms(50), ms(60)] }),
     n2: raft({ ...options, electionTimeout: [ms(150), ms(160)] }),
-    n3: patient,
-    n4: patient,
-    n5: patient,
+    n3: slowToCampaign,
+    n4: slowToCampaign,
+    n5: slowToCampaign,
     client: logClient({ servers, operations: 10 }),
     grow: raftAdministrator({
       servers: ['n1'],
@@ -41,7 +41,7 @@ export default scenario({
       steps: [{ at: ms(900), request: { type: 'changeMembership', members: ['n2', 'n3', 'n4'] } }],
     }),
   },
-  // n5 answers late, so that its catching up is known to all before it is made a voter.
+  // n5 responds slowly, so all servers know it as a learner before it becomes a voter.
   network: { latency: uniform(ms(1), ms(5)), links: { 'n5>n1': { latency: constant(ms(40)) } } },
   faults: [
     // The first leader has added n5, and only n5 knows.
@@ -52,12 +52,12 @@ export default scenario({
         ['n2', 'n3', 'n4'],
       ]),
     },
-    // The second leader reaches n3 alone: of the four members it knows, that is no majority.
+    // The second leader reaches only n3, which is not a majority of its four members.
     {
       when: ({ n2 }) => n2.role.type === 'leader',
       fault: partition([['n2', 'n3'], ['n4']]),
     },
-    // Once n1 is removed, two of three are one; and three of five elect n1.
+    // Once n2 has removed n1, two of three are a majority. Meanwhile three of five re-elect n1.
     { when: ({ n2 }) => hasVoters(n2, 3) && n2.commitIndex >= n2.configurationIndex, fault: heal() },
     {
       when: ({ n2 }) => hasVoters(n2, 3) && n2.commitIndex >= n2.configurationIndex,

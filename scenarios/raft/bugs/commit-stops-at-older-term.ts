@@ -15,8 +15,7 @@ import { leaderIsElected, raft, raftSafety } from 'lightcone/raft'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title:
-    'A commit scan that stops at an older term: nothing is ever committed again, though nothing is wrong',
+  title: 'A commit scan that stops at an older term never commits again: safe, but not live',
   nodes: {
     ...cluster(3, raft({ bug: 'commit-stops-at-older-term' })),
     client: logClient({ servers, operations: 20, thinkTime: [ms(0), ms(50)] }),

@@ -12,10 +12,10 @@ const options = {
   bug: 'commits-older-term-by-count',
   preVote: false,
   checkQuorum: false,
-  // Entries of older terms arrive by themselves, before the leader's own.
+  // Entries of older terms arrive separately, before the leader's own.
   batch: 1,
 } as const
-const patient = raft({ ...options, electionTimeout: [seconds(2), seconds(3)] })
+const slowToCampaign = raft({ ...options, electionTimeout: [seconds(2), seconds(3)] })
 
 const hasCommittedAnOlderTerm = ({ role, currentTerm, commitIndex, log }: RaftServer) =>
   role.type === 'leader' && commitIndex > 0 && log[commitIndex - 1]!.term < currentTerm
@@ -24,9 +24,9 @@ export default scenario({
   title: 'Figure 8: an entry of an older term is on a majority, and yet another leader may overwrite it',
   nodes: {
     n1: raft({ ...options, electionTimeout: [ms(50), ms(60)] }),
-    n2: patient,
-    n3: patient,
-    n4: patient,
+    n2: slowToCampaign,
+    n3: slowToCampaign,
+    n4: slowToCampaign,
     n5: raft({ ...options, electionTimeout: [ms(150), ms(160)] }),
   },
   network: { latency: uniform(ms(1), ms(5)) },
@@ -43,7 +43,7 @@ export default scenario({
     // (b) n5 is elected by n3 and n4, has another entry at the same index, and is cut off.
     { when: ({ n5 }) => n5.role.type === 'leader', fault: heal() },
     { when: ({ n5 }) => n5.role.type === 'leader', fault: isolate('n5') },
-    // (c) n1 leads again, goes on replicating its entry, and is cut off when a majority has it.
+    // (c) n1 leads again, continues replicating its entry, and is cut off when a majority has it.
     { when: ({ n5 }) => n5.role.type === 'leader', fault: restart('n1') },
     { when: ({ n1 }) => hasCommittedAnOlderTerm(n1), fault: heal() },
     // (d) n5 has the newer entry, and wins the votes of n3 and n4.

@@ -13,7 +13,7 @@ export default scenario({
     client: logClient({ servers, operations: 5 }),
   },
   network: { latency: uniform(ms(2), ms(15)), duplication: percent(30) },
-  // The first two are no majority.
+  // n1 and n2 are not a majority.
   faults: [
     at(
       0,

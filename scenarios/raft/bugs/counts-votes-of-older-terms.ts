@@ -17,7 +17,7 @@ export default scenario({
     ),
     client: logClient({ servers, operations: 5 }),
   },
-  // Many a vote comes only after its candidate has begun another election.
+  // Many votes arrive only after their candidate has begun another election.
   network: {
     latency: bimodal({ usual: uniform(ms(1), ms(6)), tail: uniform(ms(12), ms(60)), rarely: percent(40) }),
   },

@@ -46,7 +46,7 @@ export default scenario({
       thinkTime: [0, ms(5)],
       timeout: ms(50),
     }),
-    // The server with the slow clock is made leader, and cut off from the others.
+    // Make the server with the slow clock the leader. It is then partitioned from the others.
     administrator: raftAdministrator({
       servers,
       steps: [{ at: ms(400), request: { type: 'transferLeadership', to: 'n1' } }],

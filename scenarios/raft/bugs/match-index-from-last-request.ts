@@ -4,7 +4,7 @@ import { electionSafety, leaderAppendOnly, leaderCompleteness, logMatching, raft
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'matchIndex without max: a delayed response vouches for entries that were lost on the way',
+  title: 'matchIndex without max: a delayed response is taken to acknowledge entries that were lost',
   nodes: {
     ...cluster(3, raft({ bug: 'match-index-from-last-request' })),
     client: logClient({ servers, operations: 30, thinkTime: [ms(0), ms(20)] }),

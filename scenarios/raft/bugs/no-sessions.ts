@@ -16,7 +16,7 @@ const servers = ['n1', 'n2', 'n3'] as const
 const workload = keyValueWorkload({ keys: 1 })
 
 export default scenario({
-  title: 'No sessions: a command whose answer is lost takes effect twice when it is retried',
+  title: 'No sessions: a command whose response is lost takes effect twice when it is retried',
   nodes: {
     ...cluster(3, raft({ bug: 'no-sessions' })),
     c1: logClient({ servers, workload, operations: 10 }),

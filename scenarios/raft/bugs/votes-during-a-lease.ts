@@ -42,7 +42,8 @@ export default scenario({
   },
   network: { latency: constant(ms(1)) },
   faults: [
-    // What n2 sends to n3 in its last 200 ms as leader is late. n3 refuses it in a higher term.
+    // n2's messages to n3 in its last 200 ms as leader are delayed, and n3 rejects them in a higher
+    // term.
     at(ms(700), degrade({ latency: constant(ms(500)) }, { from: ['n2'], to: ['n3'], lasts: ms(200) })),
     at(
       ms(1000),

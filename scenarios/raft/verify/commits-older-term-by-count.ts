@@ -5,7 +5,7 @@ const options = {
   bug: 'commits-older-term-by-count',
   preVote: false,
   checkQuorum: false,
-  // Entries of older terms arrive by themselves, before the leader's own.
+  // Entries of older terms arrive separately, before the leader's own.
   batch: 1,
 } as const
 
@@ -23,7 +23,7 @@ export default scenario({
   faults: [
     // n1 leads, and is cut off with its first entry.
     { when: ({ n1 }) => n1.role.type === 'leader', fault: isolate('n1') },
-    // So does n2, with another one; n1 comes back, and leads again.
+    // The same happens to n2 with a different entry. Then n1 returns and leads again.
     { when: ({ n2 }) => n2.role.type === 'leader', fault: heal() },
     { when: ({ n2 }) => n2.role.type === 'leader', fault: isolate('n2') },
     // As soon as a majority has its first entry, n2 comes back; its log is the newer one.

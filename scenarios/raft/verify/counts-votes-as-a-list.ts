@@ -2,7 +2,7 @@ import { at, cluster, ms, partition, percent, scenario, seconds, uniform } from 
 import { electionSafety, leaderAppendOnly, raft } from 'lightcone/raft'
 
 export default scenario({
-  title: 'R13, small: of four servers two lead, each by a vote that counted twice',
+  title: 'R13, small: two of four servers are elected, each by a vote that counted twice',
   nodes: cluster(
     4,
     raft({
@@ -30,7 +30,7 @@ export default scenario({
     network: 'ordered',
     timeouts: { n1: 1, n3: 1 },
     duplicates: 2,
-    // Of elections alone: what leaders replicate is left out.
+    // Explore only elections, not replication.
     within: (servers) =>
       Object.values(servers).every(({ role, log }) => role.type === 'leader' || log.length === 0),
   },

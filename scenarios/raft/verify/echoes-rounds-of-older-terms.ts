@@ -10,7 +10,8 @@ export default scenario({
     n2: raft({ ...options, electionTimeout: [ms(150), ms(160)] }),
     n3: raft({ ...options, electionTimeout: [seconds(2), seconds(3)] }),
   },
-  // For seeds: n1 leads, then n2, then n1 again, and its first term's heartbeats reach n3 once more.
+  // For seeded runs: n1 leads, then n2, then n1 again, and its first term's heartbeats reach n3
+  // once more.
   faults: [
     at(ms(200), delayMessages({ from: ['n1'], to: ['n3'], duplicate: true, by: ms(420), lasts: ms(100) })),
     at(ms(300), isolate('n1', { lasts: ms(200) })),

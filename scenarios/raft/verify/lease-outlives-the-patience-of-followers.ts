@@ -1,7 +1,7 @@
 import { always, clog, defineNode, ms, scenario, seconds, uniform } from 'lightcone'
 import { raft } from 'lightcone/raft'
 
-/** Registers with n2, and reads at n1 once n2 has answered as the leader that it is. */
+/** Registers with n2, and reads at n1 once n2 has responded as leader. */
 const reader = defineNode<
   { heardFrom: string[] },
   | { type: 'register' }
@@ -32,10 +32,10 @@ const noStaleRead = always('no stale read', reader, ([state]) => {
   return second === undefined || `${second} answers under its lease, after ${first} has committed as leader`
 })
 
-// No bug in Raft: its leases rest on followers that wait as long as the leader believes (dissertation §6.4.1).
+// Not a Raft bug: leases assume that followers wait at least as long as the leader expects
+// (dissertation §6.4.1).
 export default scenario({
-  title:
-    'A leader whose election timeout is longer than that of its followers reads under a lease that is over',
+  title: "A leader whose election timeout is longer than its followers' serves reads under an expired lease",
   nodes: {
     n1: raft({ ...options, electionTimeout: [ms(300), ms(300)], heartbeat: ms(200) }),
     n2: raft({ ...options, electionTimeout: [ms(200), ms(400)], heartbeat: ms(100) }),
@@ -44,10 +44,10 @@ export default scenario({
   },
   network: {
     latency: uniform(ms(1), ms(2)),
-    // It registers when n2 may lead.
+    // The registration arrives when n2 may be the leader.
     links: { 'reader>n2': { latency: uniform(ms(560), ms(585)) } },
   },
-  // As soon as n1 has a lease, the others hear it no more, nor it them.
+  // As soon as n1 has a lease, it is cut off from the others in both directions.
   faults: [
     { when: ({ n1 }) => n1.commitIndex > 0, fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(400) }) },
     { when: ({ n1 }) => n1.commitIndex > 0, fault: clog(['n2', 'n3'], ['n1'], { lasts: ms(400) }) },
@@ -59,7 +59,7 @@ export default scenario({
     clock: { tick: ms(100), until: ms(500) },
     timeouts: { n1: 2, n2: 1, n3: 0 },
     receives: { n2: ({ role }, { type }) => type !== 'register' || role.type === 'leader' },
-    // n1 leads once; who has led again in the meantime may answer.
+    // n1 leads only once: if re-elected, it could legitimately serve the read.
     within: ({ n1 }) => n1.role.type !== 'leader' || n1.currentTerm === 1,
   },
 })

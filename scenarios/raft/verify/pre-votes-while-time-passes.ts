@@ -2,9 +2,9 @@ import { cluster, crashes, ms, scenario, seconds, sometimes, uniform } from 'lig
 import { raft, raftSafety } from 'lightcone/raft'
 
 export default scenario({
-  title:
-    'Raft, small: whoever asks for pre-votes when, and hears a leader or not, none of its properties breaks',
-  // As it comes, with pre-votes and leaders that check their quorum: both go by the time since a leader was heard.
+  title: 'Raft, small: no timing of pre-votes and heartbeats violates safety',
+  // The default options: pre-vote and check-quorum both depend on the time since the last leader
+  // contact.
   nodes: cluster(3, raft({ electionTimeout: [ms(200), ms(900)], heartbeat: ms(100) })),
   network: { latency: uniform(ms(1), ms(60)) },
   faults: [crashes({ every: ms(500), downFor: [ms(100), ms(400)] })],

@@ -1,29 +1,31 @@
 import { clog, cluster, defineNode, ms, scenario, seconds, sometimes, uniform } from 'lightcone'
 import { raft, raftSafety } from 'lightcone/raft'
 
-/** Asks for one session after another, so that there is something to replicate. */
-const asker = defineNode<{ asked: number }, { type: 'register' }, { server: string }, 'ask'>('asker', {
-  initial: () => ({ asked: 0 }),
-  client: true,
-  boot: (_state, ctx) => ctx.after([ms(100), ms(300)], 'ask'),
-  timeout: {
-    ask(state, ctx) {
-      state.asked++
-      ctx.send(ctx.options.server, { type: 'register' })
-      ctx.after([ms(1), ms(100)], 'ask')
+/** Keeps registering sessions, so that there is something to replicate. */
+const registeringClient = defineNode<{ asked: number }, { type: 'register' }, { server: string }, 'ask'>(
+  'asker',
+  {
+    initial: () => ({ asked: 0 }),
+    client: true,
+    boot: (_state, ctx) => ctx.after([ms(100), ms(300)], 'ask'),
+    timeout: {
+      ask(state, ctx) {
+        state.asked++
+        ctx.send(ctx.options.server, { type: 'register' })
+        ctx.after([ms(1), ms(100)], 'ask')
+      },
     },
   },
-})
+)
 
 export default scenario({
-  title:
-    'Raft, small: whatever is late, two elections and two commands break none of its properties (Figure 3)',
+  title: 'Raft, small: with two elections and two commands, no message delay violates safety (Figure 3)',
   nodes: {
     ...cluster(3, raft({ preVote: false, checkQuorum: false })),
-    client: asker({ server: 'n1' }),
+    client: registeringClient({ server: 'n1' }),
   },
   network: { latency: uniform(ms(1), ms(60)) },
-  // The first leader is heard too late.
+  // Delay the first leader's messages past the election timeout.
   faults: [
     { when: ({ n1 }) => n1.role.type === 'leader', fault: clog(['n1'], ['n2', 'n3'], { lasts: ms(400) }) },
     { when: ({ n2 }) => n2.role.type === 'leader', fault: clog(['n2'], ['n1', 'n3'], { lasts: ms(400) }) },

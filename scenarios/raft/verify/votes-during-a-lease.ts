@@ -13,7 +13,7 @@ export default scenario({
       heartbeat: ms(100),
     }),
   ),
-  // For seeds: slow links, and requests for votes that come twice.
+  // For seeded runs: slow links and duplicated vote requests.
   faults: [
     degradations({
       nodes: ['n1', 'n2', 'n3'],

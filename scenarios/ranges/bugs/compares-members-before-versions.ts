@@ -14,7 +14,7 @@ const workload = keyValueWorkload({ keys: 4 })
 
 export default scenario({
   title:
-    'A range that has moved is merged into one that has not: the driver takes the old one for newer, for ever',
+    'A range that has moved is merged into one that has not, and the driver keeps the stale route forever',
   nodes: {
     ...cluster(4, rangeStore({ driver, splits: ['k3'] }), 's'),
     driver: placementDriver({

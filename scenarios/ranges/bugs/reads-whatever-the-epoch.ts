@@ -16,7 +16,7 @@ const bug = 'reads-whatever-the-epoch'
 const workload = keyValueWorkload({ keys: 4 })
 
 export default scenario({
-  title: 'A client reads by its old route, and the range answers for keys that it has no more',
+  title: 'A client reads with a stale route, and the range serves keys that it no longer holds',
   nodes: {
     ...cluster(3, rangeStore({ driver, bug }), 's'),
     driver: placementDriver({ stores, steps: [{ at: seconds(1), type: 'split', key: 'k1' }] }),

@@ -14,7 +14,7 @@ const stores = ['s1', 's2', 's3'] as const
 const driver = 'driver'
 const bug = 'reads-while-it-is-taken-over'
 const workload = keyValueWorkload({ keys: 2 })
-// Who only reads keeps its old route for as long as that is answered.
+// A read-only client keeps its stale route for as long as its reads are served.
 const reads: typeof workload = {
   name: 'reads',
   next: () => ({ f: 'read', key: 'k2' }),
@@ -23,7 +23,7 @@ const reads: typeof workload = {
 
 export default scenario({
   title:
-    'The leader of a merged range answers reads under its lease, while the range that took it over is written',
+    'The leader of a merged-away range serves lease reads while the range that absorbed it accepts writes',
   nodes: {
     ...cluster(3, rangeStore({ driver, splits: ['k2'], reads: 'lease', bug }), 's'),
     driver: placementDriver({
@@ -37,7 +37,7 @@ export default scenario({
     ...cluster(2, rangeClient({ driver, workload, operations: 25, thinkTime: [0, ms(100)] }), 'writer'),
     ...cluster(1, rangeClient({ driver, workload: reads, operations: 60, thinkTime: [0, ms(50)] }), 'reader'),
   },
-  // s2, which leads the range that is merged, hears late that s1 has taken it over.
+  // s2, which leads the source range, learns late that s1 has absorbed it.
   network: { latency: uniform(ms(1), ms(10)), links: { 's1>s2': { latency: uniform(ms(150), ms(200)) } } },
   until: seconds(2),
   holds: [eachKeyHasOneRange],

@@ -6,7 +6,7 @@ type Message =
   | { type: 'done'; output: unknown }
   | { type: 'epochNotMatch' | 'notLeader' | 'unknownRange' }
 
-/** Asks once, by the route from before the split. */
+/** Sends one request, using the route from before the split. */
 const client = defineNode<{ operation: number }, Message, { input: object }, 'ask'>('client', {
   client: true,
   initial: () => ({ operation: -1 }),

@@ -13,14 +13,14 @@ import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const instances = ['r1', 'r2', 'r3', 'r4', 'r5'] as const
 const worker = lockWorker(redlock)
-const plan = { service: { instances, ttl: seconds(2) }, store: 'store' }
+const workerOptions = { service: { instances, ttl: seconds(2) }, store: 'store' }
 
 export default scenario({
-  title: 'Somebody sets the clocks of three servers forward, and a lock that is held is free',
+  title: 'The clocks of three instances jump forward, and a held lock becomes free',
   nodes: {
     ...cluster(5, redlockInstance({ longestTtl: seconds(2), bug: 'expires-by-the-time-of-day' }), 'r'),
-    early: worker({ ...plan, turns: 1, thinkTime: [0, 0], writes: 30 }),
-    late: worker({ ...plan, turns: 1, thinkTime: [ms(300), ms(400)] }),
+    early: worker({ ...workerOptions, turns: 1, thinkTime: [0, 0], writes: 30 }),
+    late: worker({ ...workerOptions, turns: 1, thinkTime: [ms(300), ms(400)] }),
     store: guardedStore(),
   },
   faults: instances.slice(0, 3).map((id) => at(ms(500), clockJump(id, seconds(3)))),

@@ -2,7 +2,7 @@ import { guardedStore, lockWorker, ms, mutualExclusionAtStore, scenario, seconds
 import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const worker = lockWorker(redlock)
-const plan = {
+const workerOptions = {
   service: { instances: ['r1'], ttl: ms(100), timeout: ms(50), driftBound: 0 },
   store: 'store',
   turns: 1,
@@ -12,11 +12,11 @@ const plan = {
 } as const
 
 export default scenario({
-  title: 'Whenever leases end and messages come, tokens keep two workers apart',
+  title: 'Fencing tokens preserve mutual exclusion for any timing of leases and messages',
   nodes: {
     r1: redlockInstance({ longestTtl: ms(100) }),
-    early: worker(plan),
-    late: worker(plan),
+    early: worker(workerOptions),
+    late: worker(workerOptions),
     store: guardedStore(),
   },
   until: seconds(1),

@@ -5,7 +5,7 @@ const tasks = { tasks: 100, duration: seconds(10) }
 
 export default scenario({
   title:
-    'A scheduler that adds up shares leaves bob with less than half of everything: he is better off alone',
+    'A scheduler that sums resource shares gives bob less than half of every resource, violating sharing incentive',
   nodes: {
     master: resourceManager({
       bug: 'adds-up-shares',

@@ -1,9 +1,9 @@
 import { crash, scenario, seconds } from 'lightcone'
 import { eachPartitionCanBeComputed, type SparkContext, sparkCluster } from 'lightcone/spark'
-import { numbersBelow } from '../../big-data/sample-data.ts'
+import { range } from '../../big-data/sample-data.ts'
 
 function* program(sc: SparkContext) {
-  const numbers = sc.parallelize(numbersBelow(8), 4).cache()
+  const numbers = sc.parallelize(range(8), 4).cache()
   return [yield* numbers.count(), yield* numbers.collect()]
 }
 
@@ -11,7 +11,7 @@ const spark = sparkCluster({ bug: 'counts-on-lost-caches', applications: [{ name
 
 export default scenario({
   title:
-    'The driver sends tasks for a partition in the memory of a dead executor, and never has it computed again',
+    "The driver keeps scheduling tasks against a dead executor's cached partition, and never recomputes it",
   nodes: spark.nodes,
   machines: spark.machines,
   faults: [{ when: ({ driver }) => driver.actions.length > 0, fault: crash('w3') }],

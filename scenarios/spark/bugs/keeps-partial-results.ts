@@ -2,11 +2,13 @@ import { scenario } from 'lightcone'
 import { resultsEqualLocalRun } from 'lightcone/spark'
 import { lostRepartition } from '../lost-repartition.ts'
 
-const { spark, world } = lostRepartition((dealt) => dealt.collect(), { bug: 'keeps-partial-results' })
+const { spark, world } = lostRepartition((repartitioned) => repartitioned.collect(), {
+  bug: 'keeps-partial-results',
+})
 
 export default scenario({
   title:
-    'Three partitions of one deal are collected and the fourth of another: some numbers come twice, others never',
+    'Three partitions come from one run of a repartition and the fourth from another: some numbers are duplicated, others lost',
   ...world,
   violates: [resultsEqualLocalRun(spark)],
 })

@@ -1,11 +1,11 @@
 import { pause, scenario, seconds } from 'lightcone'
 import { outputCommitsOnce, sparkCluster } from 'lightcone/spark'
-import { numbersBelow } from '../../big-data/sample-data.ts'
+import { range } from '../../big-data/sample-data.ts'
 
 const spark = sparkCluster({
   bug: 'lets-copies-commit',
   speculation: true,
-  applications: [{ name: 'export', program: (sc) => sc.parallelize(numbersBelow(8), 4).save('/numbers') }],
+  applications: [{ name: 'export', program: (sc) => sc.parallelize(range(8), 4).save('/numbers') }],
 })
 
 export default scenario({

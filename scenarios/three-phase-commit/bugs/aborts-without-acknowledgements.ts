@@ -10,7 +10,7 @@ const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePha
 
 export default scenario({
   title:
-    '3PC-4: a coordinator that aborts for want of an acknowledgement, and dies, contradicts those who have the pre-commit',
+    '3PC-4: a coordinator that aborts on a missing acknowledgement and then crashes contradicts the pre-committed sites',
   nodes: {
     coordinator: threePhaseCommit({
       participants: ['alice', 'bob', 'carol'],
@@ -25,7 +25,7 @@ export default scenario({
   faults: [
     { when: ({ coordinator }) => isCommittable(coordinator), fault: crash('carol') },
     { when: ({ coordinator }) => siteHasDecided(coordinator, 'abort'), fault: crash('coordinator') },
-    // Whom the abort was on its way to.
+    // Also crash the only site that the abort was sent to.
     { when: ({ coordinator }) => siteHasDecided(coordinator, 'abort'), fault: crash('alice') },
   ],
   until: seconds(3),

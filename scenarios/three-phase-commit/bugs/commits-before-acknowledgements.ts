@@ -18,7 +18,7 @@ export default scenario({
   },
   network: { latency: uniform(ms(1), ms(5)) },
   faults: [
-    // At the same moment: nobody but the coordinator knew.
+    // Both crash together, so no surviving site has the pre-commit.
     { when: ({ coordinator }) => siteHasDecided(coordinator, 'commit'), fault: crash('coordinator') },
     { when: ({ coordinator }) => siteHasDecided(coordinator, 'commit'), fault: crash('alice') },
   ],

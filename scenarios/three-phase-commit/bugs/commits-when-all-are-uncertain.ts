@@ -4,8 +4,7 @@ import { siteHasDecided, threePhaseCommit, threePhaseCommitProperties } from 'li
 const { agreement, noReversal, commitOnlyIfAllVotedYes, nonBlocking } = threePhaseCommitProperties
 
 export default scenario({
-  title:
-    '3PC-2: uncertain sites that commit after the coordinator has died do so without the vote of one who refused',
+  title: '3PC-2: uncertain sites commit after the coordinator crashes, although one site voted no',
   nodes: {
     coordinator: threePhaseCommit({
       participants: ['alice', 'bob', 'carol'],

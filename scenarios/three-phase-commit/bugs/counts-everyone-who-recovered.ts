@@ -10,11 +10,10 @@ const { agreement, noReversal, commitOnlyIfAllVotedYes } = threePhaseCommitPrope
 
 const bug = 'counts-everyone-who-recovered'
 
-// Alice fails with the pre-commit, and bob and carol, the last to fail, without. Who of the recovered hears of alice in
-// time commits, who hears of the last to fail alone aborts.
+// Alice fails with the pre-commit; bob and carol, the last to fail, fail without it. A recovered
+// site commits if it gets alice's report in time, and otherwise aborts.
 export default scenario({
-  title:
-    '3PC-6: those who recover and go by whatever state they hear of do not all hear of the same, and decide differently',
+  title: '3PC-6: recovered sites that count every report receive different reports, and decide differently',
   nodes: {
     coordinator: threePhaseCommit({ participants: ['alice', 'bob', 'carol'], sendingTime: ms(1), bug }),
     alice: threePhaseCommit({ bug }),

@@ -11,13 +11,14 @@ import {
 const { agreement, noReversal, commitOnlyIfAllVotedYes } = threePhaseCommitProperties
 const site = threePhaseCommit({ vote: 'yes', sendingTime: ms(1) })
 
-/** Nobody is left who has voted and cannot decide; who is down waits for nothing. */
+/** No running site has voted yes without deciding. */
 const haveDecided = (...sites: readonly CommitSite[]) =>
-  !sites.some((one) => isUncertainSite(one) || isCommittable(one))
+  !sites.some((state) => isUncertainSite(state) || isCommittable(state))
 
-// The other half of T5: in a synchronous system nobody blocks as long as one site lives, and all decide alike.
+// The converse of T5: in a synchronous system, sites agree and do not block as long as one stays
+// up.
 export default scenario({
-  title: 'Three-phase commit does not block where timeouts are longer than messages take, whoever dies when',
+  title: 'Three-phase commit does not block if timeouts exceed message delays, whichever sites crash',
   nodes: {
     coordinator: threePhaseCommit({ participants: ['alice', 'bob', 'carol'], sendingTime: ms(1) }),
     alice: site,
@@ -29,7 +30,7 @@ export default scenario({
   holds: [agreement, noReversal, commitOnlyIfAllVotedYes],
   reaches: [
     sometimes('all have committed', threePhaseCommit, (sites) =>
-      sites.every((one) => siteHasDecided(one, 'commit')),
+      sites.every((state) => siteHasDecided(state, 'commit')),
     ),
   ],
   verify: {

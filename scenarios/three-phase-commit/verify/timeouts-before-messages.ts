@@ -3,8 +3,8 @@ import { isUncertainSite, threePhaseCommit, threePhaseCommitProperties } from 'l
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes } = threePhaseCommitProperties
 
-// T5, small: no bug, and nothing fails. In an asynchronous system, where any timeout may come before any message, those
-// who are late are taken to have failed.
+// T5, small: not a bug, and nothing fails. In an asynchronous system any timeout may fire before
+// any message arrives, so slow sites are considered failed.
 export default scenario({
   title: 'Three-phase commit splits the decision where messages can take longer than timeouts',
   nodes: {
@@ -13,7 +13,7 @@ export default scenario({
     bob: threePhaseCommit({ vote: 'yes' }),
   },
   network: { latency: uniform(ms(1), ms(5)) },
-  // The sites believe in 10 ms; what is for bob takes longer once he has voted.
+  // The sites assume a 10 ms bound, but messages to bob take longer once he has voted.
   faults: [
     {
       when: ({ bob }) => isUncertainSite(bob),

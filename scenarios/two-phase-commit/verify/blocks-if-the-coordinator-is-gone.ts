@@ -9,9 +9,9 @@ import {
 
 const { agreement, noReversal, commitOnlyIfAllVotedYes } = twoPhaseCommitProperties
 
-// T4: no bug. The participants ask each other for ever, and none of them knows.
+// T4, not a bug: the participants keep asking each other, and none knows the decision.
 export default scenario({
-  title: 'Two-phase commit blocks if the coordinator is gone for good before it has decided',
+  title: 'Two-phase commit blocks if the coordinator fails permanently before deciding',
   nodes: {
     coordinator: coordinator({ participants: ['alice', 'bob'] }),
     alice: participant({ vote: 'yes' }),
@@ -33,7 +33,7 @@ export default scenario({
       'every participant decides',
       participant,
       (participants) =>
-        participants.every((one) => hasDecided(one, 'commit') || hasDecided(one, 'abort')) ||
+        participants.every((state) => hasDecided(state, 'commit') || hasDecided(state, 'abort')) ||
         'somebody is blocked',
     ),
   ],

@@ -4,7 +4,8 @@ import { coordinator, isUncertain, participant, twoPhaseCommitProperties } from 
 const { agreement, noReversal, commitOnlyIfAllVotedYes, allDecideAfterRepair, nonBlocking } =
   twoPhaseCommitProperties
 
-// T4: no bug. Who has voted yes depends on who is down, and decides once it is up again.
+// T4, not a bug: a participant that voted yes depends on the crashed coordinator, and decides once
+// it recovers.
 export default scenario({
   title: 'Two-phase commit blocks while the coordinator is down, and decides when it is back',
   nodes: {

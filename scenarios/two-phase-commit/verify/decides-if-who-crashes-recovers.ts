@@ -4,7 +4,7 @@ import { coordinator, hasDecided, participant, twoPhaseCommitProperties } from '
 const { agreement, noReversal, commitOnlyIfAllVotedYes } = twoPhaseCommitProperties
 
 export default scenario({
-  title: 'Two-phase commit: every participant decides some time, if whoever crashes recovers',
+  title: 'Two-phase commit: every participant eventually decides if crashed nodes recover',
   nodes: {
     coordinator: coordinator({ participants: ['alice', 'bob'] }),
     alice: participant({ vote: 'yes' }),
@@ -16,10 +16,12 @@ export default scenario({
     noReversal,
     commitOnlyIfAllVotedYes,
     eventually('every participant decides', participant, (participants, nodes) => {
-      const waiting = participants.findIndex((one) => !hasDecided(one, 'commit') && !hasDecided(one, 'abort'))
+      const waiting = participants.findIndex(
+        (state) => !hasDecided(state, 'commit') && !hasDecided(state, 'abort'),
+      )
       return waiting < 0 || `${nodes[waiting]!.id} has not`
     }),
   ],
-  // What is asked again and again is under way once.
+  // In a set network, retransmissions add no new states.
   verify: { network: 'set', crashes: 1 },
 })

@@ -5,7 +5,7 @@ const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
   title:
-    'A replica wants a new view, crashes, and comes back to the old one, though its wish may still count',
+    'A replica starts a view change, crashes, and recovers into the old view while its messages may still count',
   nodes: {
     ...cluster(3, viewstampedReplication({ bug: 'forgets-its-view' })),
     client: logClient({ servers }),

@@ -4,8 +4,7 @@ import { viewstampedReplication, viewstampedStateMachineSafety } from 'lightcone
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title:
-    'The primary restarts with nothing in its memory, and orders operations from the first place on again',
+  title: 'The primary restarts with an empty log, and assigns op-numbers from 1 again',
   nodes: {
     ...cluster(3, viewstampedReplication({ bug: 'takes-part-without-its-log' })),
     ...cluster(2, logClient({ servers, reads: 'command' }), 'c'),

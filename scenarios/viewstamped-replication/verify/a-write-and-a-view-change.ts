@@ -16,7 +16,7 @@ import {
 
 type Message = LogRequest | LogResponse
 
-/** Writes at one server, and once that is acknowledged reads at another. */
+/** Writes at one server and, once that is acknowledged, reads at another. */
 const client = defineNode<{ operation: number; hasWritten: boolean }, Message>('client', {
   client: true,
   initial: () => ({ operation: -1, hasWritten: false }),

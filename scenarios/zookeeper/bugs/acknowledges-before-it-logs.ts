@@ -3,7 +3,7 @@ import { leaderLogCompleteness, type ZabServer, zab } from 'lightcone/zookeeper'
 
 const servers = ['n1', 'n2', 'n3'] as const
 
-/** Only n3 has its last transaction. */
+/** Whether n3 has a transaction that it has not yet replicated. */
 const onlyN3HasIt = ({ n3 }: { readonly n3: ZabServer }) =>
   n3.lastCommitted > 5 && n3.history.length > n3.lastCommitted
 
@@ -15,12 +15,12 @@ export default scenario({
   },
   network: { latency: constant(ms(5)) },
   faults: [
-    // It leads with that.
+    // Restart all servers, so that n3 leads with that transaction.
     ...servers.map((id) => ({
       when: onlyN3HasIt,
       fault: crash(id, { lasts: ms(10) }),
     })),
-    // It is committed, and nobody has heard of that yet.
+    // Crash all once it is committed, before the followers learn of the commit.
     ...servers.map((id) => ({
       when: ({ n3 }: { readonly n3: ZabServer }) => n3.currentEpoch === 2 && n3.lastCommitted > 5,
       fault: crash(id, { lasts: id === 'n3' ? seconds(1) : ms(10) }),

@@ -3,7 +3,7 @@ import { leaderLogCompleteness, type ZabServer, zab } from 'lightcone/zookeeper'
 
 const servers = ['n1', 'n2', 'n3'] as const
 
-/** Only n3 has its last transaction. */
+/** Whether n3 has a transaction that it has not yet replicated. */
 const onlyN3HasIt = ({ n3 }: { readonly n3: ZabServer }) =>
   n3.lastCommitted > 5 && n3.history.length > n3.lastCommitted
 
@@ -15,7 +15,7 @@ export default scenario({
   },
   network: { latency: constant(ms(5)) },
   faults: [
-    // It misses epoch 2.
+    // n3 misses epoch 2.
     ...servers.map((id) => ({
       when: onlyN3HasIt,
       fault: crash(id, { lasts: id === 'n3' ? seconds(1) : ms(10) }),
@@ -23,7 +23,7 @@ export default scenario({
     // Only n2 has the first transaction of epoch 2, and misses epoch 3.
     { when: ({ n2 }) => n2.history.at(-1)?.zxid[0] === 2, fault: crash('n1', { lasts: ms(10) }) },
     { when: ({ n2 }) => n2.history.at(-1)?.zxid[0] === 2, fault: crash('n2', { lasts: seconds(2) }) },
-    // Should n3 lead that, it commits its own, and n2 comes back without.
+    // If n3 leads epoch 3, it commits its own transaction, and n2 then returns without it.
     {
       when: ({ n3 }) => n3.currentEpoch === 3 && n3.role.type === 'leading' && n3.lastCommitted > 5,
       fault: crash('n3'),

@@ -15,15 +15,15 @@ import { zookeeper, zookeeperLock } from 'lightcone/zookeeper'
 const ensemble = ['n1', 'n2', 'n3']
 const worker = lockWorker(zookeeperLock)
 const service = { ensemble, sessionTimeout: seconds(1), bug: 'keeps-its-place-without-its-session' } as const
-const plan = { service, store: 'store', turns: 1, writes: 40 } as const
+const workerOptions = { service, store: 'store', turns: 1, writes: 40 } as const
 
 export default scenario({
-  title: 'Whose session was over gets the lock by a znode that is about to go, and another gets it, too',
+  title: 'A client gets the lock through a znode of its expired session, and another client gets it too',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(500) })),
-    first: worker({ ...plan, thinkTime: [0, 0], writes: 55 }),
-    second: worker({ ...plan, thinkTime: [ms(400), ms(400)] }),
-    third: worker({ ...plan, thinkTime: [ms(600), ms(600)] }),
+    first: worker({ ...workerOptions, thinkTime: [0, 0], writes: 55 }),
+    second: worker({ ...workerOptions, thinkTime: [ms(400), ms(400)] }),
+    third: worker({ ...workerOptions, thinkTime: [ms(600), ms(600)] }),
     store: guardedStore({ checksTokens: false }),
   },
   network: { latency: constant(ms(5)) },

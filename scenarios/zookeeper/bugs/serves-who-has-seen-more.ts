@@ -29,7 +29,7 @@ export default scenario({
   },
   network: { latency: constant(ms(1)) },
   faults: [
-    // The leader does not find out for a second that only n1 still hears it.
+    // For a second the leader does not notice that only n1 can still reach it.
     at(
       ms(500),
       partition([

@@ -8,7 +8,7 @@ const client = {
 } as const
 
 export default scenario({
-  title: 'A client reads what has changed since, and has not been told that something did',
+  title: 'A client reads a change before it is notified of it',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(100), bug: 'shows-before-it-tells' })),
     ...cluster(2, zookeeperStoreClient(client), 'c'),

@@ -4,7 +4,7 @@ import { prefixConsistency, zab } from 'lightcone/zookeeper'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'A leader that was cut off comes back, and keeps what nobody else has',
+  title: 'A partitioned leader rejoins and keeps its unreplicated transactions',
   nodes: {
     ...cluster(3, zab({ tick: ms(100), bug: 'tells-what-it-applied' })),
     ...cluster(2, logClient({ servers, operations: 100, reads: 'command' }), 'c'),

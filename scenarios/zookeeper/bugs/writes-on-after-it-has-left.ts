@@ -4,7 +4,7 @@ import { prefixConsistency, zab } from 'lightcone/zookeeper'
 const servers = ['n1', 'n2', 'n3'] as const
 
 export default scenario({
-  title: 'What a leader proposed is written when its followers have another leader',
+  title: "Followers write an old leader's proposals after switching to a new leader",
   nodes: {
     ...cluster(
       3,

@@ -25,8 +25,7 @@ const isReady = ({ reign }: ZookeeperServer, { type }: { type: string }) =>
   type !== 'connect' || reign !== null
 
 export default scenario({
-  title:
-    'In whatever order messages arrive, who watches at a follower is told of a change before he reads it',
+  title: 'In any message order, a watcher on a follower is notified of a change before it reads it',
   nodes: {
     ...cluster(2, zookeeper({ tick: ms(200), finalizeWait: ms(100) })),
     writer: client('n2', { f: 'write', key: 'k', value: 'new' }),

@@ -1,10 +1,10 @@
 import { cluster, defineNode, ms, type NodeSpec, seconds, type VerifyBounds } from 'lightcone'
 import { type ZabOptions, type ZabServer, zab, zabSafety } from 'lightcone/zookeeper'
 
-/** How long a history gets. */
-const longest = 2
+/** Bounds the state space. */
+const historyLengthMax = 2
 
-/** Has something for every server to broadcast. */
+/** Sends every server values to broadcast. */
 const writer = defineNode<object, { type: 'broadcast'; value: string }, { servers: string[] }, 'again'>(
   'writer',
   {
@@ -12,8 +12,10 @@ const writer = defineNode<object, { type: 'broadcast'; value: string }, { server
     initial: () => ({}),
     boot(_state, ctx) {
       for (const server of ctx.options.servers)
-        for (let count = 0; count < longest; count++) ctx.send(server, { type: 'broadcast', value: server })
-      // In a search these wait until their server leads; in a run they come too early.
+        for (let count = 0; count < historyLengthMax; count++)
+          ctx.send(server, { type: 'broadcast', value: server })
+      // Under `verify` these messages wait until their server leads. In a simulation they arrive
+      // too early, so send again.
       ctx.after(ms(500), 'again')
     },
     timeout: {
@@ -22,16 +24,22 @@ const writer = defineNode<object, { type: 'broadcast'; value: string }, { server
   },
 )
 
-/** A leader waits for a snapshot that is due: where timers wait for messages, it would take a single one, and purge nothing. */
+/**
+ * A leader does not propose while a snapshot is due. Otherwise, when timers wait for messages, it
+ * would take only one snapshot and never purge.
+ */
 function mayPropose(
   { role, purged, history, snapshot }: ZabServer,
-  { snapCount = longest }: ZabOptions,
+  { snapCount = historyLengthMax }: ZabOptions,
 ): boolean {
-  const most = Math.min(longest, (snapshot?.length ?? 0) + snapCount)
-  return role.type === 'leading' && role.phase === 'broadcast' && purged.length + history.length < most
+  const lengthLimit = Math.min(historyLengthMax, (snapshot?.length ?? 0) + snapCount)
+  return role.type === 'leading' && role.phase === 'broadcast' && purged.length + history.length < lengthLimit
 }
 
-/** Servers of Zab whose leader may propose at any moment. They send no pings and no votes twice, and give up on nobody but by `breaks`. */
+/**
+ * Zab servers whose leader may propose at any moment. They send no pings, never resend votes, and
+ * lose connections only through `breaks`.
+ */
 export function smallEnsemble(size: number, bounds: VerifyBounds, options: ZabOptions = {}) {
   const ensemble = cluster(size, zab(options))
   const servers = Object.keys(ensemble)

@@ -1,10 +1,13 @@
-/** What Jepsen's histories mean by their functions, and the fields that lightcone's exports add. */
+/**
+ * The meaning of `f` (the function name) in Jepsen histories, and the fields that lightcone adds on
+ * export.
+ */
 
-/** Functions whose completion has a result as its value, whatever they were invoked with. */
+/** Functions whose completion value is a result, regardless of the invocation value. */
 const queries: ReadonlySet<string> = new Set(['read', 'get', 'dequeue', 'deq', 'txn', 'poll', 'drain'])
 
 /** Functions whose invocation must have an argument. Their completion repeats it. */
-const withArgument: ReadonlySet<string> = new Set([
+const functionsWithArgument: ReadonlySet<string> = new Set([
   ...['write', 'put', 'set', 'cas', 'append', 'add', 'remove', 'contains', 'enqueue', 'enq', 'transfer'],
 ])
 
@@ -12,14 +15,14 @@ const withArgument: ReadonlySet<string> = new Set([
 const lockFunctions: ReadonlySet<string> = new Set(['acquire', 'release', 'lock', 'unlock'])
 
 export const isQuery = (f: string): boolean => queries.has(f.toLowerCase())
-export const needsArgument = (f: string): boolean => withArgument.has(f.toLowerCase())
+export const needsArgument = (f: string): boolean => functionsWithArgument.has(f.toLowerCase())
 export const isLockFunction = (f: string): boolean => lockFunctions.has(f.toLowerCase())
 
-/** On a completion: what the operation returned, where Jepsen's `value` has no room for it. */
+/** On a completion: the operation's result, when Jepsen's `value` holds the argument instead. */
 export const outputField = 'lightcone/output'
 
-/** On an invocation: its value is `[key, value]`, in a history that has no read to show that. */
+/** On an invocation: marks its value as `[key, value]` when no read in the history reveals that. */
 export const independentField = 'lightcone/independent'
 
-/** The fields of an event that say nothing about its argument or result. */
+/** The event fields that are not part of the argument or result. */
 export const standardFields: readonly string[] = ['process', 'client', 'type', 'f', 'key', 'time', 'index']

@@ -1,62 +1,66 @@
 import type { History, Operation } from '../history.ts'
-import { badLine, quoted } from './form.ts'
+import { createLineError, quoteValue } from './form.ts'
 
-/** The input of an operation that was read: the function, the key if there are several, and the argument. */
+/** The input of a parsed operation: its function, optional key and argument. */
 export interface ReadOperation {
   readonly f: string
   readonly key?: string | number
   readonly value: unknown
-  /** Of a lock operation: who acquires or releases the lock. */
+  /** For a lock operation: the client that acquires or releases the lock. */
   readonly owner?: string
-  /** Of a dequeue that is part of a drain: which drain, and its place in it, from 0. */
-  readonly drain?: readonly [drain: string, place: number]
+  /** For a dequeue that is part of a drain: the drain's id and the zero-based index within it. */
+  readonly drain?: readonly [drain: string, index: number]
 }
 
 /** An operation's function, and the lines of its invocation and its completion. */
-interface Recorded {
+interface OperationSource {
   readonly f: string
   readonly line: number
   readonly returnLine: number
 }
 
 /**
- * Jepsen's `drain` dequeues until the queue is empty, and returns the list of what it got: as many dequeues, one after the
- * other, at some times during the drain. Positions are numbered anew to make room for them; that they follow each other is
- * told by their input, as others may come between any two of them.
+ * Replaces each Jepsen `drain` (dequeue until empty, and return the items) by one dequeue per item,
+ * and renumbers the positions. The dequeues all span the drain's interval, because other operations
+ * may come between them; their relative order is recorded in their inputs.
  */
 export function expandDrains(
   operations: History<ReadOperation, unknown>,
-  drafts: readonly Recorded[],
+  sources: readonly OperationSource[],
 ): History<ReadOperation, unknown> {
-  const marks: { at: number; then: number; set: (position: number) => void }[] = []
+  const events: { at: number; sequence: number; setPosition: (position: number) => void }[] = []
   const expanded = operations.flatMap((operation, index) => {
-    const parts = drafts[index]!.f === 'drain' ? dequeuesOf(operation, drafts[index]!) : [operation]
-    return parts.map((part, then) => {
-      const placed = { ...part }
-      marks.push({ at: part.invoked, then, set: (position) => Object.assign(placed, { invoked: position }) })
+    const parts = sources[index]!.f === 'drain' ? splitIntoDequeues(operation, sources[index]!) : [operation]
+    return parts.map((part, sequence) => {
+      const renumbered = { ...part }
+      events.push({
+        at: part.invoked,
+        sequence,
+        setPosition: (position) => Object.assign(renumbered, { invoked: position }),
+      })
       if (part.returned !== null)
-        marks.push({
+        events.push({
           at: part.returned,
-          then,
-          set: (position) => Object.assign(placed, { returned: position }),
+          sequence,
+          setPosition: (position) => Object.assign(renumbered, { returned: position }),
         })
-      return placed
+      return renumbered
     })
   })
-  marks.sort((a, b) => a.at - b.at || a.then - b.then)
-  for (const [position, { set }] of marks.entries()) set(position)
+  events.sort((a, b) => a.at - b.at || a.sequence - b.sequence)
+  for (const [position, { setPosition }] of events.entries()) setPosition(position)
   return expanded
 }
 
-function dequeuesOf(
+function splitIntoDequeues(
   drain: Operation<ReadOperation, unknown>,
-  { line, returnLine }: Recorded,
+  { line, returnLine }: OperationSource,
 ): Operation<ReadOperation, unknown>[] {
   if (drain.outcome === 'failed') return []
   if (drain.outcome === 'indeterminate')
-    throw badLine(line, 'expected the drain to return what it dequeued; without, anything may be gone.')
+    throw createLineError(line, 'expected the drain to complete; otherwise the dequeued items are unknown.')
   if (!Array.isArray(drain.output))
-    throw badLine(returnLine, `expected a drain to return a list, got ${quoted(drain.output)}.`)
+    throw createLineError(returnLine, `expected a drain to return a list, got ${quoteValue(drain.output)}.`)
   return drain.output.map((value, count) => ({
     ...drain,
     process: `${drain.process}/${count + 1}`,

@@ -1,16 +1,24 @@
-import { badLine, DEEPEST, excerpt, type Form, type FormReader, integer, LONGEST } from './form.ts'
+import {
+  createLineError,
+  excerpt,
+  type Form,
+  type FormReader,
+  MAX_DEPTH,
+  MAX_VALUE_LENGTH,
+  parseInteger,
+} from './form.ts'
 
 /**
- * Reads EDN, the notation of Clojure's data (github.com/edn-format/edn), as Jepsen prints it. JSON has no word
- * for all it can say, so keywords, symbols and characters become strings; lists, vectors and sets arrays; the
- * keys of maps strings; tags are dropped, and what they tag is kept.
+ * A streaming reader for EDN, Clojure's data notation (github.com/edn-format/edn), as Jepsen prints
+ * it. Values are mapped to JSON: keywords, symbols, characters and map keys become strings; lists,
+ * vectors and sets become arrays; tags are dropped and the tagged value is kept.
  */
 export class EdnReader implements FormReader {
   readonly #elements: boolean
   readonly #open: Open[] = []
   #rest = ''
   #line: number
-  /** The parts so far of a string that has not ended. */
+  /** The pieces of the string being read; `null` outside a string. */
   #string: string[] | null = null
   #stringLine = 0
   #stringLength = 0
@@ -18,8 +26,8 @@ export class EdnReader implements FormReader {
   #forms: Form[] = []
 
   /**
-   * @param elements whether a list or vector around everything is read element by element; otherwise only the
-   *   first value is read, and what follows it ignored.
+   * @param streamsElements whether to emit each element of a top-level list or vector separately.
+   *   If false, only the first value is read and the rest is ignored.
    * @param line the number of the first line.
    */
   constructor(elements = true, line = 1) {
@@ -28,13 +36,14 @@ export class EdnReader implements FormReader {
   }
 
   push(text: string): readonly Form[] {
-    // Only a string or a comment goes on behind a space; everything else is kept back until one follows.
+    // Parse up to the last whitespace and buffer the rest, so that no token is split. Only strings
+    // and comments continue past whitespace.
     let end = text.length
     while (end > 0 && !isSpace(text, end - 1)) end--
     if (end === 0) {
       this.#rest += text
-      if (this.#rest.length > LONGEST)
-        throw badLine(this.#line, 'expected EDN, got a text without any space.')
+      if (this.#rest.length > MAX_VALUE_LENGTH)
+        throw createLineError(this.#line, 'expected EDN, got a text without any space.')
       return []
     }
     const complete = this.#rest + text.slice(0, end)
@@ -46,10 +55,11 @@ export class EdnReader implements FormReader {
   finish(): readonly Form[] {
     this.#read(`${this.#rest}\n`)
     this.#rest = ''
-    if (this.#string !== null) throw badLine(this.#stringLine, 'expected the string that begins here to end.')
+    if (this.#string !== null)
+      throw createLineError(this.#stringLine, 'expected the string that begins here to end.')
     const open = this.#open.at(-1)
     if (open !== undefined)
-      throw badLine(open.line, `expected the \`${open.bracket}\` that is opened here to be closed.`)
+      throw createLineError(open.line, `expected the \`${open.bracket}\` that is opened here to be closed.`)
     return this.#taken()
   }
 
@@ -91,7 +101,7 @@ export class EdnReader implements FormReader {
     }
   }
 
-  /** @returns where to go on: behind the closing quote, or at the end of the text. */
+  /** @returns the offset after the closing quote, or the length of the text. */
   #readString(text: string, from: number): number {
     const parts = this.#string!
     let start = from
@@ -110,22 +120,22 @@ export class EdnReader implements FormReader {
       const meant =
         escaped === 'u' && code ? String.fromCharCode(Number.parseInt(code, 16)) : ESCAPES[escaped ?? '']
       if (meant === undefined)
-        throw badLine(this.#line, `expected an escape sequence, got \`\\${escaped ?? ''}\`.`)
+        throw createLineError(this.#line, `expected an escape sequence, got \`\\${escaped ?? ''}\`.`)
       parts.push(text.slice(start, at), meant)
       at += escaped === 'u' ? 5 : 1
       start = at + 1
     }
     parts.push(text.slice(start))
     this.#stringLength += text.length - start
-    if (this.#stringLength > LONGEST) {
-      throw badLine(this.#stringLine, 'expected the string that begins here to end.')
+    if (this.#stringLength > MAX_VALUE_LENGTH) {
+      throw createLineError(this.#stringLine, 'expected the string that begins here to end.')
     }
     return text.length
   }
 
   #readToken(text: string, from: number): number {
     TOKEN.lastIndex = from
-    // A character may be any, a bracket too.
+    // A character literal can be any character, including a bracket.
     const token = (text[from] === '\\' ? CHARACTER.exec(text.slice(from, from + 16)) : TOKEN.exec(text))![0]
     const end = from + token.length
     if (token === '#' && text[end] === '{') {
@@ -145,12 +155,13 @@ export class EdnReader implements FormReader {
   }
 
   #push(bracket: Open['bracket']): void {
-    if (this.#open.length >= DEEPEST) throw badLine(this.#line, `expected nesting no deeper than ${DEEPEST}.`)
+    if (this.#open.length >= MAX_DEPTH)
+      throw createLineError(this.#line, `expected nesting no deeper than ${MAX_DEPTH}.`)
     const whole =
       this.#elements &&
       (bracket === '[' || bracket === '(') &&
       this.#open.every((open) => open.bracket === '#')
-    // A tag on the whole says nothing that is wanted.
+    // Discard tags on the top-level collection.
     if (whole) this.#open.length = 0
     this.#open.push({ bracket, line: this.#line, items: [], whole })
   }
@@ -159,7 +170,7 @@ export class EdnReader implements FormReader {
     const open = this.#open.pop()
     if (open === undefined || CLOSING[open.bracket] !== bracket) {
       const what = open === undefined ? 'nothing' : `the \`${open.bracket}\` of line ${open.line}`
-      throw badLine(this.#line, `expected something else than \`${bracket}\`, which closes ${what}.`)
+      throw createLineError(this.#line, `expected something else than \`${bracket}\`, which closes ${what}.`)
     }
     if (open.whole) return
     if (open.bracket !== '{') {
@@ -167,7 +178,7 @@ export class EdnReader implements FormReader {
       return
     }
     if (open.items.length % 2 === 1)
-      throw badLine(open.line, 'expected a value for every key of the map that begins here.')
+      throw createLineError(open.line, 'expected a value for every key of the map that begins here.')
     const entries: [string, unknown][] = []
     for (let i = 0; i < open.items.length; i += 2) {
       const key = open.items[i]
@@ -176,7 +187,10 @@ export class EdnReader implements FormReader {
     this.#deliver(Object.fromEntries(entries), open.line)
   }
 
-  /** Puts a value where it belongs: into what is open, under its tags, or nowhere if it is discarded. */
+  /**
+   * Adds a value to the innermost open collection or the output, resolving pending tags and
+   * discards.
+   */
   #deliver(value: unknown, line: number): void {
     let begun = line
     for (;;) {
@@ -196,12 +210,12 @@ export class EdnReader implements FormReader {
   }
 }
 
-/** What is open: a bracket, or a tag (`#`) or discard (`#_`) that waits for what follows it. */
+/** An unclosed bracket, or a tag (`#`) or discard (`#_`) that awaits its value. */
 interface Open {
   readonly bracket: '[' | '(' | '{' | '#{' | '#' | '#_'
   readonly line: number
   readonly items: unknown[]
-  /** Whether it stands around everything, and its elements are the forms. */
+  /** Whether this is the top-level collection, whose elements are emitted as forms. */
   readonly whole: boolean
 }
 
@@ -217,7 +231,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   f: '\f',
 }
 
-/** The control characters, the space and the comma; nothing else separates what EDN writers print. */
+/** EDN whitespace: control characters, space and comma, plus the byte order mark. */
 function isSpace(text: string, at: number): boolean {
   const code = text.charCodeAt(at)
   return code <= 32 || code === 44 || code === 0xfeff
@@ -244,7 +258,7 @@ function atom(token: string): unknown {
       return false
   }
   if (token.startsWith(':')) return token.slice(1)
-  if (/^[+-]?\d+N?$/.test(token)) return integer(token.endsWith('N') ? token.slice(0, -1) : token)
+  if (/^[+-]?\d+N?$/.test(token)) return parseInteger(token.endsWith('N') ? token.slice(0, -1) : token)
   if (/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(token)) return Number.parseFloat(token)
   if (token.startsWith('\\')) {
     const name = token.slice(1)
@@ -255,13 +269,13 @@ function atom(token: string): unknown {
 }
 
 /**
- * The first value of an EDN text; what follows it is ignored.
- * @throws UsageError naming the line, counted from `line`, when there is none.
+ * Parses the first value of an EDN text and ignores the rest.
+ * @throws UsageError with the line number, counted from `line`, if there is no value.
  */
 export function parseEdn(text: string, line = 1): unknown {
   const reader = new EdnReader(false, line)
   const [form] = reader.push(`${text} `)
   if (form !== undefined) return form.value
   reader.finish()
-  throw badLine(line, `expected a value, got "${excerpt(text)}".`)
+  throw createLineError(line, `expected a value, got "${excerpt(text)}".`)
 }

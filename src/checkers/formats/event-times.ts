@@ -4,7 +4,7 @@
  * verdicts, and only the user knows which is right: clocks may differ between clients.
  */
 import type { UsageError } from '../../kernel/errors.ts'
-import { badLine } from './form.ts'
+import { createLineError } from './form.ts'
 
 /** A timestamp in any unit. Nanoseconds since 1970 need a bigint. */
 export type Timestamp = number | bigint
@@ -19,10 +19,10 @@ export interface TimedEvent {
 
 const isoTime = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d+))? ?(?:([+-])(\d\d):?(\d\d)?)?/
 
-/** From 1 March of the year 0. */
+/** Days from 1 March of year 0 to the Unix epoch. */
 const daysBefore1970 = 719_468
 
-/** A `time` field as a value that can be compared with the others of its file. */
+/** Parses a `time` field into a value that is comparable with the others in its file. */
 export function parseTimestamp(time: unknown): Timestamp | undefined {
   if (typeof time !== 'string') return typeof time === 'number' ? time : undefined
   if (/^-?\d+$/.test(time)) return BigInt(time)
@@ -85,15 +85,20 @@ export function areOrdersCompatible(events: readonly TimedEvent[]): boolean {
   return true
 }
 
-/** Why the events cannot be sorted by time; `null` if they can. */
-export function findUnsortable(events: readonly TimedEvent[]): UsageError | null {
+/**
+ * Returns an error that explains why the events cannot be sorted by time, or `null` if they can.
+ */
+export function findSortError(events: readonly TimedEvent[]): UsageError | null {
   const previous = new Map<string, TimedEvent>()
   for (const event of events) {
     const { process, line, time } = event
-    if (time === undefined) return badLine(line, 'expected a `time`, to order the events by.')
+    if (time === undefined) return createLineError(line, 'expected a `time`, to order the events by.')
     const before = previous.get(process)
     if (before !== undefined && time < before.time!)
-      return badLine(line, `time goes backwards within process ${process}, since line ${before.line}.`)
+      return createLineError(
+        line,
+        `time goes backwards within process ${process}, since line ${before.line}.`,
+      )
     previous.set(process, event)
   }
   return null

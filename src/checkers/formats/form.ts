@@ -1,48 +1,55 @@
 import { UsageError } from '../../kernel/errors.ts'
 
-/** One operation as its file has it, and the line it begins on (from 1). */
+/** One parsed top-level value of a history file, and the line it starts on (1-based). */
 export interface Form {
   readonly value: unknown
   readonly line: number
 }
 
-/** Turns a text that arrives in pieces into the forms it consists of. */
+/** A streaming parser that turns chunks of text into forms. */
 export interface FormReader {
-  /** Takes the next piece, which may end anywhere. @throws UsageError naming the line. */
+  /**
+   * Parses the next chunk, which may end anywhere.
+   * @throws UsageError with the line number.
+   */
   push(text: string): readonly Form[]
-  /** Says that the text has ended. @throws UsageError naming the line. */
+  /**
+   * Signals the end of the input.
+   * @throws UsageError with the line number.
+   */
   finish(): readonly Form[]
 }
 
-/** Nothing in a history is nested as deep as this; what is would exhaust the stack of whoever walks it. */
-export const DEEPEST = 200
+/** Deeper nesting is rejected, because it could overflow the stack of recursive code. */
+export const MAX_DEPTH = 200
 
-/** Nothing in a history is as long as this many characters; a quote or bracket is missing. */
-export const LONGEST = 50_000_000
+/** In characters. A longer value almost certainly has a missing quote or bracket. */
+export const MAX_VALUE_LENGTH = 50_000_000
 
-/** What is wrong with a line, as an error to throw. */
-export function badLine(line: number, sentence: string): UsageError {
-  return new UsageError(`line ${line}: ${sentence}`)
+export function createLineError(line: number, message: string): UsageError {
+  return new UsageError(`line ${line}: ${message}`)
 }
 
-/** The beginning of a text, for a message. */
+/** Shortens a text for an error message. */
 export function excerpt(text: string): string {
   const line = text.trim().replace(/\s+/g, ' ')
   return line.length > 80 ? `${line.slice(0, 77)}…` : line
 }
 
-const LARGEST = String(Number.MAX_SAFE_INTEGER)
+const MAX_SAFE_DIGITS = String(Number.MAX_SAFE_INTEGER)
 
-/** An integer as a number; one beyond 2^53, which would lose digits, as its decimal text. */
-export function integer(digits: string): number | string {
-  if (digits.length < LARGEST.length) return Number(digits)
+/** Parses an integer. One beyond 2^53 stays a decimal string, so that no digits are lost. */
+export function parseInteger(digits: string): number | string {
+  if (digits.length < MAX_SAFE_DIGITS.length) return Number(digits)
   const plain = digits.replace(/^\+/, '')
-  const size = plain.replace(/^-/, '').replace(/^0+(?=\d)/, '')
-  const fits = size.length < LARGEST.length || (size.length === LARGEST.length && size <= LARGEST)
+  const magnitude = plain.replace(/^-/, '').replace(/^0+(?=\d)/, '')
+  const fits =
+    magnitude.length < MAX_SAFE_DIGITS.length ||
+    (magnitude.length === MAX_SAFE_DIGITS.length && magnitude <= MAX_SAFE_DIGITS)
   return fits ? Number(plain) : plain
 }
 
-/** A value as shortened JSON, for a message. */
-export function quoted(value: unknown): string {
+/** Formats a value as shortened JSON for an error message. */
+export function quoteValue(value: unknown): string {
   return value === undefined ? 'none' : excerpt(JSON.stringify(value))
 }

@@ -3,21 +3,22 @@ import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
 import type { ReadOperation } from './drains.ts'
 import { EdnReader } from './edn.ts'
-import { badLine, type FormReader } from './form.ts'
+import { createLineError, type FormReader } from './form.ts'
 import { JepsenLogReader } from './jepsen-log.ts'
 import { JsonReader } from './json.ts'
 import { OperationPairing } from './operation-pairing.ts'
 
-/** `json` is an array of operations as well as one per line (NDJSON); `log` is Jepsen's, a line per operation. */
+/** `json` is an array of events or one event per line (NDJSON); `log` is Jepsen's log format. */
 export type HistoryFormat = 'edn' | 'json' | 'log'
 
-/** How a recorded history is to be read. */
+/** Options for parsing a recorded history. */
 export interface HistoryReaderOptions {
-  /** The format; by default what the text looks like. */
+  /** @defaultValue detected from the text */
   readonly format?: HistoryFormat
   /**
-   * Whether values are `[key, value]`, as in Jepsen's tests of independent keys, or just values. By default they
-   * are taken for pairs if every invocation has one and a read is invoked with `[key, null]`.
+   * Whether values are `[key, value]` pairs, as in Jepsen's independent-key tests, or plain values.
+   * By default they are pairs if every invocation has a pair and some read is invoked with
+   * `[key, null]`.
    */
   readonly keys?: 'independent' | 'single'
   /**
@@ -34,7 +35,7 @@ const checkOptions = is.options<HistoryReaderOptions>({
   order: is.oneOf(['file', 'time']),
 })
 
-/** What a text looks like by its beginning; `null` if more of it is needed. */
+/** Detects the format from the beginning of a text. Returns `null` if more text is needed. */
 export function formatOf(beginning: string): HistoryFormat | null {
   const text = beginning.replace(/^[\s,\uFEFF]+/, '')
   if (text === '') return null
@@ -50,14 +51,14 @@ export function formatOf(beginning: string): HistoryFormat | null {
 }
 
 /**
- * Reads a history that another tool recorded, piece by piece: each invocation is paired with its return, those
- * without are indeterminate, and what the nemesis did is left out. Every error is a sentence that begins with the
- * line, for its reader to put the name of the file before it.
+ * A streaming parser for histories recorded by other tools. It pairs invocations with completions,
+ * treats unmatched invocations as indeterminate, and drops nemesis events. Error messages start
+ * with the line number, so that callers can prefix the file name.
  *
  * @example
- *   const reader = new HistoryReader()
- *   for (const chunk of chunks) reader.push(chunk)
- *   const history = reader.finish()
+ * const reader = new HistoryReader()
+ * for (const chunk of chunks) reader.push(chunk)
+ * const history = reader.finish()
  */
 export class HistoryReader {
   readonly #pairing: OperationPairing
@@ -67,40 +68,46 @@ export class HistoryReader {
   constructor(options: HistoryReaderOptions = {}) {
     checkOptions(options, 'readHistory()')
     this.#pairing = new OperationPairing(options.keys, options.order)
-    this.#reader = options.format === undefined ? null : readerOf(options.format)
+    this.#reader = options.format === undefined ? null : createFormReader(options.format)
   }
 
-  /** Takes the next piece of the text, which may end anywhere. @throws UsageError naming the line. */
+  /**
+   * Parses the next chunk, which may end anywhere.
+   * @throws UsageError with the line number.
+   */
   push(text: string): void {
     if (this.#reader !== null) {
-      this.#take(this.#reader, text)
+      this.#consume(this.#reader, text)
       return
     }
     this.#beginning += text
     const format = formatOf(this.#beginning)
     if (format === null) return
-    this.#reader = readerOf(format)
-    this.#take(this.#reader, this.#beginning)
+    this.#reader = createFormReader(format)
+    this.#consume(this.#reader, this.#beginning)
     this.#beginning = ''
   }
 
-  /** The history, once the whole text was pushed. @throws UsageError naming the line. */
+  /**
+   * Returns the history after the last chunk.
+   * @throws UsageError with the line number.
+   */
   finish(): History<ReadOperation, unknown> {
     if (this.#reader === null) {
       throw this.#beginning.trim() === ''
         ? new UsageError('Expected a history, got an empty text.')
-        : badLine(1, `expected a history as EDN, JSON or log lines, got "${this.#beginning.trim()}".`)
+        : createLineError(1, `expected a history as EDN, JSON or log lines, got "${this.#beginning.trim()}".`)
     }
     for (const { value, line } of this.#reader.finish()) this.#pairing.add(value, line)
     return this.#pairing.finish()
   }
 
-  #take(reader: FormReader, text: string): void {
+  #consume(reader: FormReader, text: string): void {
     for (const { value, line } of reader.push(text)) this.#pairing.add(value, line)
   }
 }
 
-function readerOf(format: HistoryFormat): FormReader {
+function createFormReader(format: HistoryFormat): FormReader {
   switch (format) {
     case 'edn':
       return new EdnReader()
@@ -113,7 +120,10 @@ function readerOf(format: HistoryFormat): FormReader {
   }
 }
 
-/** Reads a history from its whole text. @throws UsageError naming the line. */
+/**
+ * Parses a complete history.
+ * @throws UsageError with the line number.
+ */
 export function readHistory(
   text: string,
   options: HistoryReaderOptions = {},

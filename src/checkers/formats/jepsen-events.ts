@@ -11,10 +11,12 @@ import {
   standardFields,
 } from './conventions.ts'
 
-/** One event of a history in Jepsen's form. Other fields of the operation's input come along. */
+/**
+ * One event of a history in Jepsen's format. Extra fields of the operation's input are included.
+ */
 export interface JepsenEvent {
   readonly process: number
-  /** The name of the client, which Jepsen does not have. */
+  /** The client's name; a lightcone extension. */
   readonly client: string
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly f: string
@@ -32,14 +34,14 @@ interface Input {
 }
 
 /** Functions that return `false` if they had no effect, which Jepsen records as `fail`. */
-const refusable: readonly string[] = ['cas', 'acquire', 'transfer']
+const refusableFunctions: readonly string[] = ['cas', 'acquire', 'transfer']
 
 /**
- * A history as Jepsen's events, in order. Processes are numbered, and a client gets a new number
- * after an operation whose result is unknown. That operation's `info` event comes at the end.
- * @throws UsageError before the first event if Jepsen's form cannot express the history.
+ * Converts a history to Jepsen events, in order. Processes are numbered, and a client gets a new
+ * number after an indeterminate operation, whose `info` event comes at the end.
+ * @throws UsageError before the first event if Jepsen's format cannot express the history.
  */
-export function* jepsenEvents(history: History): Generator<JepsenEvent> {
+export function* toJepsenEvents(history: History): Generator<JepsenEvent> {
   history.forEach(requireExportable)
   const operations = history as History<Input>
   const hasKeys = operations.some(({ input }) => input.key !== undefined)
@@ -51,18 +53,18 @@ export function* jepsenEvents(history: History): Generator<JepsenEvent> {
   events.sort((a, b) => a.position - b.position)
 
   const unresolved: JepsenEvent[] = []
-  const numbers = new Map<string, number>()
-  let processes = 0
+  const processNumbers = new Map<string, number>()
+  let processCount = 0
   for (const { operation, isCompletion } of events) {
     const { process: client, input } = operation
-    if (!numbers.has(client)) numbers.set(client, processes++)
+    if (!processNumbers.has(client)) processNumbers.set(client, processCount++)
     const { argument, others } = splitInput(input)
     const { type, value, ...output } = isCompletion
       ? describeCompletion(operation, argument)
       : ({ type: 'invoke', value: argument } as const)
-    // To the models, an operation without a key is on the key ''.
+    // The models treat a missing key as the key ''.
     const untimed = {
-      process: numbers.get(client)!,
+      process: processNumbers.get(client)!,
       client,
       type,
       f: input.f,
@@ -74,13 +76,13 @@ export function* jepsenEvents(history: History): Generator<JepsenEvent> {
     const time = isCompletion ? operation.returnedAt : operation.invokedAt
     yield time === undefined ? untimed : { ...untimed, time: time * 1000 }
     if (!isUnresolved(operation)) continue
-    numbers.delete(client)
+    processNumbers.delete(client)
     unresolved.push({ ...untimed, type: 'info' })
   }
   yield* unresolved
 }
 
-/** A read that completed without an output says no more than one that timed out. It did not read nil. */
+/** A read that completed without an output is treated like a timeout, not like a read of nil. */
 function isUnresolved({ input, returned, outcome, output }: Operation<Input>): boolean {
   return (
     returned === null ||
@@ -94,7 +96,10 @@ function splitInput({ f, key: _key, value, ...others }: Input): { argument: unkn
   return { argument: value ?? null, others }
 }
 
-/** Knossos replaces an invocation's value by its completion's, so a change must repeat its argument. */
+/**
+ * Knossos replaces an invocation's value by its completion's, so an update must repeat its
+ * argument.
+ */
 function describeCompletion(
   { input: { f }, outcome, output }: Operation<Input>,
   argument: unknown,
@@ -102,7 +107,7 @@ function describeCompletion(
   if (outcome !== 'ok') return { type: 'fail', value: argument }
   if (!needsArgument(f) && !isLockFunction(f))
     return { type: 'ok', value: output === undefined ? argument : output }
-  const type = output === false && refusable.includes(f) ? 'fail' : 'ok'
+  const type = output === false && refusableFunctions.includes(f) ? 'fail' : 'ok'
   return { type, value: argument, ...(output != null && { [outputField]: output }) }
 }
 

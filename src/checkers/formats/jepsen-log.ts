@@ -1,10 +1,10 @@
 import { parseEdn } from './edn.ts'
-import { badLine, excerpt, type Form, type FormReader, LONGEST } from './form.ts'
+import { createLineError, excerpt, type Form, type FormReader, MAX_VALUE_LENGTH } from './form.ts'
 
-/** Process, type, function and value, separated by white space, after any prefix of a logger. */
+/** Matches process, type, function and value, separated by whitespace, after any logger prefix. */
 const operationLine = /(?:^|\s)("[^"]*"|[^\s"]+)\s+:(invoke|ok|fail|info)\s+(:?)(\S+)(?:\s+(.*))?$/
 
-/** A process that cannot be an ordinary word of a log message. */
+/** Process names that cannot be mistaken for an ordinary word in a log message. */
 const unmistakableProcess = /^(?:-?\d+|:[\w.-]+|nil)$/
 
 const eventType = /^:?(?:invoke|ok|fail|info)$/i
@@ -21,10 +21,11 @@ export class JepsenLogReader implements FormReader {
   readonly #functions = new Set(['read', 'write', 'cas', 'txn'])
 
   push(text: string): readonly Form[] {
-    // A final CR stays behind, as it may be the first half of a CRLF.
+    // A trailing CR stays buffered, because it may be the first half of a CRLF.
     const lines = (this.#rest + text).split(/\r?\n|\r(?!$)/)
     this.#rest = lines.pop()!
-    if (this.#rest.length > LONGEST) throw badLine(this.#line + 1, 'expected the line to end.')
+    if (this.#rest.length > MAX_VALUE_LENGTH)
+      throw createLineError(this.#line + 1, 'expected the line to end.')
     return lines.flatMap((line) => this.#read(line))
   }
 
@@ -32,7 +33,7 @@ export class JepsenLogReader implements FormReader {
     const forms = this.#read(this.#rest)
     this.#rest = ''
     if (this.#processes.size === 0) {
-      throw badLine(
+      throw createLineError(
         1,
         'expected operations as EDN, as JSON or as lines like `0 :invoke :write 3`, got none in the whole text.',
       )
@@ -44,13 +45,13 @@ export class JepsenLogReader implements FormReader {
     this.#line++
     const [, name, type, colon, f = '', value] = operationLine.exec(line.trimEnd()) ?? []
     const process = name?.replace(/^"(.*)"$/, '$1')
-    // "WARN got :fail response" is no operation, but "alice :invoke :read" is.
+    // "WARN got :fail response" is not an operation, but "alice :invoke :read" is.
     const isOperation =
       process !== undefined &&
       (colon !== '' || type === 'invoke' || unmistakableProcess.test(process) || this.#processes.has(process))
     if (!isOperation) {
       if (this.#isDamagedOperation(line))
-        throw badLine(
+        throw createLineError(
           this.#line,
           `expected an operation like \`0 :invoke :write 3\`, got "${excerpt(line)}".`,
         )
@@ -62,7 +63,7 @@ export class JepsenLogReader implements FormReader {
     return [{ value: operation, line: this.#line }]
   }
 
-  /** Whether a misspelt, missing or cut-off word is all that keeps a line from being an operation. */
+  /** Whether the line would be an operation but for one misspelt, missing or truncated word. */
   #isDamagedOperation(line: string): boolean {
     // Jepsen's analysis quotes operations as maps.
     const words = line

@@ -1,10 +1,10 @@
 import type { History } from '../history.ts'
-import { jepsenEvents } from './jepsen-events.ts'
+import { toJepsenEvents } from './jepsen-events.ts'
 
 /**
- * A history as Jepsen's events in JSON, one per line. `client` keeps the name.
+ * Serializes a history as Jepsen events in JSON, one per line. `client` keeps the process name.
  * @throws UsageError unless every input is `{ f, key?, value? }` and all values are JSON.
  */
 export function* jsonLinesOf(history: History): Generator<string> {
-  for (const event of jepsenEvents(history)) yield JSON.stringify(event)
+  for (const event of toJepsenEvents(history)) yield JSON.stringify(event)
 }

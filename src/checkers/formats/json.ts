@@ -1,11 +1,19 @@
-import { badLine, DEEPEST, excerpt, type Form, type FormReader, integer, LONGEST } from './form.ts'
+import {
+  createLineError,
+  excerpt,
+  type Form,
+  type FormReader,
+  MAX_DEPTH,
+  MAX_VALUE_LENGTH,
+  parseInteger,
+} from './form.ts'
 
 /**
- * Reads JSON objects that stand in one array, or one after the other: on a line each (NDJSON) or anyhow.
- * Integers that a number would not hold are read as their decimal texts.
+ * A streaming reader for JSON objects, either in one array or concatenated (as in NDJSON). Integers
+ * beyond 2^53 are read as decimal strings.
  */
 export class JsonReader implements FormReader {
-  /** The text from the beginning of the object that has not ended. */
+  /** The text so far of the object being read. */
   #text = ''
   #line = 1
   #begun = 1
@@ -32,7 +40,8 @@ export class JsonReader implements FormReader {
         } else this.#between(char)
       } else if (char === '"') this.#inString = true
       else if (char === '{' || char === '[') {
-        if (++this.#depth > DEEPEST) throw badLine(this.#line, `expected nesting no deeper than ${DEEPEST}.`)
+        if (++this.#depth > MAX_DEPTH)
+          throw createLineError(this.#line, `expected nesting no deeper than ${MAX_DEPTH}.`)
       } else if (char === '}' || char === ']') {
         if (--this.#depth > 0) continue
         this.#forms.push({ value: this.#parse(this.#text + text.slice(start, at + 1)), line: this.#begun })
@@ -41,16 +50,17 @@ export class JsonReader implements FormReader {
       }
     }
     if (start !== -1) this.#text += text.slice(start)
-    if (this.#text.length > LONGEST)
-      throw badLine(this.#begun, 'expected the JSON object that begins here to end.')
+    if (this.#text.length > MAX_VALUE_LENGTH)
+      throw createLineError(this.#begun, 'expected the JSON object that begins here to end.')
     const forms = this.#forms
     this.#forms = []
     return forms
   }
 
   finish(): readonly Form[] {
-    if (this.#depth > 0) throw badLine(this.#begun, 'expected the JSON object that begins here to end.')
-    if (this.#inArray) throw badLine(this.#line, 'expected the array of operations to end with `]`.')
+    if (this.#depth > 0)
+      throw createLineError(this.#begun, 'expected the JSON object that begins here to end.')
+    if (this.#inArray) throw createLineError(this.#line, 'expected the array of operations to end with `]`.')
     return []
   }
 
@@ -58,21 +68,21 @@ export class JsonReader implements FormReader {
     if (/[\s\uFEFF]/.test(char) || (char === ',' && this.#inArray)) return
     if (char === '[' && !this.#inArray) this.#inArray = true
     else if (char === ']' && this.#inArray) this.#inArray = false
-    else throw badLine(this.#line, `expected a JSON object, got \`${char}\`.`)
+    else throw createLineError(this.#line, `expected a JSON object, got \`${char}\`.`)
   }
 
   #parse(text: string): unknown {
     try {
       return JSON.parse(/\d{16}/.test(text) ? withoutLargeIntegers(text) : text)
     } catch {
-      // Engines word their complaints differently; the place is what helps.
-      throw badLine(this.#begun, `expected a JSON object, got "${excerpt(text)}".`)
+      // `JSON.parse` errors differ between JavaScript engines, so report the line instead.
+      throw createLineError(this.#begun, `expected a JSON object, got "${excerpt(text)}".`)
     }
   }
 }
 
 function withoutLargeIntegers(text: string): string {
   return text.replace(/"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g, (part) =>
-    /^-?\d{16,}$/.test(part) ? JSON.stringify(integer(part)) : part,
+    /^-?\d{16,}$/.test(part) ? JSON.stringify(parseInteger(part)) : part,
   )
 }

@@ -3,131 +3,141 @@ import type { History } from '../history.ts'
 import {
   CONSISTENCY_MODELS,
   type ConsistencyModel,
-  consistencyModel,
-  ordersOf,
-  WITH_SESSIONS,
+  listRelevantOrders,
+  parseConsistencyModel,
+  SESSION_MODELS,
 } from './consistency-model.ts'
-import type { Effort, Order } from './cycle-search.ts'
+import type { Order, SearchBudget } from './cycle-search.ts'
 import { findCycles } from './cycles.ts'
-import { ORDERS, sufficientFor } from './demand.ts'
+import { findSufficientRequirement, ORDERS } from './demand.ts'
 import { type DependencyGraphBuilder, PROCESS, REALTIME } from './dependency-graph.ts'
 import { Findings, type IsolationResult } from './findings.ts'
-import { addRealTimeOrder, addSessionOrder, precedesIn } from './session-order.ts'
+import { addRealTimeOrder, addSessionOrder, createPrecedenceTest } from './session-order.ts'
 import type { Transactions } from './transaction.ts'
-import { cycleInWords, type Reason } from './words.ts'
+import { describeCycle, type EdgeExplainer } from './words.ts'
 
-/** What to check for, and how hard. */
+/** The isolation level to check, and limits on the search. */
 export interface IsolationOptions {
   /**
-   * The consistency model the history should satisfy, by its name or Adya's (`serializable`, `PL-3`); default
-   * `strict-serializable`. Session and real-time anomalies are looked for only if this model forbids them.
+   * The consistency model that the history must satisfy, by its common name or Adya's
+   * (`serializable`, `PL-3`). Session and real-time anomalies are checked only if this model
+   * forbids them.
+   * @defaultValue `'strict-serializable'`
    */
   readonly level?: string
-  /** How many anomalies of each name to explain; default 10. All are counted. */
+  /**
+   * How many anomalies of each name to explain. All are counted.
+   * @defaultValue 10
+   */
   readonly examples?: number
   /**
-   * How many edges the search for the smallest cycles may look at; default 50 million, about a second. A
-   * smaller effort makes explanations longer, never the verdict less certain.
+   * The search budget, in edges visited; the default takes about a second. A smaller budget may
+   * give longer example cycles, or leave the search for a version order of registers undecided.
+   * @defaultValue 50,000,000
    */
   readonly effort?: number
 }
 
-/** The checks of `IsolationOptions`. `settings` validates the name of the level. */
+/** Validators for `IsolationOptions`. `resolveSettings` validates the name of the level. */
 export const isolationChecks = {
   level: is.name(),
   examples: is.integer(undefined, 0),
-  effort: is.satisfying<number>('a number, 0 or more', (given) => typeof given === 'number' && given >= 0),
+  effort: is.satisfying<number>('a number, 0 or more', (value) => typeof value === 'number' && value >= 0),
 }
 
-/** The options as the checkers use them. */
+/** The options with defaults applied, and the mutable state of one check. */
 export interface Settings {
   readonly level: ConsistencyModel
   readonly orders: readonly Order[]
-  readonly effort: Effort
+  readonly budget: SearchBudget
   readonly findings: Findings
 }
 
-/** @throws UsageError when the level has no known name. */
-export function settings({ level, examples, effort }: IsolationOptions): Settings {
-  const model = consistencyModel(level ?? 'strict-serializable')
+/** @throws UsageError if the level is unknown. */
+export function resolveSettings({ level, examples, effort }: IsolationOptions): Settings {
+  const model = parseConsistencyModel(level ?? 'strict-serializable')
   return {
     level: model,
-    orders: ORDERS.filter((order) => order <= sufficientFor(model).order),
-    effort: { left: effort ?? 50_000_000 },
+    orders: ORDERS.filter((order) => order <= findSufficientRequirement(model).order),
+    budget: { left: effort ?? 50_000_000 },
     findings: new Findings(examples ?? 10),
   }
 }
 
 /**
- * Adds the cycles to what was found, and concludes.
- * @param search looks further where these dependencies violate nothing, and says what remained unknown, if anything.
- * @param checkAxioms checks a level that is defined by axioms, and returns whether it has decided it.
+ * Adds the dependency cycles to the findings and computes the verdict.
+ * @param search called if the known dependencies violate nothing; returns why the result is
+ *   undecided, or `null`.
+ * @param checkAxioms checks an axiomatically defined level, and returns whether that decided it.
  */
 export function checkCycles(
   transactions: Transactions,
   graph: DependencyGraphBuilder,
-  reason: Reason,
-  chosen: Settings,
+  explainEdge: EdgeExplainer,
+  settings: Settings,
   search: () => string | null = () => null,
   checkAxioms: () => boolean = () => false,
 ): IsolationResult {
-  const { level, orders, effort, findings } = chosen
+  const { level, orders, budget, findings } = settings
   const history = transactions.operations
-  const unknown =
+  const vacuousReason =
     graph.size > 0
       ? null
       : 'No transaction read or overwrote what another wrote, so this history could not have shown an anomaly.'
   if (orders.includes(PROCESS)) addSessionOrder(graph, history)
   if (orders.includes(REALTIME)) addRealTimeOrder(graph, history)
-  const { cycles, complete } = findCycles(graph.build(), orders, precedesIn(history), effort)
+  const { cycles, complete } = findCycles(graph.build(), orders, createPrecedenceTest(history), budget)
   for (const { name, cycle } of [...cycles].sort((a, b) => a.cycle.length - b.cycle.length)) {
-    findings.add(name, () => cycleInWords(transactions, name, cycle, reason))
+    findings.add(name, () => describeCycle(transactions, name, cycle, explainEdge))
   }
-  const { model } = sufficientFor(level)
+  const { model } = findSufficientRequirement(level)
   const isSettled =
-    unknown !== null || (WITH_SESSIONS.includes(level) && (findings.violate(level) || checkAxioms()))
-  let undecided = !isSettled && !findings.violate(model) ? search() : null
-  if (!isSettled && findings.violate(model) && !findings.violate(level))
-    undecided = `The history satisfies ${provenForm(chosen)}, and does not satisfy ${model}; ${level} lies between, and no cycle tells whether it is satisfied.`
-  return findings.conclude(history, {
+    vacuousReason !== null || (SESSION_MODELS.includes(level) && (findings.violates(level) || checkAxioms()))
+  let undecidedReason = !isSettled && !findings.violates(model) ? search() : null
+  if (!isSettled && findings.violates(model) && !findings.violates(level))
+    undecidedReason = `The history satisfies ${findProvenLevel(settings)}, and does not satisfy ${model}; ${level} lies between, and no cycle tells whether it is satisfied.`
+  return findings.toResult(history, {
     level,
-    lookedInto: lookedInto(orders),
-    complete: complete && undecided === null,
+    checkedModels: listCheckedModels(orders),
+    complete: complete && undecidedReason === null,
     judged: true,
-    unknown: unknown ?? undecided,
+    unknown: vacuousReason ?? undecidedReason,
   })
 }
 
-/** What any order of versions satisfies that follows the reads, by the order of transactions that is looked into. */
+/**
+ * The variant of read committed, per transaction order, that holds for any version order consistent
+ * with the reads.
+ */
 const READ_COMMITTED = {
   0: 'read-committed',
   [PROCESS]: 'strong-session-read-committed',
   [REALTIME]: 'strong-read-committed',
 } as const satisfies Record<Order, ConsistencyModel>
 
-/** The strongest form of read committed that nothing was found against. */
-export function provenForm({ orders, findings }: Settings): ConsistencyModel {
-  const forms = orders.map((order) => READ_COMMITTED[order])
-  return forms.findLast((form) => !findings.violate(form)) ?? 'read-committed'
+/** Returns the strongest variant of read committed that no finding violates. */
+export function findProvenLevel({ orders, findings }: Settings): ConsistencyModel {
+  const variants = orders.map((order) => READ_COMMITTED[order])
+  return variants.findLast((variant) => !findings.violates(variant)) ?? 'read-committed'
 }
 
-/** The answer to a history that cannot be judged. */
-export function cannotJudge(
+/** Returns the `unknown` result for a history that cannot be checked. */
+export function createUncheckableResult(
   history: History,
   { level, orders, findings }: Settings,
-  why: string,
+  reason: string,
 ): IsolationResult {
-  return findings.conclude(history, {
+  return findings.toResult(history, {
     level,
-    lookedInto: lookedInto(orders),
+    checkedModels: listCheckedModels(orders),
     complete: true,
     judged: false,
-    unknown: why,
+    unknown: reason,
   })
 }
 
-function lookedInto(orders: readonly Order[]): readonly ConsistencyModel[] {
+function listCheckedModels(orders: readonly Order[]): readonly ConsistencyModel[] {
   return CONSISTENCY_MODELS.filter((model) =>
-    ordersOf(model).every((order) => orders.includes(order === 'process' ? PROCESS : REALTIME)),
+    listRelevantOrders(model).every((order) => orders.includes(order === 'process' ? PROCESS : REALTIME)),
   )
 }

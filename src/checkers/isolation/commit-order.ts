@@ -8,12 +8,12 @@
  * without the rule against concurrent writers of a key, and uses the same search.
  */
 import { type ConsistencyModel, isAtLeast, type VisibilityAnomaly } from './consistency-model.ts'
-import type { Effort } from './cycle-search.ts'
+import type { SearchBudget } from './cycle-search.ts'
 import { findCycles } from './cycles.ts'
 import {
+  CONTINUATION,
   type DependencyGraph,
   DependencyGraphBuilder,
-  ONWARD,
   PROCESS,
   RW,
   WR,
@@ -23,34 +23,34 @@ import type { Finding, Findings } from './findings.ts'
 import { type ForcedOrder, forceCausal, forceReadAtomic } from './forced-orders.ts'
 import type { KeyVersions } from './key-versions.ts'
 import type { Observations } from './observations.ts'
-import { precedesIn } from './session-order.ts'
+import { createPrecedenceTest } from './session-order.ts'
 import { stronglyConnectedComponents } from './strongly-connected-components.ts'
 import type { Transactions } from './transaction.ts'
 import { searchVersions } from './version-search.ts'
-import { cycleInWords, type Reason, transactionInWords, word } from './words.ts'
-import { NOBODY } from './write-registry.ts'
+import { describeCycle, describeTransaction, type EdgeExplainer, formatItem } from './words.ts'
+import { NO_TRANSACTION } from './write-registry.ts'
 
-/** A history of registers that has none of the anomalies that read atomic forbids on their own. */
+/** A register history that has passed read atomic's other checks, such as for aborted reads. */
 export interface CommitOrderInput {
   readonly transactions: Transactions
   readonly observations: Observations
   readonly keys: readonly KeyVersions[]
-  /** The dependencies that hold in any order of versions, session order included. */
+  /** The dependencies that hold under every version order, including the session order. */
   readonly certain: DependencyGraphBuilder
-  readonly reason: Reason
+  readonly reason: EdgeExplainer
 }
 
-/** The most transactions that the explanation of a prefix violation lists. */
+/** The maximum number of transactions listed in the explanation of a prefix violation. */
 const listedMax = 12
 
 /**
- * Checks the axioms that `level` implies, the weakest first, and adds the first violation to
- * `findings`. Returns whether that decides the level.
+ * Checks the axioms that `level` implies, weakest first, and adds the first violation to
+ * `findings`. Returns whether the level is decided.
  */
 export function checkCommitOrder(
   input: CommitOrderInput,
   level: ConsistencyModel,
-  effort: Effort,
+  budget: SearchBudget,
   findings: Findings,
 ): boolean {
   const { transactions, observations, keys, certain } = input
@@ -69,9 +69,9 @@ export function checkCommitOrder(
     return true
   if (!isAtLeast(level, 'causal')) return level === 'read-atomic'
 
-  const components = stronglyConnectedComponents(dependencies, WR | PROCESS | ONWARD)
+  const components = stronglyConnectedComponents(dependencies, WR | PROCESS | CONTINUATION)
   const order = [...transactions.operations.keys()].sort((a, b) => components[b]! - components[a]!)
-  const forced = forceCausal(observations, order, { ...effort })
+  const forced = forceCausal(observations, order, { ...budget })
   if (
     forced !== null &&
     report('causality-violation', findConflict(input, dependencies, forced, 'causality-violation'))
@@ -79,10 +79,12 @@ export function checkCommitOrder(
     return true
   if (level !== 'prefix') return level === 'causal' && forced !== null
 
-  const demand = { base: 'G-nonadjacent', order: PROCESS, allowsConcurrentWriters: true } as const
-  const { answer, culprits } = searchVersions(transactions.operations, keys, certain, demand, { ...effort })
-  if (answer === 'impossible') report('prefix-violation', explainPrefixViolation(transactions, culprits))
-  return answer !== 'unknown'
+  const requirement = { base: 'G-nonadjacent', order: PROCESS, allowsConcurrentWriters: true } as const
+  const { status, culprits } = searchVersions(transactions.operations, keys, certain, requirement, {
+    ...budget,
+  })
+  if (status === 'impossible') report('prefix-violation', explainPrefixViolation(transactions, culprits))
+  return status !== 'unknown'
 }
 
 /** Explains why no commit order contains all forced pairs; `null` if one does. */
@@ -94,24 +96,26 @@ function findConflict(
 ): Finding | null {
   const { transactions } = input
   const history = transactions.operations
-  const ofInitialValue = forced.find(({ read }) => read.source === NOBODY)
-  if (ofInitialValue !== undefined) return explainInitialRead(input, ofInitialValue, name)
+  const initialValueRead = forced.find(({ read }) => read.source === NO_TRANSACTION)
+  if (initialValueRead !== undefined) return explainInitialRead(input, initialValueRead, name)
 
   // An anti-dependency says nothing about the commit order at these levels.
   const graph = new DependencyGraphBuilder(history.length)
-  for (let vertex = history.length; vertex < vertices; vertex++) graph.waypoint()
+  for (let vertex = history.length; vertex < vertices; vertex++) graph.addWaypoint()
   for (let from = 0; from < vertices; from++)
     for (let edge = start[from]!; edge < start[from + 1]!; edge++)
       if (kind[edge] !== RW) graph.add(from, target[edge]!, kind[edge]!)
   for (const { writer, read } of forced) graph.add(writer, read.source, WW)
 
-  const { cycles } = findCycles(graph.build(), [0, PROCESS], precedesIn(history), { left: 1_000_000 })
+  const { cycles } = findCycles(graph.build(), [0, PROCESS], createPrecedenceTest(history), {
+    left: 1_000_000,
+  })
   const [shortest] = [...cycles].sort((a, b) => a.cycle.length - b.cycle.length)
   if (shortest === undefined) return null
-  return cycleInWords(transactions, name, shortest.cycle, (from, to, edgeKind, fromName, toName) => {
+  return describeCycle(transactions, name, shortest.cycle, (from, to, edgeKind, fromName, toName) => {
     const pair = edgeKind === WW && forced.find(({ writer, read }) => writer === from && read.source === to)
     if (!pair) return input.reason(from, to, edgeKind, fromName, toName)
-    const key = word(transactions.keys[pair.read.key])
+    const key = formatItem(transactions.keys[pair.read.key])
     const reader = `operation ${pair.read.reader}`
     return `both wrote ${key}, and ${reader} read ${toName}'s value although it had seen ${fromName} (${describeChain(input, pair)})`
   })
@@ -120,7 +124,7 @@ function findConflict(
 function explainInitialRead(input: CommitOrderInput, pair: ForcedOrder, name: VisibilityAnomaly): Finding {
   const { transactions } = input
   const members = [pair.writer, pair.read.reader]
-  const key = word(transactions.keys[pair.read.key])
+  const key = formatItem(transactions.keys[pair.read.key])
   const lines = [
     `${name}: a transaction missed a write of a transaction that it had seen.`,
     ...listTransactions(transactions, members),
@@ -129,13 +133,14 @@ function explainInitialRead(input: CommitOrderInput, pair: ForcedOrder, name: Vi
   return { transactions: members, explanation: lines.join('\n') }
 }
 
-/** How the writer became visible to the reader. Consecutive steps within a session count as one. */
+/** Describes how the writer became visible to the reader. Consecutive session steps are merged. */
 function describeChain(
   { observations, transactions }: CommitOrderInput,
   { writer, read }: ForcedOrder,
 ): string {
   const chain = observations.findChain(writer, read.reader)
-  const isSessionStep = (index: number) => observations.previous[chain[index + 1] ?? NOBODY] === chain[index]
+  const isSessionStep = (index: number) =>
+    observations.previous[chain[index + 1] ?? NO_TRANSACTION] === chain[index]
   const steps: string[] = []
   for (let index = 0; index + 1 < chain.length; index++) {
     const from = chain[index]!
@@ -163,5 +168,5 @@ function explainPrefixViolation(transactions: Transactions, culprits: ReadonlySe
 }
 
 function listTransactions(transactions: Transactions, members: readonly number[]): string[] {
-  return members.map((member, index) => `T${index + 1} is ${transactionInWords(transactions, member)}.`)
+  return members.map((member, index) => `T${index + 1} is ${describeTransaction(transactions, member)}.`)
 }

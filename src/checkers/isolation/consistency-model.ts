@@ -1,8 +1,8 @@
 /**
- * Which anomalies which consistency models forbid, and which models are stronger than which.
+ * The hierarchy of consistency models, and the anomalies that each forbids.
  *
- * The facts are those of Elle (Kingsbury & Alvaro, VLDB 2020; its `consistency_model` namespace), which
- * takes them from Adya ("Weak Consistency", 1999: PL-1 … PL-3, PL-SS, G0 … G2), Bailis et al. (HAT, 2014),
+ * This follows Elle's `consistency_model` namespace (Kingsbury & Alvaro, VLDB 2020), which is based
+ * on Adya ("Weak Consistency", 1999: PL-1 … PL-3, PL-SS, G0 … G2), Bailis et al. (HAT, 2014),
  * Cerone, Bernardi & Gotsman (2015) and Daudjee & Salem (session variants, 2004 and 2006).
  */
 import { UsageError } from '../../kernel/errors.ts'
@@ -19,7 +19,7 @@ export type CycleAnomaly = Variant<'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' |
 /** Violations of the read atomic, causal and prefix axioms, which include the session order. */
 export type VisibilityAnomaly = 'fractured-read' | 'causality-violation' | 'prefix-violation'
 
-/** Every anomaly that is looked for. */
+/** The anomalies that the isolation checkers detect. */
 export type AnomalyName =
   | CycleAnomaly
   | VisibilityAnomaly
@@ -34,7 +34,7 @@ export type AnomalyName =
   | 'cyclic-versions'
   | 'garbage-read'
 
-/** The models that at least one anomaly can rule out, each with those it is directly stronger than. */
+/** Maps each model that some anomaly can rule out to the models directly weaker than it. */
 const WEAKER = {
   'read-uncommitted': [],
   'read-committed': ['read-uncommitted'],
@@ -69,7 +69,7 @@ const WEAKER = {
   'strict-serializable': ['strong-session-serializable', 'strong-snapshot-isolation'],
 } as const satisfies Record<string, readonly string[]>
 
-/** A consistency model of transactions, by its friendly name; from `read-uncommitted` to `strict-serializable`. */
+/** A transactional consistency model, from `read-uncommitted` to `strict-serializable`. */
 export type ConsistencyModel = keyof typeof WEAKER
 
 /** Every known model, weaker before stronger. */
@@ -93,9 +93,9 @@ const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
   'strong-serializable': 'strict-serializable',
 }
 
-/** What a model forbids beyond what the models weaker than it forbid. */
+/** The anomalies that a model forbids in addition to those forbidden by weaker models. */
 const FORBIDS: Readonly<Partial<Record<ConsistencyModel, readonly AnomalyName[]>>> = {
-  // A read of a version nobody wrote, like a version order that is no order, has no history in Adya's sense.
+  // Garbage reads and cyclic version orders have no valid history in Adya's formalism.
   'read-uncommitted': ['G0', 'duplicate-elements', 'cyclic-versions', 'garbage-read'],
   'read-committed': ['G1a', 'G1b', 'G1c'],
   'cursor-stability': ['lost-update'],
@@ -123,7 +123,7 @@ const VIOLATED_AXIOMS: Readonly<Partial<Record<AnomalyName, ConsistencyModel>>> 
 } satisfies Record<VisibilityAnomaly, ConsistencyModel>
 
 /** The models whose definitions include the session order, although their names do not say so. */
-export const WITH_SESSIONS: readonly ConsistencyModel[] = [
+export const SESSION_MODELS: readonly ConsistencyModel[] = [
   'read-atomic',
   'update-atomic',
   'causal',
@@ -131,7 +131,7 @@ export const WITH_SESSIONS: readonly ConsistencyModel[] = [
   'parallel-snapshot-isolation',
 ]
 
-/** What a history that shows one anomaly shows as well, by definition. */
+/** The anomalies that each anomaly implies by definition. */
 const IMPLIES: Readonly<Partial<Record<AnomalyName, readonly AnomalyName[]>>> = {
   G0: ['G1c', 'G0-process'],
   'G0-process': ['G1c-process', 'G0-realtime'],
@@ -152,40 +152,39 @@ const IMPLIES: Readonly<Partial<Record<AnomalyName, readonly AnomalyName[]>>> = 
   'future-read': ['G1c'],
 }
 
-function closure<T extends string>(roots: Iterable<T>, next: (name: T) => readonly T[]): Set<T> {
+function transitiveClosure<T extends string>(roots: Iterable<T>, next: (name: T) => readonly T[]): Set<T> {
   const reached = new Set(roots)
-  // A set is visited in order of insertion, members added meanwhile included.
-  for (const name of reached) for (const further of next(name)) reached.add(further)
+  // Set iteration also visits members that are added during the loop.
+  for (const name of reached) for (const successor of next(name)) reached.add(successor)
   return reached
 }
 
-/** The models that imply this one at once. */
-const stronger = (model: ConsistencyModel) =>
+const listDirectlyStronger = (model: ConsistencyModel) =>
   CONSISTENCY_MODELS.filter((other) => (WEAKER[other] as readonly ConsistencyModel[]).includes(model))
 
-const strongerThan = (model: ConsistencyModel) => closure([model], stronger)
-const weakerThan = (model: ConsistencyModel) =>
-  closure<ConsistencyModel>([model], (m) => WEAKER[m] as readonly ConsistencyModel[])
+const listStrongerOrEqual = (model: ConsistencyModel) => transitiveClosure([model], listDirectlyStronger)
+const listWeakerOrEqual = (model: ConsistencyModel) =>
+  transitiveClosure<ConsistencyModel>([model], (m) => WEAKER[m] as readonly ConsistencyModel[])
 
-/** Whether every history that satisfies the one model satisfies the other. */
+/** Whether `model` is at least as strong as `other`. */
 export function isAtLeast(model: ConsistencyModel, other: ConsistencyModel): boolean {
-  return weakerThan(model).has(other)
+  return listWeakerOrEqual(model).has(other)
 }
 
-/** The given anomalies and all they imply. */
+/** Returns the given anomalies and all that they imply. */
 export function impliedAnomalies(names: Iterable<AnomalyName>): ReadonlySet<AnomalyName> {
-  return closure(names, (name) => IMPLIES[name] ?? [])
+  return transitiveClosure(names, (name) => IMPLIES[name] ?? [])
 }
 
 /** Every model that a history with these anomalies cannot satisfy, weaker before stronger. */
 export function modelsRuledOutBy(names: Iterable<AnomalyName>): readonly ConsistencyModel[] {
-  const shown = impliedAnomalies(names)
-  const violated = CONSISTENCY_MODELS.filter((model) => FORBIDS[model]?.some((name) => shown.has(name)))
-  const ruledOut = closure(violated, stronger)
+  const implied = impliedAnomalies(names)
+  const violated = CONSISTENCY_MODELS.filter((model) => FORBIDS[model]?.some((name) => implied.has(name)))
+  const ruledOut = transitiveClosure(violated, listDirectlyStronger)
   // These may depend on the session order, which plain snapshot isolation and serializability ignore.
-  for (const axiom of [...shown].flatMap((name) => VIOLATED_AXIOMS[name] ?? []))
-    for (const model of strongerThan(axiom))
-      if (WITH_SESSIONS.includes(model) || isAtLeast(model, 'strong-session-snapshot-isolation'))
+  for (const axiom of [...implied].flatMap((name) => VIOLATED_AXIOMS[name] ?? []))
+    for (const model of listStrongerOrEqual(axiom))
+      if (SESSION_MODELS.includes(model) || isAtLeast(model, 'strong-session-snapshot-isolation'))
         ruledOut.add(model)
   return CONSISTENCY_MODELS.filter((model) => ruledOut.has(model))
 }
@@ -195,27 +194,31 @@ export function forbids(model: ConsistencyModel, anomaly: AnomalyName): boolean 
   return modelsRuledOutBy([anomaly]).includes(model)
 }
 
-/** The orders that matter to a model besides the dependencies of data. */
-export function ordersOf(model: ConsistencyModel): readonly ('process' | 'realtime')[] {
-  const forbidden = [...weakerThan(model)].flatMap((weaker) => FORBIDS[weaker] ?? [])
+/** Returns the orders that a model constrains in addition to data dependencies. */
+export function listRelevantOrders(model: ConsistencyModel): readonly ('process' | 'realtime')[] {
+  const forbidden = [...listWeakerOrEqual(model)].flatMap((weaker) => FORBIDS[weaker] ?? [])
   return (['process', 'realtime'] as const).filter((order) => forbidden.some((name) => name.endsWith(order)))
 }
 
-/** Those of the models that are stronger than no other of them. */
-export function weakestOf(models: readonly ConsistencyModel[]): readonly ConsistencyModel[] {
-  return models.filter((model) => models.every((other) => other === model || !strongerThan(other).has(model)))
+/** Returns the minimal elements of `models`. */
+export function findWeakest(models: readonly ConsistencyModel[]): readonly ConsistencyModel[] {
+  return models.filter((model) =>
+    models.every((other) => other === model || !listStrongerOrEqual(other).has(model)),
+  )
 }
 
-/** Those of the models that are weaker than no other of them. */
-export function strongestOf(models: readonly ConsistencyModel[]): readonly ConsistencyModel[] {
-  return models.filter((model) => models.every((other) => other === model || !weakerThan(other).has(model)))
+/** Returns the maximal elements of `models`. */
+export function findStrongest(models: readonly ConsistencyModel[]): readonly ConsistencyModel[] {
+  return models.filter((model) =>
+    models.every((other) => other === model || !listWeakerOrEqual(other).has(model)),
+  )
 }
 
 /**
- * The model of that name: a friendly name, or one of Adya's (`PL-2`, `PL-SI`, …).
- * @throws UsageError naming the known models when there is none.
+ * Looks up a model by its common name or Adya's (`PL-2`, `PL-SI`, …).
+ * @throws UsageError, listing the known models, if the name is unknown.
  */
-export function consistencyModel(name: string): ConsistencyModel {
+export function parseConsistencyModel(name: string): ConsistencyModel {
   if (Object.hasOwn(WEAKER, name)) return name as ConsistencyModel
   const alias = Object.hasOwn(ALIASES, name) ? ALIASES[name] : undefined
   if (alias !== undefined) return alias

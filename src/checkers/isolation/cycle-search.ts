@@ -1,21 +1,27 @@
+// Finds the shortest dependency cycle of each anomaly class within one strongly connected
+// component. For every candidate first edge, it runs a breadth-first search over (vertex, path
+// flags) pairs; the flags track the class's constraints on anti-dependencies. The length bound
+// deepens iteratively, so short cycles are found cheaply. If the budget runs out, `findAnyCycle`
+// still finds some violating cycle in linear time.
+
 import type { CycleAnomaly } from './consistency-model.ts'
 import type { Step } from './cycle.ts'
-import { type DependencyGraph, ONWARD, PROCESS, REALTIME, RW, WR, WW } from './dependency-graph.ts'
+import { CONTINUATION, type DependencyGraph, PROCESS, REALTIME, RW, WR, WW } from './dependency-graph.ts'
 import { cyclicComponents, stronglyConnectedComponents } from './strongly-connected-components.ts'
 
-/** An order added to the dependencies of data: none, that of the sessions, or that of real time. */
+/** The order added to the data dependencies: none (0), session order or real-time order. */
 export type Order = 0 | typeof PROCESS | typeof REALTIME
 
-/** Whether one transaction precedes another in the order; answers without walking the order's waypoints. */
+/** Tests whether one transaction precedes another in an order, without traversing the graph. */
 export type Precedes = (order: number, from: number, to: number) => boolean
 
-/** How much searching is left, in edges looked at; shared by all searches of a check. */
-export interface Effort {
+/** The remaining search budget, in edges visited. Shared by all searches of one check. */
+export interface SearchBudget {
   left: number
 }
 
-/** What a search found, and whether it looked everywhere. */
-export interface Found {
+/** A search result, and whether the search finished within its budget. */
+export interface CycleSearchResult {
   /** A closed walk, the smallest if the search was complete. */
   readonly walk: readonly Step[] | null
   readonly complete: boolean
@@ -32,118 +38,123 @@ const ANTI_DEPENDENCIES: Readonly<Record<string, AntiDependencies>> = {
   'G2-item': 'adjacent',
 }
 
-/** The cycles that Adya and Elle give a name: by the kinds of their edges, and one kind to start from. */
-export const BASES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const
-export type Base = (typeof BASES)[number]
+/** The cycle classes of Adya and Elle, which are defined by the kinds of their edges. */
+export const CYCLE_CLASSES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const
+export type CycleClass = (typeof CYCLE_CLASSES)[number]
 
-/** The name of such a cycle when it needs the order. */
-export function inOrder(base: Base, order: Order): CycleAnomaly {
+/** Returns the anomaly name for a cycle of this class that needs `order` to close. */
+export function toAnomalyName(base: CycleClass, order: Order): CycleAnomaly {
   return order === REALTIME ? `${base}-realtime` : order === PROCESS ? `${base}-process` : base
 }
 
-// What a search remembers of the way it came, besides the vertex it is at.
+// Path flags. A search state is `vertex * FLAG_COMBINATIONS + flags`.
 /** The last dependency was an anti-dependency (nonadjacent), or the next must be one (adjacent). */
 const AT_RW = 1
-/** There was a second anti-dependency. */
+/** The path has a second anti-dependency. */
 const SECOND_RW = 2
-/** The order was used. */
+/** The path has used a session or real-time edge, or needs none. */
 const ORDERED = 4
-const MEMORIES = 8
+const FLAG_COMBINATIONS = 8
 
 /** Searches one strongly connected component for the smallest cycles of each name. */
 export class CycleSearch {
   readonly #graph: DependencyGraph
   readonly #precedes: Precedes
   readonly #visited: Int32Array
-  readonly #cameFrom: Int32Array
-  readonly #cameBy: Int32Array
-  readonly #sourceOf: Int32Array
-  #visit = 0
+  readonly #parentState: Int32Array
+  readonly #parentEdge: Int32Array
+  readonly #edgeSource: Int32Array
+  #searchId = 0
   readonly #components = new Map<number, Int32Array>()
-  readonly #alternating = new Map<number, Int32Array>()
+  readonly #alternatingComponents = new Map<number, Int32Array>()
 
   constructor(graph: DependencyGraph, precedes: Precedes) {
     this.#graph = graph
     this.#precedes = precedes
-    this.#visited = new Int32Array(graph.vertices * MEMORIES)
-    this.#cameFrom = new Int32Array(graph.vertices * MEMORIES)
-    this.#cameBy = new Int32Array(graph.vertices * MEMORIES)
-    this.#sourceOf = new Int32Array(graph.target.length)
+    this.#visited = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
+    this.#parentState = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
+    this.#parentEdge = new Int32Array(graph.vertices * FLAG_COMBINATIONS)
+    this.#edgeSource = new Int32Array(graph.target.length)
     for (let vertex = 0; vertex < graph.vertices; vertex++) {
-      this.#sourceOf.fill(vertex, graph.start[vertex]!, graph.start[vertex + 1]!)
+      this.#edgeSource.fill(vertex, graph.start[vertex]!, graph.start[vertex + 1]!)
     }
   }
 
-  /** The smallest cycle of that name, unless none is found before the effort is spent. */
-  smallest(base: Base, order: Order, effort: Effort): Found {
+  /** Finds the smallest cycle of a class, or the best one so far if the budget runs out. */
+  findSmallest(base: CycleClass, order: Order, budget: SearchBudget): CycleSearchResult {
     const { start, target, kind } = this.#graph
     let candidates: number[] = []
     const startKind = base === 'G0' ? order || WW : base === 'G1c' ? WR : RW
-    const onCycle = this.#edgesOnCycles(base, order)
+    const onCycle = this.#createEdgeFilter(base, order)
     for (let from = 0; from < this.#graph.transactions; from++) {
       for (let edge = start[from]!; edge < start[from + 1]!; edge++) {
         if (kind[edge] === startKind && onCycle(from, target[edge]!)) candidates.push(edge)
       }
     }
-    // Deepening bounds: where there is a small cycle, it is found before anything far is looked at.
+    // Iterative deepening: small cycles are found before distant vertices are visited.
     for (let bound = 2; candidates.length > 0; bound = bound < 4 ? bound + 1 : bound * 2) {
       let best: Step[] | null = null
-      const further: number[] = []
+      const deferred: number[] = []
       for (const edge of candidates) {
         const limit = best === null ? bound : best.length - 1
         if (limit < 2) break
-        const found = this.#closing(edge, base, order, limit, effort)
-        if (found === 'beyond') further.push(edge)
+        const found = this.#closeCycle(edge, base, order, limit, budget)
+        if (found === 'beyond') deferred.push(edge)
         else if (found !== 'none') best = found
-        if (effort.left <= 0) return { walk: best, complete: false }
+        if (budget.left <= 0) return { walk: best, complete: false }
       }
       if (best !== null) return { walk: best, complete: true }
-      candidates = further
+      candidates = deferred
     }
     return { walk: null, complete: true }
   }
 
   /**
-   * Some closed walk that rules out the weakest model `base` rules out, in linear time; null if there is none.
-   * Only its existence is asked for, so a `G-nonadjacent` may have a single anti-dependency, and so on.
+   * Finds, in linear time, some closed walk that violates the weakest model forbidding `base`, or
+   * `null`. It may belong to a more severe class: for `G-nonadjacent` it may have a single
+   * anti-dependency.
    */
-  witness(base: Base, order: Order): readonly Step[] | null {
-    const kinds = kindsOf(base, order) | (base === 'G-nonadjacent' ? RW : 0)
-    const graph = base === 'G-nonadjacent' ? alternating(this.#graph, kinds) : this.#graph
+  findAnyCycle(base: CycleClass, order: Order): readonly Step[] | null {
+    const kinds = edgeKindMask(base, order) | (base === 'G-nonadjacent' ? RW : 0)
+    const graph = base === 'G-nonadjacent' ? buildAlternatingGraph(this.#graph, kinds) : this.#graph
     const width = base === 'G-nonadjacent' ? 2 : 1
     const component = stronglyConnectedComponents(graph, kinds)
     const members = cyclicComponents(component)[0]
     if (members === undefined) return null
     const goal = members.find((vertex) => Math.trunc(vertex / width) < this.#graph.transactions)!
-    const cameBy = new Map<number, readonly [from: number, kind: number]>()
+    const parents = new Map<number, readonly [from: number, kind: number]>()
     const queue = [goal]
     for (const vertex of queue) {
       for (let edge = graph.start[vertex]!; edge < graph.start[vertex + 1]!; edge++) {
         const to = graph.target[edge]!
-        if ((graph.kind[edge]! & kinds) === 0 || component[to] !== component[goal] || cameBy.has(to)) continue
-        cameBy.set(to, [vertex, graph.kind[edge]!])
+        if ((graph.kind[edge]! & kinds) === 0 || component[to] !== component[goal] || parents.has(to))
+          continue
+        parents.set(to, [vertex, graph.kind[edge]!])
         queue.push(to)
       }
-      if (cameBy.has(goal)) break
+      if (parents.has(goal)) break
     }
     const edges: (readonly [number, number, number])[] = []
-    let at = goal
+    let current = goal
     do {
-      const [from, kind] = cameBy.get(at)!
-      edges.push([Math.trunc(from / width), Math.trunc(at / width), kind])
-      at = from
-    } while (at !== goal)
-    return stepsOf(edges.reverse(), this.#graph.transactions)
+      const [from, kind] = parents.get(current)!
+      edges.push([Math.trunc(from / width), Math.trunc(current / width), kind])
+      current = from
+    } while (current !== goal)
+    return toSteps(edges.reverse(), this.#graph.transactions)
   }
 
-  /** Whether an edge lies on some closed walk of the kind; exact but for the number of anti-dependencies. */
-  #edgesOnCycles(base: Base, order: Order): (from: number, to: number) => boolean {
-    const kinds = kindsOf(base, order)
+  /**
+   * Returns a test for whether an edge lies on a closed walk of the class. It ignores the number of
+   * anti-dependencies.
+   */
+  #createEdgeFilter(base: CycleClass, order: Order): (from: number, to: number) => boolean {
+    const kinds = edgeKindMask(base, order)
     if (base === 'G-single' || base === 'G-nonadjacent') {
-      let component = this.#alternating.get(order)
+      let component = this.#alternatingComponents.get(order)
       if (component === undefined) {
-        component = stronglyConnectedComponents(alternating(this.#graph, kinds | RW), kinds | RW)
-        this.#alternating.set(order, component)
+        component = stronglyConnectedComponents(buildAlternatingGraph(this.#graph, kinds | RW), kinds | RW)
+        this.#alternatingComponents.set(order, component)
       }
       const known = component
       return (from, to) => known[from * 2] === known[to * 2 + 1]
@@ -157,122 +168,129 @@ export class CycleSearch {
     return (from, to) => known[from] === known[to]
   }
 
-  /** The shortest way to close a cycle that starts with the edge, of at most `limit` dependencies. */
-  #closing(
+  /**
+   * Finds the shortest cycle that starts with edge `first` and has at most `limit` dependencies.
+   * Returns `'beyond'` if a longer one may exist.
+   */
+  #closeCycle(
     first: number,
-    base: Base,
+    base: CycleClass,
     order: Order,
     limit: number,
-    effort: Effort,
+    budget: SearchBudget,
   ): Step[] | 'none' | 'beyond' {
     const { start, target, kind, transactions } = this.#graph
     const rule = ANTI_DEPENDENCIES[base]!
-    const kinds = kindsOf(base, order) | (rule === 'nonadjacent' ? RW : 0)
-    const goal = this.#sourceOf[first]!
-    const visit = ++this.#visit
-    const reach = (level: number[], state: number, from: number, by: number): void => {
-      if (this.#visited[state] === visit) return
-      this.#visited[state] = visit
-      this.#cameFrom[state] = from
-      this.#cameBy[state] = by
+    const kinds = edgeKindMask(base, order) | (rule === 'nonadjacent' ? RW : 0)
+    const goal = this.#edgeSource[first]!
+    const searchId = ++this.#searchId
+    const enqueue = (level: number[], state: number, from: number, edge: number): void => {
+      if (this.#visited[state] === searchId) return
+      this.#visited[state] = searchId
+      this.#parentState[state] = from
+      this.#parentEdge[state] = edge
       level.push(state)
     }
-    const orderMet = order === 0 || kind[first] === order ? ORDERED : 0
+    const orderFlag = order === 0 || kind[first] === order ? ORDERED : 0
     const atRw = rule === 'nonadjacent' || rule === 'adjacent' ? AT_RW : 0
     let level: number[] = []
-    reach(level, target[first]! * MEMORIES + (atRw | orderMet), -1, first)
-    let cut = false
+    enqueue(level, target[first]! * FLAG_COMBINATIONS + (atRw | orderFlag), -1, first)
+    let wasCutOff = false
     for (let length = 1; level.length > 0; length++) {
-      // What an onward edge leads to is as far as what it leads from, so it joins the level while that is visited.
+      // Edges out of waypoints have length 0, so their targets join the current level.
       for (const state of level) {
-        const vertex = Math.trunc(state / MEMORIES)
+        const vertex = Math.trunc(state / FLAG_COMBINATIONS)
         if (vertex < transactions) continue
         for (let edge = start[vertex]!; edge < start[vertex + 1]!; edge++) {
-          effort.left--
-          if (target[edge] !== goal) reach(level, target[edge]! * MEMORIES + (state % MEMORIES), state, edge)
-          else if (closes(rule, state % MEMORIES)) return this.#wayTo(state, edge, goal)
+          budget.left--
+          if (target[edge] !== goal)
+            enqueue(level, target[edge]! * FLAG_COMBINATIONS + (state % FLAG_COMBINATIONS), state, edge)
+          else if (canClose(rule, state % FLAG_COMBINATIONS)) return this.#buildWalk(state, edge, goal)
         }
       }
-      if (effort.left <= 0 || length === limit) return 'beyond'
-      const last = length + 1 === limit
+      if (budget.left <= 0 || length === limit) return 'beyond'
+      const isLastStep = length + 1 === limit
       const next: number[] = []
       for (const state of level) {
-        const vertex = Math.trunc(state / MEMORIES)
+        const vertex = Math.trunc(state / FLAG_COMBINATIONS)
         if (vertex >= transactions) continue
         for (let edge = start[vertex]!; edge < start[vertex + 1]!; edge++) {
-          effort.left--
-          const by = kind[edge]!
-          if ((by & kinds) === 0) continue
-          const memory = afterStep(rule, order, state % MEMORIES, by)
-          if (memory === IMPOSSIBLE) continue
+          budget.left--
+          const edgeKind = kind[edge]!
+          if ((edgeKind & kinds) === 0) continue
+          const flags = advanceFlags(rule, order, state % FLAG_COMBINATIONS, edgeKind)
+          if (flags === IMPOSSIBLE) continue
           const to = target[edge]!
-          const ordering = by === PROCESS || by === REALTIME
-          // With one step to go only the goal matters, and an order need not be walked to know what it orders.
-          if (to === goal || (last && ordering && this.#precedes(by, vertex, goal))) {
-            if (closes(rule, memory)) return this.#wayTo(state, edge, goal)
-          } else if (last && (ordering || to < transactions)) cut = true
-          else reach(next, to * MEMORIES + memory, state, edge)
+          const isOrderEdge = edgeKind === PROCESS || edgeKind === REALTIME
+          // On the last step only the goal matters, and `#precedes` avoids walking the order's
+          // waypoints.
+          if (to === goal || (isLastStep && isOrderEdge && this.#precedes(edgeKind, vertex, goal))) {
+            if (canClose(rule, flags)) return this.#buildWalk(state, edge, goal)
+          } else if (isLastStep && (isOrderEdge || to < transactions)) wasCutOff = true
+          else enqueue(next, to * FLAG_COMBINATIONS + flags, state, edge)
         }
       }
       level = next
     }
-    return cut ? 'beyond' : 'none'
+    return wasCutOff ? 'beyond' : 'none'
   }
 
-  /** The walk whose last edge leads (perhaps by an order's waypoints) to the goal that its first one left. */
-  #wayTo(state: number, last: number, goal: number): Step[] {
+  /** Reconstructs the closed walk that returns to `goal` by edge `last`, possibly via waypoints. */
+  #buildWalk(state: number, last: number, goal: number): Step[] {
     const { target, kind, transactions } = this.#graph
-    const edges: (readonly [number, number, number])[] = [[this.#sourceOf[last]!, goal, kind[last]!]]
-    for (let at = state; at !== -1; at = this.#cameFrom[at]!) {
-      const edge = this.#cameBy[at]!
-      edges.push([this.#sourceOf[edge]!, target[edge]!, kind[edge]!])
+    const edges: (readonly [number, number, number])[] = [[this.#edgeSource[last]!, goal, kind[last]!]]
+    for (let current = state; current !== -1; current = this.#parentState[current]!) {
+      const edge = this.#parentEdge[current]!
+      edges.push([this.#edgeSource[edge]!, target[edge]!, kind[edge]!])
     }
-    return stepsOf(edges.reverse(), transactions)
+    return toSteps(edges.reverse(), transactions)
   }
 }
 
 const IMPOSSIBLE = -1
 
-/** What is remembered after one more dependency. */
-function afterStep(rule: AntiDependencies, order: Order, memory: number, kind: number): number {
-  const met = kind === order ? memory | ORDERED : memory
+/** Returns the path flags after one more dependency, or `IMPOSSIBLE`. */
+function advanceFlags(rule: AntiDependencies, order: Order, flags: number, kind: number): number {
+  const next = kind === order ? flags | ORDERED : flags
   if (rule === 'nonadjacent') {
-    if (kind !== RW) return met & ~AT_RW
-    return (met & AT_RW) !== 0 ? IMPOSSIBLE : met | AT_RW | SECOND_RW
+    if (kind !== RW) return next & ~AT_RW
+    return (next & AT_RW) !== 0 ? IMPOSSIBLE : next | AT_RW | SECOND_RW
   }
-  if (rule === 'adjacent' && (met & AT_RW) !== 0) return kind === RW ? met & ~AT_RW : IMPOSSIBLE
-  return met
+  if (rule === 'adjacent' && (next & AT_RW) !== 0) return kind === RW ? next & ~AT_RW : IMPOSSIBLE
+  return next
 }
 
-/** Whether a walk may end so. */
-function closes(rule: AntiDependencies, memory: number): boolean {
-  if ((memory & ORDERED) === 0 || (memory & AT_RW) !== 0) return false
-  return rule !== 'nonadjacent' || (memory & SECOND_RW) !== 0
-}
-
-/** The kinds of edges such a cycle is made of, save an anti-dependency that is counted. */
-function kindsOf(base: Base, order: Order): number {
-  const data = base === 'G0' ? WW : base === 'G2-item' ? WW | WR | RW : WW | WR
-  return data | order | ONWARD
+/** Whether a path with these flags is a cycle of the class once it is closed. */
+function canClose(rule: AntiDependencies, flags: number): boolean {
+  if ((flags & ORDERED) === 0 || (flags & AT_RW) !== 0) return false
+  return rule !== 'nonadjacent' || (flags & SECOND_RW) !== 0
 }
 
 /**
- * The graph in which no two anti-dependencies follow each other: vertex 2v is v, 2v + 1 is v reached by one.
- * Snapshot isolation is violated exactly where it has a cycle (Cerone & Gotsman, "Analysing Snapshot
- * Isolation", PODC 2016: ((so ∪ wr ∪ ww) ; rw?) must be acyclic).
+ * Returns the mask of edge kinds in a class, except anti-dependencies whose number is constrained.
  */
-function alternating(graph: DependencyGraph, kinds: number): DependencyGraph {
+function edgeKindMask(base: CycleClass, order: Order): number {
+  const data = base === 'G0' ? WW : base === 'G2-item' ? WW | WR | RW : WW | WR
+  return data | order | CONTINUATION
+}
+
+/**
+ * Builds the graph that has no consecutive anti-dependencies: vertex 2v is v, and 2v + 1 is v
+ * reached by an anti-dependency. Snapshot isolation is violated exactly if it has a cycle (Cerone &
+ * Gotsman, "Analysing Snapshot Isolation", PODC 2016: ((so ∪ wr ∪ ww) ; rw?) must be acyclic).
+ */
+function buildAlternatingGraph(graph: DependencyGraph, kinds: number): DependencyGraph {
   const start = new Int32Array(graph.vertices * 2 + 1)
   const target: number[] = []
   const kind: number[] = []
   for (let vertex = 0; vertex < graph.vertices * 2; vertex++) {
     const byRw = vertex % 2
-    const plain = (vertex - byRw) / 2
-    for (let edge = graph.start[plain]!; edge < graph.start[plain + 1]!; edge++) {
-      const by = graph.kind[edge]!
-      if ((by & kinds) === 0 || (by === RW && byRw === 1)) continue
-      target.push(graph.target[edge]! * 2 + (by === RW ? 1 : by === ONWARD ? byRw : 0))
-      kind.push(by)
+    const original = (vertex - byRw) / 2
+    for (let edge = graph.start[original]!; edge < graph.start[original + 1]!; edge++) {
+      const edgeKind = graph.kind[edge]!
+      if ((edgeKind & kinds) === 0 || (edgeKind === RW && byRw === 1)) continue
+      target.push(graph.target[edge]! * 2 + (edgeKind === RW ? 1 : edgeKind === CONTINUATION ? byRw : 0))
+      kind.push(edgeKind)
     }
     start[vertex + 1] = target.length
   }
@@ -285,15 +303,15 @@ function alternating(graph: DependencyGraph, kinds: number): DependencyGraph {
   }
 }
 
-/** The dependencies between transactions in a walk of edges, each told without its waypoints. */
-function stepsOf(edges: readonly (readonly [number, number, number])[], transactions: number): Step[] {
+/** Converts a walk of edges to dependencies between transactions, collapsing the waypoints. */
+function toSteps(edges: readonly (readonly [number, number, number])[], transactions: number): Step[] {
   const steps: Step[] = []
   let from = edges[0]![0]
-  let kind = ONWARD
-  for (const [source, to, by] of edges) {
-    if (by !== ONWARD) {
+  let kind = CONTINUATION
+  for (const [source, to, edgeKind] of edges) {
+    if (edgeKind !== CONTINUATION) {
       from = source
-      kind = by
+      kind = edgeKind
     }
     if (to < transactions) steps.push({ from, to, kind })
   }

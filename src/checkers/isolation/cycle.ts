@@ -1,18 +1,20 @@
 import type { CycleAnomaly } from './consistency-model.ts'
 import { PROCESS, REALTIME, RW, WR } from './dependency-graph.ts'
 
-/** One dependency: `to` comes after `from`, for a reason of that kind (one bit). */
+/** One dependency: `to` comes after `from`. `kind` is a single edge-kind bit. */
 export interface Step {
   readonly from: number
   readonly to: number
   readonly kind: number
 }
 
-/** A cycle of dependencies: each step leads to the next and the last to the first; no transaction is met twice. */
+/**
+ * A simple cycle: each step leads to the next, the last to the first, and no transaction repeats.
+ */
 export type Cycle = readonly Step[]
 
-/** What Adya and Elle call a cycle of these dependencies. */
-export function nameOf(cycle: Cycle): CycleAnomaly {
+/** Returns the cycle's anomaly name in the terms of Adya and Elle. */
+export function classifyCycle(cycle: Cycle): CycleAnomaly {
   const antiDependencies = cycle.filter(({ kind }) => kind === RW).length
   const adjacent = cycle.some(({ kind }, i) => kind === RW && cycle.at(i - 1)!.kind === RW)
   const base =
@@ -30,25 +32,25 @@ export function nameOf(cycle: Cycle): CycleAnomaly {
   return base
 }
 
-/** The cycles that a closed walk is made of. */
-export function simpleCycles(walk: readonly Step[]): readonly Cycle[] {
+/** Decomposes a closed walk into simple cycles. */
+export function splitIntoCycles(walk: readonly Step[]): readonly Cycle[] {
   const cycles: Cycle[] = []
   const path: Step[] = []
-  const place = new Map<number, number>()
+  const indexInPath = new Map<number, number>()
   for (const step of walk) {
-    place.set(step.from, path.length)
+    indexInPath.set(step.from, path.length)
     path.push(step)
-    const met = place.get(step.to)
-    if (met === undefined) continue
-    const cycle = path.splice(met)
-    for (const { from } of cycle) place.delete(from)
+    const start = indexInPath.get(step.to)
+    if (start === undefined) continue
+    const cycle = path.splice(start)
+    for (const { from } of cycle) indexInPath.delete(from)
     cycles.push(cycle)
   }
   return cycles
 }
 
-/** The same cycle, told from its earliest transaction on. */
-export function fromEarliest(cycle: Cycle): Cycle {
+/** Rotates a cycle so that it starts at its earliest transaction. */
+export function rotateToEarliest(cycle: Cycle): Cycle {
   let first = 0
   for (const [i, { from }] of cycle.entries()) if (from < cycle[first]!.from) first = i
   return [...cycle.slice(first), ...cycle.slice(0, first)]

@@ -1,20 +1,26 @@
-import { type ConsistencyModel, isAtLeast, WITH_SESSIONS } from './consistency-model.ts'
-import type { Base, Order } from './cycle-search.ts'
+import { type ConsistencyModel, isAtLeast, SESSION_MODELS } from './consistency-model.ts'
+import type { CycleClass, Order } from './cycle-search.ts'
 import { PROCESS, REALTIME } from './dependency-graph.ts'
 
-/** The mildest cycles that are forbidden; with them those are that are worse, and those that need a weaker order. */
-export interface Demand {
-  readonly base: Base
+/**
+ * The least severe class of forbidden cycles. More severe classes, and the same classes under
+ * weaker orders, are forbidden too.
+ */
+export interface Requirement {
+  readonly base: CycleClass
   readonly order: Order
   /** With `G-nonadjacent`: two writers of a key may overlap, which gives prefix consistency. */
   readonly allowsConcurrentWriters?: boolean
 }
 
-/** The orders, a stronger one containing the weaker: a process runs one transaction after the other. */
+/**
+ * Weakest first. Real-time order contains session order, because a process runs one transaction at
+ * a time.
+ */
 export const ORDERS = [0, PROCESS, REALTIME] as const satisfies readonly Order[]
 
-/** The models that are nothing but the absence of certain cycles, weaker before stronger (Adya 1999, §3 and §4). */
-const MODELS_OF_CYCLES = {
+/** The models defined purely by forbidden cycles, weaker before stronger (Adya 1999, §3 and §4). */
+const CYCLE_BASED_MODELS = {
   'read-uncommitted': { base: 'G0', order: 0 },
   'read-committed': { base: 'G1c', order: 0 },
   'consistent-view': { base: 'G-single', order: 0 },
@@ -29,15 +35,20 @@ const MODELS_OF_CYCLES = {
   'strong-read-committed': { base: 'G1c', order: REALTIME },
   'strong-snapshot-isolation': { base: 'G-nonadjacent', order: REALTIME },
   'strict-serializable': { base: 'G2-item', order: REALTIME },
-} as const satisfies Partial<Record<ConsistencyModel, Demand>>
+} as const satisfies Partial<Record<ConsistencyModel, Requirement>>
 
-/** What a history has to fulfil so that it satisfies a model; that of the `model` named, the next stronger one if need be. */
-export function sufficientFor(level: ConsistencyModel): Demand & { readonly model: ConsistencyModel } {
-  const models = Object.keys(MODELS_OF_CYCLES) as (keyof typeof MODELS_OF_CYCLES)[]
+/**
+ * Returns a requirement that guarantees `level`: that of the level itself or, if it is not defined
+ * by cycles, of the next stronger `model` that is.
+ */
+export function findSufficientRequirement(
+  level: ConsistencyModel,
+): Requirement & { readonly model: ConsistencyModel } {
+  const models = Object.keys(CYCLE_BASED_MODELS) as (keyof typeof CYCLE_BASED_MODELS)[]
   const model =
-    models.find((each) => each === level) ??
-    (WITH_SESSIONS.includes(level)
+    models.find((candidate) => candidate === level) ??
+    (SESSION_MODELS.includes(level)
       ? 'strong-session-snapshot-isolation'
-      : models.find((each) => isAtLeast(each, level))!)
-  return { ...MODELS_OF_CYCLES[model], model }
+      : models.find((candidate) => isAtLeast(candidate, level))!)
+  return { ...CYCLE_BASED_MODELS[model], model }
 }

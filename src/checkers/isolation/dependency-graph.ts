@@ -1,30 +1,33 @@
-/** How one transaction depends on another: a bit each, so that sets of them are masks (Adya 1999, §3.1). */
+/**
+ * Edge kinds, one bit each so that they combine into masks. WW, WR and RW are the write-write,
+ * write-read and read-write (anti-) dependencies of Adya 1999, §3.1.
+ */
 export const WW = 1
 export const WR = 2
 export const RW = 4
-/** The same session ran one before the other. */
+/** Session order: the same process ran one transaction before the other. */
 export const PROCESS = 8
-/** One returned before the other was invoked. */
+/** Real-time order: one transaction returned before the other was invoked. */
 export const REALTIME = 16
-/** Leads on from a waypoint, at no cost; it belongs to the dependency that led into the waypoint. */
-export const ONWARD = 32
+/** A zero-length edge out of a waypoint. It continues the dependency that entered the waypoint. */
+export const CONTINUATION = 32
 
 /**
- * The dependencies between transactions, in columns sorted by source. Vertices below `transactions` are
- * transactions; those above are waypoints, which stand for many dependencies in few edges: the real-time order
- * of n transactions has n² dependencies, but is a chain of n waypoints.
+ * The dependency graph in compressed sparse row form. Vertices below `transactions` are
+ * transactions. The rest are waypoints: auxiliary vertices that encode many dependencies in few
+ * edges. For example, the real-time order of n transactions has O(n²) pairs but needs only a chain
+ * of n waypoints.
  */
 export interface DependencyGraph {
   readonly transactions: number
   readonly vertices: number
-  /** First edge of each vertex, and one past the last of all. */
+  /** The index of each vertex's first edge, followed by the total edge count. */
   readonly start: Int32Array
   readonly target: Int32Array
-  /** One bit per edge. */
+  /** The kind bit of each edge. */
   readonly kind: Uint8Array
 }
 
-/** Collects dependencies. */
 export class DependencyGraphBuilder {
   readonly #transactions: number
   #vertices: number
@@ -38,13 +41,13 @@ export class DependencyGraphBuilder {
     this.#vertices = transactions
   }
 
-  /** How many edges there are. */
+  /** The number of edges. */
   get size(): number {
     return this.#count
   }
 
-  /** A new vertex that is no transaction. */
-  waypoint(): number {
+  /** Adds an auxiliary vertex and returns its number. */
+  addWaypoint(): number {
     return this.#vertices++
   }
 
@@ -56,18 +59,17 @@ export class DependencyGraphBuilder {
     this.#count++
   }
 
-  /** Makes every source precede every target but itself; the targets are distinct. */
+  /** Makes every source precede every target other than itself. The targets must be distinct. */
   addAllToOthers(sources: readonly number[], targets: readonly number[], kind: number): void {
     if (sources.length === 0) return
-    const all = new Targets(this, targets)
-    const place = new Map(targets.map((target, i) => [target, i]))
+    const tree = new TargetTree(this, targets)
+    const indexByTarget = new Map(targets.map((target, i) => [target, i]))
     for (const source of sources) {
-      const own = place.get(source)
-      all.addFirst(targets.length, source, kind, own === undefined ? [] : [own])
+      const ownIndex = indexByTarget.get(source)
+      tree.addToPrefix(targets.length, source, kind, ownIndex === undefined ? [] : [ownIndex])
     }
   }
 
-  /** The same dependencies, to add others that this one is not to have. */
   copy(): DependencyGraphBuilder {
     const copy = new DependencyGraphBuilder(this.#transactions)
     copy.#vertices = this.#vertices
@@ -86,29 +88,29 @@ export class DependencyGraphBuilder {
     const target = new Int32Array(this.#count)
     const kind = new Uint8Array(this.#count)
     for (let edge = 0; edge < this.#count; edge++) {
-      const at = next[this.#from[edge]!]!++
-      target[at] = this.#to[edge]!
-      kind[at] = this.#kind[edge]!
+      const slot = next[this.#from[edge]!]!++
+      target[slot] = this.#to[edge]!
+      kind[slot] = this.#kind[edge]!
     }
     return { transactions: this.#transactions, vertices: this.#vertices, start, target, kind }
   }
 
   #grow(): void {
-    const larger = <Column extends Int32Array | Uint8Array>(column: Column, into: Column): Column => {
+    const copyInto = <Column extends Int32Array | Uint8Array>(column: Column, into: Column): Column => {
       into.set(column)
       return into
     }
-    this.#from = larger(this.#from, new Int32Array(this.#from.length * 2))
-    this.#to = larger(this.#to, new Int32Array(this.#to.length * 2))
-    this.#kind = larger(this.#kind, new Uint8Array(this.#kind.length * 2))
+    this.#from = copyInto(this.#from, new Int32Array(this.#from.length * 2))
+    this.#to = copyInto(this.#to, new Int32Array(this.#to.length * 2))
+    this.#kind = copyInto(this.#kind, new Uint8Array(this.#kind.length * 2))
   }
 }
 
 /**
- * A list of vertices that others precede by the range: a segment tree of waypoints makes that a logarithm of
- * edges where the pairs would be many.
+ * A segment tree of waypoints over a list of targets, so that a source can precede a whole range of
+ * targets with O(log n) edges.
  */
-export class Targets {
+export class TargetTree {
   readonly #graph: DependencyGraphBuilder
   /** The tree: the children of node i are 2i and 2i + 1, the leaves are the second half. */
   readonly #nodes: Int32Array
@@ -118,20 +120,23 @@ export class Targets {
     this.#nodes = new Int32Array(targets.length * 2)
     this.#nodes.set(targets, targets.length)
     for (let node = targets.length - 1; node > 0; node--) {
-      const waypoint = graph.waypoint()
+      const waypoint = graph.addWaypoint()
       this.#nodes[node] = waypoint
-      graph.add(waypoint, this.#nodes[node * 2]!, ONWARD)
-      graph.add(waypoint, this.#nodes[node * 2 + 1]!, ONWARD)
+      graph.add(waypoint, this.#nodes[node * 2]!, CONTINUATION)
+      graph.add(waypoint, this.#nodes[node * 2 + 1]!, CONTINUATION)
     }
   }
 
-  /** Makes the source precede the first `count` targets, save those at the given places, which ascend. */
-  addFirst(count: number, source: number, kind: number, except: readonly number[]): void {
+  /**
+   * Makes the source precede the first `count` targets, except those at the ascending indices in
+   * `except`.
+   */
+  addToPrefix(count: number, source: number, kind: number, except: readonly number[]): void {
     let from = 0
-    for (const place of except) {
-      if (place >= count) break
-      this.#addRange(from, place, source, kind)
-      from = place + 1
+    for (const index of except) {
+      if (index >= count) break
+      this.#addRange(from, index, source, kind)
+      from = index + 1
     }
     this.#addRange(from, count, source, kind)
   }
@@ -149,10 +154,10 @@ export class Targets {
   }
 }
 
-/** The part of the graph between the given vertices; its vertices are their places in the list. */
+/** Returns the subgraph induced by `vertices`, renumbered by their indices in that list. */
 export function subgraph(graph: DependencyGraph, vertices: readonly number[]): DependencyGraph {
-  // Transactions come first in the part as they do in the whole.
-  const place = new Map(vertices.map((vertex, i) => [vertex, i]))
+  // `vertices` is ascending, so transactions still come before waypoints.
+  const indexByVertex = new Map(vertices.map((vertex, i) => [vertex, i]))
   const start = new Int32Array(vertices.length + 1)
   const target: number[] = []
   const kind: number[] = []
@@ -160,7 +165,7 @@ export function subgraph(graph: DependencyGraph, vertices: readonly number[]): D
   for (const [i, vertex] of vertices.entries()) {
     if (vertex < graph.transactions) transactions++
     for (let edge = graph.start[vertex]!; edge < graph.start[vertex + 1]!; edge++) {
-      const to = place.get(graph.target[edge]!)
+      const to = indexByVertex.get(graph.target[edge]!)
       if (to === undefined) continue
       target.push(to)
       kind.push(graph.kind[edge]!)

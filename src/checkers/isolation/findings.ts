@@ -2,103 +2,111 @@ import type { History, Operation } from '../history.ts'
 import {
   type AnomalyName,
   type ConsistencyModel,
+  findStrongest,
+  findWeakest,
   forbids,
   modelsRuledOutBy,
-  strongestOf,
-  weakestOf,
 } from './consistency-model.ts'
 
-/** Why one transaction comes after another. */
+/** An edge of an anomaly's cycle: why one transaction comes after another. */
 export interface Dependency {
   readonly kind: 'ww' | 'wr' | 'rw' | 'process' | 'realtime'
-  /** Places of the two in the anomaly's operations. */
+  /** `from` and `to` are indices into the anomaly's `operations`. */
   readonly from: number
   readonly to: number
   readonly because: string
 }
 
-/** One thing that went wrong. */
+/** One occurrence of an isolation anomaly. */
 export interface Anomaly {
   readonly name: AnomalyName
   /** Whether the requested level forbids it. */
   readonly forbidden: boolean
-  /** The operations it consists of; for a cycle in the order of its dependencies. */
+  /** The operations involved; for a cycle, in dependency order. */
   readonly operations: readonly Operation[]
-  /** The dependencies of a cycle, the last back to the first operation; empty for what is no cycle. */
+  /** The edges of the cycle, ending at the first operation. Empty for non-cycle anomalies. */
   readonly cycle: readonly Dependency[]
-  /** What happened, in words; several lines. */
+  /** A human-readable description of several lines. */
   readonly explanation: string
 }
 
-/** The answer of an isolation checker. */
+/** The result of an isolation check. */
 export interface IsolationResult {
   readonly verdict: 'valid' | 'invalid' | 'unknown'
   readonly level: ConsistencyModel
-  /** One sentence: what makes the verdict so. */
+  /** A one-sentence justification of the verdict. */
   readonly reason: string
-  /** Examples of every kind of anomaly found, those first that rule out most. */
+  /** Examples of each kind of anomaly found, most severe first. */
   readonly anomalies: readonly Anomaly[]
   /** How often each kind of anomaly was found. */
   readonly counts: Readonly<Partial<Record<AnomalyName, number>>>
-  /** The weakest models that the anomalies rule out; every stronger one is ruled out with them. */
+  /** The weakest models that the anomalies rule out. */
   readonly ruledOut: readonly ConsistencyModel[]
-  /** All those stronger ones. */
+  /** The stronger models that are therefore ruled out too. */
   readonly alsoRuledOut: readonly ConsistencyModel[]
-  /** The strongest models not ruled out, of those that were looked into. */
+  /** The strongest of the checked models that are not ruled out. */
   readonly strongestLeft: readonly ConsistencyModel[]
-  /** `false` when the effort ended before the smallest cycles of every kind were found. */
+  /** `false` if the budget ran out before the smallest cycle of every kind was found. */
   readonly complete: boolean
-  /** `false` when the history is none that can be judged, and `reason` says why: a value was written twice, or `null`. */
+  /**
+   * `false` if the history cannot be checked, because a value was written twice or `null` was
+   * written. See `reason`.
+   */
   readonly judged: boolean
 }
 
-/** An anomaly by the numbers of its transactions. */
+/** An anomaly whose transactions are identified by their indices in the history. */
 export interface Finding {
   readonly transactions: readonly number[]
   readonly cycle?: readonly Dependency[]
   readonly explanation: string
 }
 
-/** What else there is to say. */
-export interface Conclusion {
+/** The inputs to the verdict, other than the anomalies. */
+export interface VerdictContext {
   readonly level: ConsistencyModel
-  readonly lookedInto: readonly ConsistencyModel[]
+  readonly checkedModels: readonly ConsistencyModel[]
   readonly complete: boolean
   readonly judged: boolean
   readonly unknown: string | null
 }
 
-/** The anomalies found so far: all counted, the first few of each name kept. */
+/** Counts the anomalies found and keeps the first few of each name as examples. */
 export class Findings {
-  readonly #examples: number
-  readonly #kept = new Map<AnomalyName, Finding[]>()
+  readonly #examplesMax: number
+  readonly #examplesByName = new Map<AnomalyName, Finding[]>()
   readonly #counts = new Map<AnomalyName, number>()
 
   constructor(examples: number) {
-    this.#examples = examples
+    this.#examplesMax = examples
   }
 
-  /** Counts one more; tells it only if it is to be kept. */
-  add(name: AnomalyName, tell: () => Finding): void {
+  /** Counts an anomaly. `describe` is called only if it is kept as an example. */
+  add(name: AnomalyName, describe: () => Finding): void {
     const count = this.#counts.get(name) ?? 0
     this.#counts.set(name, count + 1)
-    if (count >= this.#examples) return
-    const kept = this.#kept.get(name)
-    if (kept === undefined) this.#kept.set(name, [tell()])
-    else kept.push(tell())
+    if (count >= this.#examplesMax) return
+    const examples = this.#examplesByName.get(name)
+    if (examples === undefined) this.#examplesByName.set(name, [describe()])
+    else examples.push(describe())
   }
 
   /** Whether anything was found that the model forbids. */
-  violate(level: ConsistencyModel): boolean {
+  violates(level: ConsistencyModel): boolean {
     return [...this.#counts.keys()].some((name) => forbids(level, name))
   }
 
-  /** The answer; `unknown` says why nothing can be said if no anomaly was found. */
-  conclude(history: History, { level, lookedInto, complete, judged, unknown }: Conclusion): IsolationResult {
+  /**
+   * Builds the result. `unknown` is the reason why a history without anomalies is still undecided.
+   */
+  toResult(
+    history: History,
+    { level, checkedModels, complete, judged, unknown }: VerdictContext,
+  ): IsolationResult {
     const ruledOut = modelsRuledOutBy(this.#counts.keys())
-    const weight = new Map([...this.#counts.keys()].map((name) => [name, modelsRuledOutBy([name]).length]))
-    const names = [...this.#counts.keys()].sort((a, b) => weight.get(b)! - weight.get(a)!)
-    const weakest = weakestOf(ruledOut)
+    const severity = new Map([...this.#counts.keys()].map((name) => [name, modelsRuledOutBy([name]).length]))
+    const names = [...this.#counts.keys()].sort((a, b) => severity.get(b)! - severity.get(a)!)
+    const weakest = findWeakest(ruledOut)
     const forbidden = names.filter((name) => forbids(level, name))
     const verdict = forbidden.length > 0 ? 'invalid' : unknown === null ? 'valid' : 'unknown'
     const reason =
@@ -110,7 +118,7 @@ export class Findings {
       level,
       reason,
       anomalies: names.flatMap((name) =>
-        this.#kept.get(name)!.map(({ transactions, cycle, explanation }) => ({
+        this.#examplesByName.get(name)!.map(({ transactions, cycle, explanation }) => ({
           name,
           forbidden: forbidden.includes(name),
           operations: transactions.map((transaction) => history[transaction]!),
@@ -121,7 +129,7 @@ export class Findings {
       counts: Object.fromEntries(names.map((name) => [name, this.#counts.get(name)!])),
       ruledOut: weakest,
       alsoRuledOut: ruledOut.filter((model) => !weakest.includes(model)),
-      strongestLeft: strongestOf(lookedInto.filter((model) => !ruledOut.includes(model))),
+      strongestLeft: findStrongest(checkedModels.filter((model) => !ruledOut.includes(model))),
       complete,
       judged,
     }

@@ -6,9 +6,9 @@
  * Visibility does not depend on the commit order, so all forced pairs can be listed in one pass.
  * Of the visible writers in one session only the last is listed; session order implies the rest.
  */
-import type { Effort } from './cycle-search.ts'
+import type { SearchBudget } from './cycle-search.ts'
 import type { ExternalRead, Observations } from './observations.ts'
-import { NOBODY } from './write-registry.ts'
+import { NO_TRANSACTION } from './write-registry.ts'
 
 /** `writer` must commit before the source of `read`. */
 export interface ForcedOrder {
@@ -28,7 +28,7 @@ export function forceReadAtomic({ sessions, readsByReader, writtenKeys }: Observ
           forced.push({ writer, read })
       }
       for (const source of new Set(readsByReader[reader]!.map((read) => read.source)))
-        if (source !== NOBODY) for (const key of writtenKeys[source]!) force(source, reads.get(key))
+        if (source !== NO_TRANSACTION) for (const key of writtenKeys[source]!) force(source, reads.get(key))
       for (const read of reads.values()) force(lastWriters.get(read.key), read)
       for (const key of writtenKeys[reader]!) lastWriters.set(key, reader)
     }
@@ -38,14 +38,14 @@ export function forceReadAtomic({ sessions, readsByReader, writtenKeys }: Observ
 
 /**
  * Causal: visibility is the transitive closure of read atomic's. It is computed for one session at
- * a time, as one component of a vector clock, so memory stays linear however many sessions there are.
+ * a time, as one component of a vector clock, so memory stays linear in any number of sessions.
  * @param order the transactions in an order that is consistent with their observations
- * @returns `null` if the effort does not suffice
+ * @returns `null` if the budget runs out
  */
 export function forceCausal(
   observations: Observations,
   order: readonly number[],
-  effort: Effort,
+  budget: SearchBudget,
 ): ForcedOrder[] | null {
   const { size, sessions, readsByKey, writtenKeys } = observations
   const predecessors = Array.from({ length: size }, (_, transaction) =>
@@ -60,12 +60,12 @@ export function forceCausal(
         writersByKey.get(key)!.push(transaction)
       }
     if (writersByKey.size === 0) continue
-    effort.left -= size
-    if (effort.left < 0) return null
+    budget.left -= size
+    if (budget.left < 0) return null
 
     // Within a session, transactions are numbered in ascending order.
     const members = new Set(session)
-    const lastVisible = new Int32Array(size).fill(NOBODY)
+    const lastVisible = new Int32Array(size).fill(NO_TRANSACTION)
     for (const transaction of order)
       for (const other of predecessors[transaction]!) {
         const visible = members.has(other) ? other : lastVisible[other]!
@@ -75,15 +75,15 @@ export function forceCausal(
     for (const [key, writers] of writersByKey)
       for (const read of readsByKey[key]!) {
         const writer = findLastAtMost(writers, lastVisible[read.reader]!)
-        if (writer === NOBODY || writer === read.source) continue
-        const isImplied = read.source !== NOBODY && writer <= lastVisible[read.source]!
+        if (writer === NO_TRANSACTION || writer === read.source) continue
+        const isImplied = read.source !== NO_TRANSACTION && writer <= lastVisible[read.source]!
         if (!isImplied) forced.push({ writer, read })
       }
   }
   return forced
 }
 
-/** The last of the ascending numbers that does not exceed `limit`, or `NOBODY`. */
+/** Returns the last of the ascending numbers that does not exceed `limit`, or `NO_TRANSACTION`. */
 function findLastAtMost(numbers: readonly number[], limit: number): number {
   let [low, high] = [0, numbers.length]
   while (low < high) {
@@ -91,5 +91,5 @@ function findLastAtMost(numbers: readonly number[], limit: number): number {
     if (numbers[middle]! <= limit) low = middle + 1
     else high = middle
   }
-  return numbers[low - 1] ?? NOBODY
+  return numbers[low - 1] ?? NO_TRANSACTION
 }

@@ -1,133 +1,139 @@
 import { PriorityQueue } from '../priority-queue.ts'
 
-/** The reason of an edge that is always there. */
-export const ALWAYS = -1
+/** The `reason` of a permanent edge. */
+export const PERMANENT = -1
 
 const NONE = -1
 
-/** A cycle that an edge would close: the reasons of its edges, and the vertices that it leads through. */
+/** The cycle that a new edge would close: the reasons of its edges, and its vertices. */
 export interface ClosedCycle {
   readonly reasons: readonly number[]
   readonly vertices: readonly number[]
 }
 
 /**
- * A topological order of a graph to which edges are added one by one, and from which the latest can be taken back (Pearce &
- * Kelly, "A dynamic topological sort algorithm for directed acyclic graphs", 2007). Every edge has a reason, a number.
+ * Maintains a topological order while edges are added one at a time and removed in reverse order
+ * (Pearce & Kelly, "A dynamic topological sort algorithm for directed acyclic graphs", 2007).
+ * Adding an edge reorders only vertices between its endpoints. Each edge carries a `reason`: the
+ * solver literal that added it.
  */
 export class IncrementalOrder {
-  /** The place of each vertex; an edge leads from a lower one to a higher one. */
-  readonly place: Int32Array
-  /** How many edges there are. */
+  /** The position of each vertex. Every edge leads from a lower position to a higher one. */
+  readonly position: Int32Array
+  /** The number of edges. */
   size = 0
-  /** How much was done, in edges looked at. */
+  /** The work done so far, in edges visited. */
   work = 0
-  // The edges in columns, and for each vertex the latest edge that leaves it or arrives, each leading to the one before.
+  // Edges in parallel arrays. Each vertex heads linked lists of its outgoing and incoming edges,
+  // newest first.
   #from: Int32Array
   #to: Int32Array
   #reason: Int32Array
-  #nextLeaving: Int32Array
-  #nextArriving: Int32Array
-  readonly #leaving: Int32Array
-  readonly #arriving: Int32Array
-  readonly #urgency: Float64Array
+  #nextOutgoing: Int32Array
+  #nextIncoming: Int32Array
+  readonly #firstOutgoing: Int32Array
+  readonly #firstIncoming: Int32Array
+  readonly #priority: Float64Array
   readonly #seen: Int32Array
-  readonly #cameBy: Int32Array
-  #search = 0
-  /** For each vertex, how many of its predecessors the last `sort` left unplaced. */
-  #awaited = new Int32Array(0)
+  readonly #parentEdge: Int32Array
+  #searchId = 0
+  /** For each vertex, the number of predecessors that the last `sort` left unplaced. */
+  #inDegree = new Int32Array(0)
 
   /**
-   * @param edges how many there will be at first.
-   * @param urgency by vertex; the lower, the sooner it comes.
+   * @param edges the expected initial number of edges.
+   * @param priority per vertex; lower values come first.
    */
-  constructor(vertices: number, edges: number, urgency: Float64Array) {
-    this.#urgency = urgency
+  constructor(vertices: number, edges: number, priority: Float64Array) {
+    this.#priority = priority
     const column = () => new Int32Array(Math.trunc(edges * 1.25) + 1024)
     this.#from = column()
     this.#to = column()
     this.#reason = column()
-    this.#nextLeaving = column()
-    this.#nextArriving = column()
-    this.place = Int32Array.from({ length: vertices }, (_, vertex) => vertex)
-    this.#leaving = new Int32Array(vertices).fill(NONE)
-    this.#arriving = new Int32Array(vertices).fill(NONE)
+    this.#nextOutgoing = column()
+    this.#nextIncoming = column()
+    this.position = Int32Array.from({ length: vertices }, (_, vertex) => vertex)
+    this.#firstOutgoing = new Int32Array(vertices).fill(NONE)
+    this.#firstIncoming = new Int32Array(vertices).fill(NONE)
     this.#seen = new Int32Array(vertices)
-    this.#cameBy = new Int32Array(vertices)
+    this.#parentEdge = new Int32Array(vertices)
   }
 
-  /** Adds an edge that is always there, before the order is made by `sort`. */
-  load(from: number, to: number): void {
-    this.#insert(from, to, ALWAYS)
+  /** Adds a permanent edge without updating the order. Call `sort` afterwards. */
+  addPermanent(from: number, to: number): void {
+    this.#insert(from, to, PERMANENT)
   }
 
-  /** Places the vertices anew, the most urgent first where several may come next; `false` if there is a cycle. */
+  /**
+   * Recomputes the order by Kahn's algorithm, breaking ties by priority. Returns `false` if there
+   * is a cycle.
+   */
   sort(): boolean {
-    const { place } = this
-    const urgency = this.#urgency
-    this.work += this.size + place.length
-    const awaited = new Int32Array(place.length)
-    this.#awaited = awaited
-    for (let edge = 0; edge < this.size; edge++) awaited[this.#to[edge]!]!++
+    const { position } = this
+    const priority = this.#priority
+    this.work += this.size + position.length
+    const inDegree = new Int32Array(position.length)
+    this.#inDegree = inDegree
+    for (let edge = 0; edge < this.size; edge++) inDegree[this.#to[edge]!]!++
     const ready = new PriorityQueue<number>(
-      (a, b) => urgency[a]! < urgency[b]! || (urgency[a] === urgency[b] && a < b),
+      (a, b) => priority[a]! < priority[b]! || (priority[a] === priority[b] && a < b),
     )
-    for (let vertex = 0; vertex < place.length; vertex++) if (awaited[vertex] === 0) ready.push(vertex)
+    for (let vertex = 0; vertex < position.length; vertex++) if (inDegree[vertex] === 0) ready.push(vertex)
     let next = 0
     for (let vertex = ready.pop(); vertex !== undefined; vertex = ready.pop()) {
-      place[vertex] = next++
-      for (let edge = this.#leaving[vertex]!; edge !== NONE; edge = this.#nextLeaving[edge]!) {
+      position[vertex] = next++
+      for (let edge = this.#firstOutgoing[vertex]!; edge !== NONE; edge = this.#nextOutgoing[edge]!) {
         const to = this.#to[edge]!
-        if (--awaited[to]! === 0) ready.push(to)
+        if (--inDegree[to]! === 0) ready.push(to)
       }
     }
-    return next === place.length
+    return next === position.length
   }
 
   /** The vertices of a cycle, after `sort` has returned `false`. */
   findCycle(): number[] {
     // A vertex that `sort` could not place has a predecessor that it could not place either.
-    const isUnplaced = (vertex: number) => this.#awaited[vertex]! > 0
+    const isUnplaced = (vertex: number) => this.#inDegree[vertex]! > 0
     const walk = new Map<number, number>()
-    let vertex = this.#awaited.findIndex((count) => count > 0)
+    let vertex = this.#inDegree.findIndex((count) => count > 0)
     while (!walk.has(vertex)) {
       walk.set(vertex, walk.size)
-      let edge = this.#arriving[vertex]!
-      while (!isUnplaced(this.#from[edge]!)) edge = this.#nextArriving[edge]!
+      let edge = this.#firstIncoming[vertex]!
+      while (!isUnplaced(this.#from[edge]!)) edge = this.#nextIncoming[edge]!
       vertex = this.#from[edge]!
     }
     return [...walk.keys()].slice(walk.get(vertex))
   }
 
-  /** The cycle that an edge would close, if it would. */
-  closedBy(from: number, to: number): ClosedCycle | null {
+  /** Returns the cycle that this edge would close, or `null`. */
+  findCycleClosedBy(from: number, to: number): ClosedCycle | null {
     if (from === to) return { reasons: [], vertices: [from] }
-    if (this.place[from]! < this.place[to]! || this.#after(to, from) !== null) return null
-    return this.#cycle(to, from)
+    if (this.position[from]! < this.position[to]! || this.#searchForward(to, from) !== null) return null
+    return this.#tracePath(to, from)
   }
 
-  /** Adds an edge, unless it closes a cycle: then that. */
+  /** Adds an edge. If it would close a cycle, returns that cycle instead. */
   add(from: number, to: number, reason: number): ClosedCycle | null {
-    const { place } = this
+    const { position } = this
     if (from === to) return { reasons: [reason], vertices: [from] }
-    if (place[from]! > place[to]!) {
-      const after = this.#after(to, from)
+    if (position[from]! > position[to]!) {
+      const after = this.#searchForward(to, from)
       if (after === null) {
-        const { reasons, vertices } = this.#cycle(to, from)
+        const { reasons, vertices } = this.#tracePath(to, from)
         return { reasons: [reason, ...reasons], vertices }
       }
-      this.#reorder(this.#before(from, place[to]!), after)
+      this.#reorder(this.#searchBackward(from, position[to]!), after)
     }
     this.#insert(from, to, reason)
     return null
   }
 
-  /** Takes back all edges but the first `size`; the order stays right without them. */
-  shrinkTo(size: number): void {
+  /** Removes all but the first `size` edges. The order remains valid. */
+  truncate(size: number): void {
     while (this.size > size) {
       const edge = --this.size
-      this.#leaving[this.#from[edge]!] = this.#nextLeaving[edge]!
-      this.#arriving[this.#to[edge]!] = this.#nextArriving[edge]!
+      this.#firstOutgoing[this.#from[edge]!] = this.#nextOutgoing[edge]!
+      this.#firstIncoming[this.#to[edge]!] = this.#nextIncoming[edge]!
     }
   }
 
@@ -137,38 +143,41 @@ export class IncrementalOrder {
     this.#from[edge] = from
     this.#to[edge] = to
     this.#reason[edge] = reason
-    this.#nextLeaving[edge] = this.#leaving[from]!
-    this.#leaving[from] = edge
-    this.#nextArriving[edge] = this.#arriving[to]!
-    this.#arriving[to] = edge
+    this.#nextOutgoing[edge] = this.#firstOutgoing[from]!
+    this.#firstOutgoing[from] = edge
+    this.#nextIncoming[edge] = this.#firstIncoming[to]!
+    this.#firstIncoming[to] = edge
   }
 
   #grow(): void {
-    const larger = (column: Int32Array) => {
+    const doubleCapacity = (column: Int32Array) => {
       const into = new Int32Array(column.length * 2)
       into.set(column)
       return into
     }
-    this.#from = larger(this.#from)
-    this.#to = larger(this.#to)
-    this.#reason = larger(this.#reason)
-    this.#nextLeaving = larger(this.#nextLeaving)
-    this.#nextArriving = larger(this.#nextArriving)
+    this.#from = doubleCapacity(this.#from)
+    this.#to = doubleCapacity(this.#to)
+    this.#reason = doubleCapacity(this.#reason)
+    this.#nextOutgoing = doubleCapacity(this.#nextOutgoing)
+    this.#nextIncoming = doubleCapacity(this.#nextIncoming)
   }
 
-  /** What can be reached from a vertex and is placed before `end`; `null` if `end` can be reached. */
-  #after(start: number, end: number): number[] | null {
-    const search = ++this.#search
-    const limit = this.place[end]!
+  /**
+   * Returns the vertices reachable from `start` and positioned before `end`, or `null` if `end` is
+   * reachable.
+   */
+  #searchForward(start: number, end: number): number[] | null {
+    const searchId = ++this.#searchId
+    const limit = this.position[end]!
     const found = [start]
-    this.#seen[start] = search
+    this.#seen[start] = searchId
     for (const vertex of found) {
-      for (let edge = this.#leaving[vertex]!; edge !== NONE; edge = this.#nextLeaving[edge]!) {
+      for (let edge = this.#firstOutgoing[vertex]!; edge !== NONE; edge = this.#nextOutgoing[edge]!) {
         this.work++
         const to = this.#to[edge]!
-        if (this.#seen[to] === search || this.place[to]! > limit) continue
-        this.#seen[to] = search
-        this.#cameBy[to] = edge
+        if (this.#seen[to] === searchId || this.position[to]! > limit) continue
+        this.#seen[to] = searchId
+        this.#parentEdge[to] = edge
         if (to === end) return null
         found.push(to)
       }
@@ -176,44 +185,44 @@ export class IncrementalOrder {
     return found
   }
 
-  /** The way that was found last. */
-  #cycle(start: number, end: number): ClosedCycle {
+  /** Reconstructs the path found by the last `#searchForward`. */
+  #tracePath(start: number, end: number): ClosedCycle {
     const reasons: number[] = []
     const vertices = [end]
-    for (let at = end; at !== start; ) {
-      const edge = this.#cameBy[at]!
+    for (let vertex = end; vertex !== start; ) {
+      const edge = this.#parentEdge[vertex]!
       reasons.push(this.#reason[edge]!)
-      at = this.#from[edge]!
-      vertices.push(at)
+      vertex = this.#from[edge]!
+      vertices.push(vertex)
     }
     return { reasons, vertices }
   }
 
-  /** What leads to a vertex and is placed after `limit`. */
-  #before(end: number, limit: number): number[] {
-    const search = ++this.#search
+  /** Returns the vertices that reach `end` and are positioned after `limit`. */
+  #searchBackward(end: number, limit: number): number[] {
+    const searchId = ++this.#searchId
     const found = [end]
-    this.#seen[end] = search
+    this.#seen[end] = searchId
     for (const vertex of found) {
-      for (let edge = this.#arriving[vertex]!; edge !== NONE; edge = this.#nextArriving[edge]!) {
+      for (let edge = this.#firstIncoming[vertex]!; edge !== NONE; edge = this.#nextIncoming[edge]!) {
         this.work++
         const from = this.#from[edge]!
-        if (this.#seen[from] === search || this.place[from]! < limit) continue
-        this.#seen[from] = search
+        if (this.#seen[from] === searchId || this.position[from]! < limit) continue
+        this.#seen[from] = searchId
         found.push(from)
       }
     }
     return found
   }
 
-  /** Gives the places of all these vertices to those before first. */
+  /** Reassigns the positions of both sets so that all of `before` precede all of `after`. */
   #reorder(before: number[], after: number[]): void {
-    const { place } = this
-    const byPlace = (a: number, b: number) => place[a]! - place[b]!
-    const vertices = [...before.sort(byPlace), ...after.sort(byPlace)]
-    // Sorting one takes as long as looking at some edges.
+    const { position } = this
+    const byPosition = (a: number, b: number) => position[a]! - position[b]!
+    const vertices = [...before.sort(byPosition), ...after.sort(byPosition)]
+    // Sorting costs about as much per vertex as visiting 8 edges.
     this.work += vertices.length * 8
-    const places = vertices.map((vertex) => place[vertex]!).sort((a, b) => a - b)
-    for (const [i, vertex] of vertices.entries()) place[vertex] = places[i]!
+    const positions = vertices.map((vertex) => position[vertex]!).sort((a, b) => a - b)
+    for (const [i, vertex] of vertices.entries()) position[vertex] = positions[i]!
   }
 }

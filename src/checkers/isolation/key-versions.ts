@@ -1,39 +1,39 @@
 import type { History } from '../history.ts'
 import { type DependencyGraphBuilder, RW, WW } from './dependency-graph.ts'
-import type { Interaction } from './register-versions.ts'
-import { NOBODY } from './write-registry.ts'
+import type { KeyAccess } from './register-versions.ts'
+import { NO_TRANSACTION } from './write-registry.ts'
 
-/** The versions of one register, each named by the transaction that left it there. */
+/** The versions of one register, each identified by the transaction that installed it. */
 export interface KeyVersions {
   readonly key: number
-  /** In the order of the history. */
+  /** In history order. */
   readonly writers: readonly number[]
-  /** By writer, who else read its version. */
+  /** For each writer, the other transactions that read its version. */
   readonly readers: ReadonlyMap<number, readonly number[]>
 }
 
 /**
- * The versions that certainly were: those of transactions that returned, or of which something was read. What else may have
- * been written is seen by nobody, and need not have been.
- * @param writer who left each version, if anyone did.
+ * Collects the versions known to be committed: their writer returned, or one of its writes was
+ * read. Other indeterminate writes were never observed and can be assumed not to have happened.
+ * @param writer the transaction that installed each version, if any.
  */
-export function keyVersions(
+export function collectKeyVersions(
   history: History,
-  byKey: readonly (readonly Interaction[])[],
+  byKey: readonly (readonly KeyAccess[])[],
   writer: Int32Array,
 ): readonly KeyVersions[] {
-  const happened = Uint8Array.from(history, ({ outcome }) => (outcome === 'ok' ? 1 : 0))
-  for (const interactions of byKey)
-    for (const { read } of interactions)
-      if (read !== null && writer[read] !== NOBODY) happened[writer[read]!] = 1
-  return byKey.map((interactions, key) => {
+  const isCommitted = Uint8Array.from(history, ({ outcome }) => (outcome === 'ok' ? 1 : 0))
+  for (const accesses of byKey)
+    for (const { read } of accesses)
+      if (read !== null && writer[read] !== NO_TRANSACTION) isCommitted[writer[read]!] = 1
+  return byKey.map((accesses, key) => {
     const writers: number[] = []
     const readers = new Map<number, number[]>()
-    for (const { transaction, read, written } of interactions) {
-      if (written !== null && happened[transaction] === 1) writers.push(transaction)
+    for (const { transaction, read, written } of accesses) {
+      if (written !== null && isCommitted[transaction] === 1) writers.push(transaction)
       if (read === null) continue
       const from = writer[read]!
-      if (from !== NOBODY && from !== transaction) {
+      if (from !== NO_TRANSACTION && from !== transaction) {
         const others = readers.get(from)
         if (others === undefined) readers.set(from, [transaction])
         else others.push(transaction)
@@ -43,19 +43,19 @@ export function keyVersions(
   })
 }
 
-/** An order of the versions of each key, by their writers. */
-export type Orders = readonly (readonly number[])[]
+/** For each key, its writers in version order. */
+export type VersionOrders = readonly (readonly number[])[]
 
-/** The dependencies that follow from an order of versions: on the next one. */
-export function addVersions(
+/** Adds the ww and rw dependencies from each version to the next. */
+export function addVersionEdges(
   graph: DependencyGraphBuilder,
   keys: readonly KeyVersions[],
-  orders: Orders,
+  orders: VersionOrders,
 ): void {
   for (const [i, writers] of orders.entries()) {
     const { readers } = keys[i]!
-    for (const [place, writer] of writers.entries()) {
-      const next = writers[place + 1]
+    for (const [index, writer] of writers.entries()) {
+      const next = writers[index + 1]
       if (next === undefined) break
       graph.add(writer, next, WW)
       for (const reader of readers.get(writer) ?? []) if (reader !== next) graph.add(reader, next, RW)

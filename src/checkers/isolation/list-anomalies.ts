@@ -1,72 +1,72 @@
 import type { Findings } from './findings.ts'
 import type { ListRead, ListVersions } from './list-versions.ts'
 import { findLostUpdates } from './lost-update.ts'
-import { identity, READ, type Transactions } from './transaction.ts'
-import { transactionInWords, word } from './words.ts'
-import { NOBODY, type WriteRegistry } from './write-registry.ts'
+import { READ, type Transactions, toIdentity } from './transaction.ts'
+import { describeTransaction, formatItem } from './words.ts'
+import { NO_TRANSACTION, type WriteRegistry } from './write-registry.ts'
 
-/** Finds the anomalies of lists that are no cycles. */
+/** Finds the non-cycle anomalies of a list-append history. */
 export function findListAnomalies(
   transactions: Transactions,
   registry: WriteRegistry,
   versions: ListVersions,
   findings: Findings,
 ): void {
-  findReadsOfOthersWrites(transactions, registry, versions, findings)
+  findInvalidReads(transactions, registry, versions, findings)
   findIncompatibleOrders(transactions, versions, findings)
   findDirtyUpdates(transactions, registry, versions, findings)
-  findInternal(transactions, findings)
-  const version = ({ prefix, list }: ListRead) => (prefix ? `${list.length}` : String(identity(list)))
-  findLostUpdates(transactions, 'append', findings, versions.reads.map(version))
+  findInternalAnomalies(transactions, findings)
+  const toVersionId = ({ prefix, list }: ListRead) => (prefix ? `${list.length}` : String(toIdentity(list)))
+  findLostUpdates(transactions, 'append', findings, versions.reads.map(toVersionId))
 }
 
-/** Aborted reads (G1a), intermediate reads (G1b), garbage and repeated elements. */
-function findReadsOfOthersWrites(
+/** Finds aborted reads (G1a), intermediate reads (G1b), garbage reads and duplicate elements. */
+function findInvalidReads(
   transactions: Transactions,
   registry: WriteRegistry,
-  { reads, orders, place }: ListVersions,
+  { reads, orders, indexOf }: ListVersions,
   findings: Findings,
 ): void {
   const { keys } = transactions
-  const told = (transaction: number) => transactionInWords(transactions, transaction)
+  const describe = (transaction: number) => describeTransaction(transactions, transaction)
   const isAborted = (element: number) =>
-    registry.writer(element) === NOBODY && registry.failedWriter(element) !== NOBODY
+    registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) !== NO_TRANSACTION
   const isGarbage = (element: number) =>
-    registry.writer(element) === NOBODY && registry.failedWriter(element) === NOBODY
+    registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) === NO_TRANSACTION
 
-  const readEmpty = new Set(reads.filter(({ list }) => list.length === 0).map(({ key }) => key))
-  // What nobody appended may have been there from the start, if no read says that nothing was.
-  const original = orders.map(({ elements }, key) => {
+  const keysReadEmpty = new Set(reads.filter(({ list }) => list.length === 0).map(({ key }) => key))
+  // Leading elements without a writer may be initial contents, unless a read saw the list empty.
+  const initialLengths = orders.map(({ elements }, key) => {
     const first = elements.findIndex((element) => !isGarbage(element))
-    return readEmpty.has(key) ? 0 : first === -1 ? elements.length : first
+    return keysReadEmpty.has(key) ? 0 : first === -1 ? elements.length : first
   })
   const firstAborted = orders.map(({ elements }) => elements.findIndex(isAborted))
-  const repeats = orders.map(
+  const hasDuplicates = orders.map(
     ({ longest, elements }) => (longest?.list.length ?? elements.length) > elements.length,
   )
   const firstGarbage = orders.map(({ elements }, key) =>
-    elements.findIndex((element, i) => i >= original[key]! && isGarbage(element)),
+    elements.findIndex((element, i) => i >= initialLengths[key]! && isGarbage(element)),
   )
   const reportedGarbage = new Set<number>()
 
   for (const read of reads) {
     const { transaction, key, list, prefix } = read
     const order = orders[key]!
-    // Of a list that begins the longest one, the order knows all there is to know.
-    const known = prefix && !repeats[key]!
-    const name = word(keys[key])
+    // For a prefix of the longest list, the per-key results computed above apply.
+    const isCleanPrefix = prefix && !hasDuplicates[key]!
+    const name = formatItem(keys[key])
 
     let aborted: number | undefined
-    if (!known)
-      aborted = list.map((each) => registry.find(key, each)).find((e) => e !== undefined && isAborted(e))
+    if (!isCleanPrefix)
+      aborted = list.map((item) => registry.find(key, item)).find((e) => e !== undefined && isAborted(e))
     else if (firstAborted[key] !== -1 && firstAborted[key]! < list.length)
       aborted = order.elements[firstAborted[key]!]
     if (aborted !== undefined) {
       const writer = registry.failedWriter(aborted)
-      const element = word(registry.values[aborted])
+      const element = formatItem(registry.values[aborted])
       findings.add('G1a', () => ({
         transactions: [transaction, writer],
-        explanation: `G1a: a transaction read what a failed one wrote.\nT1 is ${told(transaction)}.\nT2 is ${told(writer)}.\nT1 read ${name} = ${word(list)}, in which ${element} was appended by T2, which failed.`,
+        explanation: `G1a: a transaction read what a failed one wrote.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, in which ${element} was appended by T2, which failed.`,
       }))
     }
 
@@ -75,39 +75,39 @@ function findReadsOfOthersWrites(
       const writer = registry.writer(last)
       findings.add('G1b', () => ({
         transactions: [transaction, writer],
-        explanation: `G1b: a transaction read what another wrote before it was done.\nT1 is ${told(transaction)}.\nT2 is ${told(writer)}.\nT1 read ${name} = ${word(list)}, which ends with T2's append of ${word(list.at(-1))}; T2 appended more to ${name} thereafter.`,
+        explanation: `G1b: a transaction read what another wrote before it was done.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, which ends with T2's append of ${formatItem(list.at(-1))}; T2 appended more to ${name} thereafter.`,
       }))
     }
 
     let garbage = firstGarbage[key]!
-    if (known) garbage = garbage < list.length ? garbage : -1
+    if (isCleanPrefix) garbage = garbage < list.length ? garbage : -1
     else {
-      garbage = list.findIndex((each) => {
-        const element = registry.find(key, each)
-        return element === undefined || (isGarbage(element) && place(element) >= original[key]!)
+      garbage = list.findIndex((item) => {
+        const element = registry.find(key, item)
+        return element === undefined || (isGarbage(element) && indexOf(element) >= initialLengths[key]!)
       })
     }
     if (garbage !== -1 && !reportedGarbage.has(key)) {
       reportedGarbage.add(key)
       findings.add('garbage-read', () => ({
         transactions: [transaction],
-        explanation: `garbage-read: a transaction read what nobody wrote.\nT1 is ${told(transaction)}.\nNo transaction appended ${word(list[garbage])} to ${name}.`,
+        explanation: `garbage-read: a transaction read what nobody wrote.\nT1 is ${describe(transaction)}.\nNo transaction appended ${formatItem(list[garbage])} to ${name}.`,
       }))
     }
 
-    if (!known && new Set(list.map(identity)).size < list.length) {
+    if (!isCleanPrefix && new Set(list.map(toIdentity)).size < list.length) {
       findings.add('duplicate-elements', () => {
-        const repeated = list.find((each, i) => list.findIndex((e) => identity(e) === identity(each)) < i)
+        const repeated = list.find((item, i) => list.findIndex((e) => toIdentity(e) === toIdentity(item)) < i)
         return {
           transactions: [transaction],
-          explanation: `duplicate-elements: a transaction read one append more than once.\nT1 is ${told(transaction)}.\nIt read ${name} = ${word(list)}, but ${word(repeated)} was appended only once.`,
+          explanation: `duplicate-elements: a transaction read one append more than once.\nT1 is ${describe(transaction)}.\nIt read ${name} = ${formatItem(list)}, but ${formatItem(repeated)} was appended only once.`,
         }
       })
     }
   }
 }
 
-/** Reads that no one order of appends explains; one example per key. */
+/** Finds reads that no single order of appends explains. Reports one per key. */
 function findIncompatibleOrders(
   transactions: Transactions,
   versions: ListVersions,
@@ -120,12 +120,12 @@ function findIncompatibleOrders(
     const longest = versions.orders[key]!.longest!
     findings.add('incompatible-order', () => ({
       transactions: [transaction, longest.transaction],
-      explanation: `incompatible-order: two reads of one list of which neither begins the other.\nT1 is ${transactionInWords(transactions, transaction)}.\nT2 is ${transactionInWords(transactions, longest.transaction)}.\nNo order of appends to ${word(transactions.keys[key])} shows both ${word(list)} and ${word(longest.list)}.`,
+      explanation: `incompatible-order: two reads of one list, neither of which is a prefix of the other.\nT1 is ${describeTransaction(transactions, transaction)}.\nT2 is ${describeTransaction(transactions, longest.transaction)}.\nNo order of appends to ${formatItem(transactions.keys[key])} shows both ${formatItem(list)} and ${formatItem(longest.list)}.`,
     }))
   }
 }
 
-/** Committed appends to a list that a failed one had left behind (a *dirty update*: Kingsbury & Alvaro 2020). */
+/** Finds committed appends on top of a failed append (dirty update: Kingsbury & Alvaro 2020). */
 function findDirtyUpdates(
   transactions: Transactions,
   registry: WriteRegistry,
@@ -137,8 +137,8 @@ function findDirtyUpdates(
     for (const element of elements) {
       const writer = registry.writer(element)
       const failed = registry.failedWriter(element)
-      if (writer === NOBODY) {
-        if (failed !== NOBODY) aborted ??= element
+      if (writer === NO_TRANSACTION) {
+        if (failed !== NO_TRANSACTION) aborted ??= element
         continue
       }
       if (transactions.operations[writer]!.outcome !== 'ok' || aborted === null) continue
@@ -146,32 +146,32 @@ function findDirtyUpdates(
       aborted = null
       findings.add('dirty-update', () => ({
         transactions: [from, writer],
-        explanation: `dirty-update: a committed transaction built on what a failed one left.\nT1 is ${transactionInWords(transactions, from)}.\nT2 is ${transactionInWords(transactions, writer)}.\nT2 appended ${word(registry.values[element])} to ${word(transactions.keys[key])} after ${word(registry.values[first])}, which T1 had appended and which should have been undone.`,
+        explanation: `dirty-update: a committed transaction built on what a failed one left.\nT1 is ${describeTransaction(transactions, from)}.\nT2 is ${describeTransaction(transactions, writer)}.\nT2 appended ${formatItem(registry.values[element])} to ${formatItem(transactions.keys[key])} after ${formatItem(registry.values[first])}, which T1 had appended and which should have been undone.`,
       }))
     }
   }
 }
 
 /**
- * Reads at odds with what the same transaction did before ("internal": axiom INT of Cerone, Bernardi & Gotsman
- * 2015), or that show what it did only later ("future-read").
+ * Finds reads that contradict the transaction's own earlier operations ("internal": axiom INT of
+ * Cerone, Bernardi & Gotsman 2015), or that show its own later appends ("future-read").
  */
-function findInternal(transactions: Transactions, findings: Findings): void {
+function findInternalAnomalies(transactions: Transactions, findings: Findings): void {
   const { operations, start, f, key, value, keys } = transactions
-  const told = (transaction: number) => transactionInWords(transactions, transaction)
+  const describe = (transaction: number) => describeTransaction(transactions, transaction)
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome !== 'ok' || start[transaction + 1]! - start[transaction]! < 2) continue
-    const base = new Map<number, readonly unknown[]>()
+    const lastReads = new Map<number, readonly unknown[]>()
     const appended = new Map<number, unknown[]>()
     const read = new Map<number, Set<unknown>>()
-    let internal = false
+    let isReported = false
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       const k = key[row]!
       if (f[row] !== READ) {
-        if (read.get(k)?.has(identity(value[row]))) {
+        if (read.get(k)?.has(toIdentity(value[row]))) {
           findings.add('future-read', () => ({
             transactions: [transaction],
-            explanation: `future-read: a transaction read what it wrote only later.\nT1 is ${told(transaction)}.\nIt read ${word(value[row])} in ${word(keys[k])} before it appended it.`,
+            explanation: `future-read: a transaction read what it wrote only later.\nT1 is ${describe(transaction)}.\nIt read ${formatItem(value[row])} in ${formatItem(keys[k])} before it appended it.`,
           }))
         }
         const own = appended.get(k)
@@ -181,21 +181,22 @@ function findInternal(transactions: Transactions, findings: Findings): void {
       }
       const list = (value[row] as readonly unknown[] | null) ?? []
       const own = appended.get(k) ?? []
-      const before = base.get(k)
+      const before = lastReads.get(k)
       const expected = before === undefined ? own : [...before, ...own]
       const tail = before === undefined ? list.slice(Math.max(0, list.length - own.length)) : list
-      if (!internal && !sameList(expected, tail)) {
-        internal = true
-        const wanted = before === undefined ? `a list that ends with ${word(own)}` : word(expected)
+      if (!isReported && !areListsEqual(expected, tail)) {
+        isReported = true
+        const wanted =
+          before === undefined ? `a list that ends with ${formatItem(own)}` : formatItem(expected)
         findings.add('internal', () => ({
           transactions: [transaction],
-          explanation: `internal: a transaction read something at odds with what it did before.\nT1 is ${told(transaction)}.\nBy its own reads and appends ${word(keys[k])} was ${wanted}, but it read ${word(list)}.`,
+          explanation: `internal: a transaction read something at odds with what it did before.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[k])} was ${wanted}, but it read ${formatItem(list)}.`,
         }))
       }
-      base.set(k, list)
+      lastReads.set(k, list)
       appended.delete(k)
-      // Only a transaction that appends to the key further on can have read its own future.
-      if (appendsLater(transactions, row, start[transaction + 1]!)) read.set(k, new Set(list.map(identity)))
+      // A future read is possible only if the transaction appends to the key later.
+      if (appendsLater(transactions, row, start[transaction + 1]!)) read.set(k, new Set(list.map(toIdentity)))
     }
   }
 }
@@ -206,6 +207,6 @@ function appendsLater({ f, key }: Transactions, row: number, end: number): boole
   return false
 }
 
-function sameList(a: readonly unknown[], b: readonly unknown[]): boolean {
-  return a.length === b.length && a.every((each, i) => each === b[i] || identity(each) === identity(b[i]))
+function areListsEqual(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((item, i) => item === b[i] || toIdentity(item) === toIdentity(b[i]))
 }

@@ -1,31 +1,31 @@
-import { identity, READ, type Transactions, WRITE } from './transaction.ts'
-import { NOBODY, type WriteRegistry } from './write-registry.ts'
+import { READ, type Transactions, toIdentity, WRITE } from './transaction.ts'
+import { NO_TRANSACTION, type WriteRegistry } from './write-registry.ts'
 
-/** One read of a list by a transaction that returned. */
+/** One read of a list by a committed transaction. */
 export interface ListRead {
   readonly transaction: number
   readonly key: number
   readonly list: readonly unknown[]
   /**
-   * How many elements of the key's order the list ends with: the version it read, 0 being the empty list.
-   * `null` if its last element is not in the order.
+   * The version read, as a count of elements in the key's order; 0 is the empty list. `null` if the
+   * last element read is not in the order.
    */
   readonly version: number | null
-  /** Whether the list is a beginning of the key's longest list, as any two lists of one order are. */
+  /** Whether the list is a prefix of the key's longest read, as it is in any valid history. */
   readonly prefix: boolean
 }
 
-/** The order in which the elements of one list were appended, as far as any read shows it. */
+/** The order of appends to one list, as far as the reads reveal it. */
 export interface ListOrder {
   /** The longest list read, or `null`. */
   readonly longest: ListRead | null
-  /** Its elements (numbers of the registry), repetitions left out. */
+  /** Its elements as `WriteRegistry` ids, without duplicates. */
   readonly elements: readonly number[]
-  /** For each version, the last transaction that had appended by then and did not fail; one entry more than elements. */
+  /** For each version 0…n, the last non-failed transaction that appended up to it. */
   readonly writerBefore: readonly number[]
-  /** For each version, the next transaction that appended after it and did not fail; one entry more than elements. */
+  /** For each version 0…n, the next non-failed transaction that appended after it. */
   readonly writerAfter: readonly number[]
-  /** Transactions whose appends were never read: they came after all elements, in no known order. */
+  /** Transactions whose appends were never read. They follow all elements, in unknown order. */
   readonly unread: readonly number[]
 }
 
@@ -33,13 +33,13 @@ export interface ListOrder {
 export interface ListVersions {
   readonly reads: readonly ListRead[]
   readonly orders: readonly ListOrder[]
-  /** The place of an element in the order of its key; -1 if it is not in it. */
-  place(element: number): number
+  /** Returns an element's index in its key's order, or -1. */
+  indexOf(element: number): number
 }
 
 /**
- * Infers the order of appends to every list from the longest list read (lists are *traceable*: Kingsbury & Alvaro 2020, §2.1). A
- * failed append leaves no version (Adya §3.1), so the orders bridge it.
+ * Infers each list's append order from its longest read (lists are traceable: Kingsbury & Alvaro
+ * 2020, §2.1). A failed append installs no version (Adya §3.1), so it is skipped.
  */
 export function inferListVersions(transactions: Transactions, registry: WriteRegistry): ListVersions {
   const { operations, start, f, key, value, keys } = transactions
@@ -59,55 +59,61 @@ export function inferListVersions(transactions: Transactions, registry: WriteReg
     }
   }
 
-  const appends = appendsPerKey(transactions)
+  const appends = groupAppendsByKey(transactions)
   const elements = keys.map((_, k) => {
     const row = longest[k]!
     if (row !== -1)
-      return [...new Set((value[row] as readonly unknown[]).map((each) => registry.number(k, each)))]
-    // A single append needs no read: its list was empty, then held that element (Elle's list_append).
-    const only = appends[k]!
-    return only.length === 1 ? [registry.number(k, value[only[0]!])] : []
+      return [...new Set((value[row] as readonly unknown[]).map((item) => registry.intern(k, item)))]
+    // With a single append, the order is known without a read (as in Elle's list_append).
+    const keyAppends = appends[k]!
+    return keyAppends.length === 1 ? [registry.intern(k, value[keyAppends[0]!])] : []
   })
-  const places = new Int32Array(registry.values.length).fill(-1)
-  for (const order of elements) for (const [i, element] of order.entries()) places[element] = i
-  const place = (element: number) => places[element] ?? -1
+  const indices = new Int32Array(registry.values.length).fill(-1)
+  for (const order of elements) for (const [i, element] of order.entries()) indices[element] = i
+  const indexOf = (element: number) => indices[element] ?? -1
 
   const reads = rows.map((row, i): ListRead => {
     const k = key[row]!
     const list = (value[row] as readonly unknown[] | null) ?? EMPTY
-    const whole = longest[k] === -1 ? EMPTY : (value[longest[k]!] as readonly unknown[])
+    const longestList = longest[k] === -1 ? EMPTY : (value[longest[k]!] as readonly unknown[])
     const last = list.length === 0 ? undefined : registry.find(k, list.at(-1))
-    const at = list.length === 0 ? 0 : last === undefined ? 0 : place(last) + 1
-    const version = list.length > 0 && at === 0 ? null : at
-    return { transaction: readers[i]!, key: k, list, version, prefix: isPrefix(list, whole) }
+    const prefixLength = list.length === 0 ? 0 : last === undefined ? 0 : indexOf(last) + 1
+    const version = list.length > 0 && prefixLength === 0 ? null : prefixLength
+    return { transaction: readers[i]!, key: k, list, version, prefix: isPrefix(list, longestList) }
   })
   const longestRead: (ListRead | null)[] = keys.map(() => null)
   for (const [i, row] of rows.entries()) if (longest[key[row]!] === row) longestRead[key[row]!] = reads[i]!
 
   const orders = keys.map((_, k): ListOrder => {
     const order = elements[k]!
-    const writerBefore = new Array<number>(order.length + 1).fill(NOBODY)
-    const writerAfter = new Array<number>(order.length + 1).fill(NOBODY)
+    const writerBefore = new Array<number>(order.length + 1).fill(NO_TRANSACTION)
+    const writerAfter = new Array<number>(order.length + 1).fill(NO_TRANSACTION)
     for (const [i, element] of order.entries()) {
       const writer = registry.writer(element)
-      writerBefore[i + 1] = writer === NOBODY ? writerBefore[i]! : writer
+      writerBefore[i + 1] = writer === NO_TRANSACTION ? writerBefore[i]! : writer
     }
     for (let i = order.length - 1; i >= 0; i--) {
       const writer = registry.writer(order[i]!)
-      writerAfter[i] = writer === NOBODY ? writerAfter[i + 1]! : writer
+      writerAfter[i] = writer === NO_TRANSACTION ? writerAfter[i + 1]! : writer
     }
     const unread = new Set<number>()
     for (const row of appends[k]!) {
-      const element = registry.number(k, value[row])
-      if (place(element) === -1) unread.add(registry.writer(element))
+      const element = registry.intern(k, value[row])
+      if (indexOf(element) === -1) unread.add(registry.writer(element))
     }
     return { longest: longestRead[k]!, elements: order, writerBefore, writerAfter, unread: [...unread] }
   })
-  return { reads, orders, place }
+  return { reads, orders, indexOf }
 }
 
-/** The rows that append to each key in transactions that did not fail. */
-function appendsPerKey({ operations, start, f, key, keys }: Transactions): readonly (readonly number[])[] {
+/** Returns, per key, the rows of appends by non-failed transactions. */
+function groupAppendsByKey({
+  operations,
+  start,
+  f,
+  key,
+  keys,
+}: Transactions): readonly (readonly number[])[] {
   const appends: number[][] = keys.map(() => [])
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome === 'failed') continue
@@ -118,10 +124,10 @@ function appendsPerKey({ operations, start, f, key, keys }: Transactions): reado
   return appends
 }
 
-function isPrefix(list: readonly unknown[], whole: readonly unknown[]): boolean {
-  if (list.length > whole.length) return false
+function isPrefix(list: readonly unknown[], longestList: readonly unknown[]): boolean {
+  if (list.length > longestList.length) return false
   for (let i = 0; i < list.length; i++) {
-    if (list[i] !== whole[i] && identity(list[i]) !== identity(whole[i])) return false
+    if (list[i] !== longestList[i] && toIdentity(list[i]) !== toIdentity(longestList[i])) return false
   }
   return true
 }

@@ -2,50 +2,59 @@ import { assert } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
 import {
-  cannotJudge,
   checkCycles,
+  createUncheckableResult,
+  findProvenLevel,
   type IsolationOptions,
   isolationChecks,
-  provenForm,
-  settings,
+  resolveSettings,
 } from './check.ts'
 import { checkCommitOrder } from './commit-order.ts'
 import type { Order } from './cycle-search.ts'
-import { sufficientFor } from './demand.ts'
-import { DependencyGraphBuilder, PROCESS, REALTIME, RW, Targets, WR, WW } from './dependency-graph.ts'
+import { findSufficientRequirement } from './demand.ts'
+import { DependencyGraphBuilder, PROCESS, REALTIME, RW, TargetTree, WR, WW } from './dependency-graph.ts'
 import type { IsolationResult } from './findings.ts'
-import { keyVersions, type Orders } from './key-versions.ts'
+import { collectKeyVersions, type VersionOrders } from './key-versions.ts'
 import { Observations } from './observations.ts'
-import { findRegisterAnomalies, originalVersions, writeOfNull } from './register-anomalies.ts'
+import { findNullWrite, findRegisterAnomalies, inferInitialVersions } from './register-anomalies.ts'
 import {
   type Assumption,
-  type Interaction,
-  interactionsByKey,
+  groupAccessesByKey,
+  type KeyAccess,
   type RealTimeVersions,
   type VersionStep,
 } from './register-versions.ts'
-import { addRealTimeOrder, precedesIn } from './session-order.ts'
-import { type Transactions, takeApart } from './transaction.ts'
-import { unavoidableCycle } from './unavoidable-cycle.ts'
+import { addRealTimeOrder, createPrecedenceTest } from './session-order.ts'
+import { parseTransactions, type Transactions } from './transaction.ts'
+import { findUnavoidableCycle } from './unavoidable-cycle.ts'
 import { evidence, orderVersions, type VersionOrder } from './version-order.ts'
 import { searchVersions } from './version-search.ts'
-import { cycleInWords, type Reason, word } from './words.ts'
-import { NOBODY, registerWrites, type WriteRegistry } from './write-registry.ts'
+import { describeCycle, type EdgeExplainer, formatItem } from './words.ts'
+import { NO_TRANSACTION, registerWrites, type WriteRegistry } from './write-registry.ts'
 
 /**
- * What may be assumed of each single register. A read of a register does not tell what came before, so without
- * an assumption only few versions can be ordered, and few anomalies seen.
+ * Assumptions about each individual register. A register read does not reveal earlier versions, so
+ * the checker must otherwise search for a version order.
  */
 export interface RegisterOptions extends IsolationOptions {
-  /** A transaction that reads a key and then writes it writes a later version; default `false`. */
+  /**
+   * A transaction that reads a key and then writes it installs a later version.
+   * @defaultValue false
+   */
   readonly writesFollowReads?: boolean
-  /** Each process meets the versions of a key in their order (and writes follow reads); default `false`. */
+  /**
+   * Each key is sequentially consistent. Implies `writesFollowReads`.
+   * @defaultValue false
+   */
   readonly sequentialKeys?: boolean
-  /** The versions of a key are met in real-time order (and writes follow reads); default `false`. */
+  /**
+   * Each key is linearizable. Implies `writesFollowReads`.
+   * @defaultValue false
+   */
   readonly linearizableKeys?: boolean
 }
 
-/** The checks of `RegisterOptions`. */
+/** Validators for `RegisterOptions`. */
 export const registerChecks = {
   ...isolationChecks,
   writesFollowReads: is.boolean(),
@@ -56,71 +65,77 @@ export const registerChecks = {
 const checkOptions = is.options<RegisterOptions>(registerChecks)
 
 /**
- * Checks a history of transactions that read and write registers (`Transaction<ReadWrite>`) for the anomalies
- * of Adya and Elle. Every value may be written to a key only once, and never `null`, which a key reads as
- * before it is written.
- * @throws UsageError where an operation is no such transaction.
+ * Checks a history of register transactions (`Transaction<ReadWrite>`) for the anomalies of Adya
+ * and Elle. Each value may be written to a key only once. `null` is the initial value and must not
+ * be written.
+ * @throws UsageError if an operation is not such a transaction.
  */
 export function checkReadWriteRegister(history: History, options: RegisterOptions = {}): IsolationResult {
-  const chosen = settings(checkOptions(options, 'checkReadWriteRegister()'))
-  const transactions = takeApart(history, 'w')
+  const settings = resolveSettings(checkOptions(options, 'checkReadWriteRegister()'))
+  const transactions = parseTransactions(history, 'w')
   const registry = registerWrites(transactions)
-  const unusable = registry.repeated ?? writeOfNull(transactions)
-  if (unusable !== null) return cannotJudge(history, chosen, unusable)
+  const uncheckableReason = registry.duplicateWrite ?? findNullWrite(transactions)
+  if (uncheckableReason !== null) return createUncheckableResult(history, settings, uncheckableReason)
   const { writesFollowReads, sequentialKeys, linearizableKeys } = options
   const assumptions: Assumption[] = []
   if (writesFollowReads || sequentialKeys || linearizableKeys) assumptions.push('writes-follow-reads')
   if (sequentialKeys) assumptions.push('sequential-keys')
   if (linearizableKeys) assumptions.push('linearizable-keys')
 
-  const original = originalVersions(transactions, registry)
-  const byKey = interactionsByKey(transactions, registry)
-  findRegisterAnomalies(transactions, registry, original, chosen.findings)
-  const { effort, findings } = chosen
-  const order = orderVersions(transactions, registry, byKey, original, assumptions, effort, findings)
-  const visible = visibleTo(byKey, registry)
-  const graph = registerDependencies(history.length, byKey, original, order, visible)
-  const reason = (known: VersionOrder) => registerReason(transactions, registry, byKey, known)
+  const initialVersions = inferInitialVersions(transactions, registry)
+  const byKey = groupAccessesByKey(transactions, registry)
+  findRegisterAnomalies(transactions, registry, initialVersions, settings.findings)
+  const { budget, findings } = settings
+  const order = orderVersions(transactions, registry, byKey, initialVersions, assumptions, budget, findings)
+  const users = indexVersionUsers(byKey, registry)
+  const graph = buildRegisterGraph(history.length, byKey, initialVersions, order, users)
+  const reason = (known: VersionOrder) => createEdgeExplainer(transactions, registry, byKey, known)
   const search = (): string | null => {
-    const { level } = chosen
-    const demand = sufficientFor(level)
-    // What it demands of versions alone, any order that follows the dependencies fulfils.
-    if (demand.base === 'G0' || demand.base === 'G1c') return null
-    const keys = keyVersions(history, byKey, visible.writer)
-    if (demand.order !== REALTIME) {
-      // Most databases follow real time even where they need not, and an order that does is found sooner.
-      const timely = graph.copy()
-      addRealTimeOrder(timely, history)
-      const share = { left: effort.left / 2 }
-      const { answer } = searchVersions(history, keys, timely, { ...demand, order: REALTIME }, share)
-      if (answer === 'possible') return null
+    const { level } = settings
+    const requirement = findSufficientRequirement(level)
+    // Any version order that is consistent with the dependencies avoids G0 and G1c.
+    if (requirement.base === 'G0' || requirement.base === 'G1c') return null
+    const keys = collectKeyVersions(history, byKey, users.writer)
+    if (requirement.order !== REALTIME) {
+      // Try real-time order first: most databases follow it anyway, and the search is faster.
+      const realTimeGraph = graph.copy()
+      addRealTimeOrder(realTimeGraph, history)
+      const share = { left: budget.left / 2 }
+      const { status } = searchVersions(
+        history,
+        keys,
+        realTimeGraph,
+        { ...requirement, order: REALTIME },
+        share,
+      )
+      if (status === 'possible') return null
     }
-    const found = searchVersions(history, keys, graph, demand, effort)
-    if (found.answer === 'possible') return null
-    if (found.answer === 'unknown')
-      return `The history satisfies ${provenForm(chosen)}, but whether some order of the versions satisfies ${level} was not decided; more effort, or an assumption about single keys, may decide it.`
-    const { name, cycle, versions } = unavoidableCycle(history, keys, graph, demand, found)
-    const steps = stepsOf(versions, byKey, history, demand.order)
-    findings.add(name, () => cycleInWords(transactions, name, cycle, reason(order.and(steps))))
+    const found = searchVersions(history, keys, graph, requirement, budget)
+    if (found.status === 'possible') return null
+    if (found.status === 'unknown')
+      return `The history satisfies ${findProvenLevel(settings)}, but whether some order of the versions satisfies ${level} was not decided; more effort, or an assumption about single keys, may decide it.`
+    const { name, cycle, versions } = findUnavoidableCycle(history, keys, graph, requirement, found)
+    const steps = toVersionSteps(versions, byKey, history, requirement.order)
+    findings.add(name, () => describeCycle(transactions, name, cycle, reason(order.and(steps))))
     return null
   }
   const checkAxioms = (): boolean => {
-    const keys = keyVersions(history, byKey, visible.writer)
-    const observations = new Observations(history, byKey, keys, visible.writer)
+    const keys = collectKeyVersions(history, byKey, users.writer)
+    const observations = new Observations(history, byKey, keys, users.writer)
     const input = { transactions, observations, keys, certain: graph, reason: reason(order) }
-    return checkCommitOrder(input, chosen.level, effort, findings)
+    return checkCommitOrder(input, settings.level, budget, findings)
   }
-  return checkCycles(transactions, graph, reason(order), chosen, search, checkAxioms)
+  return checkCycles(transactions, graph, reason(order), settings, search, checkAxioms)
 }
 
-/** The versions of each key in an order that was searched for, each before the next. */
-function stepsOf(
-  orders: Orders,
-  byKey: readonly (readonly Interaction[])[],
+/** Converts the solver's version orders to steps between consecutive versions. */
+function toVersionSteps(
+  orders: VersionOrders,
+  byKey: readonly (readonly KeyAccess[])[],
   history: History,
   order: Order,
 ): readonly VersionStep[] {
-  const precedes = precedesIn(history)
+  const precedes = createPrecedenceTest(history)
   return orders.flatMap((writers, key) => {
     const versions = new Map(byKey[key]!.map(({ transaction, written }) => [transaction, written!]))
     return writers.slice(1).map((second, i): VersionStep => {
@@ -142,17 +157,17 @@ function stepsOf(
   })
 }
 
-/** Who can be seen to have written, and read, each version. */
-interface Visible {
+/** The writer and the external readers of each version. */
+interface VersionUsers {
   readonly writer: Int32Array
   readonly readers: ReadonlyMap<number, readonly number[]>
 }
 
-function visibleTo(byKey: readonly (readonly Interaction[])[], registry: WriteRegistry): Visible {
-  const writer = new Int32Array(registry.values.length).fill(NOBODY)
+function indexVersionUsers(byKey: readonly (readonly KeyAccess[])[], registry: WriteRegistry): VersionUsers {
+  const writer = new Int32Array(registry.values.length).fill(NO_TRANSACTION)
   const readers = new Map<number, number[]>()
-  for (const interactions of byKey) {
-    for (const { transaction, read, written } of interactions) {
+  for (const accesses of byKey) {
+    for (const { transaction, read, written } of accesses) {
       if (written !== null) writer[written] = transaction
       if (read === null) continue
       const others = readers.get(read)
@@ -163,95 +178,102 @@ function visibleTo(byKey: readonly (readonly Interaction[])[], registry: WriteRe
   return { writer, readers }
 }
 
-function registerDependencies(
+function buildRegisterGraph(
   count: number,
-  byKey: readonly (readonly Interaction[])[],
-  original: readonly number[],
+  byKey: readonly (readonly KeyAccess[])[],
+  initialVersions: readonly number[],
   order: VersionOrder,
-  { writer, readers }: Visible,
+  { writer, readers }: VersionUsers,
 ): DependencyGraphBuilder {
   const graph = new DependencyGraphBuilder(count)
-  for (const [key, interactions] of byKey.entries()) {
+  for (const [key, accesses] of byKey.entries()) {
     const writers: number[] = []
-    for (const { transaction, read, written } of interactions) {
-      const wrote = read === null ? NOBODY : writer[read]!
-      if (wrote !== NOBODY && wrote !== transaction) graph.add(wrote, transaction, WR)
+    for (const { transaction, read, written } of accesses) {
+      const sourceWriter = read === null ? NO_TRANSACTION : writer[read]!
+      if (sourceWriter !== NO_TRANSACTION && sourceWriter !== transaction)
+        graph.add(sourceWriter, transaction, WR)
       if (written !== null) writers.push(transaction)
     }
-    graph.addAllToOthers(readers.get(original[key]!) ?? [], writers, RW)
+    graph.addAllToOthers(readers.get(initialVersions[key]!) ?? [], writers, RW)
     const versions = order.realTime[key]
-    if (versions) addRealTimeVersions(graph, interactions, versions, writer)
+    if (versions) addRealTimeVersions(graph, accesses, versions, writer)
   }
   for (const { before, after, source } of order.steps) {
     const next = writer[after]!
-    if (next === NOBODY || source === 'initial-state') continue
+    if (next === NO_TRANSACTION || source === 'initial-state') continue
     const previous = writer[before]!
-    if (previous !== NOBODY && previous !== next) graph.add(previous, next, WW)
+    if (previous !== NO_TRANSACTION && previous !== next) graph.add(previous, next, WW)
     for (const reader of readers.get(before) ?? []) if (reader !== next) graph.add(reader, next, RW)
   }
   return graph
 }
 
-/** Whoever wrote or read a version precedes the writers of all versions after it, save itself. */
+/**
+ * Makes a version's writer and readers precede the writers of all later versions, except
+ * themselves.
+ */
 function addRealTimeVersions(
   graph: DependencyGraphBuilder,
-  interactions: readonly Interaction[],
+  accesses: readonly KeyAccess[],
   versions: RealTimeVersions,
   writer: Int32Array,
 ): void {
-  // Prefixes of the versions as prefixes of those among them that someone wrote.
-  const written = [0]
-  const places = new Map<number, number>()
+  // `writerCounts[n]` is the number of versions with a writer among the first n of `latestFirst`.
+  const writerCounts = [0]
+  const indexByVersion = new Map<number, number>()
   const writers: number[] = []
   for (const version of versions.latestFirst) {
-    if (writer[version] !== NOBODY) {
-      places.set(version, writers.length)
+    if (writer[version] !== NO_TRANSACTION) {
+      indexByVersion.set(version, writers.length)
       writers.push(writer[version]!)
     }
-    written.push(writers.length)
+    writerCounts.push(writers.length)
   }
-  const targets = new Targets(graph, writers)
-  for (const { transaction, read, written: own } of interactions) {
-    const ownPlace = own === null ? undefined : places.get(own)
-    if (own !== null) {
-      targets.addFirst(
-        written[versions.countAfter(own)]!,
+  const targets = new TargetTree(graph, writers)
+  for (const { transaction, read, written: ownVersion } of accesses) {
+    const ownIndex = ownVersion === null ? undefined : indexByVersion.get(ownVersion)
+    if (ownVersion !== null) {
+      targets.addToPrefix(
+        writerCounts[versions.countAfter(ownVersion)]!,
         transaction,
         WW,
-        ownPlace === undefined ? [] : [ownPlace],
+        ownIndex === undefined ? [] : [ownIndex],
       )
     }
     if (read === null) continue
-    const except = [places.get(read), ownPlace].filter((place) => place !== undefined).sort((a, b) => a - b)
-    targets.addFirst(written[versions.countAfter(read)]!, transaction, RW, except)
+    const except = [indexByVersion.get(read), ownIndex]
+      .filter((index) => index !== undefined)
+      .sort((a, b) => a - b)
+    targets.addToPrefix(writerCounts[versions.countAfter(read)]!, transaction, RW, except)
   }
 }
 
-function registerReason(
+function createEdgeExplainer(
   transactions: Transactions,
   registry: WriteRegistry,
-  byKey: readonly (readonly Interaction[])[],
+  byKey: readonly (readonly KeyAccess[])[],
   order: VersionOrder,
-): Reason {
-  const byTransaction = new Map<number, Interaction[]>()
-  const of = (transaction: number): readonly Interaction[] => {
+): EdgeExplainer {
+  const byTransaction = new Map<number, KeyAccess[]>()
+  const listAccesses = (transaction: number): readonly KeyAccess[] => {
     if (byTransaction.size === 0) {
-      for (const interaction of byKey.flat()) {
-        const known = byTransaction.get(interaction.transaction)
-        if (known === undefined) byTransaction.set(interaction.transaction, [interaction])
-        else known.push(interaction)
+      for (const access of byKey.flat()) {
+        const known = byTransaction.get(access.transaction)
+        if (known === undefined) byTransaction.set(access.transaction, [access])
+        else known.push(access)
       }
     }
     return byTransaction.get(transaction) ?? []
   }
   return (from, to, kind, fromName, toName) => {
-    const named = (transaction: number) =>
+    const formatName = (transaction: number) =>
       transaction === from ? fromName : transaction === to ? toName : `operation ${transaction}`
-    for (const a of of(from)) {
-      for (const b of of(to)) {
+    for (const a of listAccesses(from)) {
+      for (const b of listAccesses(to)) {
         if (a.key !== b.key) continue
-        const name = word(transactions.keys[a.key])
-        const value = (version: number | null) => word(version === null ? null : registry.values[version])
+        const name = formatItem(transactions.keys[a.key])
+        const value = (version: number | null) =>
+          formatItem(version === null ? null : registry.values[version])
         if (kind === WR) {
           if (a.written === null || a.written !== b.read) continue
           return `${toName} read ${name} = ${value(b.read)}, which ${fromName} wrote`
@@ -261,7 +283,7 @@ function registerReason(
         const step = order.step(a.key, before, b.written)
         if (step === undefined) continue
         const verb = kind === WW ? 'wrote' : 'read'
-        return `${fromName} ${verb} ${name} = ${value(before)} and ${toName} wrote ${value(b.written)}, which came later: ${evidence(step, transactions.operations, named)}`
+        return `${fromName} ${verb} ${name} = ${value(before)} and ${toName} wrote ${value(b.written)}, which came later: ${evidence(step, transactions.operations, formatName)}`
       }
     }
     assert(false, `no dependency of data leads from operation ${from} to operation ${to}`)

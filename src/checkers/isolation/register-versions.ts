@@ -3,62 +3,66 @@ import { READ, type Transactions, WRITE } from './transaction.ts'
 import type { WriteRegistry } from './write-registry.ts'
 
 /**
- * What others can see of a transaction's dealings with one register: the version it read before it wrote the
- * register itself, and the version it left there. Versions are numbers of the write registry; the state before
- * any write is the version `null`, which nobody wrote.
+ * The externally visible part of a transaction's access to one register: the version it read before
+ * any write of its own, and the version it installed. Versions are `WriteRegistry` ids; the initial
+ * state is the id of the value `null`.
  */
-export interface Interaction {
+export interface KeyAccess {
   readonly transaction: number
   readonly key: number
   readonly read: number | null
   readonly written: number | null
 }
 
-/** What is assumed of each register, so that its versions can be ordered; Elle's `wfr-keys?` and so on. */
+/** A per-key assumption that orders versions, like Elle's `wfr-keys?` option. */
 export type Assumption = 'writes-follow-reads' | 'sequential-keys' | 'linearizable-keys'
 
-/** One version of a register before another, and what shows it. */
+/** Evidence that one version of a register precedes another. */
 export interface VersionStep {
   readonly key: number
   readonly before: number
   readonly after: number
-  /** `search`: no other order shows less. */
+  /** `search`: chosen by the solver, because no other order has a less severe anomaly. */
   readonly source: Assumption | 'initial-state' | 'session' | 'real-time' | 'search'
-  /** The transaction that met both versions, or the two that met one each. */
+  /** The transaction that accessed both versions, or the two that accessed one each. */
   readonly shownBy: readonly number[]
 }
 
-/** The interactions of every transaction that did not fail, by key, in the order of the history. */
-export function interactionsByKey(
+/** Groups the accesses of all non-failed transactions by key, in history order. */
+export function groupAccessesByKey(
   transactions: Transactions,
   registry: WriteRegistry,
-): readonly (readonly Interaction[])[] {
+): readonly (readonly KeyAccess[])[] {
   const { operations, start, f, key, value, keys } = transactions
-  const byKey: Interaction[][] = keys.map(() => [])
-  const met = new Map<number, { read: number | null; written: number | null }>()
+  const byKey: KeyAccess[][] = keys.map(() => [])
+  const accessed = new Map<number, { read: number | null; written: number | null }>()
   for (const [transaction, { outcome }] of operations.entries()) {
     if (outcome === 'failed') continue
-    met.clear()
+    accessed.clear()
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       if (f[row] === READ && outcome !== 'ok') continue
       const k = key[row]!
-      const version = registry.number(k, value[row])
-      const known = met.get(k)
+      const version = registry.intern(k, value[row])
+      const known = accessed.get(k)
       if (known !== undefined) known.written = f[row] === WRITE ? version : known.written
-      else met.set(k, f[row] === WRITE ? { read: null, written: version } : { read: version, written: null })
+      else
+        accessed.set(
+          k,
+          f[row] === WRITE ? { read: null, written: version } : { read: version, written: null },
+        )
     }
-    for (const [k, { read, written }] of met) byKey[k]!.push({ transaction, key: k, read, written })
+    for (const [k, { read, written }] of accessed) byKey[k]!.push({ transaction, key: k, read, written })
   }
   return byKey
 }
 
-const firstVersion = ({ read, written }: Interaction) => (read ?? written)!
-const lastVersion = ({ read, written }: Interaction) => (written ?? read)!
+const firstVersion = ({ read, written }: KeyAccess) => (read ?? written)!
+const lastVersion = ({ read, written }: KeyAccess) => (written ?? read)!
 
-/** A transaction that reads a key and then writes it writes a later version. */
-export function writesFollowReads(byKey: readonly (readonly Interaction[])[]): readonly VersionStep[] {
-  return byKey.flatMap((interactions) =>
-    interactions.flatMap(({ transaction, key, read, written }): VersionStep[] =>
+/** Assumes that a transaction that reads a key and then writes it installs a later version. */
+export function inferFromWritesFollowReads(byKey: readonly (readonly KeyAccess[])[]): readonly VersionStep[] {
+  return byKey.flatMap((accesses) =>
+    accesses.flatMap(({ transaction, key, read, written }): VersionStep[] =>
       read === null || written === null || read === written
         ? []
         : [{ key, before: read, after: written, source: 'writes-follow-reads', shownBy: [transaction] }],
@@ -66,21 +70,21 @@ export function writesFollowReads(byKey: readonly (readonly Interaction[])[]): r
   )
 }
 
-/** Each process meets the versions of a key in their order. */
-export function sequentialKeys(
+/** Assumes that each process observes the versions of a key in order. */
+export function inferFromSequentialKeys(
   history: History,
-  byKey: readonly (readonly Interaction[])[],
+  byKey: readonly (readonly KeyAccess[])[],
 ): readonly VersionStep[] {
   const steps: VersionStep[] = []
-  for (const [key, interactions] of byKey.entries()) {
-    const latest = new Map<string, Interaction>()
-    for (const interaction of interactions) {
-      const { process, outcome } = history[interaction.transaction]!
+  for (const [key, accesses] of byKey.entries()) {
+    const latest = new Map<string, KeyAccess>()
+    for (const access of accesses) {
+      const { process, outcome } = history[access.transaction]!
       const earlier = latest.get(process)
-      if (outcome === 'ok') latest.set(process, interaction)
+      if (outcome === 'ok') latest.set(process, access)
       if (earlier === undefined) continue
-      const [before, after] = [lastVersion(earlier), firstVersion(interaction)]
-      const shownBy = [earlier.transaction, interaction.transaction]
+      const [before, after] = [lastVersion(earlier), firstVersion(access)]
+      const shownBy = [earlier.transaction, access.transaction]
       if (before !== after) steps.push({ key, before, after, source: 'sequential-keys', shownBy })
     }
   }
@@ -88,57 +92,61 @@ export function sequentialKeys(
 }
 
 /**
- * The versions of a key that is met in real-time order: one version precedes another if a transaction that met
- * the one returned before a transaction that met the other was invoked. The first return from a version and
- * the last invocation that met it tell that for all transactions at once.
+ * The version order of a linearizable key: A precedes B if a transaction that accessed A returned
+ * before one that accessed B was invoked. Only the earliest return and the latest invocation per
+ * version are needed to decide this.
  */
 export interface RealTimeVersions {
-  /** The versions met by some transaction first, those before that were met (invoked) last. */
+  /** The versions that some transaction accessed first, by latest invocation, descending. */
   readonly latestFirst: readonly number[]
-  /** How many of `latestFirst` this version precedes (itself may be among them); 0 if no one returned from it. */
+  /**
+   * The length of the prefix of `latestFirst` that this version precedes, possibly including
+   * itself. 0 if no transaction that ended on it returned.
+   */
   countAfter(version: number): number
-  /** The step between two versions, if there is one. */
+  /** Returns the evidence that `before` precedes `after`, if any. */
   step(before: number, after: number): VersionStep | undefined
 }
 
 /** Orders the versions of one key by real time. */
-export function realTimeVersions(
+export function orderVersionsByRealTime(
   history: History,
   key: number,
-  interactions: readonly Interaction[],
+  accesses: readonly KeyAccess[],
 ): RealTimeVersions {
-  const returnedFrom = new Map<number, { at: number; by: number }>()
-  const invokedTo = new Map<number, { at: number; by: number }>()
-  for (const interaction of interactions) {
-    const { transaction } = interaction
+  const earliestReturns = new Map<number, { at: number; by: number }>()
+  const latestInvocations = new Map<number, { at: number; by: number }>()
+  for (const access of accesses) {
+    const { transaction } = access
     const { invoked, returned, outcome } = history[transaction]!
-    const [first, last] = [firstVersion(interaction), lastVersion(interaction)]
-    const latest = invokedTo.get(first)
-    if (latest === undefined || invoked > latest.at) invokedTo.set(first, { at: invoked, by: transaction })
+    const [first, last] = [firstVersion(access), lastVersion(access)]
+    const latest = latestInvocations.get(first)
+    if (latest === undefined || invoked > latest.at)
+      latestInvocations.set(first, { at: invoked, by: transaction })
     if (outcome !== 'ok' || returned === null) continue
-    const earliest = returnedFrom.get(last)
+    const earliest = earliestReturns.get(last)
     if (earliest === undefined || returned < earliest.at)
-      returnedFrom.set(last, { at: returned, by: transaction })
+      earliestReturns.set(last, { at: returned, by: transaction })
   }
-  const met = [...invokedTo.entries()].sort(([, a], [, b]) => b.at - a.at)
-  const latestFirst = met.map(([version]) => version)
+  const byInvocation = [...latestInvocations.entries()].sort(([, a], [, b]) => b.at - a.at)
+  const latestFirst = byInvocation.map(([version]) => version)
   return {
     latestFirst,
     countAfter(version) {
-      const returned = returnedFrom.get(version)
+      const returned = earliestReturns.get(version)
       if (returned === undefined) return 0
       let low = 0
-      let high = met.length
+      let high = byInvocation.length
       while (low < high) {
         const middle = Math.trunc((low + high) / 2)
-        if (met[middle]![1].at > returned.at) low = middle + 1
+        if (byInvocation[middle]![1].at > returned.at) low = middle + 1
         else high = middle
       }
       return low
     },
     step(before, after) {
-      const returned = returnedFrom.get(before)
-      const invoked = invokedTo.get(after)
+      const returned = earliestReturns.get(before)
+      const invoked = latestInvocations.get(after)
       if (returned === undefined || invoked === undefined || returned.at >= invoked.at) return undefined
       return { key, before, after, source: 'linearizable-keys', shownBy: [returned.by, invoked.by] }
     },

@@ -1,21 +1,22 @@
 import type { DependencyGraph } from './dependency-graph.ts'
 
 /**
- * Which vertices lie on a common cycle, by Tarjan's algorithm ("Depth-first search and linear graph
- * algorithms", 1972) with a stack of its own: a cycle may be longer than the call stack is deep.
- * @returns for every vertex the number of its component, in reverse topological order.
+ * Tarjan's algorithm ("Depth-first search and linear graph algorithms", 1972), restricted to the
+ * edge kinds in the mask. It uses an explicit stack, because paths can be deeper than the call
+ * stack.
+ * @returns each vertex's component number, in reverse topological order.
  */
 export function stronglyConnectedComponents(graph: DependencyGraph, kinds: number): Int32Array {
   const { vertices, start, target, kind } = graph
   const component = new Int32Array(vertices).fill(-1)
   const index = new Int32Array(vertices).fill(-1)
-  const low = new Int32Array(vertices)
+  const lowLink = new Int32Array(vertices)
   const nextEdge = new Int32Array(vertices)
-  const open = new Int32Array(vertices)
+  const stack = new Int32Array(vertices)
   const path = new Int32Array(vertices)
-  let opened = 0
+  let stackSize = 0
   let depth = 0
-  let indices = 0
+  let nextIndex = 0
   let components = 0
 
   for (let root = 0; root < vertices; root++) {
@@ -24,9 +25,9 @@ export function stronglyConnectedComponents(graph: DependencyGraph, kinds: numbe
     while (depth > 0) {
       const vertex = path[depth - 1]!
       if (index[vertex] === -1) {
-        index[vertex] = low[vertex] = indices++
+        index[vertex] = lowLink[vertex] = nextIndex++
         nextEdge[vertex] = start[vertex]!
-        open[opened++] = vertex
+        stack[stackSize++] = vertex
       }
       const end = start[vertex + 1]!
       let edge = nextEdge[vertex]!
@@ -37,18 +38,18 @@ export function stronglyConnectedComponents(graph: DependencyGraph, kinds: numbe
         if (index[to] === -1) {
           path[depth++] = to
           descended = true
-          // This edge is looked at again on the way back, then with the child's low point.
+          // This edge is revisited after the child is done, to pick up its low-link.
           break
         }
-        if (component[to] === -1 && low[to]! < low[vertex]!) low[vertex] = low[to]!
+        if (component[to] === -1 && lowLink[to]! < lowLink[vertex]!) lowLink[vertex] = lowLink[to]!
       }
       nextEdge[vertex] = edge
       if (descended) continue
       depth--
-      if (low[vertex] !== index[vertex]) continue
+      if (lowLink[vertex] !== index[vertex]) continue
       let member: number
       do {
-        member = open[--opened]!
+        member = stack[--stackSize]!
         component[member] = components
       } while (member !== vertex)
       components++

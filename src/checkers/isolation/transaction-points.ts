@@ -1,28 +1,34 @@
 import type { History } from '../history.ts'
-import type { Demand } from './demand.ts'
-import { type DependencyGraphBuilder, ONWARD, PROCESS, REALTIME, RW, WW } from './dependency-graph.ts'
+import type { Requirement } from './demand.ts'
+import { CONTINUATION, type DependencyGraphBuilder, PROCESS, REALTIME, RW, WW } from './dependency-graph.ts'
 import { IncrementalOrder } from './incremental-order.ts'
 import type { KeyVersions } from './key-versions.ts'
 
 /**
- * The beginning and the commit of each transaction, in an order. What a transaction depends on was committed before it began;
- * what it missed was committed after it began. With the two points together an order means serializability, with them apart
- * snapshot isolation: a cycle of such points is one of dependencies without adjacent anti-dependencies (Cerone & Gotsman, PODC
- * 2016). Where only single anti-dependencies matter (Adya's PL-2+), the order is that of the other dependencies.
+ * The solver's graph of transaction begin and commit points. A transaction begins after the commits
+ * that it depends on, and before the commits that it missed.
+ *
+ * With both points merged, acyclicity means serializability. With separate points it means snapshot
+ * isolation, because a cycle of points is a dependency cycle without adjacent anti-dependencies
+ * (Cerone & Gotsman, PODC 2016). For Adya's PL-2+, anti-dependencies are left out and checked
+ * separately.
  */
 export class TransactionPoints {
   readonly order: IncrementalOrder
   readonly #transactions: number
-  /** 1 where the points are apart. */
+  /** 1 if begin and commit are separate vertices, else 0. */
   readonly #apart: 0 | 1
   readonly #allowsConcurrentWriters: boolean
 
-  /** @param certain the dependencies that there are in any order of versions, with the orders that may be demanded. */
+  /**
+   * @param knownGraph the dependencies that hold under every version order, including session and
+   *   real-time edges.
+   */
   constructor(
     history: History,
     keys: readonly KeyVersions[],
     certain: DependencyGraphBuilder,
-    { base, order, allowsConcurrentWriters = false }: Demand,
+    { base, order, allowsConcurrentWriters = false }: Requirement,
   ) {
     const { transactions, vertices, start, target, kind } = certain.build()
     this.#transactions = transactions
@@ -39,7 +45,8 @@ export class TransactionPoints {
     const edges = (certain.size << this.#apart) + transactions
     this.order = new IncrementalOrder(vertices << this.#apart, edges, urgency)
     for (let from = 0; from < vertices; from++) {
-      if (this.#apart === 1 && from < transactions) this.order.load(this.begin(from), this.commit(from))
+      if (this.#apart === 1 && from < transactions)
+        this.order.addPermanent(this.begin(from), this.commit(from))
       for (let edge = start[from]!; edge < start[from + 1]!; edge++)
         if ((kind[edge]! & ignored) === 0) this.#load(from, target[edge]!, kind[edge]!)
     }
@@ -53,12 +60,14 @@ export class TransactionPoints {
     return (transaction << this.#apart) + this.#apart
   }
 
-  /** The point of a transaction that comes after the commits of the writers that it overwrites. */
+  /**
+   * Returns the point that must follow the commits of the writers that this transaction overwrites.
+   */
   overwrite(transaction: number): number {
     return this.#allowsConcurrentWriters ? this.commit(transaction) : this.begin(transaction)
   }
 
-  /** Whose points these are. */
+  /** Maps points back to their transactions, skipping waypoints. */
   transactionsOf(points: Iterable<number>): Set<number> {
     const transactions = new Set<number>()
     for (const point of points)
@@ -67,20 +76,21 @@ export class TransactionPoints {
   }
 
   #load(from: number, to: number, kind: number): void {
-    if (kind === RW) this.order.load(this.begin(from), this.commit(to))
-    else if (kind === WW) this.order.load(this.commit(from), this.overwrite(to))
-    else if (kind !== ONWARD) this.order.load(this.commit(from), this.begin(to))
+    if (kind === RW) this.order.addPermanent(this.begin(from), this.commit(to))
+    else if (kind === WW) this.order.addPermanent(this.commit(from), this.overwrite(to))
+    else if (kind !== CONTINUATION) this.order.addPermanent(this.commit(from), this.begin(to))
     else {
-      // A waypoint has the points of both, as either kind of dependency may lead through it.
-      this.order.load(this.begin(from), this.begin(to))
-      if (this.#apart === 1) this.order.load(this.commit(from), this.commit(to))
+      // A waypoint has both points, because any kind of dependency may pass through it.
+      this.order.addPermanent(this.begin(from), this.begin(to))
+      if (this.#apart === 1) this.order.addPermanent(this.commit(from), this.commit(to))
     }
   }
 }
 
 /**
- * When a transaction should have run at the latest, so that all who read its versions find them (the zones of Gibbons & Korach
- * 1997, §4: a version that is met over a stretch of time has to be there from its beginning, any other comes in between).
+ * Estimates each transaction's commit time, as a heuristic for the initial order. It is the
+ * earliest start of the zones of its versions (Gibbons & Korach 1997, §4), so that their readers
+ * can see them.
  */
 function dueTimes(history: History, keys: readonly KeyVersions[]): Float64Array {
   const due = new Float64Array(history.length)

@@ -3,32 +3,37 @@ import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { History, Operation } from '../history.ts'
 
-/** A key or a value of a transaction: any JSON value; two of them are the same if their JSON is. */
+/** A key or value in a transaction. Two are equal if their JSON is. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json }
 
-/** Appends `value` to the list at `key`, or reads that list: `null` when invoked, the list when returned. */
+/**
+ * A micro-operation that appends `value` to the list at `key`, or reads that list. A read has
+ * `null` in the input and the list in the output.
+ */
 export type ListAppend =
   | readonly [f: 'append', key: Json, value: Json]
   | readonly [f: 'r', key: Json, list: readonly Json[] | null]
 
-/** Writes `value` to the register at `key`, or reads that register: `null` when invoked (or never written). */
+/**
+ * A micro-operation that writes or reads the register at `key`. A read has `null` in the input, and
+ * also in the output if the register was never written.
+ */
 export type ReadWrite = readonly [f: 'w', key: Json, value: Json] | readonly [f: 'r', key: Json, value: Json]
 
 /**
- * The `input` of an operation that is a transaction, as Jepsen has it. Its `output` is the same list of
- * micro-operations with the reads filled in. A transaction whose reads would be unknown (indeterminate, or
- * failed) has no output, and counts by its writes alone.
+ * The `input` of a transaction, in Jepsen's format. The `output` is the same list of
+ * micro-operations with the reads filled in. An indeterminate or failed transaction has no output,
+ * and only its writes are considered.
  */
 export interface Transaction<MicroOperation = ListAppend | ReadWrite> {
   readonly f: 'txn'
   readonly value: readonly MicroOperation[]
 }
 
-/** What `Map` tells values apart by: a primitive is itself, a structure its fingerprint. */
+/** A `Map` key for any value: a primitive is itself, a structure is its fingerprint. */
 export type Identity = string | number | boolean | null
 
-/** The identity of a key or value. */
-export function identity(value: unknown): Identity {
+export function toIdentity(value: unknown): Identity {
   if (typeof value === 'string') return value.startsWith('\0') ? `\0"${value}` : value
   // Identities are compared with `===`, under which NaN differs from itself.
   if ((typeof value === 'number' && !Number.isNaN(value)) || typeof value === 'boolean') return value
@@ -36,35 +41,36 @@ export function identity(value: unknown): Identity {
   return `\0${fingerprint(value)}`
 }
 
-/** Whether a micro-operation reads or writes. */
+/** The kinds of micro-operation. */
 export const READ = 0
 export const WRITE = 1
 
-/** The transactions of a history with their keys numbered, in columns: one row per micro-operation. */
+/** A history's micro-operations in columnar form, one row each, with keys replaced by numbers. */
 export interface Transactions {
   readonly operations: History
-  /** First micro-operation of each transaction, and one past the last of all. */
+  /** The first row of each transaction, followed by the total row count. */
   readonly start: Int32Array
   /** `READ` or `WRITE`. */
   readonly f: Uint8Array
-  /** The number of the key. */
+  /** Index into `keys`. */
   readonly key: Int32Array
-  /** What was written, or read (`null` where the read is unknown). */
+  /** The value written or read; `null` for a read whose result is unknown. */
   readonly value: readonly unknown[]
-  /** The keys by their numbers. */
+  /** The distinct keys. */
   readonly keys: readonly unknown[]
 }
 
-/** Which micro-operation writes in a kind of transaction. */
+/** The name of the writing micro-operation in a workload. */
 export type WriteName = 'append' | 'w'
 
 /**
- * Takes a history apart. Failed transactions are kept, as others may have read what they wrote.
- * @throws UsageError naming the first operation that is no transaction of reads and `write`s, or out of order.
+ * Validates a history and converts it to columns. Failed transactions are kept, because others may
+ * have read their writes.
+ * @throws UsageError naming the first operation that is malformed or out of order.
  */
-export function takeApart(history: History, write: WriteName): Transactions {
+export function parseTransactions(history: History, write: WriteName): Transactions {
   const start = new Int32Array(history.length + 1)
-  const lists = history.map((operation, index) => microOperations(operation, index, write))
+  const lists = history.map((operation, index) => parseMicroOperations(operation, index, write))
   let count = 0
   for (const [index, list] of lists.entries()) {
     start[index] = count
@@ -81,64 +87,66 @@ export function takeApart(history: History, write: WriteName): Transactions {
   const key = new Int32Array(count)
   const value: unknown[] = new Array(count)
   const keys: unknown[] = []
-  const numbers = new Map<Identity, number>()
+  const keyIndices = new Map<Identity, number>()
   let row = 0
   for (const [index, list] of lists.entries()) {
-    const known = history[index]!.outcome === 'ok'
+    const areReadsKnown = history[index]!.outcome === 'ok'
     for (const micro of list) {
-      const id = identity(micro[1])
-      let number = numbers.get(id)
-      if (number === undefined) {
-        number = keys.length
-        numbers.set(id, number)
+      const id = toIdentity(micro[1])
+      let keyIndex = keyIndices.get(id)
+      if (keyIndex === undefined) {
+        keyIndex = keys.length
+        keyIndices.set(id, keyIndex)
         keys.push(micro[1])
       }
       f[row] = micro[0] === write ? WRITE : READ
-      key[row] = number
-      value[row] = micro[0] === write || known ? (micro[2] ?? null) : null
+      key[row] = keyIndex
+      value[row] = micro[0] === write || areReadsKnown ? (micro[2] ?? null) : null
       row++
     }
   }
   return { operations: history, start, f, key, value, keys }
 }
 
-function microOperations(
+function parseMicroOperations(
   operation: Operation,
   index: number,
   write: WriteName,
 ): readonly (readonly unknown[])[] {
   const { input, output, outcome, process } = operation
-  const where = `operation ${index} (process ${process})`
+  const location = `operation ${index} (process ${process})`
   const transaction = input as Partial<Transaction> | null | undefined
   if (typeof transaction !== 'object' || transaction === null || transaction.f !== 'txn') {
     throw new UsageError(
-      `Expected ${where} to be a transaction, { f: 'txn', value: [['${write}', key, value], ['r', key, null]] }, got ${shown(input)}.`,
+      `Expected ${location} to be a transaction, { f: 'txn', value: [['${write}', key, value], ['r', key, null]] }, got ${formatTruncated(input)}.`,
     )
   }
   if (outcome === 'ok' && output === undefined) {
     throw new UsageError(
-      `Expected ${where} to have as output its micro-operations with the reads filled in, got nothing; if its return was never seen, make it indeterminate.`,
+      `Expected ${location} to have as output its micro-operations with the reads filled in, got nothing; if its return was never seen, make it indeterminate.`,
     )
   }
   const list: unknown = outcome === 'ok' ? output : transaction.value
   if (!Array.isArray(list)) {
-    throw new UsageError(`Expected ${where} to hold a list of micro-operations, got ${shown(list)}.`)
+    throw new UsageError(
+      `Expected ${location} to hold a list of micro-operations, got ${formatTruncated(list)}.`,
+    )
   }
   for (const micro of list as unknown[]) {
     if (!Array.isArray(micro) || micro.length < 2 || (micro[0] !== 'r' && micro[0] !== write)) {
       throw new UsageError(
-        `Expected every micro-operation of ${where} to be ['r', key, value] or ['${write}', key, value], got ${shown(micro)}.`,
+        `Expected every micro-operation of ${location} to be ['r', key, value] or ['${write}', key, value], got ${formatTruncated(micro)}.`,
       )
     }
     if (write === 'append' && micro[0] === 'r' && !Array.isArray(micro[2] ?? [])) {
-      throw new UsageError(`Expected ${where} to read a list or null, got ${shown(micro)}.`)
+      throw new UsageError(`Expected ${location} to read a list or null, got ${formatTruncated(micro)}.`)
     }
   }
   return list as (readonly unknown[])[]
 }
 
-/** A value as a person writes it, shortened. */
-export function shown(value: unknown): string {
+/** Formats a value for a message, truncated to 120 characters. */
+export function formatTruncated(value: unknown): string {
   const text = value === undefined ? 'nothing' : formatValue(value)
   return text.length > 120 ? `${text.slice(0, 117)}…` : text
 }

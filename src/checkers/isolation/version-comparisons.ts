@@ -1,19 +1,22 @@
 import type { Choice, Literal } from './choice-solver.ts'
 
-/** What has to be known of the versions of two transactions: which came first; for all registers that both wrote, it is the same. */
+/**
+ * Creates one solver choice per pair of writers: whose versions come first. The order is the same
+ * for all keys that both wrote.
+ */
 export class VersionComparisons {
   readonly #transactions: number
   readonly #edges: (first: number, second: number) => readonly number[]
   readonly #numbers = new Map<number, number>()
   #fresh: Choice[] = []
 
-  /** @param edges what follows if one came first. */
+  /** @param edges returns the edges implied by `first` preceding `second`. */
   constructor(transactions: number, edges: (first: number, second: number) => readonly number[]) {
     this.#transactions = transactions
     this.#edges = edges
   }
 
-  /** The literal that says that the one came first; a choice that is new if nobody asked before. */
+  /** Returns the literal for "`first` precedes `second`", creating its choice on first use. */
   before(first: number, second: number): Literal {
     const [low, high] = first < second ? [first, second] : [second, first]
     const pair = low * this.#transactions + high
@@ -26,7 +29,7 @@ export class VersionComparisons {
     return number * 2 + (first < second ? 0 : 1)
   }
 
-  /** The choices that came up since this was asked last. */
+  /** Returns the choices created since the previous call. */
   takeFresh(): readonly Choice[] {
     const fresh = this.#fresh
     this.#fresh = []

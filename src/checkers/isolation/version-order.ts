@@ -1,25 +1,25 @@
 import type { History } from '../history.ts'
-import { CycleSearch, type Effort } from './cycle-search.ts'
-import { DependencyGraphBuilder, ONWARD, subgraph, Targets, WW } from './dependency-graph.ts'
+import { CycleSearch, type SearchBudget } from './cycle-search.ts'
+import { CONTINUATION, DependencyGraphBuilder, subgraph, TargetTree, WW } from './dependency-graph.ts'
 import type { Findings } from './findings.ts'
 import {
   type Assumption,
-  type Interaction,
+  inferFromSequentialKeys,
+  inferFromWritesFollowReads,
+  type KeyAccess,
+  orderVersionsByRealTime,
   type RealTimeVersions,
-  realTimeVersions,
-  sequentialKeys,
   type VersionStep,
-  writesFollowReads,
 } from './register-versions.ts'
 import { cyclicComponents, stronglyConnectedComponents } from './strongly-connected-components.ts'
 import type { Transactions } from './transaction.ts'
-import { transactionInWords, word } from './words.ts'
+import { describeTransaction, formatItem } from './words.ts'
 import type { WriteRegistry } from './write-registry.ts'
 
-/** What is known of the order of versions, key by key. */
+/** The known partial order of the versions of each key. */
 export class VersionOrder {
   readonly steps: readonly VersionStep[]
-  /** By key; `null` where the order of real time is not assumed. */
+  /** By key; `null` unless the key is assumed to be linearizable. */
   readonly realTime: readonly (RealTimeVersions | null)[]
   readonly #after = new Map<number, VersionStep[]>()
 
@@ -33,12 +33,12 @@ export class VersionOrder {
     }
   }
 
-  /** With further steps. */
+  /** Returns a copy with additional steps. */
   and(steps: readonly VersionStep[]): VersionOrder {
     return new VersionOrder([...this.steps, ...steps], this.realTime)
   }
 
-  /** The step from one version of a key directly to another. */
+  /** Returns the direct evidence that `before` precedes `after`, if any. */
   step(key: number, before: number, after: number): VersionStep | undefined {
     const known = this.#after.get(before)?.find((step) => step.after === after)
     return known ?? this.realTime[key]?.step(before, after)
@@ -46,17 +46,18 @@ export class VersionOrder {
 }
 
 /**
- * Orders the versions of every register, assumption by assumption (Elle's rw_register). What would make the
- * versions of a key go in a circle is reported (`cyclic-versions`) and not used for that key.
- * @param original the version each register had at the start.
+ * Orders the versions of every register by applying one assumption at a time (as in Elle's
+ * rw_register). An assumption that makes a key's versions cyclic is reported as `cyclic-versions`
+ * and dropped for that key.
+ * @param initialVersions the initial version of each register.
  */
 export function orderVersions(
   transactions: Transactions,
   registry: WriteRegistry,
-  byKey: readonly (readonly Interaction[])[],
+  byKey: readonly (readonly KeyAccess[])[],
   original: readonly number[],
   assumptions: readonly Assumption[],
-  effort: Effort,
+  effort: SearchBudget,
   findings: Findings,
 ): VersionOrder {
   const history = transactions.operations
@@ -71,13 +72,13 @@ export function orderVersions(
   for (const assumption of assumptions) {
     const steps =
       assumption === 'writes-follow-reads'
-        ? writesFollowReads(byKey)
+        ? inferFromWritesFollowReads(byKey)
         : assumption === 'sequential-keys'
-          ? sequentialKeys(history, byKey)
+          ? inferFromSequentialKeys(history, byKey)
           : []
     const realTime =
       assumption === 'linearizable-keys'
-        ? byKey.map((interactions, key) => realTimeVersions(history, key, interactions))
+        ? byKey.map((interactions, key) => orderVersionsByRealTime(history, key, interactions))
         : nothing
     const proposed = new VersionOrder([...order.steps, ...steps], realTime)
     const cyclic = findCyclicKeys(transactions, registry, proposed, effort, findings)
@@ -93,25 +94,25 @@ function findCyclicKeys(
   transactions: Transactions,
   registry: WriteRegistry,
   order: VersionOrder,
-  effort: Effort,
+  effort: SearchBudget,
   findings: Findings,
 ): ReadonlySet<number> {
   const graph = new DependencyGraphBuilder(registry.values.length)
   for (const { before, after } of order.steps) graph.add(before, after, WW)
   for (const versions of order.realTime) {
     if (versions === null) continue
-    const targets = new Targets(graph, versions.latestFirst)
+    const targets = new TargetTree(graph, versions.latestFirst)
     const place = new Map(versions.latestFirst.map((version, i) => [version, i]))
-    for (const [version, own] of place) targets.addFirst(versions.countAfter(version), version, WW, [own])
+    for (const [version, own] of place) targets.addToPrefix(versions.countAfter(version), version, WW, [own])
   }
   const built = graph.build()
   const cyclic = new Set<number>()
-  for (const members of cyclicComponents(stronglyConnectedComponents(built, WW | ONWARD))) {
+  for (const members of cyclicComponents(stronglyConnectedComponents(built, WW | CONTINUATION))) {
     const key = registry.keys[members[0]!]!
     if (cyclic.has(key)) continue
     cyclic.add(key)
     const part = new CycleSearch(subgraph(built, members), () => false)
-    const walk = part.smallest('G0', 0, effort).walk ?? part.witness('G0', 0)!
+    const walk = part.findSmallest('G0', 0, effort).walk ?? part.findAnyCycle('G0', 0)!
     findings.add('cyclic-versions', () => {
       const steps = walk.map(({ from, to }) => order.step(key, members[from]!, members[to]!)!)
       return cyclicVersions(transactions, registry, key, steps)
@@ -129,10 +130,10 @@ function cyclicVersions(
   const members = [...new Set(steps.flatMap(({ shownBy }) => shownBy))].sort((a, b) => a - b)
   const names = new Map(members.map((member, i) => [member, `T${i + 1}`]))
   const lines = [
-    `cyclic-versions: the versions of ${word(transactions.keys[key])} would come before themselves.`,
-    ...members.map((member) => `${names.get(member)} is ${transactionInWords(transactions, member)}.`),
+    `cyclic-versions: the versions of ${formatItem(transactions.keys[key])} would come before themselves.`,
+    ...members.map((member) => `${names.get(member)} is ${describeTransaction(transactions, member)}.`),
     ...steps.map((step, i) => {
-      const versions = `${word(registry.values[step.before])} came before ${word(registry.values[step.after])}`
+      const versions = `${formatItem(registry.values[step.before])} came before ${formatItem(registry.values[step.after])}`
       const named = (transaction: number) => names.get(transaction)!
       return `${i === steps.length - 1 ? 'But ' : ''}${versions}, for ${evidence(step, transactions.operations, named)}.`
     }),
@@ -140,7 +141,7 @@ function cyclicVersions(
   return { transactions: members, explanation: lines.join('\n') }
 }
 
-/** Why one version is held to precede another, in words. */
+/** Describes why one version precedes another. */
 export function evidence(
   { source, shownBy }: VersionStep,
   history: History,
@@ -149,19 +150,19 @@ export function evidence(
   const [first, second] = shownBy
   switch (source) {
     case 'initial-state':
-      return 'the one was there before anyone wrote'
+      return 'the earlier one is the initial value'
     case 'writes-follow-reads':
       return `${named(first!)} read the one before it wrote the other`
     case 'sequential-keys':
-      return `process ${history[first!]!.process} met the one in ${named(first!)} before the other in ${named(second!)}`
+      return `process ${history[first!]!.process} accessed the one in ${named(first!)} before the other in ${named(second!)}`
     case 'linearizable-keys':
-      return `${named(first!)}, which met the one, returned before ${named(second!)}, which met the other, was invoked`
+      return `${named(first!)}, which accessed the one, returned before ${named(second!)}, which accessed the other, was invoked`
     case 'session':
       return `process ${history[first!]!.process} wrote the one in ${named(first!)} before the other in ${named(second!)}`
     case 'real-time':
       return `${named(first!)}, which wrote the one, returned before ${named(second!)}, which wrote the other, was invoked`
     case 'search':
-      return 'if it had come before, there would be as much amiss'
+      return 'the opposite order gives an anomaly at least as severe'
     default:
       return source satisfies never
   }

@@ -1,61 +1,67 @@
 import type { History } from '../history.ts'
 import { ChoiceSolver } from './choice-solver.ts'
-import type { Effort } from './cycle-search.ts'
-import type { Demand } from './demand.ts'
+import type { SearchBudget } from './cycle-search.ts'
+import type { Requirement } from './demand.ts'
 import type { DependencyGraphBuilder } from './dependency-graph.ts'
-import type { KeyVersions, Orders } from './key-versions.ts'
-import { againstOutdatedReads } from './outdated-reads.ts'
-import { againstSingleAntiDependencies } from './single-anti-dependency.ts'
+import type { KeyVersions, VersionOrders } from './key-versions.ts'
+import { createStaleReadCheck } from './outdated-reads.ts'
+import { createSingleAntiDependencyCheck } from './single-anti-dependency.ts'
 import { TransactionPoints } from './transaction-points.ts'
 import { VersionComparisons } from './version-comparisons.ts'
 
-export interface SearchedVersions {
-  readonly answer: 'possible' | 'impossible' | 'unknown'
-  /** The order that was found, or tried last. */
-  readonly orders: Orders
-  /** Transactions whose versions have no order even by themselves, if it is impossible. */
+export interface VersionSearchResult {
+  readonly status: 'possible' | 'impossible' | 'unknown'
+  /** The order that was found, or else the last one tried. */
+  readonly orders: VersionOrders
+  /** If impossible: a set of transactions whose versions alone have no valid order. */
   readonly culprits: ReadonlySet<number>
 }
 
 /**
- * Looks for an order of transactions, and with it of the versions that they wrote, that shows no cycle which the demand
- * forbids. Two versions are compared only where the order that was found so far won't do, so most pairs never are.
- * @param certain the dependencies that there are in any order of versions, with the orders that may be demanded.
+ * Searches for an order of transactions, and thus of their versions, that has no cycle forbidden by
+ * the requirement. A pair of versions becomes a solver choice only when the current order fails on
+ * it, so most pairs never do.
+ * @param knownGraph the dependencies that hold under every version order, including session and
+ *   real-time edges.
  */
 export function searchVersions(
   history: History,
   keys: readonly KeyVersions[],
-  certain: DependencyGraphBuilder,
-  demand: Demand,
-  effort: Effort,
-): SearchedVersions {
-  const points = new TransactionPoints(history, keys, certain, demand)
+  knownGraph: DependencyGraphBuilder,
+  requirement: Requirement,
+  budget: SearchBudget,
+): VersionSearchResult {
+  const points = new TransactionPoints(history, keys, knownGraph, requirement)
   const orders = keys.map(({ writers }) => [...writers])
   if (!points.order.sort())
-    return { answer: 'impossible', culprits: points.transactionsOf(points.order.findCycle()), orders }
+    return { status: 'impossible', culprits: points.transactionsOf(points.order.findCycle()), orders }
 
-  const isSingle = demand.base === 'G-single'
+  const isSingle = requirement.base === 'G-single'
   const comparisons = new VersionComparisons(
     history.length,
     isSingle
       ? (first, second) => [points.commit(first), points.begin(second)]
-      : consequences(history.length, keys, points),
+      : createEdgeBuilder(history.length, keys, points),
   )
-  const object = isSingle
-    ? againstSingleAntiDependencies(history, keys, certain, demand, comparisons)
-    : againstOutdatedReads(keys, points, comparisons)
-  const { place } = points.order
+  const checkOrder = isSingle
+    ? createSingleAntiDependencyCheck(history, keys, knownGraph, requirement, comparisons)
+    : createStaleReadCheck(keys, points, comparisons)
+  const { position } = points.order
   const solver = new ChoiceSolver(points.order)
-  const { answer, vertices } = solver.solve(() => {
-    effort.left -= certain.size
-    for (const order of orders) order.sort((a, b) => place[points.commit(a)]! - place[points.commit(b)]!)
-    return object(orders, effort)
-  }, effort)
-  return { answer, orders, culprits: withWriters(points.transactionsOf(vertices), keys) }
+  const { status, vertices } = solver.solve(() => {
+    budget.left -= knownGraph.size
+    for (const order of orders)
+      order.sort((a, b) => position[points.commit(a)]! - position[points.commit(b)]!)
+    return checkOrder(orders, budget)
+  }, budget)
+  return { status, orders, culprits: addSourceWriters(points.transactionsOf(vertices), keys) }
 }
 
-/** What follows if one transaction's versions came before another's: whoever read them missed the other's. */
-function consequences(transactions: number, keys: readonly KeyVersions[], points: TransactionPoints) {
+/**
+ * Returns a function for the edges implied by `first` writing before `second`: a ww edge, and an rw
+ * edge from each reader of `first`'s versions.
+ */
+function createEdgeBuilder(transactions: number, keys: readonly KeyVersions[], points: TransactionPoints) {
   const written: KeyVersions[][] = Array.from({ length: transactions }, () => [])
   for (const key of keys) for (const writer of key.writers) written[writer]!.push(key)
   return (first: number, second: number): readonly number[] => {
@@ -69,8 +75,8 @@ function consequences(transactions: number, keys: readonly KeyVersions[], points
   }
 }
 
-/** With those whom they read from. */
-function withWriters(readers: Set<number>, keys: readonly KeyVersions[]): ReadonlySet<number> {
+/** Returns the readers together with the transactions that they read from. */
+function addSourceWriters(readers: Set<number>, keys: readonly KeyVersions[]): ReadonlySet<number> {
   const all = new Set(readers)
   if (readers.size === 0) return all
   for (const key of keys)

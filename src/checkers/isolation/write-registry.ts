@@ -1,53 +1,52 @@
-import { type Identity, identity, shown, type Transactions, WRITE } from './transaction.ts'
+import { formatTruncated, type Identity, type Transactions, toIdentity, WRITE } from './transaction.ts'
 
-/** No transaction wrote it. */
-export const NOBODY = -1
+/** Used in place of a transaction index when there is none. */
+export const NO_TRANSACTION = -1
 
 /**
- * Every value written or read, per key, with who wrote it. A value of one key is numbered once; the numbers of
- * all keys form one sequence.
+ * Interns each (key, value) pair that is written or read, and records its writer. Ids are dense and
+ * unique across keys.
  */
 export interface WriteRegistry {
-  /** The number of a value, new if it was not met before. */
-  number(key: number, value: unknown): number
-  /** The number of a value, `undefined` if it was never written (nor numbered). */
+  /** Returns the id of a value, assigning one on first use. */
+  intern(key: number, value: unknown): number
+  /** Returns the id of a value, or `undefined` if it has none yet. */
   find(key: number, value: unknown): number | undefined
   readonly values: readonly unknown[]
   readonly keys: readonly number[]
-  /** The transaction that wrote it and returned, or may have happened; or `NOBODY`. */
+  /** Returns the committed or indeterminate writer of a value id, or `NO_TRANSACTION`. */
   writer(value: number): number
-  /** A failed transaction that wrote it; or `NOBODY`. */
+  /** Returns a failed writer of a value id, or `NO_TRANSACTION`. */
   failedWriter(value: number): number
   /** Whether its writer later wrote the same key again. */
   isIntermediate(value: number): boolean
-  /** The first two transactions found to write the same value to the same key; a sentence, or `null`. */
-  readonly repeated: string | null
+  /** A message about the first value written twice to the same key, or `null`. */
+  readonly duplicateWrite: string | null
 }
 
-/** Registers all writes of a history. */
 export function registerWrites(transactions: Transactions): WriteRegistry {
   const { operations, start, f, key, value, keys } = transactions
-  const numbers: Map<Identity, number>[] = keys.map(() => new Map())
+  const ids: Map<Identity, number>[] = keys.map(() => new Map())
   const values: unknown[] = []
-  const keyOf: number[] = []
+  const keyById: number[] = []
   const writers: number[] = []
   const failedWriters: number[] = []
   const intermediate: boolean[] = []
-  let repeated: string | null = null
+  let duplicateWrite: string | null = null
 
-  const find = (k: number, written: unknown) => numbers[k]!.get(identity(written))
-  const number = (k: number, written: unknown): number => {
-    const id = identity(written)
-    const known = numbers[k]!.get(id)
+  const find = (k: number, written: unknown) => ids[k]!.get(toIdentity(written))
+  const intern = (k: number, written: unknown): number => {
+    const id = toIdentity(written)
+    const known = ids[k]!.get(id)
     if (known !== undefined) return known
-    const fresh = values.length
-    numbers[k]!.set(id, fresh)
+    const newId = values.length
+    ids[k]!.set(id, newId)
     values.push(written)
-    keyOf.push(k)
-    writers.push(NOBODY)
-    failedWriters.push(NOBODY)
+    keyById.push(k)
+    writers.push(NO_TRANSACTION)
+    failedWriters.push(NO_TRANSACTION)
     intermediate.push(false)
-    return fresh
+    return newId
   }
 
   const lastWrite = new Map<number, number>()
@@ -56,14 +55,14 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
     for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
       if (f[row] !== WRITE) continue
       const k = key[row]!
-      const written = number(k, value[row])
+      const written = intern(k, value[row])
       if (outcome === 'failed') {
-        if (failedWriters[written] === NOBODY) failedWriters[written] = transaction
+        if (failedWriters[written] === NO_TRANSACTION) failedWriters[written] = transaction
         continue
       }
       const other = writers[written]!
-      if (other !== NOBODY) {
-        repeated ??= `Operations ${other} and ${transaction} both wrote ${shown(value[row])} to key ${shown(keys[k])}: what read it cannot be told apart, so the workload must write every value of a key only once.`
+      if (other !== NO_TRANSACTION) {
+        duplicateWrite ??= `Operations ${other} and ${transaction} both wrote ${formatTruncated(value[row])} to key ${formatTruncated(keys[k])}: reads of it are ambiguous, so the workload must write every value of a key only once.`
       }
       writers[written] = transaction
       const before = lastWrite.get(k)
@@ -73,13 +72,13 @@ export function registerWrites(transactions: Transactions): WriteRegistry {
   }
 
   return {
-    number,
+    intern,
     find,
     values,
-    keys: keyOf,
+    keys: keyById,
     writer: (written) => writers[written]!,
     failedWriter: (written) => failedWriters[written]!,
     isIntermediate: (written) => intermediate[written]!,
-    repeated,
+    duplicateWrite,
   }
 }

@@ -2,64 +2,71 @@ import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { ReadOperation } from '../formats/drains.ts'
 import type { History } from '../history.ts'
-import type { Judgement } from '../judgement.ts'
+import type { HistoryVerdict } from '../judgement.ts'
 
 export interface BankOptions {
-  /** What all accounts hold together, or the balance of each at first; by default what the first read shows. */
+  /**
+   * The initial total, or the initial balance of each account.
+   * @defaultValue the balances in the first read
+   */
   readonly initial?: unknown
-  /** Whether an account may be overdrawn; default `false`. */
+  /**
+   * Whether an account may be overdrawn.
+   * @defaultValue false
+   */
   readonly negativeBalances?: boolean
 }
 
 type Balances = Readonly<Record<string, unknown>>
 
 /**
- * Transfers between accounts leave their total alone, so every read has to show it (Jepsen's `jepsen.tests.bank`): the known
- * accounts, none without a balance, none overdrawn.
+ * Jepsen's bank checker (`jepsen.tests.bank`). Transfers preserve the total, so every read must
+ * show that total, only known accounts, and no missing or negative balance.
  */
 export function checkBank(
   history: History<ReadOperation, unknown>,
   { initial, negativeBalances = false }: BankOptions = {},
-): Judgement {
+): HistoryVerdict {
   const reads = [...history.entries()].filter(
     ([, { input, outcome }]) => input.f === 'read' && outcome === 'ok',
   )
-  const shown = reads.map(([, { output }]) => balancesOf(output))
-  const known = knownBalances(initial) ?? shown.find((balances) => Number.isFinite(totalOf(balances)))
-  const silent = (explanation: string): Judgement => ({
+  const readBalances = reads.map(([, { output }]) => toBalances(output))
+  const expected =
+    parseInitial(initial) ?? readBalances.find((balances) => Number.isFinite(sumBalances(balances)))
+  const inconclusive = (explanation: string): HistoryVerdict => ({
     verdict: 'unknown',
     explanation,
     details: { reads: reads.length },
   })
-  if (reads.length === 0 || known === undefined)
-    return silent('No read showed the balances, so this history could not have shown an error.')
-  const total = typeof known === 'number' ? known : totalOf(known)
-  const accounts = typeof known === 'number' ? undefined : new Set(Object.keys(known))
+  if (reads.length === 0 || expected === undefined)
+    return inconclusive('No read showed the balances, so this history could not have shown an error.')
+  const total = typeof expected === 'number' ? expected : sumBalances(expected)
+  const accounts = typeof expected === 'number' ? undefined : new Set(Object.keys(expected))
   for (const { input } of history) {
     if (input.f !== 'transfer') continue
-    const { from, to } = balancesOf(input.value)
+    const { from, to } = toBalances(input.value)
     accounts?.add(String(from)).add(String(to))
   }
 
-  const complaint = (balances: Balances): string | undefined => {
-    const stranger = Object.keys(balances).find((account) => accounts?.has(account) === false)
-    if (stranger !== undefined) return `there is no account ${stranger}`
+  const findError = (balances: Balances): string | undefined => {
+    const unknownAccount = Object.keys(balances).find((account) => accounts?.has(account) === false)
+    if (unknownAccount !== undefined) return `there is no account ${unknownAccount}`
     const missing = Object.keys(balances).find((account) => typeof balances[account] !== 'number')
     if (missing !== undefined) return `account ${missing} has no balance`
-    if (totalOf(balances) !== total) return `that is ${totalOf(balances)} in all, not ${total}`
+    if (sumBalances(balances) !== total) return `that is ${sumBalances(balances)} in all, not ${total}`
     const overdrawn = Object.keys(balances).find((account) => (balances[account] as number) < 0)
     return overdrawn === undefined || negativeBalances ? undefined : `account ${overdrawn} is overdrawn`
   }
   const errors = reads.flatMap(([index, { process }], i) => {
-    const why = complaint(shown[i]!)
-    return why === undefined ? [] : [{ operation: index, process, balances: shown[i]!, why }]
+    const why = findError(readBalances[i]!)
+    return why === undefined ? [] : [{ operation: index, process, balances: readBalances[i]!, why }]
   })
   const details = { total, reads: reads.length, errors }
   if (errors.length === 0 && initial === undefined && reads.length === 1)
-    return silent('A single read shows no total to be compared with; an initial value would.')
+    return inconclusive('A single read has no total to compare with; give an initial value.')
   if (errors.length === 0)
     return { verdict: 'valid', explanation: `Every read shows ${total} in all.`, details }
-  const told = errors
+  const examples = errors
     .slice(0, 3)
     .map(
       ({ operation, process, balances, why }) =>
@@ -67,17 +74,17 @@ export function checkBank(
     )
   return {
     verdict: 'invalid',
-    explanation: [`${errors.length} of ${reads.length} reads show what never was.`, ...told].join('\n'),
+    explanation: [`${errors.length} of ${reads.length} reads show invalid balances.`, ...examples].join('\n'),
     details,
   }
 }
 
-function balancesOf(value: unknown): Balances {
+function toBalances(value: unknown): Balances {
   return typeof value === 'object' && value !== null ? (value as Balances) : {}
 }
 
-/** Not a number if some balance is none. */
-function totalOf(balances: Balances): number {
+/** Returns NaN if there are no balances or one is not a number. */
+function sumBalances(balances: Balances): number {
   const values = Object.values(balances)
   if (values.length === 0) return Number.NaN
   return values.reduce(
@@ -86,10 +93,10 @@ function totalOf(balances: Balances): number {
   )
 }
 
-function knownBalances(initial: unknown): Balances | number | undefined {
+function parseInitial(initial: unknown): Balances | number | undefined {
   if (initial === undefined || typeof initial === 'number') return initial
-  const balances = balancesOf(initial)
-  if (Number.isFinite(totalOf(balances))) return balances
+  const balances = toBalances(initial)
+  if (Number.isFinite(sumBalances(balances))) return balances
   throw new UsageError(
     `Expected the initial value of a bank to be its total, such as 100, or the balance of each account, such as {"0": 50, "1": 50}, got ${formatValue(initial)}.`,
   )

@@ -5,29 +5,42 @@ import { type Decision, decide } from './decide.ts'
 import type { Violation } from './describe.ts'
 import type { Key, Model } from './model.ts'
 import type { Limits } from './search.ts'
-import { type Timeline, timelinesOf } from './timeline.ts'
+import { splitIntoTimelines, type Timeline } from './timeline.ts'
 import { explainViolation } from './violation.ts'
 
-/** How far to look for a linearization. */
+/** Limits and outputs of a linearizability check. */
 export interface LinearizabilityOptions {
   /**
-   * How many steps the check may take: how often one operation may be tried as the next one of a linearization.
-   * The same history and budget give the same answer everywhere. 5,000,000 by default, some seconds.
+   * The step limit. A step tries one operation as the next in a linearization. The result is
+   * deterministic for a given history and budget. The default takes a few seconds.
+   * @defaultValue 5,000,000
    */
   readonly budget?: number
-  /** Asked every thousand steps or so; true ends the check with what is known then. */
+  /** Polled about every thousand steps. Return true to end the check early. */
   readonly stop?: () => boolean
-  /** Whether a violation is explained (with as many steps again); true by default. */
+  /**
+   * Whether to explain a violation, which may take up to `budget` more steps.
+   * @defaultValue true
+   */
   readonly explain?: boolean
-  /** Called once it is known that the history is not linearizable, before that is explained. */
+  /** Called as soon as a violation is found, before it is explained. */
   readonly onViolation?: () => void
-  /** Whether a linearization is given where there is one; false by default. */
+  /**
+   * Whether to return the linearizations of a linearizable history.
+   * @defaultValue false
+   */
   readonly witness?: boolean
 }
 
-/** The operations on one object in an order that explains them; those that need not have happened may be missing. */
+/**
+ * A valid sequential order of the operations on one object. Indeterminate operations may be
+ * omitted.
+ */
 export interface Linearization<Input, Output> {
-  /** The key of the object; undefined if the model has none, null if several objects were tied together. */
+  /**
+   * The object's key; undefined if the model has no keys, null if the operations span several
+   * objects.
+   */
   readonly key: Key | null | undefined
   readonly operations: readonly Operation<Input, Output>[]
 }
@@ -37,26 +50,26 @@ export type Linearizability<State, Input, Output> =
   | {
       readonly verdict: 'linearizable'
       readonly steps: number
-      /** One for each object, if asked for. */
+      /** One per object, if `witness` was set. */
       readonly linearizations?: readonly Linearization<Input, Output>[]
     }
   | {
       readonly verdict: 'not-linearizable'
       readonly steps: number
-      /** Why; absent if the explanation was not asked for, or did not come in time. */
+      /** Absent if `explain` was false or the explanation ran out of budget. */
       readonly violation?: Violation<State, Input, Output>
     }
   | {
       readonly verdict: 'unknown'
       readonly steps: number
-      /** The keys of the objects for which the budget did not suffice. */
+      /** The keys of the objects for which the budget ran out. */
       readonly undecided: readonly (Key | null | undefined)[]
     }
 
 const DEFAULT_BUDGET = 5_000_000
 
-/** Steps an operation may take on average before harder objects wait for the others. */
-const FIRST_ROUND = 64
+/** The first pass is limited to this many steps per operation, so that easy objects go first. */
+const FIRST_PASS_STEPS_PER_OPERATION = 64
 
 export const checkBudget = is.satisfying<number>(
   'a number of steps, 0 or more',
@@ -77,12 +90,15 @@ const checkOptions = is.options<LinearizabilityOptions>({
 })
 
 /**
- * Decides whether a history is linearizable: whether its operations can be ordered one by one, none before another
- * that had returned when it was invoked, so that `model` explains every output.
+ * Checks whether a history is linearizable: whether its operations have a sequential order that
+ * respects real time and in which `model` produces every output.
  *
- * Objects are judged one by one, those that are easy first; one that is not linearizable settles the matter,
- * whatever is not known of others.
- * @throws UsageError for a history whose positions are no total order, and for a model that contradicts itself.
+ * Objects are checked separately, easy ones first. One violation decides the result, even if other
+ * objects are undecided.
+ * @throws UsageError if the history's positions are not a total order, or the model is
+ *   inconsistent.
+ * @example
+ * const { verdict } = checkLinearizability(history, registerModel())
  */
 export function checkLinearizability<State, Input, Output>(
   history: History<NoInfer<Input>, NoInfer<Output>>,
@@ -92,16 +108,16 @@ export function checkLinearizability<State, Input, Output>(
   checkModel(model, 'the model of checkLinearizability(…)')
   checkOptions(options, 'checkLinearizability()')
   const { budget = DEFAULT_BUDGET, stop, explain = true, witness = false } = options
-  const timelines = timelinesOf(history, model)
+  const timelines = splitIntoTimelines(history, model)
   const linearizations: Linearization<Input, Output>[] = []
   let steps = 0
-  const decideWithin = (timeline: Timeline<Input, Output>, most: number): Decision => {
+  const decideWithin = (timeline: Timeline<Input, Output>, stepsMax: number): Decision => {
     reportProgress()
-    const limits: Limits = { steps: most, stop }
+    const limits: Limits = { steps: stepsMax, stop }
     const decision = decide(timeline, model, limits)
-    steps += Math.min(most, most - limits.steps)
+    steps += Math.min(stepsMax, stepsMax - limits.steps)
     if (decision.verdict === 'linearizable' && witness) {
-      const operations = decision.order().map((place) => timeline.operations[place]!)
+      const operations = decision.order().map((index) => timeline.operations[index]!)
       linearizations.push({ key: timeline.key, operations })
     }
     return decision
@@ -109,20 +125,23 @@ export function checkLinearizability<State, Input, Output>(
 
   let undecided: Timeline<Input, Output>[] = timelines
   for (const round of ['easy', 'hard'] as const) {
-    const open: Timeline<Input, Output>[] = []
+    const remaining: Timeline<Input, Output>[] = []
     for (const [i, timeline] of undecided.entries()) {
-      const left = budget - steps
-      const fair = Math.floor(left / (undecided.length - i))
-      const most = round === 'easy' ? Math.min(left, FIRST_ROUND * timeline.operations.length) : fair
-      const decision = decideWithin(timeline, most)
-      if (decision.verdict === 'unknown') open.push(timeline)
+      const stepsLeft = budget - steps
+      const fairShare = Math.floor(stepsLeft / (undecided.length - i))
+      const stepsMax =
+        round === 'easy'
+          ? Math.min(stepsLeft, FIRST_PASS_STEPS_PER_OPERATION * timeline.operations.length)
+          : fairShare
+      const decision = decideWithin(timeline, stepsMax)
+      if (decision.verdict === 'unknown') remaining.push(timeline)
       if (decision.verdict !== 'not-linearizable') continue
       if (!explain) return { verdict: 'not-linearizable', steps }
       options.onViolation?.()
       const violation = explainViolation(timeline, model, decision, { steps: budget, stop })
       return { verdict: 'not-linearizable', steps, ...(violation && { violation }) }
     }
-    undecided = open
+    undecided = remaining
   }
   if (undecided.length > 0) return { verdict: 'unknown', steps, undecided: undecided.map(({ key }) => key) }
   return { verdict: 'linearizable', steps, ...(witness && { linearizations }) }

@@ -3,42 +3,43 @@ import type { StateSpace } from './state-space.ts'
 import { OPTIONAL, OVERWRITES, READ, type Timeline } from './timeline.ts'
 
 /**
- * Where a search stands: the return it waits for, the state, and which of the operations under way are
- * linearized. An operation under way has a slot, free again once it returned; sets of slots are bit sets.
+ * The search's current configuration: the next pending return, the model state, and which in-flight
+ * operations are linearized. Each in-flight operation occupies a slot, which is freed when it
+ * returns. Sets of slots are bit sets.
  *
- * It is kept in normal form: reads are linearized as soon as the state allows, and returns of linearized
- * operations are followed, so that the awaited operation is never linearized.
+ * It is kept in normal form: reads are linearized as soon as the state allows, and the returns of
+ * linearized operations are consumed, so the awaited operation is never linearized yet.
  */
 export class Configuration<State, Input, Output> {
   readonly words: number
-  /** The return waited for, as its number in the order of returns. */
+  /** The index of the next pending return in `timeline.returns`. */
   event = 0
   state: number
   /** Slots of linearized operations. */
   readonly done: Int32Array
   /**
-   * Slots of returned overwriting operations that are not linearized, but during which another one was: they can
-   * be said to have come immediately before that one, unseen.
+   * Slots of unlinearized overwrites during which another overwrite was linearized. They can be
+   * inserted immediately before that one, where no read observes them.
    */
   readonly hideable: Int32Array
   readonly masks: SlotMasks
   /** The operation in each slot. */
   readonly operationAt: Int32Array
   readonly slotOf: Int32Array
-  /** How many reads the last update made possible. */
-  readsSeen = 0
+  /** The number of reads that the last update enabled. */
+  readsEnabled = 0
 
   private readonly timeline: Timeline<Input, Output>
   private readonly space: StateSpace<State, Input, Output>
   private readonly order: number[] | undefined
   private lastOverwrite = 0
 
-  /** `order`, if given, is where the linearization is written down. */
+  /** @param order if given, receives the linearization. */
   constructor(timeline: Timeline<Input, Output>, space: StateSpace<State, Input, Output>, order?: number[]) {
     this.timeline = timeline
     this.space = space
     this.order = order
-    const { slotOf, slots } = slotsOf(timeline)
+    const { slotOf, slots } = assignSlots(timeline)
     this.slotOf = slotOf
     const words = Math.max(1, (slots + 31) >>> 5)
     this.words = words
@@ -53,27 +54,27 @@ export class Configuration<State, Input, Output> {
     }
     this.state = space.initial
     this.invokeUntil(0)
-    this.followReturns()
+    this.consumeReturns()
   }
 
-  get complete(): boolean {
+  get isComplete(): boolean {
     return this.event === this.timeline.returns.length
   }
 
-  /** The operation whose return is waited for. */
+  /** The operation whose return is next. */
   get awaited(): number {
     return this.timeline.returns[this.event]!
   }
 
   isDone(operation: number): boolean {
-    return has(this.done, this.slotOf[operation]!)
+    return hasBit(this.done, this.slotOf[operation]!)
   }
 
   isHideable(operation: number): boolean {
-    return has(this.hideable, this.slotOf[operation]!)
+    return hasBit(this.hideable, this.slotOf[operation]!)
   }
 
-  /** Linearizes an update under way, which leads to `state`. */
+  /** Linearizes an in-flight update that leads to `state`. */
   linearize(operation: number, state: number): void {
     const { done, hideable, masks, order } = this
     const overwrites = (this.timeline.kinds[operation]! & OVERWRITES) !== 0
@@ -83,36 +84,39 @@ export class Configuration<State, Input, Output> {
     }
     this.markDone(operation)
     if (overwrites) for (let w = 0; w < this.words; w++) hideable[w] = masks.overwriting[w]! & ~done[w]!
-    this.readsSeen = 0
+    this.readsEnabled = 0
     if (state !== this.state) {
       this.state = state
       this.linearizeReads()
     }
-    this.followReturns()
+    this.consumeReturns()
   }
 
-  /** Linearizes a hideable operation where nobody sees it. */
+  /** Linearizes a hideable operation just before the last overwrite. */
   hide(operation: number): void {
     this.order?.splice(this.lastOverwrite++, 0, operation)
     this.markDone(operation)
-    this.followReturns()
+    this.consumeReturns()
   }
 
-  /** Goes back to an earlier configuration, given by its bits (`done`, then `hideable`) in `bits` from `at` on. */
-  restore(event: number, state: number, bits: Int32Array, at: number): void {
-    while (this.event > event) this.unfollowReturn()
+  /**
+   * Backtracks to an earlier configuration, whose `done` and `hideable` words are in `bits` at
+   * `offset`.
+   */
+  restore(event: number, state: number, bits: Int32Array, offset: number): void {
+    while (this.event > event) this.undoReturn()
     this.state = state
     const { words, done, hideable } = this
     for (let w = 0; w < words; w++) {
-      done[w] = bits[at + w]!
-      hideable[w] = bits[at + words + w]!
+      done[w] = bits[offset + w]!
+      hideable[w] = bits[offset + words + w]!
     }
   }
 
   private markDone(operation: number): void {
     const slot = this.slotOf[operation]!
-    set(this.done, slot)
-    clear(this.hideable, slot)
+    setBit(this.done, slot)
+    clearBit(this.hideable, slot)
   }
 
   private linearizeReads(): void {
@@ -129,25 +133,25 @@ export class Configuration<State, Input, Output> {
 
   private tryRead(operation: number): void {
     if (!this.space.allows(this.state, operation)) return
-    set(this.done, this.slotOf[operation]!)
-    this.readsSeen++
+    setBit(this.done, this.slotOf[operation]!)
+    this.readsEnabled++
     this.order?.push(operation)
   }
 
-  private followReturns(): void {
+  private consumeReturns(): void {
     const { returns, invokedBefore } = this.timeline
     while (this.event < returns.length) {
       const operation = returns[this.event]!
       const slot = this.slotOf[operation]!
-      if (!has(this.done, slot)) return
-      clear(this.done, slot)
-      clear(this.maskOf(operation), slot)
+      if (!hasBit(this.done, slot)) return
+      clearBit(this.done, slot)
+      clearBit(this.selectMask(operation), slot)
       this.event++
       if (this.event < returns.length) this.invokeUntil(invokedBefore[this.event - 1]!)
     }
   }
 
-  private unfollowReturn(): void {
+  private undoReturn(): void {
     const { returns, invokedBefore } = this.timeline
     this.event--
     if (this.event + 1 < returns.length) {
@@ -156,26 +160,28 @@ export class Configuration<State, Input, Output> {
         operation < invokedBefore[this.event + 1]!;
         operation++
       ) {
-        clear(this.maskOf(operation), this.slotOf[operation]!)
+        clearBit(this.selectMask(operation), this.slotOf[operation]!)
       }
     }
     const operation = returns[this.event]!
     this.operationAt[this.slotOf[operation]!] = operation
-    set(this.maskOf(operation), this.slotOf[operation]!)
+    setBit(this.selectMask(operation), this.slotOf[operation]!)
   }
 
-  /** Puts the operations invoked before the awaited return under way, from the operation `first` on. */
+  /**
+   * Marks as in flight the operations from `first` on that were invoked before the awaited return.
+   */
   private invokeUntil(first: number): void {
     const end = this.timeline.invokedBefore[this.event] ?? 0
     for (let operation = first; operation < end; operation++) {
       const slot = this.slotOf[operation]!
       this.operationAt[slot] = operation
-      set(this.maskOf(operation), slot)
+      setBit(this.selectMask(operation), slot)
       if ((this.timeline.kinds[operation]! & READ) !== 0) this.tryRead(operation)
     }
   }
 
-  private maskOf(operation: number): Int32Array {
+  private selectMask(operation: number): Int32Array {
     const kind = this.timeline.kinds[operation]!
     if ((kind & READ) !== 0) return this.masks.reads
     if ((kind & OPTIONAL) !== 0) return this.masks.optional
@@ -183,8 +189,8 @@ export class Configuration<State, Input, Output> {
   }
 }
 
-/** A slot for each operation, unlike those of all others under way with it; few, so that sets of them are short. */
-function slotsOf({ operations, returns, invokedBefore }: Timeline<unknown, unknown>) {
+/** Assigns slots so that concurrent operations differ, reusing slots to keep the bit sets short. */
+function assignSlots({ operations, returns, invokedBefore }: Timeline<unknown, unknown>) {
   const slotOf = new Int32Array(operations.length)
   const free: number[] = []
   let slots = 0
@@ -196,14 +202,14 @@ function slotsOf({ operations, returns, invokedBefore }: Timeline<unknown, unkno
   return { slotOf, slots }
 }
 
-function has(slots: Int32Array, slot: number): boolean {
+function hasBit(slots: Int32Array, slot: number): boolean {
   return (slots[slot >>> 5]! & (1 << slot)) !== 0
 }
 
-function set(slots: Int32Array, slot: number): void {
+function setBit(slots: Int32Array, slot: number): void {
   slots[slot >>> 5]! |= 1 << slot
 }
 
-function clear(slots: Int32Array, slot: number): void {
+function clearBit(slots: Int32Array, slot: number): void {
   slots[slot >>> 5]! &= ~(1 << slot)
 }

@@ -1,6 +1,6 @@
 import type { Operation } from '../history.ts'
 import type { Model } from './model.ts'
-import { type Limits, Search } from './search.ts'
+import { type Limits, LinearizationSearch } from './search.ts'
 import type { Timeline } from './timeline.ts'
 import { decideByZones } from './zones.ts'
 
@@ -8,7 +8,7 @@ import { decideByZones } from './zones.ts'
 export type Decision =
   | {
       readonly verdict: 'linearizable'
-      /** A linearization, as places in the timeline; operations that need not have happened may be missing. */
+      /** Returns a linearization as timeline indices. Indeterminate operations may be omitted. */
       readonly order: () => readonly number[]
     }
   | NotLinearizable
@@ -16,13 +16,13 @@ export type Decision =
 
 export interface NotLinearizable {
   readonly verdict: 'not-linearizable'
-  /** The number of a return that some partial linearization reaches. */
+  /** The index of a return that some partial linearization reaches. */
   readonly reached: number
-  /** Places of operations to look at first for the reason, if any are known. */
+  /** Timeline indices of operations that probably cause the violation. */
   readonly suspects?: readonly number[]
 }
 
-/** Decides by zones where values can be told apart, by what the model knows, or else by search. */
+/** Tries the zone algorithm, then the model's own decision procedure, and finally the search. */
 export function decide<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
@@ -32,32 +32,34 @@ export function decide<State, Input, Output>(
   if (zones?.linearizable === true) return { verdict: 'linearizable', order: zones.order }
   if (zones?.linearizable === false)
     return { verdict: 'not-linearizable', reached: 0, suspects: zones.conflict }
-  const settled = model.settle?.(timeline.operations)
-  if (settled?.linearizable === true) {
-    const { order } = settled
-    return { verdict: 'linearizable', order: () => placesOf(order(), timeline) }
+  const direct = model.settle?.(timeline.operations)
+  if (direct?.linearizable === true) {
+    const { order } = direct
+    return { verdict: 'linearizable', order: () => toIndices(order(), timeline) }
   }
-  if (settled?.linearizable === false) return { verdict: 'not-linearizable', reached: 0 }
-  const fitted = model.fit?.(timeline.operations)
-  return fitted === undefined ? searchFor(timeline, model, limits) : searchFor(timeline, fitted, limits)
+  if (direct?.linearizable === false) return { verdict: 'not-linearizable', reached: 0 }
+  const specialized = model.fit?.(timeline.operations)
+  return specialized === undefined
+    ? decideBySearch(timeline, model, limits)
+    : decideBySearch(timeline, specialized, limits)
 }
 
-function searchFor<State, Input, Output>(
+function decideBySearch<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
   limits: Limits,
 ): Decision {
-  const search = new Search(timeline, model)
+  const search = new LinearizationSearch(timeline, model)
   const outcome = search.run(limits)
   if (outcome === 'unknown') return { verdict: 'unknown' }
   if (outcome === 'stuck') return { verdict: 'not-linearizable', reached: search.furthest }
   return { verdict: 'linearizable', order: () => search.linearization().order }
 }
 
-function placesOf<Input, Output>(
+function toIndices<Input, Output>(
   order: readonly Operation<Input, Output>[],
   timeline: Timeline<Input, Output>,
 ): readonly number[] {
-  const places = new Map(timeline.operations.map((operation, place) => [operation, place]))
-  return order.map((operation) => places.get(operation)!)
+  const indices = new Map(timeline.operations.map((operation, index) => [operation, index]))
+  return order.map((operation) => indices.get(operation)!)
 }

@@ -4,37 +4,41 @@ import type { Key, Model } from './model.ts'
 
 /** Why a history is not linearizable. */
 export interface Violation<State, Input, Output> {
-  /** The key of the object; undefined if the model has none, null if several objects are tied together. */
+  /**
+   * The object's key; undefined if the model has no keys, null if the operations span several
+   * objects.
+   */
   readonly key: Key | null | undefined
   /**
-   * The operation whose return made the history fail: what was observed until then can be linearized without that
-   * return, and not with it, whatever came afterwards.
+   * The first operation whose return makes the history non-linearizable, regardless of later
+   * events.
    */
   readonly stuck: Operation<Input, Output>
-  /** The state to which the first of `partials` leads: the last one in which all was well. */
+  /** The final state of the first of `partials`. */
   readonly lastState: State
   /**
-   * The longest partial linearizations: each explains all returns before that of `stuck`, and leads to another
-   * state, none of which allows `stuck`. At most eight. Where the earlier returns can only be explained by an effect
-   * of `stuck` that its output then contradicts, there is one, with `stuck` in it as an indeterminate operation.
+   * Up to eight longest partial linearizations. Each explains all returns before that of `stuck`
+   * and ends in a different state, none of which allows `stuck`. If the earlier returns need an
+   * effect of `stuck` that its output contradicts, there is only one, which includes `stuck` as an
+   * indeterminate operation.
    */
   readonly partials: readonly {
     readonly operations: readonly Operation<Input, Output>[]
     readonly state: State
   }[]
   /**
-   * The smallest part of the history that fails by itself: it is linearizable as soon as any one of its operations
-   * that returned is forgotten (a read left out, an update indeterminate: see `forget`). Indeterminate ones are the
-   * operations that such a linearization makes use of.
+   * A minimal non-linearizable sub-history. It becomes linearizable if any one completed read is
+   * removed or any one completed update is made indeterminate. It includes the indeterminate
+   * operations that those linearizations use.
    */
   readonly minimal: History<Input, Output>
-  /** False if the budget ended before `minimal` was known to be the smallest; it fails all the same. */
+  /** False if the budget ran out during minimization. `minimal` is still not linearizable. */
   readonly isMinimal: boolean
-  /** All this in words, over several lines. */
+  /** A human-readable description of several lines. */
   readonly explanation: string
 }
 
-/** An operation in the model's words, or as JSON. */
+/** Formats an operation with the model's formatter, or as JSON. */
 export function describeOperation<State, Input, Output>(
   { input, output, outcome }: Operation<Input, Output>,
   model: Model<State, Input, Output>,
@@ -44,7 +48,7 @@ export function describeOperation<State, Input, Output>(
   return known === undefined ? formatValue(input) : `${formatValue(input)} → ${formatValue(known)}`
 }
 
-/** A state in the model's words, or as JSON. */
+/** Formats a state with the model's formatter, or as JSON. */
 export function describeState<State, Input, Output>(
   state: State,
   model: Model<State, Input, Output>,
@@ -52,7 +56,7 @@ export function describeState<State, Input, Output>(
   return model.describeState?.(state) ?? formatValue(state)
 }
 
-/** A violation in words, over several lines. */
+/** Formats a violation as several lines of text. */
 export function describeViolation<State, Input, Output>(
   violation: Omit<Violation<State, Input, Output>, 'explanation'>,
   model: Model<State, Input, Output>,
@@ -68,23 +72,23 @@ export function describeViolation<State, Input, Output>(
     isMinimal
       ? 'The smallest part of the history that fails:'
       : 'A part of the history that fails (perhaps not the smallest):',
-    ...rows(minimal, model),
+    ...formatRows(minimal, model),
   ].join('\n')
 }
 
-/** One line for each operation: who, what, from when to when. */
-function rows<State, Input, Output>(
+/** Formats one line per operation: process, description and interval. */
+function formatRows<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
 ): string[] {
-  const words = operations.map((operation) => describeOperation(operation, model))
+  const descriptions = operations.map((operation) => describeOperation(operation, model))
   const processWidth = Math.max(0, ...operations.map(({ process }) => process.length))
-  const wordWidth = Math.max(0, ...words.map((word) => word.length))
+  const descriptionWidth = Math.max(0, ...descriptions.map((description) => description.length))
   return operations.map(({ process, outcome, invoked, returned }, i) => {
     const end =
       outcome === 'indeterminate'
         ? '…  may have happened, or not'
         : `${returned}${outcome === 'failed' ? '  failed' : ''}`
-    return `  ${process.padEnd(processWidth)}  ${words[i]!.padEnd(wordWidth)}  ${invoked}–${end}`
+    return `  ${process.padEnd(processWidth)}  ${descriptions[i]!.padEnd(descriptionWidth)}  ${invoked}–${end}`
   })
 }

@@ -1,19 +1,19 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 
 /**
- * Small numbers for values, equal exactly if the values are: see `equal`. Nothing is hashed,
- * so two different values never get the same number.
+ * Maps values to dense ids that are equal exactly if the values are deeply equal (see `equal`).
+ * There are no hash collisions.
  */
-export class Identities {
+export class ValueInterner {
   private readonly primitives = new Map<unknown, number>()
   private readonly structures = new Map<string, number>()
   private count = 0
 
-  /** The number of `value`, counted from 0 in the order in which values were first seen. */
-  of(value: unknown): number {
+  /** Returns the id of `value`. Ids count from 0 in order of first use. */
+  intern(value: unknown): number {
     const structured = typeof value === 'object' && value !== null
     const map: Map<unknown, number> = structured ? this.structures : this.primitives
-    const key = structured ? (textsInOne(value) ?? fingerprint(value, where)) : value
+    const key = structured ? (encodeStringArray(value) ?? fingerprint(value, describeSource)) : value
     let id = map.get(key)
     if (id === undefined) {
       id = this.count++
@@ -27,17 +27,20 @@ export class Identities {
   }
 }
 
-/** A list of texts as one, which no JSON of an array or record is like; `null` for anything else. It takes a third of what JSON takes. */
-function textsInOne(value: object): string | null {
+/**
+ * A fast path, three times as fast as JSON, whose encoding cannot collide with JSON. Returns `null`
+ * unless `value` is an array of strings.
+ */
+function encodeStringArray(value: object): string | null {
   if (!Array.isArray(value)) return null
-  let texts = '='
+  let encoded = '='
   for (const text of value as readonly unknown[]) {
     if (typeof text !== 'string') return null
-    texts += `${text.length}:${text}`
+    encoded += `${text.length}:${text}`
   }
-  return texts
+  return encoded
 }
 
-function where(): string {
+function describeSource(): string {
   return 'the states, inputs and outputs of a model that has no `identity`'
 }

@@ -1,15 +1,16 @@
-/** Which slots of a configuration hold which kind of operation, as bit sets of 32 a word. */
+/** Bit sets that say which slots hold which kind of operation. */
 export interface SlotMasks {
-  /** Returned updates that do not simply overwrite. */
+  /** Completed updates that are not blind overwrites. */
   readonly strict: Int32Array
   readonly reads: Int32Array
-  /** Returned updates that overwrite. */
+  /** Completed blind overwrites. */
   readonly overwriting: Int32Array
+  /** Indeterminate updates. */
   readonly optional: Int32Array
 }
 
-/** What is remembered of a configuration. */
-export interface Comparable {
+/** The part of a configuration that is stored and compared. */
+export interface ConfigurationKey {
   readonly event: number
   readonly state: number
   readonly done: Int32Array
@@ -17,6 +18,7 @@ export interface Comparable {
   readonly masks: SlotMasks
 }
 
+/** Field offsets within a row of the hash table. */
 const NEXT = 0
 const HASH = 1
 const EVENT = 2
@@ -24,23 +26,23 @@ const STATE = 3
 const BITS = 4
 
 /**
- * The configurations a search has been in, without those that another one makes superfluous.
+ * The search's visited set, with dominated configurations removed.
  *
- * A configuration is what Lowe (2017, §3–4) calls one: how far the returns have been followed, the state, and which
- * of the operations under way have been linearized. Configurations are compared bit by bit; their hash only
- * finds the place to look.
+ * As in Lowe (2017, §3–4), a configuration is the next pending return, the model state, and the set
+ * of linearized in-flight operations. Configurations are compared exactly; the hash only selects a
+ * bucket.
  *
- * One configuration *dominates* another at the same return, in the same state, if every way to finish from the
- * second is one from the first too:
- * - it has linearized the same strict updates, and at least the same reads (leave the others out of the way to
- *   finish: they change nothing);
- * - it has used no optional operation that the second has not (they need never happen);
- * - of the overwriting operations it has used none that the second has not, and those it lacks it can hide:
- *   what is written immediately before another overwrite is seen by nobody.
- * The mapped way to finish is never longer, so dropping dominated configurations loses no verdict: of all the
- * configurations kept, the one with the shortest way to finish has a successor with a shorter one.
+ * A dominates B, at the same return and state, if every completion of B maps to a completion of A.
+ * That holds if:
+ * - A has linearized the same strict updates, and at least the same reads (reads change nothing);
+ * - A has used no optional operation that B has not (they need never happen);
+ * - A has used no overwrite that B has not, and can hide those it lacks (a write immediately before
+ *   another overwrite is unobservable).
+ *
+ * The mapped completion is never longer, so pruning is sound: of all kept configurations, the one
+ * with the shortest completion has a successor with a shorter one.
  */
-export class KnownConfigurations {
+export class VisitedConfigurations {
   private readonly words: number
   private readonly stride: number
   private rows: Int32Array
@@ -55,8 +57,8 @@ export class KnownConfigurations {
     this.buckets = new Int32Array(64).fill(-1)
   }
 
-  /** Remembers a configuration; false if one that dominates it is known already. */
-  admit(configuration: Comparable): boolean {
+  /** Adds a configuration. Returns false if a stored one dominates it. */
+  tryAdd(configuration: ConfigurationKey): boolean {
     const { event, state, done, masks } = configuration
     const { words } = this
     let hash = Math.imul(event, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b)
@@ -87,10 +89,10 @@ export class KnownConfigurations {
   }
 
   /** 1 if the configuration in `row` dominates the given one, −1 if it is dominated by it, 0 if neither. */
-  private compare(row: number, { done, hideable, masks }: Comparable): -1 | 0 | 1 {
+  private compare(row: number, { done, hideable, masks }: ConfigurationKey): -1 | 0 | 1 {
     const { rows, words } = this
-    let above = true
-    let below = true
+    let dominates = true
+    let isDominated = true
     for (let w = 0; w < words; w++) {
       const a = rows[row + BITS + w]!
       const b = done[w]!
@@ -99,23 +101,29 @@ export class KnownConfigurations {
       const bHides = hideable[w]!
       const reads = masks.reads[w]!
       const overwriting = masks.overwriting[w]!
-      const sparing = overwriting | masks.optional[w]!
+      const skippable = overwriting | masks.optional[w]!
       const onlyA = a & ~b
       const onlyB = b & ~a
-      if (((onlyB & reads) | (onlyA & sparing) | (onlyB & ~aHides & overwriting) | (bHides & ~aHides)) !== 0)
-        above = false
-      if (((onlyA & reads) | (onlyB & sparing) | (onlyA & ~bHides & overwriting) | (aHides & ~bHides)) !== 0)
-        below = false
-      if (!above && !below) return 0
+      if (
+        ((onlyB & reads) | (onlyA & skippable) | (onlyB & ~aHides & overwriting) | (bHides & ~aHides)) !==
+        0
+      )
+        dominates = false
+      if (
+        ((onlyA & reads) | (onlyB & skippable) | (onlyA & ~bHides & overwriting) | (aHides & ~bHides)) !==
+        0
+      )
+        isDominated = false
+      if (!dominates && !isDominated) return 0
     }
-    return above ? 1 : -1
+    return dominates ? 1 : -1
   }
 
-  private insert(hash: number, { event, state, done, hideable }: Comparable): void {
+  private insert(hash: number, { event, state, done, hideable }: ConfigurationKey): void {
     const { stride, words } = this
     const row = this.used
-    if (row + stride > this.rows.length) this.rows = larger(this.rows)
-    if (++this.count > this.buckets.length) this.spread()
+    if (row + stride > this.rows.length) this.rows = doubleCapacity(this.rows)
+    if (++this.count > this.buckets.length) this.rehash()
     const { rows } = this
     rows[row + HASH] = hash
     rows[row + EVENT] = event
@@ -134,7 +142,7 @@ export class KnownConfigurations {
     this.buckets[bucket] = row
   }
 
-  private spread(): void {
+  private rehash(): void {
     const old = this.buckets
     this.buckets = new Int32Array(old.length * 4).fill(-1)
     for (const head of old) {
@@ -148,7 +156,7 @@ export class KnownConfigurations {
   }
 }
 
-function larger(array: Int32Array): Int32Array {
+function doubleCapacity(array: Int32Array): Int32Array {
   const grown = new Int32Array(array.length * 2)
   grown.set(array)
   return grown

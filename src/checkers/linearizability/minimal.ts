@@ -1,29 +1,29 @@
 import type { Operation } from '../history.ts'
 import { decide } from './decide.ts'
-import { Identities } from './identities.ts'
+import { ValueInterner } from './identities.ts'
 import type { Model } from './model.ts'
 import type { Limits } from './search.ts'
-import { timelinesOf } from './timeline.ts'
+import { splitIntoTimelines } from './timeline.ts'
 
-/** A part of a history that fails by itself. */
+/** A sub-history that is not linearizable on its own. */
 export interface MinimalHistory<Input, Output> {
   /** Ordered by invocation. */
   readonly operations: readonly Operation<Input, Output>[]
-  /** False if the budget ended before every operation was known to be needed. */
+  /** False if the budget ran out before every operation was shown to be necessary. */
   readonly isMinimal: boolean
 }
 
-/** Steps that one attempt at leaving operations out may take. */
+/** The step limit for checking one candidate. */
 const STEPS_PER_ATTEMPT = 20_000
-/** Steps that all of them together may take. */
-const MOST_STEPS = 2_000_000
+/** The step limit for the whole minimization. */
+const TOTAL_STEPS_MAX = 2_000_000
 
 /**
- * What is left of an operation when its client never hears back: nothing of a read (or of a failed operation), and of an
- * update that it may have happened at any time after its invocation, or never. A history only becomes easier to
- * linearize by it, where leaving out a write would put every read of its value in the wrong.
+ * Weakens an operation as if its response had been lost: reads and failed operations disappear, and
+ * updates become indeterminate. This can only make a history easier to linearize, whereas removing
+ * a write would invalidate every read of its value.
  */
-export function forget<Input, Output>(
+export function weaken<Input, Output>(
   operation: Operation<Input, Output>,
   model: Pick<Model<never, Input, Output>, 'isRead'>,
 ): Operation<Input, Output> | undefined {
@@ -33,12 +33,12 @@ export function forget<Input, Output>(
 }
 
 /**
- * The smallest part of a history on one object that is still not linearizable: every operation in it that returned is
- * needed, as the part is linearizable when any of them is forgotten. Beside them are the operations that may
- * or may not have happened and that some such linearization makes use of.
+ * Minimizes a non-linearizable history of one object. In the result, weakening any one completed
+ * operation makes the history linearizable. It also includes the indeterminate operations that
+ * those linearizations use.
  *
- * Delta debugging (Zeller & Hildebrandt 2002), where to forget takes the place of leaving out; as forgetting never
- * makes a history fail, one pass over single operations at the end is enough.
+ * This is delta debugging (Zeller & Hildebrandt 2002) with `weaken` instead of removal. Weakening
+ * never introduces a violation, so one final pass over single operations suffices.
  */
 export function minimize<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
@@ -47,14 +47,15 @@ export function minimize<State, Input, Output>(
   model: Model<State, Input, Output>,
   limits: Limits,
 ): MinimalHistory<Input, Output> {
-  const share: Limits = { steps: Math.min(limits.steps, MOST_STEPS), stop: limits.stop }
-  const judge = (kept: ReadonlySet<Operation<Input, Output>>) => judgeKept(operations, kept, model, share)
+  const share: Limits = { steps: Math.min(limits.steps, TOTAL_STEPS_MAX), stop: limits.stop }
+  const check = (kept: ReadonlySet<Operation<Input, Output>>) => checkSubset(operations, kept, model, share)
   const fails = (kept: readonly Operation<Input, Output>[]) =>
-    judge(new Set(kept)).verdict === 'not-linearizable'
+    check(new Set(kept)).verdict === 'not-linearizable'
 
   const suspected = operations.filter((operation) => suspects?.includes(operation))
-  const start = suspected.length > 0 && fails(suspected) ? suspected : enoughToFail(operations, stuck, judge)
-  let kept = readsFirst(start ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'), model)
+  const start =
+    suspected.length > 0 && fails(suspected) ? suspected : growFailingSet(operations, stuck, check)
+  let kept = sortReadsFirst(start ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'), model)
   for (let size = kept.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
     for (let from = 0; from < kept.length; ) {
       const fewer = [...kept.slice(0, from), ...kept.slice(from + size)]
@@ -65,57 +66,57 @@ export function minimize<State, Input, Output>(
 
   let isMinimal = true
   const needed = new Set<Operation<Input, Output>>(kept)
-  for (const forgotten of kept) {
-    const judgement = judge(new Set(kept.filter((operation) => operation !== forgotten)))
-    if (judgement.verdict === 'linearizable') for (const used of judgement.used) needed.add(used)
+  for (const weakened of kept) {
+    const result = check(new Set(kept.filter((operation) => operation !== weakened)))
+    if (result.verdict === 'linearizable') for (const used of result.used) needed.add(used)
     else isMinimal = false
   }
   const keptSet = new Set(kept)
   return {
     operations: operations
       .filter((operation) => needed.has(operation))
-      .map((operation) => (keptSet.has(operation) ? operation : forget(operation, model)!)),
+      .map((operation) => (keptSet.has(operation) ? operation : weaken(operation, model)!)),
     isMinimal,
   }
 }
 
 /**
- * Operations that fail together, with all others forgotten. Beginning with the stuck one, those are added which the
- * linearization of what there is uses after they had returned; where there are none, those that returned last.
- * Undefined if a judgement took too long.
+ * Grows a set of operations that fails when all others are weakened. It starts from `stuck` and
+ * adds the operations that the current linearization places after their real return or, if there
+ * are none, those that returned last. Returns undefined if a check runs out of budget.
  */
-function enoughToFail<Input, Output>(
+function growFailingSet<Input, Output>(
   operations: readonly Operation<Input, Output>[],
   stuck: Operation<Input, Output>,
-  judge: (kept: ReadonlySet<Operation<Input, Output>>) => Judgement<Input, Output>,
+  check: (kept: ReadonlySet<Operation<Input, Output>>) => CheckResult<Input, Output>,
 ): Operation<Input, Output>[] | undefined {
   const recent = operations
     .filter(({ returned }) => returned !== null)
     .sort((a, b) => b.returned! - a.returned!)
   const kept = new Set([stuck])
   let next = 0
-  let several = 4
+  let batchSize = 4
   for (;;) {
-    const judgement = judge(kept)
-    if (judgement.verdict === 'not-linearizable') break
-    if (judgement.verdict === 'unknown') return undefined
-    const late = usedLate(judgement.used)
+    const result = check(kept)
+    if (result.verdict === 'not-linearizable') break
+    if (result.verdict === 'unknown') return undefined
+    const late = findOutOfOrder(result.used)
     const before = kept.size
     for (const operation of late) kept.add(operation)
     if (kept.size > before) continue
     if (next >= recent.length) return undefined
-    for (const operation of recent.slice(next, next + several)) kept.add(operation)
-    next += several
-    several *= 2
+    for (const operation of recent.slice(next, next + batchSize)) kept.add(operation)
+    next += batchSize
+    batchSize *= 2
   }
   return operations.filter((operation) => kept.has(operation))
 }
 
 /**
- * Reads are the first to be forgotten: that keeps the searches short, as every update forgotten makes them longer, and
- * of what is left that a write came before is better told by the write than by a read of it.
+ * Orders reads first, so that they are weakened first. Weakened updates make the search slower, and
+ * a write explains a violation better than a read of it.
  */
-function readsFirst<State, Input, Output>(
+function sortReadsFirst<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
 ): Operation<Input, Output>[] {
@@ -124,8 +125,10 @@ function readsFirst<State, Input, Output>(
   return [...operations.filter(isRead), ...operations.filter((operation) => !isRead(operation))]
 }
 
-/** The operations of a linearization that come after one which was invoked only when they had returned. */
-function usedLate<Input, Output>(used: readonly Operation<Input, Output>[]): Operation<Input, Output>[] {
+/** Returns the operations that a linearization places in violation of real-time order. */
+function findOutOfOrder<Input, Output>(
+  used: readonly Operation<Input, Output>[],
+): Operation<Input, Output>[] {
   let latestInvocation = -1
   return used.filter(({ invoked, returned }) => {
     latestInvocation = Math.max(latestInvocation, invoked)
@@ -133,49 +136,49 @@ function usedLate<Input, Output>(used: readonly Operation<Input, Output>[]): Ope
   })
 }
 
-type Judgement<Input, Output> =
+type CheckResult<Input, Output> =
   | { readonly verdict: 'linearizable'; readonly used: readonly Operation<Input, Output>[] }
   | { readonly verdict: 'not-linearizable' }
   | { readonly verdict: 'unknown' }
 
-/** Decides about the history in which all operations but the kept ones are forgotten. */
-function judgeKept<State, Input, Output>(
+/** Checks the history in which all operations except `kept` are weakened. */
+function checkSubset<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   kept: ReadonlySet<Operation<Input, Output>>,
   model: Model<State, Input, Output>,
   limits: Limits,
-): Judgement<Input, Output> {
+): CheckResult<Input, Output> {
   if (limits.steps < 0 || limits.stop?.()) return { verdict: 'unknown' }
   const origins = new Map<Operation<Input, Output>, Operation<Input, Output>>()
   for (const operation of operations) {
     const isKept = kept.has(operation) || operation.outcome === 'indeterminate'
-    const rest = isKept ? operation : forget(operation, model)
-    if (rest !== undefined) origins.set(rest, operation)
+    const variant = isKept ? operation : weaken(operation, model)
+    if (variant !== undefined) origins.set(variant, operation)
   }
-  const history = noticed([...origins.keys()], model)
+  const history = dropUnobservableWrites([...origins.keys()], model)
   const used: Operation<Input, Output>[] = []
-  for (const timeline of timelinesOf(history, model)) {
-    const most = Math.min(limits.steps, STEPS_PER_ATTEMPT)
-    const share: Limits = { steps: most, stop: limits.stop }
+  for (const timeline of splitIntoTimelines(history, model)) {
+    const stepsMax = Math.min(limits.steps, STEPS_PER_ATTEMPT)
+    const share: Limits = { steps: stepsMax, stop: limits.stop }
     const decision = decide(timeline, model, share)
-    limits.steps -= most - Math.max(0, share.steps)
+    limits.steps -= stepsMax - Math.max(0, share.steps)
     if (decision.verdict !== 'linearizable') return { verdict: decision.verdict }
-    for (const place of decision.order()) used.push(origins.get(timeline.operations[place]!)!)
+    for (const index of decision.order()) used.push(origins.get(timeline.operations[index]!)!)
   }
   return { verdict: 'linearizable', used }
 }
 
 /**
- * Leaves out what may or may not have been written where nobody would notice (see `Access`): of the optional writes of
- * one value, which are all alike but for the time from which they are possible, the first do for all; and there
- * need be no more of them than operations that look for this value or, if none does, for any other than theirs.
+ * Drops indeterminate writes that no operation could observe (see `Access`). Optional writes of one
+ * value differ only in their invocation time, so the earliest suffice: at most one for each
+ * operation that tests for this value or, if there is none, one for each failed compare-and-set.
  */
-function noticed<State, Input, Output>(
+function dropUnobservableWrites<State, Input, Output>(
   history: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
 ): readonly Operation<Input, Output>[] {
   if (model.access === undefined) return history
-  const values = new Identities()
+  const values = new ValueInterner()
   const written: (number | undefined)[] = []
   const uses: number[] = []
   let refusals = 0
@@ -185,16 +188,16 @@ function noticed<State, Input, Output>(
     if (access === undefined) return history
     if (access.other !== undefined) refusals++
     for (const value of [access.read, access.other]) {
-      if (value !== undefined) uses[values.of(value)] = (uses[values.of(value)] ?? 0) + 1
+      if (value !== undefined) uses[values.intern(value)] = (uses[values.intern(value)] ?? 0) + 1
     }
-    written.push(access.write === undefined ? undefined : values.of(access.write))
+    written.push(access.write === undefined ? undefined : values.intern(access.write))
   }
-  let unnamed = refusals
+  let unreadWritesLeft = refusals
   return history.filter(({ input, outcome }, i) => {
     const value = written[i]
     if (outcome !== 'indeterminate' || value === undefined) return outcome !== 'indeterminate'
     if (model.access!(input, undefined)?.read !== undefined) return uses[value] !== undefined || refusals > 0
-    if (uses[value] === undefined) return unnamed-- > 0
+    if (uses[value] === undefined) return unreadWritesLeft-- > 0
     return uses[value]!-- + refusals > 0
   })
 }

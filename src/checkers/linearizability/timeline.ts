@@ -2,29 +2,29 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { History, Operation } from '../history.ts'
 import type { Key, Model } from './model.ts'
 
-/** What an operation is to the search, as bits; an update that returned has none of them. */
+/** Operation kind flags. An ordinary completed update has none. */
 export const READ = 1
-/** It may have happened or not, and has no return. */
+/** An indeterminate operation: it has no return, and may not have happened. */
 export const OPTIONAL = 2
 export const OVERWRITES = 4
 
-/** The return of an operation that has none; later than all others. */
+/** The return position of an operation that never returns. */
 export const NEVER = 0x7fffffff
 
 /**
- * The operations on one object (or on several that are tied together), in order of invocation, with the order of
- * their invocations and returns. Operations that say nothing are left out: those that failed, unless the model
- * reads something into it, and reads without an answer.
+ * The operations on one object, or on a group of objects accessed together, in invocation order. It
+ * omits operations that carry no information: indeterminate reads, and failed operations unless the
+ * model has `mayFail`.
  */
 export interface Timeline<Input, Output> {
-  /** The key of the object; undefined if the model has none, null if several objects are tied together. */
+  /** The object's key; undefined if the model has no keys, null for a group of objects. */
   readonly key: Key | null | undefined
   readonly operations: readonly Operation<Input, Output>[]
-  /** Bits for each operation. */
+  /** The kind flags of each operation. */
   readonly kinds: Uint8Array
-  /** Place of the invocation of each operation in the order of all invocations and returns here. */
+  /** The position of each invocation among this timeline's invocations and returns. */
   readonly invoked: Int32Array
-  /** Place of the return, or `NEVER`. */
+  /** The position of each return, or `NEVER`. */
   readonly returned: Int32Array
   /** The operations that returned, in order of return. */
   readonly returns: Int32Array
@@ -33,14 +33,14 @@ export interface Timeline<Input, Output> {
 }
 
 /**
- * Splits a history into the timelines of its independent objects, in the order in which they were first touched.
- * @throws UsageError if the positions of the history are not those of one total order.
+ * Splits a history into one timeline per independent object, in order of first access.
+ * @throws UsageError if the history's positions are not a total order.
  */
-export function timelinesOf<State, Input, Output>(
+export function splitIntoTimelines<State, Input, Output>(
   history: History<Input, Output>,
   model: Model<State, Input, Output>,
 ): Timeline<Input, Output>[] {
-  const events = eventsInOrder(history)
+  const events = sortEvents(history)
   const kinds = new Uint8Array(history.length)
   const kept = new Uint8Array(history.length)
   for (let i = 0; i < history.length; i++) {
@@ -55,12 +55,12 @@ export function timelinesOf<State, Input, Output>(
     else if (model.overwrites?.(input, output)) kinds[i] = OVERWRITES
     kept[i] = 1
   }
-  const { partOf, keys } = partsOf(history, model, kept)
-  return distribute(history, events, kinds, partOf, keys)
+  const { partOf, keys } = partitionByKey(history, model, kept)
+  return buildTimelines(history, events, kinds, partOf, keys)
 }
 
 /** All invocations (`i`) and returns (`~i`) of operations `i`, in order. */
-function eventsInOrder(history: History): Int32Array {
+function sortEvents(history: History): Int32Array {
   let events = 0
   let last = 0
   for (let i = 0; i < history.length; i++) {
@@ -79,7 +79,7 @@ function eventsInOrder(history: History): Int32Array {
     events += returns ? 2 : 1
     last = Math.max(last, returned ?? invoked)
   }
-  const ordered = last < 4 * events + 1024 ? byCounting(history, last) : bySorting(history)
+  const ordered = last < 4 * events + 1024 ? sortByCounting(history, last) : sortByComparison(history)
   if (ordered.length !== events) {
     throw new UsageError(
       'Expected every invocation and return of the history to have a position of its own, got two at the same. ' +
@@ -89,22 +89,22 @@ function eventsInOrder(history: History): Int32Array {
   return ordered
 }
 
-function byCounting(history: History, last: number): Int32Array {
-  const at = new Int32Array(last + 1)
+function sortByCounting(history: History, last: number): Int32Array {
+  const eventAt = new Int32Array(last + 1)
   for (let i = 0; i < history.length; i++) {
     const { invoked, returned } = history[i]!
-    at[invoked] = i + 1
-    if (returned !== null) at[returned] = ~i
+    eventAt[invoked] = i + 1
+    if (returned !== null) eventAt[returned] = ~i
   }
   let count = 0
   for (let position = 0; position <= last; position++) {
-    const event = at[position]!
-    if (event !== 0) at[count++] = event > 0 ? event - 1 : event
+    const event = eventAt[position]!
+    if (event !== 0) eventAt[count++] = event > 0 ? event - 1 : event
   }
-  return at.subarray(0, count)
+  return eventAt.subarray(0, count)
 }
 
-function bySorting(history: History): Int32Array {
+function sortByComparison(history: History): Int32Array {
   const events: { position: number; event: number }[] = []
   history.forEach(({ invoked, returned }, i) => {
     events.push({ position: invoked, event: i })
@@ -117,22 +117,24 @@ function bySorting(history: History): Int32Array {
   )
 }
 
-/** The part each kept operation belongs to (−1 for the others), and the key of each part. */
-function partsOf<State, Input, Output>(
+/**
+ * Returns the partition of each kept operation (−1 for the others), and the key of each partition.
+ */
+function partitionByKey<State, Input, Output>(
   history: History<Input, Output>,
   model: Model<State, Input, Output>,
   kept: Uint8Array,
 ): { partOf: Int32Array; keys: (Key | null | undefined)[] } {
   const partOf = new Int32Array(history.length).fill(-1)
-  const numbers = new Map<Key, number>()
+  const partitionsByKey = new Map<Key, number>()
   const keys: (Key | null | undefined)[] = []
-  const ties: number[][] = []
+  const groups: number[][] = []
   let touchesAll = model.key === undefined
-  const numberOf = (key: Key) => {
-    let number = numbers.get(key)
+  const getPartition = (key: Key) => {
+    let number = partitionsByKey.get(key)
     if (number === undefined) {
       number = keys.length
-      numbers.set(key, number)
+      partitionsByKey.set(key, number)
       keys.push(key)
     }
     return number
@@ -141,39 +143,40 @@ function partsOf<State, Input, Output>(
     if (kept[i] === 0) continue
     const key = model.key?.(history[i]!.input)
     if (typeof key === 'object' && key.length > 0) {
-      const tied = key.map(numberOf)
-      partOf[i] = tied[0]!
-      if (tied.length > 1) ties.push(tied)
+      const merged = key.map(getPartition)
+      partOf[i] = merged[0]!
+      if (merged.length > 1) groups.push(merged)
     } else if (key === undefined || typeof key === 'object') touchesAll = true
-    else partOf[i] = numberOf(key)
+    else partOf[i] = getPartition(key)
   }
   if (touchesAll) return { partOf: partOf.map((_, i) => kept[i]! - 1), keys: [model.key && null] }
-  return ties.length === 0 ? { partOf, keys } : tieTogether(partOf, keys, ties)
+  return groups.length === 0 ? { partOf, keys } : mergePartitions(partOf, keys, groups)
 }
 
-/** Merges parts that some operation touches together, with union–find. */
-function tieTogether(partOf: Int32Array, keys: readonly (Key | null | undefined)[], ties: number[][]) {
-  const parent = Int32Array.from(keys, (_, part) => part)
-  const root = (part: number) => {
-    while (parent[part] !== part) part = parent[part] = parent[parent[part]!]!
-    return part
+/** Merges the partitions that some operation accesses together, using union–find. */
+function mergePartitions(partOf: Int32Array, keys: readonly (Key | null | undefined)[], groups: number[][]) {
+  const parent = Int32Array.from(keys, (_, partition) => partition)
+  const findRoot = (partition: number) => {
+    while (parent[partition] !== partition) partition = parent[partition] = parent[parent[partition]!]!
+    return partition
   }
-  const tied = new Set<number>()
-  for (const [first, ...rest] of ties) {
-    for (const part of rest) {
-      const [a, b] = [root(first!), root(part)]
+  const merged = new Set<number>()
+  for (const [first, ...rest] of groups) {
+    for (const partition of rest) {
+      const [a, b] = [findRoot(first!), findRoot(partition)]
       parent[Math.max(a, b)] = Math.min(a, b)
     }
   }
-  for (let part = 0; part < keys.length; part++) if (root(part) !== part) tied.add(root(part))
+  for (let partition = 0; partition < keys.length; partition++)
+    if (findRoot(partition) !== partition) merged.add(findRoot(partition))
   return {
-    partOf: partOf.map((part) => (part < 0 ? -1 : root(part))),
-    keys: keys.map((key, part) => (tied.has(part) ? null : key)),
+    partOf: partOf.map((partition) => (partition < 0 ? -1 : findRoot(partition))),
+    keys: keys.map((key, partition) => (merged.has(partition) ? null : key)),
   }
 }
 
-/** Lays the parts out as columns; every timeline is a window on arrays that all of them share. */
-function distribute<Input, Output>(
+/** Builds the timelines as views into arrays that all of them share. */
+function buildTimelines<Input, Output>(
   history: History<Input, Output>,
   events: Int32Array,
   kinds: Uint8Array,
@@ -183,51 +186,51 @@ function distribute<Input, Output>(
   const operationsFrom = new Int32Array(keys.length + 1)
   const returnsFrom = new Int32Array(keys.length + 1)
   for (let i = 0; i < partOf.length; i++) {
-    const part = partOf[i]!
-    if (part < 0) continue
-    operationsFrom[part + 1]!++
-    if ((kinds[i]! & OPTIONAL) === 0) returnsFrom[part + 1]!++
+    const partition = partOf[i]!
+    if (partition < 0) continue
+    operationsFrom[partition + 1]!++
+    if ((kinds[i]! & OPTIONAL) === 0) returnsFrom[partition + 1]!++
   }
-  for (let part = 0; part < keys.length; part++) {
-    operationsFrom[part + 1]! += operationsFrom[part]!
-    returnsFrom[part + 1]! += returnsFrom[part]!
+  for (let partition = 0; partition < keys.length; partition++) {
+    operationsFrom[partition + 1]! += operationsFrom[partition]!
+    returnsFrom[partition + 1]! += returnsFrom[partition]!
   }
   const operations: Operation<Input, Output>[][] = keys.map(() => [])
-  const kindsHere = new Uint8Array(operationsFrom[keys.length]!)
-  const invoked = new Int32Array(kindsHere.length)
-  const returned = new Int32Array(kindsHere.length).fill(NEVER)
+  const timelineKinds = new Uint8Array(operationsFrom[keys.length]!)
+  const invoked = new Int32Array(timelineKinds.length)
+  const returned = new Int32Array(timelineKinds.length).fill(NEVER)
   const returns = new Int32Array(returnsFrom[keys.length]!)
   const invokedBefore = new Int32Array(returns.length)
-  const placeOf = new Int32Array(history.length)
+  const indexInTimeline = new Int32Array(history.length)
   const returnsSeen = new Int32Array(keys.length)
   for (const event of events) {
     const i = event < 0 ? ~event : event
-    const part = partOf[i]!
-    if (part < 0) continue
-    const members = operations[part]!
-    const from = operationsFrom[part]!
-    const clock = members.length + returnsSeen[part]!
+    const partition = partOf[i]!
+    if (partition < 0) continue
+    const members = operations[partition]!
+    const from = operationsFrom[partition]!
+    const clock = members.length + returnsSeen[partition]!
     if (event >= 0) {
-      placeOf[i] = members.length
+      indexInTimeline[i] = members.length
       invoked[from + members.length] = clock
-      kindsHere[from + members.length] = kinds[i]!
+      timelineKinds[from + members.length] = kinds[i]!
       members.push(history[i]!)
     } else {
-      const place = returnsFrom[part]! + returnsSeen[part]!++
-      returned[from + placeOf[i]!] = clock
-      returns[place] = placeOf[i]!
-      invokedBefore[place] = members.length
+      const returnIndex = returnsFrom[partition]! + returnsSeen[partition]!++
+      returned[from + indexInTimeline[i]!] = clock
+      returns[returnIndex] = indexInTimeline[i]!
+      invokedBefore[returnIndex] = members.length
     }
   }
   const timelines: Timeline<Input, Output>[] = []
-  for (let part = 0; part < keys.length; part++) {
-    if (operations[part]!.length === 0) continue
-    const [from, to] = [operationsFrom[part]!, operationsFrom[part + 1]!]
-    const [first, last] = [returnsFrom[part]!, returnsFrom[part + 1]!]
+  for (let partition = 0; partition < keys.length; partition++) {
+    if (operations[partition]!.length === 0) continue
+    const [from, to] = [operationsFrom[partition]!, operationsFrom[partition + 1]!]
+    const [first, last] = [returnsFrom[partition]!, returnsFrom[partition + 1]!]
     timelines.push({
-      key: keys[part],
-      operations: operations[part]!,
-      kinds: kindsHere.subarray(from, to),
+      key: keys[partition],
+      operations: operations[partition]!,
+      kinds: timelineKinds.subarray(from, to),
       invoked: invoked.subarray(from, to),
       returned: returned.subarray(from, to),
       returns: returns.subarray(first, last),

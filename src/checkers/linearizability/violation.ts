@@ -1,43 +1,45 @@
 import type { Operation } from '../history.ts'
 import { decide, type NotLinearizable } from './decide.ts'
 import { describeViolation, type Violation } from './describe.ts'
-import { forget, minimize } from './minimal.ts'
+import { minimize, weaken } from './minimal.ts'
 import type { Model } from './model.ts'
-import { type Limits, type PartialLinearization, Search } from './search.ts'
-import { type Timeline, timelinesOf } from './timeline.ts'
+import { type Limits, LinearizationSearch, type PartialLinearization } from './search.ts'
+import { splitIntoTimelines, type Timeline } from './timeline.ts'
 
-const MOST_PARTIALS = 8
+const PARTIALS_MAX = 8
 const STEPS_FOR_PARTIALS = 500_000
 
-/** However soon a check has to stop, a short history is still explained: so many operations may be looked through. */
-const STEPS_OF_GRACE = 200_000
+/** A minimum budget that ignores `stop`, so that a short history is always explained. */
+const GRACE_STEPS = 200_000
 
-/** Explains why a timeline that was decided not to be linearizable is not; undefined where the limits end before it is known. */
+/** Explains a non-linearizable timeline. Returns undefined if the limits are reached first. */
 export function explainViolation<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
   decision: NotLinearizable,
   { steps, stop }: Limits,
 ): Violation<State, Input, Output> | undefined {
-  let grace = STEPS_OF_GRACE
-  const isOver = () => (grace -= timeline.operations.length) < 0 && stop!()
-  const limits: Limits = { steps: Math.max(steps, STEPS_OF_GRACE), stop: stop && isOver }
-  // The operations are known to belong together; parts of them are not to be split again.
-  const whole: Model<State, Input, Output> = Object.create(model, { key: { value: undefined } })
-  const event = firstFailure(timeline, whole, decision.reached, limits)
+  let grace = GRACE_STEPS
+  const shouldStop = () => (grace -= timeline.operations.length) < 0 && stop!()
+  const limits: Limits = { steps: Math.max(steps, GRACE_STEPS), stop: stop && shouldStop }
+  // Remove `key`, so that sub-histories of this timeline are not partitioned again.
+  const unkeyedModel: Model<State, Input, Output> = Object.create(model, { key: { value: undefined } })
+  const event = findFirstFailure(timeline, unkeyedModel, decision.reached, limits)
   if (event === undefined) return undefined
   const stuck = timeline.operations[timeline.returns[event]!]!
-  const prefix = prefixUntil(timeline, event, whole)
-  const partials = longestPartials(prefix, stuck, whole, limits)
+  const prefix = takePrefix(timeline, event, unkeyedModel)
+  const partials = findLongestPartials(prefix, stuck, unkeyedModel, limits)
   if (partials === undefined) return undefined
-  const suspects = decision.suspects?.map((place) => timeline.operations[place]!)
-  const { operations: minimal, isMinimal } = minimize(prefix, stuck, suspects, whole, limits)
+  const suspects = decision.suspects?.map((index) => timeline.operations[index]!)
+  const { operations: minimal, isMinimal } = minimize(prefix, stuck, suspects, unkeyedModel, limits)
   const violation = { key: timeline.key, stuck, lastState: partials[0]!.state, partials, minimal, isMinimal }
   return { ...violation, explanation: describeViolation(violation, model) }
 }
 
-/** The history as it was right after a return: what was under way then is indeterminate, what came later is not there. */
-function prefixUntil<State, Input, Output>(
+/**
+ * Returns the history as of just after a return. Operations then in flight become indeterminate.
+ */
+function takePrefix<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   event: number,
   model: Model<State, Input, Output>,
@@ -49,16 +51,16 @@ function prefixUntil<State, Input, Output>(
     .flatMap((operation, i) =>
       returned[i]! <= end || operation.outcome === 'indeterminate'
         ? operation
-        : (forget(operation, model) ?? []),
+        : (weaken(operation, model) ?? []),
     )
 }
 
 /**
- * The first return after which the history is not linearizable any more, from the return `reached` on. Histories stay
- * so once they are, hence the binary search. Undefined where the limits do not suffice: a later return would be blamed for
- * what it has not done.
+ * Finds the first return, from `reached` on, after which the history is not linearizable.
+ * Linearizability is prefix-closed, so binary search works. Returns undefined if the limits are
+ * reached, rather than blame a later return.
  */
-function firstFailure<State, Input, Output>(
+function findFirstFailure<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
   reached: number,
@@ -66,7 +68,7 @@ function firstFailure<State, Input, Output>(
 ): number | undefined {
   const verdictAfter = (event: number) => {
     if (limits.stop?.()) return 'unknown'
-    const [prefix] = timelinesOf(prefixUntil(timeline, event, model), model)
+    const [prefix] = splitIntoTimelines(takePrefix(timeline, event, model), model)
     return prefix === undefined ? 'linearizable' : decide(prefix, model, limits).verdict
   }
   let low = reached
@@ -82,44 +84,50 @@ function firstFailure<State, Input, Output>(
   return high
 }
 
-/** Linearizations of all that returned before `stuck`, which is the last operation of the prefix to return. */
-function longestPartials<State, Input, Output>(
+/**
+ * Finds linearizations of all operations that returned before `stuck`, the prefix's last return.
+ */
+function findLongestPartials<State, Input, Output>(
   prefix: readonly Operation<Input, Output>[],
   stuck: Operation<Input, Output>,
   model: Model<State, Input, Output>,
   limits: Limits,
 ): { operations: Operation<Input, Output>[]; state: State }[] | undefined {
-  const timeline = timelinesOf(prefix, model)[0]!
+  const timeline = splitIntoTimelines(prefix, model)[0]!
   const found: PartialLinearization<State>[] = []
   const share: Limits = { steps: Math.min(limits.steps, STEPS_FOR_PARTIALS), stop: limits.stop }
-  new Search(timeline, model).run(share, { at: timeline.returns.length - 1, most: MOST_PARTIALS, found })
+  new LinearizationSearch(timeline, model).run(share, {
+    at: timeline.returns.length - 1,
+    countMax: PARTIALS_MAX,
+    found,
+  })
   const partials = found.map(({ order, state }) => ({
-    operations: order.map((place) => timeline.operations[place]!),
+    operations: order.map((index) => timeline.operations[index]!),
     state,
   }))
   if (partials.length > 0) return partials
-  const partial = partialByDecision(prefix, stuck, model, limits)
+  const partial = findOnePartial(prefix, stuck, model, limits)
   return partial && [partial]
 }
 
-/** One linearization without `stuck`, where a search for them all did not come to an end. */
-function partialByDecision<State, Input, Output>(
+/** Fallback when the search for dead ends finds none: one linearization with `stuck` weakened. */
+function findOnePartial<State, Input, Output>(
   prefix: readonly Operation<Input, Output>[],
   stuck: Operation<Input, Output>,
   model: Model<State, Input, Output>,
   limits: Limits,
 ): { operations: Operation<Input, Output>[]; state: State } | undefined {
   const before = prefix.flatMap((operation) =>
-    operation === stuck ? (forget(stuck, model) ?? []) : operation,
+    operation === stuck ? (weaken(stuck, model) ?? []) : operation,
   )
-  const timeline = timelinesOf(before, model)[0]
+  const timeline = splitIntoTimelines(before, model)[0]
   const operations: Operation<Input, Output>[] = []
   let state = model.initial()
   if (timeline === undefined) return { operations, state }
   const decision = decide(timeline, model, limits)
   if (decision.verdict !== 'linearizable') return undefined
-  for (const place of decision.order()) {
-    const operation = timeline.operations[place]!
+  for (const index of decision.order()) {
+    const operation = timeline.operations[index]!
     operations.push(operation)
     if (operation.outcome === 'failed') continue
     const next = model.step(state, operation.input, operation.outcome === 'ok' ? operation.output : undefined)

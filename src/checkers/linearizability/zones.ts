@@ -1,12 +1,12 @@
-import { Identities } from './identities.ts'
+import { ValueInterner } from './identities.ts'
 import type { Model } from './model.ts'
 import { OPTIONAL, type Timeline } from './timeline.ts'
 
-/** What zones say of a timeline. */
+/** The result of the zone algorithm. */
 export type ZoneVerdict =
   | {
       readonly linearizable: true
-      /** A linearization, as places in the timeline. */
+      /** Returns a linearization as timeline indices. */
       readonly order: () => readonly number[]
     }
   | {
@@ -16,79 +16,79 @@ export type ZoneVerdict =
     }
 
 /** The writer of the initial value. */
-const INITIALLY = -1
+const INITIAL_WRITE = -1
 const UNWRITTEN = -2
 const AMBIGUOUS = -3
 
 /**
- * Decides in linear time whether a timeline of reads and writes of whole values is linearizable (Gibbons & Korach 1997,
- * §4), extended to compare-and-set and to operations that may not have happened; undefined if that takes a
- * search, because a value that was read has several writers or an operation is no access.
+ * Decides linearizability of whole-value reads and writes in linear time (Gibbons & Korach 1997,
+ * §4), extended to compare-and-set and indeterminate operations. Returns undefined if a search is
+ * needed, because a value that was read has several writers or an operation has no `Access`.
  *
- * All operations on one value form a cluster, from its write to the next; a compare-and-set ties its cluster to the
- * next one. So the timeline falls into blocks that no other operation can come into. Block A can come before B unless
- * an operation of B returned before one of A was invoked: unless the first return of B, its `low`, is before the last
- * invocation of A, its `high`. Of every circle of such demands some two blocks demand each other (the one of
- * lowest `low` and its predecessor), and so it is enough to look at pairs: blocks with low < high (forward zones)
- * must not overlap, and none with high < low (backward zones) may lie within a forward one.
+ * A write and the reads of its value form a cluster. A compare-and-set chains one cluster to the
+ * next, and each chain is a block that no other operation can interleave with. A block's `low` is
+ * its earliest return and its `high` its latest invocation; A can precede B unless low(B) <
+ * high(A). Every cycle of such constraints contains a 2-cycle (the block with the lowest `low` and
+ * its predecessor), so checking pairs suffices: forward zones (low < high) must not overlap, and no
+ * backward zone (high < low) may lie within a forward zone.
  */
 export function decideByZones<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
 ): ZoneVerdict | undefined {
   if (model.access === undefined) return undefined
-  const accesses = accessesOf(timeline, model)
+  const accesses = collectAccesses(timeline, model)
   if (accesses === undefined) return undefined
-  const happened = happenedOf(timeline, accesses)
+  const happened = findEffectiveOperations(timeline, accesses)
   if (happened === undefined) return undefined
   if ('conflict' in happened) return happened
-  return new Blocks(timeline, accesses, happened.happened).verdict()
+  return new Blocks(timeline, accesses, happened.happened).decide()
 }
 
 interface Accesses {
-  /** The number of the value each operation read, or −1. */
+  /** The id of the value that each operation read, or −1. */
   readonly read: Int32Array
-  /** The number of the value it wrote, or −1. */
+  /** The id of the value that each operation wrote, or −1. */
   readonly write: Int32Array
-  /** The operation that wrote each value, `INITIALLY`, `UNWRITTEN` or `AMBIGUOUS`. */
+  /** The operation that wrote each value, or `INITIAL_WRITE`, `UNWRITTEN` or `AMBIGUOUS`. */
   readonly writerOf: readonly number[]
 }
 
-function accessesOf<State, Input, Output>(
+function collectAccesses<State, Input, Output>(
   { operations, kinds }: Timeline<Input, Output>,
   model: Model<State, Input, Output>,
 ): Accesses | undefined {
   const count = operations.length
-  const values = new Identities()
+  const values = new ValueInterner()
   const read = new Int32Array(count).fill(-1)
   const write = new Int32Array(count).fill(-1)
-  const writerOf: number[] = [INITIALLY]
-  const numberOf = (value: unknown) => {
-    const number = values.of(value)
-    if (number === writerOf.length) writerOf.push(UNWRITTEN)
-    return number
+  const writerOf: number[] = [INITIAL_WRITE]
+  const internValue = (value: unknown) => {
+    const id = values.intern(value)
+    if (id === writerOf.length) writerOf.push(UNWRITTEN)
+    return id
   }
-  values.of(model.initial())
+  values.intern(model.initial())
   for (let i = 0; i < count; i++) {
     const { input, output, outcome } = operations[i]!
     if (outcome === 'failed') return undefined
     const access = model.access!(input, (kinds[i]! & OPTIONAL) === 0 ? output : undefined)
     if (access === undefined || access.other !== undefined) return undefined
-    if (access.read !== undefined) read[i] = numberOf(access.read)
+    if (access.read !== undefined) read[i] = internValue(access.read)
     if (access.write !== undefined) {
-      const number = numberOf(access.write)
-      write[i] = number
-      writerOf[number] = writerOf[number] === UNWRITTEN ? i : AMBIGUOUS
+      const id = internValue(access.write)
+      write[i] = id
+      writerOf[id] = writerOf[id] === UNWRITTEN ? i : AMBIGUOUS
     } else if (access.read === undefined) return undefined
   }
   return { read, write, writerOf }
 }
 
 /**
- * Which operations certainly happened: those that returned, and those that wrote what one of these read. Others
- * are left out, as if they had not: nobody would notice.
+ * Finds the operations that definitely took effect: those that returned and, transitively, the
+ * writers of values that they read. The rest are unobserved and can be ignored.
  */
-function happenedOf(
+function findEffectiveOperations(
   { operations, kinds }: Timeline<unknown, unknown>,
   { read, writerOf }: Accesses,
 ): { happened: Uint8Array } | { linearizable: false; conflict: number[] } | undefined {
@@ -110,15 +110,20 @@ function happenedOf(
   return unwritten < 0 ? { happened } : { linearizable: false, conflict: [unwritten] }
 }
 
-/** The clusters and blocks of a timeline. A cluster is named by its write; the initial one by the number of operations. */
+/**
+ * The clusters and blocks of a timeline. A cluster's id is the index of its write; the initial
+ * value's cluster has the id `operations.length`.
+ */
 class Blocks {
   private readonly timeline: Timeline<unknown, unknown>
   private readonly read: Int32Array
   private readonly write: Int32Array
   private readonly writerOf: readonly number[]
   private readonly happened: Uint8Array
-  private readonly initially: number
-  /** The compare-and-set that ends each cluster, which is also the name of the next one, or −1. */
+  private readonly initialCluster: number
+  /**
+   * The compare-and-set that ends each cluster, which is also the id of the next cluster, or −1.
+   */
   private readonly next: Int32Array
   /** The reads of each cluster as linked lists, in order of invocation. */
   private readonly firstRead: Int32Array
@@ -127,8 +132,8 @@ class Blocks {
   /** The first cluster of the block that a cluster is in, or −1. */
   private readonly blockOf: Int32Array
   /** For each block, by its first cluster: the operation that returned first, and the one invoked last; −1 for the initial write. */
-  private readonly lowest: Int32Array
-  private readonly highest: Int32Array
+  private readonly firstReturned: Int32Array
+  private readonly lastInvoked: Int32Array
 
   constructor(
     timeline: Timeline<unknown, unknown>,
@@ -141,20 +146,20 @@ class Blocks {
     this.write = write
     this.writerOf = writerOf
     this.happened = happened
-    this.initially = count
+    this.initialCluster = count
     this.next = new Int32Array(count + 1).fill(-1)
     this.firstRead = new Int32Array(count + 1).fill(-1)
     this.lastRead = new Int32Array(count + 1).fill(-1)
     this.nextRead = new Int32Array(count).fill(-1)
     this.blockOf = new Int32Array(count + 1).fill(-1)
-    this.lowest = new Int32Array(count + 1).fill(-1)
-    this.highest = new Int32Array(count + 1).fill(-1)
+    this.firstReturned = new Int32Array(count + 1).fill(-1)
+    this.lastInvoked = new Int32Array(count + 1).fill(-1)
   }
 
-  verdict(): ZoneVerdict {
+  decide(): ZoneVerdict {
     const conflict = this.fillClusters() ?? this.chainClusters()
     if (conflict !== undefined) return { linearizable: false, conflict }
-    return this.arrange()
+    return this.orderBlocks()
   }
 
   private fillClusters(): number[] | undefined {
@@ -164,7 +169,7 @@ class Blocks {
       const cluster = this.clusterOfValue(read[i]!)
       if (write[i]! >= 0) {
         const other = this.next[cluster]!
-        if (other >= 0) return [other, i, ...this.certain()]
+        if (other >= 0) return [other, i, ...this.listEffective()]
         this.next[cluster] = i
       } else if (this.firstRead[cluster]! < 0) this.firstRead[cluster] = this.lastRead[cluster] = i
       else this.lastRead[cluster] = this.nextRead[this.lastRead[cluster]!] = i
@@ -174,31 +179,32 @@ class Blocks {
 
   /** Follows the compare-and-sets from each plain write, and checks that the order within the block is possible. */
   private chainClusters(): number[] | undefined {
-    const { read, write, happened, initially } = this
+    const { read, write, happened, initialCluster } = this
     let clusters = 1
     let chained = 0
-    for (let first = initially; first >= 0; first--) {
-      if (first < initially && (happened[first] === 0 || write[first]! < 0)) continue
-      if (first < initially) clusters++
-      if (first < initially && read[first]! >= 0) continue
+    for (let first = initialCluster; first >= 0; first--) {
+      if (first < initialCluster && (happened[first] === 0 || write[first]! < 0)) continue
+      if (first < initialCluster) clusters++
+      if (first < initialCluster && read[first]! >= 0) continue
       for (let cluster = first; cluster >= 0; cluster = this.next[cluster]!) {
         chained++
         const conflict = this.addCluster(first, cluster)
         if (conflict !== undefined) return conflict
       }
     }
-    // What is left is a circle of compare-and-sets, each of which found what the one before it wrote.
-    if (chained < clusters) return this.certain().filter((i) => write[i]! >= 0 && this.blockOf[i]! < 0)
+    // Any unchained clusters form a cycle of compare-and-sets, each reading the previous one's
+    // write.
+    if (chained < clusters) return this.listEffective().filter((i) => write[i]! >= 0 && this.blockOf[i]! < 0)
     return undefined
   }
 
   private addCluster(block: number, cluster: number): number[] | undefined {
     this.blockOf[cluster] = block
-    if (cluster < this.initially) {
-      const conflict = this.addOperation(block, cluster, this.highest[block]!)
+    if (cluster < this.initialCluster) {
+      const conflict = this.addOperation(block, cluster, this.lastInvoked[block]!)
       if (conflict !== undefined) return conflict
     }
-    const before = this.highest[block]!
+    const before = this.lastInvoked[block]!
     for (let i = this.firstRead[cluster]!; i >= 0; i = this.nextRead[i]!) {
       const conflict = this.addOperation(block, i, before)
       if (conflict !== undefined) return conflict
@@ -206,90 +212,99 @@ class Blocks {
     return undefined
   }
 
-  /** Adds an operation to its block; `before` is the one invoked last of those that must precede it, or −1. */
+  /** Adds an operation to its block. `before` is its last-invoked required predecessor, or −1. */
   private addOperation(block: number, operation: number, before: number): number[] | undefined {
     const { invoked, returned } = this.timeline
     if (before >= 0 && returned[operation]! < invoked[before]!) {
-      return [before, operation, ...this.writesBetween(before, operation)]
+      return [before, operation, ...this.listWritesBetween(before, operation)]
     }
-    const lowest = this.lowest[block]!
-    const highest = this.highest[block]!
-    if (block < this.initially && (lowest < 0 || returned[operation]! < returned[lowest]!))
-      this.lowest[block] = operation
-    if (highest < 0 || invoked[operation]! > invoked[highest]!) this.highest[block] = operation
+    const firstReturned = this.firstReturned[block]!
+    const lastInvoked = this.lastInvoked[block]!
+    if (block < this.initialCluster && (firstReturned < 0 || returned[operation]! < returned[firstReturned]!))
+      this.firstReturned[block] = operation
+    if (lastInvoked < 0 || invoked[operation]! > invoked[lastInvoked]!) this.lastInvoked[block] = operation
     return undefined
   }
 
-  /** Puts the blocks in order, or finds two that cannot be. */
-  private arrange(): ZoneVerdict {
+  /** Orders the blocks, or finds two that conflict. */
+  private orderBlocks(): ZoneVerdict {
     const { returns, invoked } = this.timeline
-    const forward: number[] = this.highest[this.initially]! >= 0 ? [this.initially] : []
+    const forward: number[] = this.lastInvoked[this.initialCluster]! >= 0 ? [this.initialCluster] : []
     for (const operation of returns) {
       const block = this.blockOfOperation(operation)
-      if (this.lowest[block] === operation && this.high(block) > this.low(block)) forward.push(block)
+      if (this.firstReturned[block] === operation && this.high(block) > this.low(block)) forward.push(block)
     }
-    for (let f = 1; f < forward.length; f++) {
-      if (this.low(forward[f]!) < this.high(forward[f - 1]!)) return this.clash(forward[f - 1]!, forward[f]!)
+    for (let forwardIndex = 1; forwardIndex < forward.length; forwardIndex++) {
+      if (this.low(forward[forwardIndex]!) < this.high(forward[forwardIndex - 1]!))
+        return this.reportConflict(forward[forwardIndex - 1]!, forward[forwardIndex]!)
     }
     const blocks: number[] = []
-    let f = 0
+    let forwardIndex = 0
     for (let i = 0; i < invoked.length; i++) {
       if (this.happened[i] === 0) continue
       const block = this.blockOfOperation(i)
-      if (this.highest[block] !== i || block === this.initially || this.high(block) > this.low(block))
+      if (
+        this.lastInvoked[block] !== i ||
+        block === this.initialCluster ||
+        this.high(block) > this.low(block)
+      )
         continue
-      while (f < forward.length && this.low(forward[f]!) < this.high(block)) blocks.push(forward[f++]!)
-      if (f > 0 && this.low(block) < this.high(forward[f - 1]!)) return this.clash(forward[f - 1]!, block)
+      while (forwardIndex < forward.length && this.low(forward[forwardIndex]!) < this.high(block))
+        blocks.push(forward[forwardIndex++]!)
+      if (forwardIndex > 0 && this.low(block) < this.high(forward[forwardIndex - 1]!))
+        return this.reportConflict(forward[forwardIndex - 1]!, block)
       blocks.push(block)
     }
-    for (; f < forward.length; f++) blocks.push(forward[f]!)
-    return { linearizable: true, order: () => this.orderOf(blocks) }
+    for (; forwardIndex < forward.length; forwardIndex++) blocks.push(forward[forwardIndex]!)
+    return { linearizable: true, order: () => this.toLinearization(blocks) }
   }
 
-  private orderOf(blocks: readonly number[]): number[] {
+  private toLinearization(blocks: readonly number[]): number[] {
     const order: number[] = []
     for (const block of blocks) {
       for (let cluster = block; cluster >= 0; cluster = this.next[cluster]!) {
-        if (cluster < this.initially) order.push(cluster)
+        if (cluster < this.initialCluster) order.push(cluster)
         for (let i = this.firstRead[cluster]!; i >= 0; i = this.nextRead[i]!) order.push(i)
       }
     }
     return order
   }
 
-  private clash(a: number, b: number): ZoneVerdict {
+  private reportConflict(a: number, b: number): ZoneVerdict {
     const conflict = [a, b].flatMap((block) => {
-      const ends = [this.lowest[block]!, this.highest[block]!].filter((operation) => operation >= 0)
+      const ends = [this.firstReturned[block]!, this.lastInvoked[block]!].filter(
+        (operation) => operation >= 0,
+      )
       return [
         ...ends,
-        ...(block < this.initially ? [block] : []),
-        ...this.writesBetween(ends[0]!, ends.at(-1)!),
+        ...(block < this.initialCluster ? [block] : []),
+        ...this.listWritesBetween(ends[0]!, ends.at(-1)!),
       ]
     })
     return { linearizable: false, conflict: [...new Set(conflict)] }
   }
 
-  /** The writes of the clusters that two operations of a block belong to, and of those between. */
-  private writesBetween(a: number, b: number): number[] {
+  /** Returns the writes of the clusters from one operation's to the other's within their block. */
+  private listWritesBetween(a: number, b: number): number[] {
     const writes: number[] = []
     const ends = [this.clusterOf(a), this.clusterOf(b)]
     let inside = 0
     for (let cluster = this.blockOf[ends[0]!]!; cluster >= 0; cluster = this.next[cluster]!) {
       const isEnd = cluster === ends[0] || cluster === ends[1]
       if (isEnd) inside++
-      if ((isEnd || inside === 1) && cluster < this.initially) writes.push(cluster)
+      if ((isEnd || inside === 1) && cluster < this.initialCluster) writes.push(cluster)
       if (ends[0] === ends[1] && isEnd) break
     }
     return writes
   }
 
-  private certain(): number[] {
+  private listEffective(): number[] {
     return [...this.happened.keys()].filter((i) => this.happened[i] === 1)
   }
 
   private clusterOfValue(value: number): number {
     const writer = this.writerOf[value]!
-    return writer === INITIALLY ? this.initially : writer
+    return writer === INITIAL_WRITE ? this.initialCluster : writer
   }
 
   private clusterOf(operation: number): number {
@@ -301,10 +316,10 @@ class Blocks {
   }
 
   private low(block: number): number {
-    return block === this.initially ? -1 : this.timeline.returned[this.lowest[block]!]!
+    return block === this.initialCluster ? -1 : this.timeline.returned[this.firstReturned[block]!]!
   }
 
   private high(block: number): number {
-    return this.timeline.invoked[this.highest[block]!]!
+    return this.timeline.invoked[this.lastInvoked[block]!]!
   }
 }

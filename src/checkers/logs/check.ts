@@ -4,38 +4,41 @@ import type { History } from '../history.ts'
 import type { Identity } from '../isolation/transaction.ts'
 import { LOG_ANOMALIES, type LogAnomaly, type LogAnomalyName, LogFindings } from './anomalies.ts'
 import { Log } from './log.ts'
-import { type Done, operationsOnLogs, type Seen } from './operations.ts'
+import { type LogOperation, type ObservedRecord, parseLogOperations } from './operations.ts'
 
-/** What a log may show all the same, and what is known of its history. */
+/** The anomalies to tolerate, and assumptions about the history. */
 export interface LogOptions {
   /**
-   * Anomalies that the system may show: `duplicate` where producers send again what was not acknowledged, `lost-write` and
-   * `poll-skip` where clients don't begin with the first record, or old ones are deleted.
+   * Anomalies to tolerate: `duplicate` if producers retry unacknowledged sends; `lost-write` and
+   * `poll-skip` if consumers do not start at the first record or old records are deleted.
    */
   readonly allow?: readonly LogAnomalyName[]
-  /** Whether clients read all logs to their ends once everything was sent, so that nothing may be `unseen`. */
+  /**
+   * Whether clients read all logs to the end after the last send, which forbids `unseen`.
+   * @defaultValue false
+   */
   readonly drained?: boolean
 }
 
-/** What a history says of its logs. */
+/** The result of `checkLogs`. */
 export interface LogResult {
-  /** `unknown` when nobody got anything, so that nothing could have gone wrong. */
+  /** `unknown` if no poll returned a record, so that the check was vacuous. */
   readonly verdict: 'valid' | 'invalid' | 'unknown'
-  /** What was seen, allowed or not. */
+  /** All anomalies found, including allowed ones. */
   readonly anomalies: readonly LogAnomaly[]
 }
 
-/** Where a client is in its logs. */
+/** A client's position in each log. */
 interface Client {
-  /** By log, the last record that it got, and the operation that got it. */
-  readonly got: Map<string, At>
-  readonly sent: Map<string, At>
+  /** By log: the last record polled, and the operation that polled it. */
+  readonly polled: Map<string, LogPosition>
+  readonly sent: Map<string, LogPosition>
   isSubscribed: boolean
 }
 
-interface At {
-  readonly seen: Seen
-  readonly by: number
+interface LogPosition {
+  readonly record: ObservedRecord
+  readonly operationIndex: number
 }
 
 export const checkLogOptions = is.options<LogOptions>({
@@ -44,41 +47,44 @@ export const checkLogOptions = is.options<LogOptions>({
 })
 
 /**
- * Judges what clients sent to logs and polled from them, as Jepsen's kafka workload does (`jepsen.tests.kafka`): whether all saw
- * one log, each went through it in order, and nothing acknowledged is missing. It takes as long as the history, and looks for no
- * cycles of transactions. A value is to be sent once, lest a duplicate be taken for a second send.
+ * Checks a history of sends and polls as Jepsen's kafka workload does (`jepsen.tests.kafka`): all
+ * clients see the same log, each reads it in order, and no acknowledged record is missing. It runs
+ * in about linear time and does not look for transaction cycles. Send each value only once, or a
+ * duplicate may be mistaken for a second send.
  */
 export function checkLogs(history: History, options: LogOptions = {}): LogResult {
   const { allow = [], drained = false } = checkLogOptions(options, 'checkLogs()')
-  const operations = operationsOnLogs(history)
+  const operations = parseLogOperations(history)
   const findings = new LogFindings()
-  const named = (place: number) => `operation ${place} (process ${history[place]!.process})`
-  const logs = collected(history, operations, findings, named)
-  judgeOrder(history, operations, logs, findings, named)
-  judgeWhatWasGot(history, operations, logs, findings, named)
-  // Other transactions write in between, and a run may end before everything is read.
+  const nameOperation = (index: number) => `operation ${index} (process ${history[index]!.process})`
+  const logs = reconstructLogs(history, operations, findings, nameOperation)
+  checkOrder(history, operations, logs, findings, nameOperation)
+  checkDelivery(history, operations, logs, findings, nameOperation)
+  // Transactions may interleave their sends, and a run may end before everything is read.
   const allowed = new Set<LogAnomalyName>([
     ...allow,
     'int-send-skip',
     ...(drained ? [] : (['unseen'] as const)),
   ])
-  const anomalies = findings.all((name) => !allowed.has(name))
+  const anomalies = findings.list((name) => !allowed.has(name))
   if (anomalies.some(({ forbidden }) => forbidden)) return { verdict: 'invalid', anomalies }
-  const anyGot = operations.some(({ polls }) => polls.some((records) => records.length > 0))
-  return { verdict: anyGot ? 'valid' : 'unknown', anomalies }
+  const hasPolledRecords = operations.some(({ polls }) => polls.some((records) => records.length > 0))
+  return { verdict: hasPolledRecords ? 'valid' : 'unknown', anomalies }
 }
 
-type Named = (place: number) => string
+type OperationNamer = (index: number) => string
 
-/** The logs as all clients together saw them, and where they disagree. */
-function collected(
+/**
+ * Reconstructs the logs from all clients' observations, and reports inconsistencies and duplicates.
+ */
+function reconstructLogs(
   history: History,
-  operations: readonly Done[],
+  operations: readonly LogOperation[],
   findings: LogFindings,
-  named: Named,
+  nameOperation: OperationNamer,
 ): Map<string, Log> {
   const logs = new Map<string, Log>()
-  const logOf = (name: string): Log => {
+  const getLog = (name: string): Log => {
     let log = logs.get(name)
     if (log === undefined) {
       log = new Log(name)
@@ -86,128 +92,145 @@ function collected(
     }
     return log
   }
-  for (const [by, { sends }] of operations.entries())
+  for (const [operationIndex, { sends }] of operations.entries())
     for (const { log, value } of sends) {
-      const sent = logOf(log).value(value)
-      sent.by = by
-      if (history[by]!.outcome === 'failed') sent.hasFailed = true
-      else sent.sent++
+      const sent = getLog(log).getValue(value)
+      sent.senderIndex = operationIndex
+      if (history[operationIndex]!.outcome === 'failed') sent.hasFailed = true
+      else sent.sendCount++
     }
-  const disputed = new Set<string>()
-  const place = (seen: Seen, by: number, isGot: boolean) => {
-    const { offset } = seen
-    const log = logOf(seen.log)
-    const value = log.value(seen.value)
-    if (isGot) value.isGot = true
+  const reportedOffsets = new Set<string>()
+  const observe = (record: ObservedRecord, operationIndex: number, isPolled: boolean) => {
+    const { offset } = record
+    const log = getLog(record.log)
+    const value = log.getValue(record.value)
+    if (isPolled) value.isPolled = true
     if (offset === null) return
-    if (isGot && offset > log.furthest) log.furthest = offset
-    const other = log.place(value, offset)
-    if (other === null || disputed.has(`${offset} ${seen.log}`)) return
-    disputed.add(`${offset} ${seen.log}`)
+    if (isPolled && offset > log.highestPolled) log.highestPolled = offset
+    const other = log.recordAt(value, offset)
+    if (other === null || reportedOffsets.has(`${offset} ${record.log}`)) return
+    reportedOffsets.add(`${offset} ${record.log}`)
     findings.add(
       'inconsistent-offsets',
       () =>
-        `${seen.log} holds ${shown(seen)} as ${named(by)} was told, where others were told of ${text(other.id)}.`,
+        `${record.log} holds ${formatRecord(record)} as ${nameOperation(operationIndex)} observed, but others observed ${formatIdentity(other.id)}.`,
     )
   }
-  for (const [by, { sends, polls }] of operations.entries()) {
-    for (const seen of sends) place(seen, by, false)
-    for (const records of polls) for (const seen of records) place(seen, by, true)
+  for (const [operationIndex, { sends, polls }] of operations.entries()) {
+    for (const record of sends) observe(record, operationIndex, false)
+    for (const records of polls) for (const record of records) observe(record, operationIndex, true)
   }
   for (const log of logs.values()) {
-    log.settle()
-    for (const { id, offsets, sent } of log.values.values())
-      if (offsets.length > Math.max(sent, 1)) {
-        const places = offsets.sort((a, b) => a - b).slice(0, 5)
-        findings.add('duplicate', () => `${text(id)} stands in ${log.name} at ${places.join(', ')}.`)
+    log.sortOffsets()
+    for (const { id, offsets, sendCount } of log.values.values())
+      if (offsets.length > Math.max(sendCount, 1)) {
+        const firstOffsets = offsets.sort((a, b) => a - b).slice(0, 5)
+        findings.add(
+          'duplicate',
+          () => `${formatIdentity(id)} appears in ${log.name} at ${firstOffsets.join(', ')}.`,
+        )
       }
   }
   return logs
 }
 
-/** Whether each client, and each operation by itself, goes through the logs in order. */
-function judgeOrder(
+/** Checks that each client, and each single operation, moves through the logs in order. */
+function checkOrder(
   history: History,
-  operations: readonly Done[],
+  operations: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
   findings: LogFindings,
-  named: Named,
+  nameOperation: OperationNamer,
 ): void {
   const clients = new Map<string, Client>()
-  /** Compares a record with the one before it, and keeps it as the latest. */
-  const step = (latest: Map<string, At>, seen: Seen, by: number, what: 'poll' | 'send') => {
-    const before = latest.get(seen.log)
-    latest.set(seen.log, { seen, by })
+  /** Compares a record with the previous one, and stores it as the latest. */
+  const advance = (
+    latest: Map<string, LogPosition>,
+    record: ObservedRecord,
+    operationIndex: number,
+    action: 'poll' | 'send',
+  ) => {
+    const before = latest.get(record.log)
+    latest.set(record.log, { record, operationIndex })
     if (before === undefined) return
-    const log = logs.get(seen.log)!
-    const distance = log.distance(before.seen, seen)
+    const log = logs.get(record.log)!
+    const distance = log.distance(before.record, record)
     if (distance === 1) return
-    const inner = before.by === by
-    const verb = what === 'poll' ? 'got' : 'sent'
-    const then = `${named(by)} ${verb} ${shown(seen)} of ${seen.log}`
-    const first = `${shown(before.seen)}${inner ? '' : ` of ${named(before.by)}`}`
+    const isSameOperation = before.operationIndex === operationIndex
+    const verb = action === 'poll' ? 'got' : 'sent'
+    const current = `${nameOperation(operationIndex)} ${verb} ${formatRecord(record)} of ${record.log}`
+    const previous = `${formatRecord(before.record)}${isSameOperation ? '' : ` of ${nameOperation(before.operationIndex)}`}`
     if (distance < 1)
-      findings.add(`${inner ? 'int-' : ''}nonmonotonic-${what}`, () => `${then} after ${first}.`)
-    else if (what === 'poll')
-      findings.add(`${inner ? 'int-' : ''}poll-skip`, () => {
-        const { offset, value } = log.next(before.seen.offset!)
-        return `${then} right after ${first}, and passed over ${distance - 1}, the first ${text(value)} at ${offset}.`
+      findings.add(
+        `${isSameOperation ? 'int-' : ''}nonmonotonic-${action}`,
+        () => `${current} after ${previous}.`,
+      )
+    else if (action === 'poll')
+      findings.add(`${isSameOperation ? 'int-' : ''}poll-skip`, () => {
+        const { offset, value } = log.next(before.record.offset!)
+        return `${current} right after ${previous}, skipping ${distance - 1}, starting with ${formatIdentity(value)} at ${offset}.`
       })
-    else if (inner)
-      findings.add('int-send-skip', () => `${then} after ${first}, with ${distance - 1} between them.`)
+    else if (isSameOperation)
+      findings.add('int-send-skip', () => `${current} after ${previous}, with ${distance - 1} between them.`)
   }
-  for (const [by, { sends, polls, reads }] of operations.entries()) {
-    const { process, outcome, input } = history[by]!
+  for (const [operationIndex, { sends, polls, assignedLogs }] of operations.entries()) {
+    const { process, outcome, input } = history[operationIndex]!
     let client = clients.get(process)
     if (client === undefined) {
-      client = { got: new Map(), sent: new Map(), isSubscribed: false }
+      client = { polled: new Map(), sent: new Map(), isSubscribed: false }
       clients.set(process, client)
     }
-    if (reads !== null) {
+    if (assignedLogs !== null) {
       client.isSubscribed = (input as { readonly f: string }).f === 'subscribe'
-      for (const log of client.got.keys()) if (!reads.has(log)) client.got.delete(log)
+      for (const log of client.polled.keys()) if (!assignedLogs.has(log)) client.polled.delete(log)
     }
     if (outcome !== 'ok') continue
-    for (const seen of sends) step(client.sent, seen, by, 'send')
+    for (const record of sends) advance(client.sent, record, operationIndex, 'send')
     for (const records of polls) {
-      // Who subscribes may lose a log between two polls, and get it back where another has left off.
-      if (client.isSubscribed) client.got.clear()
-      for (const seen of records) step(client.got, seen, by, 'poll')
+      // A subscriber may lose a log between polls, and regain it where another consumer left off.
+      if (client.isSubscribed) client.polled.clear()
+      for (const record of records) advance(client.polled, record, operationIndex, 'poll')
     }
   }
 }
 
-/** Whether all that was got was sent, and all that was acknowledged was got. */
-function judgeWhatWasGot(
+/** Checks that every polled record was sent, and that every acknowledged record was polled. */
+function checkDelivery(
   history: History,
-  operations: readonly Done[],
+  operations: readonly LogOperation[],
   logs: ReadonlyMap<string, Log>,
   findings: LogFindings,
-  named: Named,
+  nameOperation: OperationNamer,
 ): void {
-  for (const [by, { sends, polls }] of operations.entries()) {
+  for (const [operationIndex, { sends, polls }] of operations.entries()) {
     for (const records of polls)
-      for (const seen of records) {
-        const { sent, hasFailed, by: sender } = logs.get(seen.log)!.value(seen.value)
-        const told = () => `${named(by)} got ${shown(seen)} of ${seen.log}`
-        if (sent === 0 && hasFailed) findings.add('G1a', () => `${told()}, though its send had failed.`)
-        else if (sent === 0) findings.add('garbage-read', () => `${told()}, which nobody sent.`)
-        if (sender === by) findings.add('precommitted-read', () => `${told()}, which it was still sending.`)
+      for (const record of records) {
+        const { sendCount, hasFailed, senderIndex: sender } = logs.get(record.log)!.getValue(record.value)
+        const describe = () => `${nameOperation(operationIndex)} got ${formatRecord(record)} of ${record.log}`
+        if (sendCount === 0 && hasFailed)
+          findings.add('G1a', () => `${describe()}, though its send had failed.`)
+        else if (sendCount === 0) findings.add('garbage-read', () => `${describe()}, which nobody sent.`)
+        if (sender === operationIndex)
+          findings.add('precommitted-read', () => `${describe()}, which it was still sending.`)
       }
-    if (history[by]!.outcome !== 'ok') continue
-    for (const seen of sends) {
-      const log = logs.get(seen.log)!
-      if (log.value(seen.value).isGot) continue
-      const told = () => `${named(by)} sent ${shown(seen)} to ${seen.log}, and nobody got it`
-      if (seen.offset !== null && seen.offset < log.furthest)
-        findings.add('lost-write', () => `${told()}, though somebody got what is at ${log.furthest}.`)
-      else findings.add('unseen', () => `${told()}.`)
+    if (history[operationIndex]!.outcome !== 'ok') continue
+    for (const record of sends) {
+      const log = logs.get(record.log)!
+      if (log.getValue(record.value).isPolled) continue
+      const describe = () =>
+        `${nameOperation(operationIndex)} sent ${formatRecord(record)} to ${record.log}, and nobody got it`
+      if (record.offset !== null && record.offset < log.highestPolled)
+        findings.add(
+          'lost-write',
+          () => `${describe()}, although a poll reached offset ${log.highestPolled}.`,
+        )
+      else findings.add('unseen', () => `${describe()}.`)
     }
   }
 }
 
-/** What went wrong, a sentence each; what would have been wrong elsewhere comes last. */
-export function wordsOfAnomalies(anomalies: readonly LogAnomaly[]): string[] {
+/** Formats anomalies as messages, forbidden ones first. */
+export function formatAnomalies(anomalies: readonly LogAnomaly[]): string[] {
   return [...anomalies]
     .sort((a, b) => Number(b.forbidden) - Number(a.forbidden))
     .flatMap(({ name, forbidden, count, examples }) => [
@@ -216,11 +239,11 @@ export function wordsOfAnomalies(anomalies: readonly LogAnomaly[]): string[] {
     ])
 }
 
-function shown({ value, offset }: Seen): string {
-  return offset === null ? text(value) : `${text(value)} at ${offset}`
+function formatRecord({ value, offset }: ObservedRecord): string {
+  return offset === null ? formatIdentity(value) : `${formatIdentity(value)} at ${offset}`
 }
 
-/** A value as JSON. */
-function text(value: Identity): string {
+/** Formats an interned value as JSON. */
+function formatIdentity(value: Identity): string {
   return typeof value === 'string' && value.startsWith('\0') ? value.slice(1) : formatValue(value)
 }

@@ -1,68 +1,73 @@
 import type { Identity } from '../isolation/transaction.ts'
-import type { Seen } from './operations.ts'
+import type { ObservedRecord } from './operations.ts'
 
-/** A value of one log, as all clients together saw it. */
-export interface Value {
+/** The combined observations of one value in one log. */
+export interface LogValue {
   readonly id: Identity
-  /** How often it was sent, but for sends that certainly failed. */
-  sent: number
+  /** The number of sends, excluding those that definitely failed. */
+  sendCount: number
   hasFailed: boolean
-  /** The last operation that sent it. */
-  by: number
-  isGot: boolean
-  /** Where it stands, as far as anybody was told. */
+  /** The index of the last operation that sent it. */
+  senderIndex: number
+  isPolled: boolean
+  /** The offsets at which clients observed it. */
   readonly offsets: number[]
 }
 
-/** One log, as all clients together saw it. */
+/** One log, reconstructed from the observations of all clients. */
 export class Log {
   readonly name: string
-  readonly values = new Map<Identity, Value>()
-  readonly #places = new Map<number, Value>()
+  readonly values = new Map<Identity, LogValue>()
+  readonly #valuesByOffset = new Map<number, LogValue>()
   #offsets: readonly number[] = []
-  /** The highest offset that anybody got; −1 before. */
-  furthest = -1
+  /** The highest offset polled, or −1. */
+  highestPolled = -1
 
   constructor(name: string) {
     this.name = name
   }
 
-  value(id: Identity): Value {
+  getValue(id: Identity): LogValue {
     let value = this.values.get(id)
     if (value === undefined) {
-      value = { id, sent: 0, hasFailed: false, by: -1, isGot: false, offsets: [] }
+      value = { id, sendCount: 0, hasFailed: false, senderIndex: -1, isPolled: false, offsets: [] }
       this.values.set(id, value)
     }
     return value
   }
 
-  /** Takes in where a client was told that a value stands. What stands there already, if it is something else. */
-  place(value: Value, offset: number): Value | null {
-    const there = this.#places.get(offset)
-    if (there === value) return null
-    if (there !== undefined) return there
-    this.#places.set(offset, value)
+  /** Records a value at an offset. Returns the conflicting value already there, or `null`. */
+  recordAt(value: LogValue, offset: number): LogValue | null {
+    const existing = this.#valuesByOffset.get(offset)
+    if (existing === value) return null
+    if (existing !== undefined) return existing
+    this.#valuesByOffset.set(offset, value)
     value.offsets.push(offset)
     return null
   }
 
-  /** Once all is taken in, puts it in order. */
-  settle(): void {
-    this.#offsets = [...this.#places.keys()].sort((a, b) => a - b)
+  /** Call once after all values are recorded, before `distance` and `next`. */
+  sortOffsets(): void {
+    this.#offsets = [...this.#valuesByOffset.keys()].sort((a, b) => a - b)
   }
 
-  /** How many records on the second stands behind the first: 1 for the next one, and where nobody was told. */
-  distance(from: Seen, to: Seen): number {
+  /**
+   * Returns how many records `to` comes after `from`: 1 if they are adjacent or an offset is
+   * unknown.
+   */
+  distance(from: ObservedRecord, to: ObservedRecord): number {
     return from.offset === null || to.offset === null ? 1 : this.#rank(to.offset) - this.#rank(from.offset)
   }
 
-  /** The record behind an offset. */
+  /** Returns the record after an offset. */
   next(offset: number): { readonly offset: number; readonly value: Identity } {
     const next = this.#offsets[this.#rank(offset) + 1]!
-    return { offset: next, value: this.#places.get(next)!.id }
+    return { offset: next, value: this.#valuesByOffset.get(next)!.id }
   }
 
-  /** The place among the offsets that hold something: what transactions and compaction leave out takes up offsets, too. */
+  /**
+   * Returns the index among the occupied offsets. Transaction markers and compaction leave gaps.
+   */
   #rank(offset: number): number {
     let low = 0
     let high = this.#offsets.length - 1

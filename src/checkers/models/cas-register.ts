@@ -4,19 +4,22 @@ import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import type { RegisterInput, RegisterOptions } from './register.ts'
 
-/** As for a register, and `cas`, which compares with the first value and, if they are equal, sets the second. */
+/** A register operation, or `cas`, which sets the register to `to` if it equals `from`. */
 export type CasRegisterInput =
   | RegisterInput
   | { readonly f: 'cas'; readonly key?: Key; readonly value: readonly [from: unknown, to: unknown] }
 
-/** A read returns the value; a `cas` that returned `false` found another value than it expected, any other one has set. */
+/**
+ * A read returns the value. A `cas` returns `false` if the comparison failed; any other output
+ * means success.
+ */
 export type CasRegisterOutput = unknown
 
 export interface CasRegisterOptions extends RegisterOptions {
   /**
-   * What the outcome `failed` of a `cas` says: `ignored` (by default), that it did not set the value, whatever the
-   * reason; `observed`, that it found another value than it expected, as in histories whose recorder knows no other
-   * failure.
+   * The meaning of a `cas` with the outcome `failed`. `ignored`: it had no effect, for any reason.
+   * `observed`: the comparison failed, as in histories that record no other kind of failure.
+   * @defaultValue `'ignored'`
    */
   readonly failures?: 'ignored' | 'observed'
 }

@@ -10,11 +10,14 @@ export type CounterInput =
 export type CounterOutput = number | null
 
 export interface CounterOptions {
-  /** The sum before the first `add`; 0 by default. */
+  /**
+   * The initial sum.
+   * @defaultValue 0
+   */
   readonly initial?: number
 }
 
-/** Counters. */
+/** The sequential model of counters with `add` and `read`, one per key. */
 export function counter(options: CounterOptions = {}): Model<number, CounterInput, CounterOutput> {
   is.options<CounterOptions>({
     initial: is.satisfying('a number', (sum) => Number.isFinite(sum) || typeof sum === 'bigint'),

@@ -2,14 +2,14 @@ import type { Operation } from '../history.ts'
 import { impossible, type Model } from '../linearizability/model.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'
 
-/** The queue, and how many dequeues of each drain have happened or were passed over. */
-type Drained = readonly [queued: unknown, ...taken: readonly number[]]
+/** The queue state, followed by the number of dequeues done or skipped in each drain. */
+type DrainState = readonly [queued: unknown, ...taken: readonly number[]]
 
 /**
- * The same queue, in which the dequeues of one drain follow each other. One that may not have happened can be passed over;
- * the others can't come after their successors any more, and so end the search.
+ * Wraps a queue model so that the dequeues of each drain happen in order. An indeterminate dequeue
+ * can be skipped. Skipping any other is a dead end, because it can no longer be linearized.
  */
-export function inOrderOfDrains<State>(
+export function withDrainOrder<State>(
   operations: readonly Operation<QueueInput, QueueOutput>[],
   model: Model<State, QueueInput, QueueOutput>,
 ): Model<unknown, QueueInput, QueueOutput> {
@@ -19,22 +19,22 @@ export function inOrderOfDrains<State>(
       drains.set(input.drain[0], drains.size + 1)
   if (drains.size === 0) return model as Model<unknown, QueueInput, QueueOutput>
   const { mayFail, isRead } = model
-  const ordered: Model<Drained, QueueInput, QueueOutput> = {
+  const ordered: Model<DrainState, QueueInput, QueueOutput> = {
     name: model.name,
     initial: () => [model.initial(), ...new Array<number>(drains.size).fill(0)],
-    step(drained, input, output) {
-      const next = model.step(drained[0] as State, input, output)
+    step(state, input, output) {
+      const next = model.step(state[0] as State, input, output)
       if (next === impossible) return impossible
-      const after: [unknown, ...number[]] = [next, ...(drained.slice(1) as number[])]
+      const after: [unknown, ...number[]] = [next, ...(state.slice(1) as number[])]
       if (input.f === 'dequeue' && input.drain !== undefined) {
-        const [drain, place] = input.drain
-        const number = drains.get(drain)!
-        if (place < (drained[number] as number)) return impossible
-        after[number] = place + 1
+        const [drain, index] = input.drain
+        const slot = drains.get(drain)!
+        if (index < (state[slot] as number)) return impossible
+        after[slot] = index + 1
       }
       return after
     },
-    ...(mayFail && { mayFail: (drained, input, output) => mayFail(drained[0] as State, input, output) }),
+    ...(mayFail && { mayFail: (state, input, output) => mayFail(state[0] as State, input, output) }),
     ...(isRead && { isRead }),
   }
   return ordered as unknown as Model<unknown, QueueInput, QueueOutput>

@@ -5,22 +5,25 @@ import type { Operation } from '../history.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 
 /**
- * Reads the value of `key`, writes it whole, or appends to it: an element where values are lists, a text where
- * they are strings.
+ * Reads, replaces or appends to the value of `key`. `append` adds an element to a list, or a suffix
+ * to a string.
  */
 export type KeyValueInput =
   | { readonly f: 'read'; readonly key?: Key }
   | { readonly f: 'write'; readonly key?: Key; readonly value: KeyValueState }
   | { readonly f: 'append'; readonly key?: Key; readonly value: unknown }
 
-/** A read returns the value, or `null` for the initial one; what the others return is not looked at. */
+/** A read returns the value, or `null` for the initial value. Other outputs are ignored. */
 export type KeyValueOutput = unknown
 
-/** A list of elements, or a text. */
+/** A list or a string. */
 export type KeyValueState = readonly unknown[] | string
 
 export interface KeyValueOptions {
-  /** The value of every key before the first write: `[]` (by default) for a map of lists, `''` for one of strings. */
+  /**
+   * The initial value of every key: `[]` for a map of lists, `''` for a map of strings.
+   * @defaultValue `[]`
+   */
   readonly initial?: KeyValueState
 }
 
@@ -38,13 +41,13 @@ export function keyValue(options: KeyValueOptions = {}): Model<KeyValueState, Ke
     initial: () => initial,
     step(value, input, output) {
       if (input.f === 'write') return input.value
-      if (input.f === 'append') return appended(value, input.value)
+      if (input.f === 'append') return appendTo(value, input.value)
       return output === undefined || equal(output ?? initial, value) ? value : impossible
     },
     key: (input) => input.key ?? '',
     isRead: (input) => input.f === 'read',
     overwrites: (input) => input.f === 'write',
-    fit: (operations) => fitted(operations, initial),
+    fit: (operations) => specializeForAppends(operations, initial),
     describeOperation: (input, output) =>
       input.f === 'read'
         ? `read → ${output === undefined ? '?' : formatValue(output)}`
@@ -52,15 +55,16 @@ export function keyValue(options: KeyValueOptions = {}): Model<KeyValueState, Ke
   }
 }
 
-function appended(value: KeyValueState, addition: unknown): KeyValueState {
+function appendTo(value: KeyValueState, addition: unknown): KeyValueState {
   return typeof value === 'string' ? `${value}${addition}` : [...value, addition]
 }
 
 /**
- * Where nothing but appends changes the value, all reads are beginnings of the longest one, and so is every state
- * until then: the length is all there is to tell about it. What is appended after the longest read nobody sees.
+ * Specializes the model to an append-only history. Every read and every observable state is then a
+ * prefix of the longest read, so its length identifies it. Appends beyond the longest read are
+ * unobservable.
  */
-function fitted(
+function specializeForAppends(
   operations: readonly Operation<KeyValueInput, KeyValueOutput>[],
   initial: KeyValueState,
 ): Model<unknown, KeyValueInput, KeyValueOutput> | undefined {
@@ -72,13 +76,13 @@ function fitted(
     if (typeof list !== typeof initial) return undefined
     if (list.length > longest.length) longest = list
   }
-  const beginnings = new Map<unknown, boolean>()
-  const isBeginning = (list: KeyValueState) => {
-    let answer = beginnings.get(list)
-    if (answer === undefined) beginnings.set(list, (answer = startsWith(longest, list)))
-    return answer
+  const prefixCache = new Map<unknown, boolean>()
+  const isPrefix = (list: KeyValueState) => {
+    let result = prefixCache.get(list)
+    if (result === undefined) prefixCache.set(list, (result = startsWith(longest, list)))
+    return result
   }
-  if (!isBeginning(initial)) return undefined
+  if (!isPrefix(initial)) return undefined
   const end = longest.length
   const model: Model<number, KeyValueInput, KeyValueOutput> = {
     name: 'key-value',
@@ -96,7 +100,7 @@ function fitted(
       }
       if (output === undefined) return length
       const list = (output ?? initial) as KeyValueState
-      return list.length === length && isBeginning(list) ? length : impossible
+      return list.length === length && isPrefix(list) ? length : impossible
     },
     isRead: (input) => input.f === 'read',
   }

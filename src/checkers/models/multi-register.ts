@@ -4,12 +4,14 @@ import { getField } from '../../data/kind.ts'
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 
-/** Reads (`null` stands for the value that is not known yet) or writes one register. */
+/** Reads or writes one register. A read has the value `null` in the input. */
 export type MultiRegisterMicroOperation =
   | readonly [f: 'r', key: Key, value: unknown]
   | readonly [f: 'w', key: Key, value: unknown]
 
-/** A transaction on several registers, as in Jepsen: its parts happen in order, and all at once. */
+/**
+ * A transaction on several registers, as in Jepsen. Its micro-operations run in order, atomically.
+ */
 export interface MultiRegisterInput {
   readonly f: 'txn'
   readonly value: readonly MultiRegisterMicroOperation[]
@@ -19,7 +21,7 @@ export interface MultiRegisterInput {
 export type MultiRegisterOutput = readonly MultiRegisterMicroOperation[]
 
 export interface MultiRegisterOptions {
-  /** The values before the first write, by key; `null` for a register that is not named. */
+  /** The initial values by key. Other registers start as `null`. */
   readonly initial?: { readonly [key: string]: unknown }
 }
 

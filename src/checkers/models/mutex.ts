@@ -1,25 +1,26 @@
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 
-/** Acquires or releases the lock `key`. With an `owner`, only who holds the lock can release it. */
+/** Acquires or releases the lock `key`. If `owner` is given, only the holder can release it. */
 export interface MutexInput {
   readonly f: 'acquire' | 'release'
   readonly key?: Key
   readonly owner?: string
 }
 
-/** An `acquire` that returned `false` found the lock held; any other output says that the operation was done. */
+/** `false` from an `acquire` means that the lock was held. Any other output means success. */
 export type MutexOutput = boolean | null
 
 export interface MutexOptions {
   /**
-   * What the outcome `failed` says: `ignored` (by default), only that nothing was changed; `observed`, that an
-   * `acquire` found the lock held, and a `release` found it free or another's.
+   * The meaning of the outcome `failed`. `ignored`: the operation had no effect. `observed`: an
+   * `acquire` found the lock held, or a `release` found it free or held by another owner.
+   * @defaultValue `'ignored'`
    */
   readonly failures?: 'ignored' | 'observed'
 }
 
-/** Who holds the lock: `false` for nobody, `true` for somebody who gave no name. */
+/** The lock's holder: `false` if it is free, `true` if the holder is anonymous. */
 export type MutexState = string | boolean
 
 /** Mutual exclusion: a lock that is not re-entrant. */

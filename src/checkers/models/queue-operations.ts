@@ -1,8 +1,8 @@
 import type { Key } from '../linearizability/model.ts'
 
 /**
- * Adds `value` at the end of the queue `key`, or takes what is first in it. The dequeues of one `drain` happen in the order
- * of their places, whatever else happens between them.
+ * Appends `value` to the queue `key`, or removes its first element. Dequeues that share a `drain`
+ * id happen in the order of their indices, possibly with other operations between them.
  */
 export type QueueInput =
   | { readonly f: 'enqueue'; readonly key?: Key; readonly value: unknown }

@@ -1,156 +1,170 @@
 import type { Operation } from '../history.ts'
-import { Identities } from '../linearizability/identities.ts'
+import { ValueInterner } from '../linearizability/identities.ts'
 import type { Settled } from '../linearizability/model.ts'
 import { PriorityQueue } from '../priority-queue.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'
 
 type QueueOperation = Operation<QueueInput, QueueOutput>
 
-/** A value with its two operations; one that is never dequeued has a dequeue at infinity. */
+/**
+ * A value with the intervals of its enqueue and dequeue. If it is never dequeued, that interval is
+ * at infinity.
+ */
 interface Item {
   readonly enqueue: QueueOperation
   readonly dequeue: QueueOperation | undefined
-  readonly enqueued: number
-  readonly enqueuedBy: number
-  readonly dequeued: number
-  readonly dequeuedBy: number
-  /** The value that the same drain took before this one. */
-  readonly behind?: Item
+  readonly enqueueStart: number
+  readonly enqueueEnd: number
+  readonly dequeueStart: number
+  readonly dequeueEnd: number
+  /** The value that the same drain took just before this one. */
+  readonly drainPredecessor?: Item
 }
 
-const NOT: Settled<never, never> = { linearizable: false }
+const NOT_LINEARIZABLE: Settled<never, never> = { linearizable: false }
 
 /**
- * Decides a history of a queue in which no value is enqueued twice and no dequeue has an unknown answer, in time
- * n log n; undefined for others. It is linearizable exactly if (Henzinger, Sezgin & Vafeiadis 2013, §3, and
- * Bouajjani, Emmi, Enea & Hamza 2015, §4)
- * - every value that is dequeued was enqueued, not only afterwards, and is dequeued once;
- * - the values can be put in an order in which neither enqueues nor dequeues have to be the other way round (those of a
- *   drain have the order in which it took them);
- * - every dequeue that found the queue empty has a moment at which no value is certainly in it.
- * Orders of intervals have it that of a circle of demands, two members already contradict each other, so that the
- * order is found by always taking a value that may come first.
+ * Decides linearizability in O(n log n) for a queue history with unique values and no indeterminate
+ * dequeue; returns undefined for other histories. It is linearizable exactly if (Henzinger, Sezgin
+ * & Vafeiadis 2013, §3; Bouajjani, Emmi, Enea & Hamza 2015, §4):
+ * - every dequeued value was enqueued, not after its dequeue, and is dequeued only once;
+ * - the values have an order that contradicts the real-time order of neither the enqueues nor the
+ *   dequeues, nor the order within a drain;
+ * - every empty dequeue has a moment at which no value must be in the queue.
+ *
+ * In an interval order, every cycle of constraints contains a 2-cycle, so a greedy choice of the
+ * next value finds the order.
  */
-export function settleByOrder(
+export function decideByOrder(
   operations: readonly QueueOperation[],
 ): Settled<QueueInput, QueueOutput> | undefined {
-  const found = itemsOf(operations)
+  const found = collectItems(operations)
   if (found === undefined || !('items' in found)) return found
-  const { items, empties } = found
-  const gaps = gapsFor(empties, items)
-  if (gaps === undefined) return NOT
+  const { items, emptyDequeues } = found
+  const gaps = findEmptyMoments(emptyDequeues, items)
+  if (gaps === undefined) return NOT_LINEARIZABLE
   const moments = [...new Set(gaps)].sort((a, b) => a - b)
-  // What returned before an empty moment came and went before it; what did not may as well come after it.
+  // Partition the values at the moments when the queue is empty. A value with an operation that
+  // returned before such a moment must pass through before it; the others can come after.
   const parts: Item[][] = Array.from({ length: moments.length + 1 }, () => [])
   const partOf = new Map<Item, number>()
   for (const item of [...items].reverse()) {
-    const part = below(moments, Math.min(item.enqueuedBy, item.dequeuedBy))
+    const part = countBelow(moments, Math.min(item.enqueueEnd, item.dequeueEnd))
     const atMost = partOf.get(item) ?? part
     parts[Math.min(part, atMost)]!.push(item)
-    // What a drain took before this one was gone before it, too.
-    if (item.behind) partOf.set(item.behind, Math.min(part, atMost))
+    // The drain's previous value must have left no later than this one.
+    if (item.drainPredecessor) partOf.set(item.drainPredecessor, Math.min(part, atMost))
   }
   const ordered: Item[][] = []
   for (const part of parts) {
-    const order = inOrder(part)
-    if (order === undefined) return NOT
+    const order = findFifoOrder(part)
+    if (order === undefined) return NOT_LINEARIZABLE
     ordered.push(order)
   }
-  return { linearizable: true, order: () => linearization(ordered, moments, empties, gaps) }
+  return { linearizable: true, order: () => buildLinearization(ordered, moments, emptyDequeues, gaps) }
 }
 
-function itemsOf(operations: readonly QueueOperation[]) {
-  const values = new Identities()
+function collectItems(operations: readonly QueueOperation[]) {
+  const values = new ValueInterner()
   const enqueues: (QueueOperation | undefined)[] = []
   const dequeues: (QueueOperation | undefined)[] = []
-  const empties: QueueOperation[] = []
+  const emptyDequeues: QueueOperation[] = []
   for (const operation of operations) {
     const { input, output, outcome } = operation
     if (input.f === 'enqueue') {
-      // A failed one is only here if failures are observed, and an enqueue has no reason to fail.
+      // Failed operations appear only with `failures: 'observed'`, and a failed enqueue reveals
+      // nothing.
       if (outcome === 'failed') continue
-      const value = values.of(input.value)
+      const value = values.intern(input.value)
       if (enqueues[value] !== undefined) return undefined
       enqueues[value] = operation
-    } else if (outcome === 'failed' || (outcome === 'ok' && output === null)) empties.push(operation)
+    } else if (outcome === 'failed' || (outcome === 'ok' && output === null)) emptyDequeues.push(operation)
     else if (outcome === 'indeterminate' || output === undefined) return undefined
     else {
-      const value = values.of(output)
-      if (dequeues[value] !== undefined) return enqueuedTwice(operations) ? undefined : NOT
+      const value = values.intern(output)
+      if (dequeues[value] !== undefined) return hasDuplicateEnqueue(operations) ? undefined : NOT_LINEARIZABLE
       dequeues[value] = operation
     }
   }
   const items: Item[] = []
   const lastOfDrain = new Map<string, Item>()
-  for (const value of inOrderOfDequeues(values.size, dequeues)) {
+  for (const value of sortByDrainIndex(values.size, dequeues)) {
     const enqueue = enqueues[value]
     const dequeue = dequeues[value]
-    if (enqueue === undefined) return NOT
-    // An enqueue that may not have happened, and whose value nobody got, did not.
+    if (enqueue === undefined) return NOT_LINEARIZABLE
+    // An indeterminate enqueue whose value was never dequeued can be assumed not to have happened.
     if (dequeue === undefined && enqueue.outcome === 'indeterminate') continue
-    const drain = drainOf(dequeue)
-    const behind = drain && lastOfDrain.get(drain[0])
-    const dequeued = dequeue?.invoked ?? Number.POSITIVE_INFINITY
+    const drain = getDrain(dequeue)
+    const drainPredecessor = drain && lastOfDrain.get(drain[0])
+    const dequeueStart = dequeue?.invoked ?? Number.POSITIVE_INFINITY
     const item: Item = {
       enqueue,
       dequeue,
-      enqueued: enqueue.invoked,
-      enqueuedBy: enqueue.returned ?? Number.POSITIVE_INFINITY,
-      dequeued: behind ? Math.max(dequeued, behind.dequeued, behind.enqueued) : dequeued,
-      dequeuedBy: dequeue?.returned ?? Number.POSITIVE_INFINITY,
-      ...(behind && { behind }),
+      enqueueStart: enqueue.invoked,
+      enqueueEnd: enqueue.returned ?? Number.POSITIVE_INFINITY,
+      dequeueStart: drainPredecessor
+        ? Math.max(dequeueStart, drainPredecessor.dequeueStart, drainPredecessor.enqueueStart)
+        : dequeueStart,
+      dequeueEnd: dequeue?.returned ?? Number.POSITIVE_INFINITY,
+      ...(drainPredecessor && { drainPredecessor }),
     }
-    if (item.dequeuedBy < Math.max(item.enqueued, dequeue ? item.dequeued : 0)) return NOT
+    if (item.dequeueEnd < Math.max(item.enqueueStart, dequeue ? item.dequeueStart : 0))
+      return NOT_LINEARIZABLE
     items.push(item)
     if (drain) lastOfDrain.set(drain[0], item)
   }
-  return { items, empties }
+  return { items, emptyDequeues }
 }
 
-/** The values by their numbers; those that drains took behind the others, in the order in which they were taken. */
-function inOrderOfDequeues(count: number, dequeues: readonly (QueueOperation | undefined)[]): number[] {
+/** Returns the value ids, with drained values last and in drain order. */
+function sortByDrainIndex(count: number, dequeues: readonly (QueueOperation | undefined)[]): number[] {
   const order = Array.from({ length: count }, (_, value) => value)
-  const place = (value: number) => drainOf(dequeues[value])?.[1] ?? -1
-  return dequeues.some((dequeue) => drainOf(dequeue)) ? order.sort((a, b) => place(a) - place(b)) : order
+  const drainIndex = (value: number) => getDrain(dequeues[value])?.[1] ?? -1
+  return dequeues.some((dequeue) => getDrain(dequeue))
+    ? order.sort((a, b) => drainIndex(a) - drainIndex(b))
+    : order
 }
 
-function drainOf(dequeue: QueueOperation | undefined): readonly [drain: string, place: number] | undefined {
+function getDrain(dequeue: QueueOperation | undefined): readonly [drain: string, index: number] | undefined {
   return dequeue?.input.f === 'dequeue' ? dequeue.input.drain : undefined
 }
 
-function enqueuedTwice(operations: readonly QueueOperation[]): boolean {
-  const values = new Identities()
+function hasDuplicateEnqueue(operations: readonly QueueOperation[]): boolean {
+  const values = new ValueInterner()
   const enqueues = operations.filter(({ input }) => input.f === 'enqueue')
-  for (const { input } of enqueues) if (input.f === 'enqueue') values.of(input.value)
+  for (const { input } of enqueues) if (input.f === 'enqueue') values.intern(input.value)
   return values.size < enqueues.length
 }
 
-/** For each dequeue that found nothing, a position right after which no value is certainly in the queue. */
-function gapsFor(empties: readonly QueueOperation[], items: readonly Item[]): number[] | undefined {
-  const certain = items
-    .filter(({ enqueuedBy, dequeued }) => enqueuedBy < dequeued)
-    .sort((a, b) => a.enqueuedBy - b.enqueuedBy)
+/** For each empty dequeue, finds a position right after which no value must be in the queue. */
+function findEmptyMoments(
+  emptyDequeues: readonly QueueOperation[],
+  items: readonly Item[],
+): number[] | undefined {
+  const occupied = items
+    .filter(({ enqueueEnd, dequeueStart }) => enqueueEnd < dequeueStart)
+    .sort((a, b) => a.enqueueEnd - b.enqueueEnd)
   const from: number[] = []
   const to: number[] = []
-  for (const { enqueuedBy, dequeued } of certain) {
-    if (to.length > 0 && enqueuedBy <= to.at(-1)!) to[to.length - 1] = Math.max(to.at(-1)!, dequeued)
+  for (const { enqueueEnd, dequeueStart } of occupied) {
+    if (to.length > 0 && enqueueEnd <= to.at(-1)!) to[to.length - 1] = Math.max(to.at(-1)!, dequeueStart)
     else {
-      from.push(enqueuedBy)
-      to.push(dequeued)
+      from.push(enqueueEnd)
+      to.push(dequeueStart)
     }
   }
   const gaps: number[] = []
-  for (const { invoked, returned } of empties) {
-    const stretch = below(from, invoked + 1) - 1
-    const gap = stretch >= 0 ? Math.max(invoked, to[stretch]!) : invoked
+  for (const { invoked, returned } of emptyDequeues) {
+    const interval = countBelow(from, invoked + 1) - 1
+    const gap = interval >= 0 ? Math.max(invoked, to[interval]!) : invoked
     if (gap >= returned!) return undefined
     gaps.push(gap)
   }
   return gaps
 }
 
-/** How many of the sorted numbers are below `limit`. */
-function below(sorted: readonly number[], limit: number): number {
+/** Counts the sorted numbers that are below `limit`. */
+function countBelow(sorted: readonly number[], limit: number): number {
   let low = 0
   let high = sorted.length
   while (low < high) {
@@ -161,68 +175,72 @@ function below(sorted: readonly number[], limit: number): number {
   return low
 }
 
-/** An order in which the items can have been enqueued and dequeued, if there is one. */
-function inOrder(items: readonly Item[]): Item[] | undefined {
-  const byEnqueue = [...items].sort((a, b) => a.enqueued - b.enqueued)
-  const enqueueEnds = [...items].sort((a, b) => a.enqueuedBy - b.enqueuedBy || 0)
+/** Finds a feasible FIFO order of the items, if there is one. */
+function findFifoOrder(items: readonly Item[]): Item[] | undefined {
+  const byEnqueue = [...items].sort((a, b) => a.enqueueStart - b.enqueueStart)
+  const enqueueEnds = [...items].sort((a, b) => a.enqueueEnd - b.enqueueEnd || 0)
   const dequeueEnds = [...items].sort((a, b) =>
-    a.dequeuedBy < b.dequeuedBy ? -1 : a.dequeuedBy > b.dequeuedBy ? 1 : 0,
+    a.dequeueEnd < b.dequeueEnd ? -1 : a.dequeueEnd > b.dequeueEnd ? 1 : 0,
   )
   const placed = new Set<Item>()
-  const candidates = new PriorityQueue<Item>((a, b) => a.dequeued < b.dequeued)
+  const candidates = new PriorityQueue<Item>((a, b) => a.dequeueStart < b.dequeueStart)
   const order: Item[] = []
-  const here = items.some(({ behind }) => behind) ? new Set(items) : undefined
+  const members = items.some(({ drainPredecessor }) => drainPredecessor) ? new Set(items) : undefined
   const waiting = new Map<Item, Item>()
   const consider = (item: Item) => {
-    const { behind } = item
-    if (behind !== undefined && here!.has(behind) && !placed.has(behind)) waiting.set(behind, item)
+    const { drainPredecessor } = item
+    if (drainPredecessor !== undefined && members!.has(drainPredecessor) && !placed.has(drainPredecessor))
+      waiting.set(drainPredecessor, item)
     else candidates.push(item)
   }
   let next = 0
-  let e = 0
-  let d = 0
+  let enqueueCursor = 0
+  let dequeueCursor = 0
   while (order.length < items.length) {
-    while (placed.has(enqueueEnds[e]!)) e++
-    while (placed.has(dequeueEnds[d]!)) d++
-    const dequeueEnd = dequeueEnds[d]!.dequeuedBy
-    const first = Math.min(enqueueEnds[e]!.enqueuedBy, dequeueEnd)
-    while (next < items.length && byEnqueue[next]!.enqueued < first) consider(byEnqueue[next++]!)
+    while (placed.has(enqueueEnds[enqueueCursor]!)) enqueueCursor++
+    while (placed.has(dequeueEnds[dequeueCursor]!)) dequeueCursor++
+    const earliestDequeueEnd = dequeueEnds[dequeueCursor]!.dequeueEnd
+    const first = Math.min(enqueueEnds[enqueueCursor]!.enqueueEnd, earliestDequeueEnd)
+    while (next < items.length && byEnqueue[next]!.enqueueStart < first) consider(byEnqueue[next++]!)
     const item = candidates.pop()
-    if (item === undefined || dequeueEnd < item.dequeued) return undefined
+    if (item === undefined || earliestDequeueEnd < item.dequeueStart) return undefined
     placed.add(item)
     order.push(item)
-    const follower = waiting.get(item)
-    if (follower !== undefined) candidates.push(follower)
+    const successor = waiting.get(item)
+    if (successor !== undefined) candidates.push(successor)
   }
   return order
 }
 
-/** Every operation as early as the order and its invocation allow. */
-function linearization(
+/**
+ * Builds the linearization, placing each operation as early as the order and its invocation allow.
+ */
+function buildLinearization(
   parts: readonly (readonly Item[])[],
   moments: readonly number[],
-  empties: readonly QueueOperation[],
+  emptyDequeues: readonly QueueOperation[],
   gaps: readonly number[],
 ): QueueOperation[] {
   const order: QueueOperation[] = []
   for (const [p, part] of parts.entries()) {
     const enqueues: { at: number; operation: QueueOperation }[] = []
     const dequeues: { at: number; operation: QueueOperation }[] = []
-    let enqueued = 0
-    let dequeued = 0
+    let enqueueStart = 0
+    let dequeueStart = 0
     for (const item of part) {
-      enqueued = Math.max(enqueued, item.enqueued)
-      enqueues.push({ at: enqueued, operation: item.enqueue })
-      dequeued = Math.max(dequeued, enqueued, item.dequeued)
-      if (item.dequeue !== undefined) dequeues.push({ at: dequeued, operation: item.dequeue })
+      enqueueStart = Math.max(enqueueStart, item.enqueueStart)
+      enqueues.push({ at: enqueueStart, operation: item.enqueue })
+      dequeueStart = Math.max(dequeueStart, enqueueStart, item.dequeueStart)
+      if (item.dequeue !== undefined) dequeues.push({ at: dequeueStart, operation: item.dequeue })
     }
-    let d = 0
+    let dequeueCursor = 0
     for (const { at, operation } of enqueues) {
-      while (d < dequeues.length && dequeues[d]!.at < at) order.push(dequeues[d++]!.operation)
+      while (dequeueCursor < dequeues.length && dequeues[dequeueCursor]!.at < at)
+        order.push(dequeues[dequeueCursor++]!.operation)
       order.push(operation)
     }
-    for (; d < dequeues.length; d++) order.push(dequeues[d]!.operation)
-    for (const [i, empty] of empties.entries()) if (gaps[i] === moments[p]) order.push(empty)
+    for (; dequeueCursor < dequeues.length; dequeueCursor++) order.push(dequeues[dequeueCursor]!.operation)
+    for (const [i, empty] of emptyDequeues.entries()) if (gaps[i] === moments[p]) order.push(empty)
   }
   return order
 }

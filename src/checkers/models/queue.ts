@@ -2,23 +2,24 @@ import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import type { Operation } from '../history.ts'
-import { Identities } from '../linearizability/identities.ts'
+import { ValueInterner } from '../linearizability/identities.ts'
 import { impossible, type Model } from '../linearizability/model.ts'
-import { inOrderOfDrains } from './drain-order.ts'
+import { withDrainOrder } from './drain-order.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'
-import { settleByOrder } from './queue-order.ts'
+import { decideByOrder } from './queue-order.ts'
 
 export interface QueueOptions {
   /**
-   * What the outcome `failed` of a `dequeue` says: `ignored` (by default), only that it took nothing; `observed`, that
+   * The meaning of a `dequeue` with the outcome `failed`. `ignored`: it had no effect. `observed`:
    * the queue was empty, as in Jepsen's histories.
+   * @defaultValue `'ignored'`
    */
   readonly failures?: 'ignored' | 'observed'
 }
 
 type QueueModel<State> = Model<State, QueueInput, QueueOutput>
 
-/** First-in-first-out queues. */
+/** The sequential model of FIFO queues, one per key. */
 export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]> {
   is.options<QueueOptions>({ failures: is.oneOf(['ignored', 'observed']) })(options, 'queueModel()')
   const observed = options.failures === 'observed'
@@ -34,8 +35,8 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
     ...(observed && { mayFail: (queued, input) => input.f === 'enqueue' || queued.length === 0 }),
     key: (input) => input.key ?? '',
     isRead: (input, output) => input.f === 'dequeue' && output === null,
-    settle: settleByOrder,
-    fit: (operations) => inOrderOfDrains(operations, fitted(operations, observed) ?? queue(options)),
+    settle: decideByOrder,
+    fit: (operations) => withDrainOrder(operations, specialize(operations, observed) ?? queue(options)),
     describeOperation: (input, output) =>
       input.f === 'enqueue'
         ? `enqueue ${formatValue(input.value)}`
@@ -45,48 +46,51 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
   }
 }
 
-/** Stands for all that is behind a value which nobody dequeues: none of it can be dequeued either. */
+/**
+ * Represents a value that is never dequeued, and everything behind it, which cannot be dequeued
+ * either.
+ */
 const STUCK = '\0'
 
-const MOST_VALUES = 0xffff
+const VALUES_MAX = 0xffff
 
 /**
- * The same queue as a text of one character a value, with what is known of the dequeues to come: behind a value
- * that stays for ever nothing is ever dequeued, and no value is enqueued behind one whose dequeue begins only
- * after its own has ended.
+ * Specializes the model to one history. The state is a string with one character per value, and the
+ * known dequeues prune the search: nothing can be dequeued from behind a value that stays forever,
+ * and a value cannot be enqueued behind one whose dequeue starts after its own dequeue has ended.
  */
-function fitted(
+function specialize(
   operations: readonly Operation<QueueInput, QueueOutput>[],
   observed: boolean,
 ): QueueModel<unknown> | undefined {
-  const values = new Identities()
-  const enqueues: number[] = []
-  const dequeues: number[] = []
-  const begins: number[] = []
-  const ends: number[] = []
-  let unknownDequeues = false
+  const values = new ValueInterner()
+  const enqueueCounts: number[] = []
+  const dequeueCounts: number[] = []
+  const dequeueStarts: number[] = []
+  const dequeueEnds: number[] = []
+  let hasUnknownDequeues = false
   for (const { input, output, outcome, invoked, returned } of operations) {
     if (input.f === 'enqueue') {
-      const value = values.of(input.value)
-      enqueues[value] = (enqueues[value] ?? 0) + 1
+      const value = values.intern(input.value)
+      enqueueCounts[value] = (enqueueCounts[value] ?? 0) + 1
     } else if (outcome === 'indeterminate' || (outcome === 'ok' && output === undefined))
-      unknownDequeues = true
+      hasUnknownDequeues = true
     else if (outcome === 'ok' && output !== null) {
-      const value = values.of(output)
-      dequeues[value] = (dequeues[value] ?? 0) + 1
-      begins[value] = invoked
-      ends[value] = returned!
+      const value = values.intern(output)
+      dequeueCounts[value] = (dequeueCounts[value] ?? 0) + 1
+      dequeueStarts[value] = invoked
+      dequeueEnds[value] = returned!
     }
   }
-  if (values.size >= MOST_VALUES) return undefined
+  if (values.size >= VALUES_MAX) return undefined
   const optional = new Set<QueueInput>()
   for (const { input, outcome } of operations) if (outcome === 'indeterminate') optional.add(input)
   for (const { input, outcome } of operations) if (outcome !== 'indeterminate') optional.delete(input)
-  const once = (value: number) => enqueues[value] === 1 && dequeues[value] === 1
-  const isBehindLater = (queued: string, value: number) => {
+  const isUnique = (value: number) => enqueueCounts[value] === 1 && dequeueCounts[value] === 1
+  const isBehindLaterDequeue = (queued: string, value: number) => {
     for (let i = 0; i < queued.length; i++) {
       const other = queued.charCodeAt(i) - 1
-      if (other >= 0 && once(other) && begins[other]! > ends[value]!) return true
+      if (other >= 0 && isUnique(other) && dequeueStarts[other]! > dequeueEnds[value]!) return true
     }
     return false
   }
@@ -97,16 +101,18 @@ function fitted(
       if (input.f === 'dequeue') {
         if (output === null) return queued === '' ? queued : impossible
         if (queued === '') return output === undefined ? queued : impossible
-        if (output !== undefined && queued.charCodeAt(0) !== values.of(output) + 1) return impossible
+        if (output !== undefined && queued.charCodeAt(0) !== values.intern(output) + 1) return impossible
         return queued.slice(1)
       }
-      const value = values.of(input.value)
-      if (dequeues[value] === undefined) {
-        // What is never dequeued is in the way, if anything: if it need not have been enqueued, it was not.
+      const value = values.intern(input.value)
+      if (dequeueCounts[value] === undefined) {
+        // A value that is never dequeued can only block others, so skip its enqueue if that is
+        // optional.
         if (optional.has(input)) return impossible
-        if (!unknownDequeues) return queued.endsWith(STUCK) ? queued : queued + STUCK
+        if (!hasUnknownDequeues) return queued.endsWith(STUCK) ? queued : queued + STUCK
       }
-      if (once(value) && (queued.endsWith(STUCK) || isBehindLater(queued, value))) return impossible
+      if (isUnique(value) && (queued.endsWith(STUCK) || isBehindLaterDequeue(queued, value)))
+        return impossible
       if (queued.endsWith(STUCK)) return queued
       return queued + String.fromCharCode(value + 1)
     },

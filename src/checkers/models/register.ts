@@ -3,20 +3,29 @@ import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 
-/** Reads or writes the register `key` (without it: the only one). Values are any JSON. */
+/**
+ * Reads or writes the register `key`, which may be omitted if there is only one. Values are any
+ * JSON.
+ */
 export type RegisterInput =
   | { readonly f: 'read'; readonly key?: Key }
   | { readonly f: 'write'; readonly key?: Key; readonly value: unknown }
 
-/** A read returns the value; what a write returns is not looked at. */
+/** A read returns the value. The output of a write is ignored. */
 export type RegisterOutput = unknown
 
 export interface RegisterOptions {
-  /** The value of every register before the first write; `null` by default, as in Jepsen. */
+  /**
+   * The initial value of every register.
+   * @defaultValue `null`, as in Jepsen
+   */
   readonly initial?: unknown
 }
 
-/** Read–write registers, the atomic objects of Lamport (1986): a read returns what was written last. */
+/**
+ * The sequential model of atomic read-write registers (Lamport 1986): a read returns the last value
+ * written.
+ */
 export function register(options: RegisterOptions = {}): Model<unknown, RegisterInput, RegisterOutput> {
   is.options<RegisterOptions>({ initial: is.anything })(options, 'registerModel()')
   const { initial = null } = options

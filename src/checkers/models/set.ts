@@ -1,28 +1,28 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Operation } from '../history.ts'
-import { Identities } from '../linearizability/identities.ts'
+import { ValueInterner } from '../linearizability/identities.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 
-/** Adds or removes an element, asks for one, or reads the whole set `key`. Elements are any JSON. */
+/** Adds, removes or tests an element, or reads the whole set `key`. Elements are any JSON. */
 export type SetInput =
   | { readonly f: 'add' | 'remove' | 'contains'; readonly key?: Key; readonly value: unknown }
   | { readonly f: 'read'; readonly key?: Key }
 
 /**
- * `contains` returns whether the element is there; `add` and `remove` return whether they changed the set, or nothing
- * (null) if that is not known; a `read` returns the elements in any order.
+ * `contains` returns whether the element is present. `add` and `remove` return whether they changed
+ * the set, or null if that is unknown. `read` returns the elements in any order.
  */
 export type SetOutput = boolean | readonly unknown[] | null
 
-/** The canonical JSON of each element, with its set, in order. */
+/** The sorted elements, each as canonical JSON prefixed by its set's key. */
 export type SetState = readonly string[]
 
 type SetModel<State> = Model<State, SetInput, SetOutput>
 
 /**
- * Sets, empty at first. Without reads of a whole set, its elements are independent of each other (Horn & Kroening
- * 2015, §3); one such read ties all together.
+ * The sequential model of initially empty sets. Elements are checked independently (Horn & Kroening
+ * 2015, §3), unless the history reads a whole set.
  */
 export function set(): SetModel<SetState> {
   return {
@@ -32,21 +32,21 @@ export function set(): SetModel<SetState> {
       if (input.f === 'read') {
         if (output === undefined || output === null) return elements
         if (!Array.isArray(output)) return impossible
-        const here = elements.filter((element) => element.startsWith(setOf(input)))
-        const read = [...new Set(output.map((value) => setOf(input) + fingerprint(value)))]
-        return read.length === here.length && read.every((element) => here.includes(element))
+        const members = elements.filter((element) => element.startsWith(encodeSetPrefix(input)))
+        const read = [...new Set(output.map((value) => encodeSetPrefix(input) + fingerprint(value)))]
+        return read.length === members.length && read.every((element) => members.includes(element))
           ? elements
           : impossible
       }
-      const element = elementOf(input)
-      const isIn = elements.includes(element)
-      if (!agrees(input.f, isIn, output)) return impossible
-      if (input.f === 'add') return isIn ? elements : [...elements, element].sort()
-      return input.f === 'remove' && isIn ? elements.filter((other) => other !== element) : elements
+      const element = encodeElement(input)
+      const isPresent = elements.includes(element)
+      if (!isOutputValid(input.f, isPresent, output)) return impossible
+      if (input.f === 'add') return isPresent ? elements : [...elements, element].sort()
+      return input.f === 'remove' && isPresent ? elements.filter((other) => other !== element) : elements
     },
-    key: (input) => (input.f === 'read' ? undefined : elementOf(input)),
+    key: (input) => (input.f === 'read' ? undefined : encodeElement(input)),
     isRead,
-    fit: fitted,
+    fit: specialize,
     describeOperation(input, output) {
       const returned = output === undefined || output === null ? '' : ` → ${formatValue(output)}`
       return `${input.f}${input.f === 'read' ? '' : ` ${formatValue(input.value)}`}${returned}`
@@ -54,43 +54,51 @@ export function set(): SetModel<SetState> {
   }
 }
 
-function setOf(input: SetInput): string {
+function encodeSetPrefix(input: SetInput): string {
   return `${fingerprint(input.key ?? null)}:`
 }
 
-function elementOf(input: Exclude<SetInput, { f: 'read' }>): string {
-  return setOf(input) + fingerprint(input.value)
+function encodeElement(input: Exclude<SetInput, { f: 'read' }>): string {
+  return encodeSetPrefix(input) + fingerprint(input.value)
 }
 
-/** Whether an operation on one element may return `output` if the element is in the set or not. */
-function agrees(f: 'add' | 'remove' | 'contains', isIn: boolean, output: SetOutput | undefined): boolean {
+/**
+ * Whether an operation on one element can return `output`, given whether the element is present.
+ */
+function isOutputValid(
+  f: 'add' | 'remove' | 'contains',
+  isPresent: boolean,
+  output: SetOutput | undefined,
+): boolean {
   if (output === undefined || output === null) return true
-  return output === (f === 'add' ? !isIn : isIn)
+  return output === (f === 'add' ? !isPresent : isPresent)
 }
 
 function isRead(input: SetInput, output: SetOutput | undefined): boolean {
   return input.f === 'read' || input.f === 'contains' || output === false
 }
 
-/** The same sets as one number, with a bit for each element that the history knows of. */
-function fitted(operations: readonly Operation<SetInput, SetOutput>[]): SetModel<unknown> {
-  const numbers = new Identities()
+/**
+ * Specializes the model to one history: the state is a bit set over the elements that occur in it.
+ */
+function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetModel<unknown> {
+  const elementIds = new ValueInterner()
   const bits = new Map<SetInput, bigint>()
-  const wholes = new Map<string, bigint>()
+  const setMasks = new Map<string, bigint>()
   const reads = new Map<string, Map<SetOutput, bigint>>()
-  const bitOf = (set: string, value: unknown) => {
-    const bit = 1n << BigInt(numbers.of(set + fingerprint(value)))
-    wholes.set(set, (wholes.get(set) ?? 0n) | bit)
+  const assignBit = (set: string, value: unknown) => {
+    const bit = 1n << BigInt(elementIds.intern(set + fingerprint(value)))
+    setMasks.set(set, (setMasks.get(set) ?? 0n) | bit)
     return bit
   }
   for (const { input, output } of operations) {
-    const set = setOf(input)
-    if (input.f !== 'read') bits.set(input, bitOf(set, input.value))
+    const set = encodeSetPrefix(input)
+    if (input.f !== 'read') bits.set(input, assignBit(set, input.value))
     else if (Array.isArray(output)) {
       if (!reads.has(set)) reads.set(set, new Map())
       reads.get(set)!.set(
         output,
-        output.reduce((sum: bigint, value) => sum | bitOf(set, value), 0n),
+        output.reduce((sum: bigint, value) => sum | assignBit(set, value), 0n),
       )
     }
   }
@@ -100,14 +108,14 @@ function fitted(operations: readonly Operation<SetInput, SetOutput>[]): SetModel
     step(elements, input, output) {
       if (input.f === 'read') {
         if (output === undefined || output === null) return elements
-        const set = setOf(input)
-        return (elements & (wholes.get(set) ?? 0n)) === reads.get(set)?.get(output) ? elements : impossible
+        const set = encodeSetPrefix(input)
+        return (elements & (setMasks.get(set) ?? 0n)) === reads.get(set)?.get(output) ? elements : impossible
       }
       const bit = bits.get(input)!
-      const isIn = (elements & bit) !== 0n
-      if (!agrees(input.f, isIn, output)) return impossible
-      if (input.f === 'add') return isIn ? elements : elements | bit
-      return input.f === 'remove' && isIn ? elements ^ bit : elements
+      const isPresent = (elements & bit) !== 0n
+      if (!isOutputValid(input.f, isPresent, output)) return impossible
+      if (input.f === 'add') return isPresent ? elements : elements | bit
+      return input.f === 'remove' && isPresent ? elements ^ bit : elements
     },
     isRead,
   }

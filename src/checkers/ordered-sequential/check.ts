@@ -1,167 +1,195 @@
 import { formatValue } from '../../data/format.ts'
 import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
-import { type Identity, identity } from '../isolation/transaction.ts'
-import { type KeyValue, type Step, stepsOf } from './operations.ts'
+import { type Identity, toIdentity } from '../isolation/transaction.ts'
+import { type KeyValue, type ParsedStoreOperation, parseStoreOperations } from './operations.ts'
 
-/** What keys hold before anything is written. */
+/** Options of the ordered sequential consistency check. */
 export interface OrderedSequentialOptions {
-  /** What every key holds before it is written; `null` unless told. */
+  /**
+   * The initial value of every key.
+   * @defaultValue null
+   */
   readonly initial?: unknown
 }
 
-/** Whether the contract was kept, and what shows that it was not. */
+/** The result of `checkOrderedSequential`. */
 export interface OrderedSequentialResult {
-  /** `unknown` when nobody read anything. */
+  /** `unknown` if the history has no successful read. */
   readonly verdict: 'valid' | 'invalid' | 'unknown'
-  /** How many things are wrong. */
+  /** The number of violations. */
   readonly count: number
-  /** A sentence on each of the first. */
+  /** Descriptions of the first few violations. */
   readonly examples: readonly string[]
 }
 
-/** How many things that are wrong are told. */
-const mostExamples = 3
+const examplesMax = 3
 
-/** An answer that places the store somewhere in the order of writes. */
-interface Answered {
+/** An operation's position in the write order, as reported in its response. */
+interface ZxidObservation {
   readonly zxid: number
-  readonly by: number
+  readonly operationIndex: number
 }
 
 export const checkOrderedSequentialOptions = is.options<OrderedSequentialOptions>({ initial: is.anything })
 
 /**
- * Judges a store that lets clients read from any replica, by what ZooKeeper promises: all writes are in one order, which agrees
- * with real time; each client goes forwards in it, from one server to the next; a read may be old, and shows its key as it was
- * then. (That is ordered sequential consistency: Lev-Ari, Bortnikov, Keidar & Shraer 2017.) Answers tell their places in the
- * order, so it takes hardly longer than to sort them.
+ * Checks ZooKeeper's guarantee, ordered sequential consistency (Lev-Ari, Bortnikov, Keidar & Shraer
+ * 2017): writes have one order that respects real time; each client only moves forward in it, even
+ * across servers; and a read, though possibly stale, returns the key's value at its position.
+ * Responses carry their positions, so the check takes O(n log n).
  */
 export function checkOrderedSequential(
   history: History,
   options: OrderedSequentialOptions = {},
 ): OrderedSequentialResult {
   const { initial = null } = checkOrderedSequentialOptions(options, 'checkOrderedSequential()')
-  const steps = stepsOf(history)
+  const steps = parseStoreOperations(history)
   const examples: string[] = []
   let count = 0
-  const report: Report = (told) => {
+  const report: Report = (describe) => {
     count++
-    if (examples.length < mostExamples) examples.push(told())
+    if (examples.length < examplesMax) examples.push(describe())
   }
-  judgeOrder(history, steps, report)
-  judgeValues(history, steps, identity(initial), report)
-  const anyRead = steps.some(({ zxid, reads }) => zxid !== null && reads.length > 0)
-  return { verdict: count > 0 ? 'invalid' : anyRead ? 'valid' : 'unknown', count, examples }
+  checkOrder(history, steps, report)
+  checkValues(history, steps, toIdentity(initial), report)
+  const hasRead = steps.some(({ zxid, reads }) => zxid !== null && reads.length > 0)
+  return { verdict: count > 0 ? 'invalid' : hasRead ? 'valid' : 'unknown', count, examples }
 }
 
-type Report = (told: () => string) => void
+type Report = (describe: () => string) => void
 
-/** Whether places in the order of writes agree with real time, and grow for each client. */
-function judgeOrder(history: History, steps: readonly Step[], report: Report): void {
-  const named = (place: number) => nameOf(history, steps, place)
+/** Checks that zxids respect real time and never decrease for a client. */
+function checkOrder(history: History, steps: readonly ParsedStoreOperation[], report: Report): void {
+  const describeAt = (index: number) => describeOperation(history, steps, index)
   const returns = steps
-    .flatMap(({ zxid }, by) => (zxid === null ? [] : [{ zxid, by }]))
-    .sort((a, b) => history[a.by]!.returned! - history[b.by]!.returned!)
+    .flatMap(({ zxid }, operationIndex) => (zxid === null ? [] : [{ zxid, operationIndex }]))
+    .sort((a, b) => history[a.operationIndex]!.returned! - history[b.operationIndex]!.returned!)
   let next = 0
-  /** The furthest that anybody had seen, and the latest write that was done, when the operation was invoked. */
-  let seen: Answered | undefined
-  let written: Answered | undefined
-  const latest = new Map<string, Answered>()
+  /**
+   * As of the current invocation: the highest zxid of any completed operation, and of any completed
+   * write.
+   */
+  let highestSeen: ZxidObservation | undefined
+  let highestWritten: ZxidObservation | undefined
+  const latest = new Map<string, ZxidObservation>()
   const writers = new Map<number, number>()
-  for (const [by, { f, zxid, writes }] of steps.entries()) {
-    const { invoked, process } = history[by]!
-    for (; next < returns.length && history[returns[next]!.by]!.returned! < invoked; next++) {
-      const answered = returns[next]!
-      if (seen === undefined || answered.zxid > seen.zxid) seen = answered
-      const isWrite = steps[answered.by]!.writes.length > 0
-      if (isWrite && (written === undefined || answered.zxid > written.zxid)) written = answered
+  for (const [operationIndex, { f, zxid, writes }] of steps.entries()) {
+    const { invoked, process } = history[operationIndex]!
+    for (; next < returns.length && history[returns[next]!.operationIndex]!.returned! < invoked; next++) {
+      const completed = returns[next]!
+      if (highestSeen === undefined || completed.zxid > highestSeen.zxid) highestSeen = completed
+      const isWrite = steps[completed.operationIndex]!.writes.length > 0
+      if (isWrite && (highestWritten === undefined || completed.zxid > highestWritten.zxid))
+        highestWritten = completed
     }
     if (zxid === null) continue
     const before = latest.get(process)
-    latest.set(process, { zxid, by })
-    const first = seen
-    const done = written
+    latest.set(process, { zxid, operationIndex })
+    const priorSeen = highestSeen
+    const priorWrite = highestWritten
     if (writes.length > 0) {
       const other = writers.get(zxid)
-      writers.set(zxid, by)
+      writers.set(zxid, operationIndex)
       if (other !== undefined)
-        report(() => `${named(by)} has the place of ${named(other)} in the order of writes.`)
-      else if (first !== undefined && zxid <= first.zxid)
         report(
           () =>
-            `${named(by)} was written before what ${named(first.by)} had shown, which returned before it began.`,
+            `${describeAt(operationIndex)} has the same position as ${describeAt(other)} in the order of writes.`,
+        )
+      else if (priorSeen !== undefined && zxid <= priorSeen.zxid)
+        report(
+          () =>
+            `${describeAt(operationIndex)} has a zxid no higher than ${describeAt(priorSeen.operationIndex)}, which returned before it began.`,
         )
     } else if (before !== undefined && zxid < before.zxid)
-      report(() => `${named(by)} went back behind ${named(before.by)} of the same client.`)
-    else if (f === 'sync' && done !== undefined && zxid < done.zxid)
-      report(() => `${named(by)} does not reach ${named(done.by)}, which was done before it began.`)
+      report(
+        () =>
+          `${describeAt(operationIndex)} has a lower zxid than ${describeAt(before.operationIndex)} of the same client.`,
+      )
+    else if (f === 'sync' && priorWrite !== undefined && zxid < priorWrite.zxid)
+      report(
+        () =>
+          `${describeAt(operationIndex)} does not reach ${describeAt(priorWrite.operationIndex)}, which was done before it began.`,
+      )
   }
 }
 
-/** What is said of one key, in the order of writes: a writer sees what was there before. */
-interface Moment extends Answered {
+/**
+ * A read or write of one key. At equal zxids, `rank` orders the writer's own reads (0), the write
+ * (1) and other reads (2).
+ */
+interface KeyEvent extends ZxidObservation {
   readonly value: Identity
   readonly rank: 0 | 1 | 2
 }
 
-/** Whether each read shows what its key held at its place in the order of writes. */
-function judgeValues(history: History, steps: readonly Step[], initial: Identity, report: Report): void {
-  const moments = new Map<string, Moment[]>()
-  /** Writes of which nobody knows whether they were done, by key and value. */
-  const unsure = new Map<string, number[]>()
-  const add = <Each>(lists: Map<string, Each[]>, key: string, each: Each) => {
+/** Checks that each read returns the value that its key had at the read's zxid. */
+function checkValues(
+  history: History,
+  steps: readonly ParsedStoreOperation[],
+  initial: Identity,
+  report: Report,
+): void {
+  const eventsByKey = new Map<string, KeyEvent[]>()
+  /** Indeterminate writes, by key and value. */
+  const indeterminateWrites = new Map<string, number[]>()
+  const add = <Item>(lists: Map<string, Item[]>, key: string, item: Item) => {
     const list = lists.get(key)
-    if (list === undefined) lists.set(key, [each])
-    else list.push(each)
+    if (list === undefined) lists.set(key, [item])
+    else list.push(item)
   }
-  for (const [by, { zxid, reads, writes }] of steps.entries()) {
+  for (const [operationIndex, { zxid, reads, writes }] of steps.entries()) {
     if (zxid === null) {
-      if (history[by]!.outcome === 'indeterminate') for (const write of writes) add(unsure, idOf(write), by)
+      if (history[operationIndex]!.outcome === 'indeterminate')
+        for (const write of writes) add(indeterminateWrites, toWriteId(write), operationIndex)
       continue
     }
     for (const { key, value } of reads)
-      add(moments, key, { zxid, by, value, rank: writes.length > 0 ? 0 : 2 })
-    for (const { key, value } of writes) add(moments, key, { zxid, by, value, rank: 1 })
+      add(eventsByKey, key, { zxid, operationIndex, value, rank: writes.length > 0 ? 0 : 2 })
+    for (const { key, value } of writes) add(eventsByKey, key, { zxid, operationIndex, value, rank: 1 })
   }
-  for (const writers of unsure.values()) writers.reverse()
-  for (const [key, all] of moments) {
-    all.sort((a, b) => a.zxid - b.zxid || a.rank - b.rank)
-    let held = initial
-    let since: Moment | undefined
-    for (const moment of all) {
-      const { value, zxid, by, rank } = moment
-      if (rank !== 1 && value !== held) {
-        // It may be a write whose answer was lost, the first of them sooner than others.
-        const writers = unsure.get(idOf({ key, value }))
+  for (const writers of indeterminateWrites.values()) writers.reverse()
+  for (const [key, events] of eventsByKey) {
+    events.sort((a, b) => a.zxid - b.zxid || a.rank - b.rank)
+    let current = initial
+    let lastEvent: KeyEvent | undefined
+    for (const event of events) {
+      const { value, zxid, operationIndex, rank } = event
+      if (rank !== 1 && value !== current) {
+        // An indeterminate write may explain the value. Use the earliest one first.
+        const writers = indeterminateWrites.get(toWriteId({ key, value }))
         const writer = writers?.at(-1)
-        const isSettled = since !== undefined && since.zxid === zxid && since.rank > 0
-        if (isSettled || writer === undefined || history[writer]!.invoked > history[by]!.returned!) {
-          const was = since
-          const then = held
+        const isSettled = lastEvent !== undefined && lastEvent.zxid === zxid && lastEvent.rank > 0
+        if (
+          isSettled ||
+          writer === undefined ||
+          history[writer]!.invoked > history[operationIndex]!.returned!
+        ) {
+          const previousEvent = lastEvent
+          const expected = current
           report(
             () =>
-              `${nameOf(history, steps, by)} found ${text(value)} at ${key}, which held ${text(then)}${was === undefined ? ' from the beginning' : ` as of ${nameOf(history, steps, was.by)}`}.`,
+              `${describeOperation(history, steps, operationIndex)} found ${formatIdentity(value)} at ${key}, which held ${formatIdentity(expected)}${previousEvent === undefined ? ' from the beginning' : ` as of ${describeOperation(history, steps, previousEvent.operationIndex)}`}.`,
           )
           continue
         }
         writers!.pop()
       }
-      held = value
-      since = moment
+      current = value
+      lastEvent = event
     }
   }
 }
 
-function idOf({ key, value }: KeyValue): string {
+function toWriteId({ key, value }: KeyValue): string {
   return `${typeof value} ${value} ${key}`
 }
 
-function nameOf(history: History, steps: readonly Step[], place: number): string {
-  const { f, zxid } = steps[place]!
-  return `${f} ${place} (process ${history[place]!.process}, zxid ${zxid})`
+function describeOperation(history: History, steps: readonly ParsedStoreOperation[], index: number): string {
+  const { f, zxid } = steps[index]!
+  return `${f} ${index} (process ${history[index]!.process}, zxid ${zxid})`
 }
 
-function text(value: Identity): string {
+function formatIdentity(value: Identity): string {
   return typeof value === 'string' && value.startsWith('\0') ? value.slice(1) : formatValue(value)
 }

@@ -1,11 +1,12 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { History, Operation } from '../history.ts'
-import { type Identity, identity } from '../isolation/transaction.ts'
+import { type Identity, toIdentity } from '../isolation/transaction.ts'
 
 /**
- * What a client asks of a store: to read or write a key, to write (`w`) several at once where others (`r`) hold what is given, or
- * to be shown by its next reads all that was written before (`sync`). What is not there, or is deleted, is `null`.
+ * The input of a store operation. `multi` atomically writes the `w` keys if the `r` keys have the
+ * given values. `sync` makes the client's later reads see all earlier writes. A missing or deleted
+ * key is `null`.
  */
 export type StoreOperation =
   | { readonly f: 'read'; readonly key: string | number; readonly value?: null }
@@ -22,13 +23,13 @@ export type StoreOperation =
   | { readonly f: 'sync' }
 
 /**
- * What the store answers. `zxid` is ZooKeeper's name for the place in the order of all writes: of a write its own, of a read that
- * of the last write that the server had applied. A place in a log or etcd's revision serves as well; it may be a pair of epoch
- * and counter.
+ * A store's response. `zxid` is ZooKeeper's term for a position in the write order: a write returns
+ * its own, and a read that of the last write that the server had applied. A log index or an etcd
+ * revision works too. It may be a pair of epoch and counter.
  */
 export interface StoreAnswer {
   readonly zxid: number | readonly [epoch: number, counter: number]
-  /** What was read. */
+  /** The value read. */
   readonly value?: unknown
 }
 
@@ -37,35 +38,38 @@ export interface KeyValue {
   readonly value: Identity
 }
 
-/** An operation on a store, taken apart. */
-export interface Step {
+/** A store operation, normalized to its reads and writes. */
+export interface ParsedStoreOperation {
   readonly f: string
-  /** `null` of one whose answer nobody has. */
+  /** `null` unless the operation succeeded. */
   readonly zxid: number | null
   readonly reads: readonly KeyValue[]
   readonly writes: readonly KeyValue[]
 }
 
-/** Takes the operations of a history apart. @throws UsageError naming the first that is none on a store. */
-export function stepsOf(history: History): Step[] {
-  return history.map((operation, place) => {
-    const where = `operation ${place} (process ${operation.process})`
+/**
+ * Parses the operations of a history.
+ * @throws UsageError naming the first that is not a store operation.
+ */
+export function parseStoreOperations(history: History): ParsedStoreOperation[] {
+  return history.map((operation, index) => {
+    const location = `operation ${index} (process ${operation.process})`
     const { f, key, value } = (operation.input ?? {}) as Readonly<Record<string, unknown>>
-    const zxid = operation.outcome === 'ok' ? zxidOf(operation, where) : null
-    const answer = operation.output as StoreAnswer | undefined
-    const at = (name: unknown, held: unknown): KeyValue => {
+    const zxid = operation.outcome === 'ok' ? parseZxid(operation, location) : null
+    const response = operation.output as StoreAnswer | undefined
+    const toKeyValue = (name: unknown, content: unknown): KeyValue => {
       if (typeof name === 'string' || typeof name === 'number')
-        return { key: String(name), value: identity(held) }
-      throw new UsageError(`Expected ${where} to name its key, got ${formatValue(operation.input)}.`)
+        return { key: String(name), value: toIdentity(content) }
+      throw new UsageError(`Expected ${location} to name its key, got ${formatValue(operation.input)}.`)
     }
     switch (f) {
       case 'read':
-        return { f, zxid, reads: zxid === null ? [] : [at(key, answer!.value)], writes: [] }
+        return { f, zxid, reads: zxid === null ? [] : [toKeyValue(key, response!.value)], writes: [] }
       case 'write':
-        return { f, zxid, reads: [], writes: [at(key, value)] }
+        return { f, zxid, reads: [], writes: [toKeyValue(key, value)] }
       case 'cas':
         if (Array.isArray(value) && value.length === 2)
-          return { f, zxid, reads: [at(key, value[0])], writes: [at(key, value[1])] }
+          return { f, zxid, reads: [toKeyValue(key, value[0])], writes: [toKeyValue(key, value[1])] }
         break
       case 'multi':
         if (
@@ -73,27 +77,31 @@ export function stepsOf(history: History): Step[] {
           value.every((part) => Array.isArray(part) && (part[0] === 'r' || part[0] === 'w'))
         ) {
           const parts = value as readonly (readonly unknown[])[]
-          const of = (name: 'r' | 'w') =>
-            parts.filter(([part]) => part === name).map(([, of, held]) => at(of, held))
-          return { f, zxid, reads: of('r'), writes: of('w') }
+          const select = (name: 'r' | 'w') =>
+            parts
+              .filter(([part]) => part === name)
+              .map(([, partKey, content]) => toKeyValue(partKey, content))
+          return { f, zxid, reads: select('r'), writes: select('w') }
         }
         break
       case 'sync':
         return { f, zxid, reads: [], writes: [] }
     }
     throw new UsageError(
-      `Expected ${where} to be a read, write, cas, multi or sync, such as { f: 'write', key: '/a', value: 1 }, got ${formatValue(operation.input)}.`,
+      `Expected ${location} to be a read, write, cas, multi or sync, such as { f: 'write', key: '/a', value: 1 }, got ${formatValue(operation.input)}.`,
     )
   })
 }
 
-function zxidOf({ output }: Operation, where: string): number {
+function parseZxid({ output }: Operation, location: string): number {
   const zxid = (output as Partial<StoreAnswer> | null | undefined)?.zxid
   const [epoch, counter] = Array.isArray(zxid) ? (zxid as readonly unknown[]) : [0, zxid]
-  // As ZooKeeper packs them.
-  const place = Number.isSafeInteger(epoch) ? (epoch as number) * 0x1_0000_0000 + Number(counter) : Number.NaN
-  if (Number.isSafeInteger(counter) && Number.isSafeInteger(place)) return place
+  // Pack the pair into one number, as ZooKeeper does.
+  const packed = Number.isSafeInteger(epoch)
+    ? (epoch as number) * 0x1_0000_0000 + Number(counter)
+    : Number.NaN
+  if (Number.isSafeInteger(counter) && Number.isSafeInteger(packed)) return packed
   throw new UsageError(
-    `Expected ${where} to return its place in the order of writes, { zxid: 7 }, got ${formatValue(output)}. Histories without can be judged as rw-register, strong-session-serializable.`,
+    `Expected ${location} to return its place in the order of writes, { zxid: 7 }, got ${formatValue(output)}. A history without zxids can be checked as rw-register, strong-session-serializable.`,
   )
 }

@@ -1,27 +1,32 @@
 import type { NodeSpec, PartDescriptor } from '../../node/definition.ts'
 import type { NodeView, WatchedNodes } from '../property.ts'
 
-/** One part of a node, which a property sees as it would a node of its own. */
+/** A nested protocol instance (a part), presented to properties as a node. */
 export interface PartOfNode {
   readonly group: string
   readonly view: NodeView
 }
 
-/** The parts that are called the same in several nodes, as a property sees them: a node without one counts as down, and as new. */
+/**
+ * The parts with the same name across nodes. A node without such a part appears as down, in the
+ * initial state.
+ */
 interface Group {
   readonly nodes: WatchedNodes
-  /** For each of a node's kinds of parts, by the node's index. */
+  /** Indexed by node, then by the node's part kinds. */
   readonly views: readonly (readonly PartView[])[]
 }
 
-/** The groups of parts of some kinds that nodes hold, as they are met. */
-export class Groups {
+/** Groups the parts of the given kinds by name. Groups are created on first use. */
+export class PartGroups {
   private readonly kinds: readonly string[]
   private readonly specs: Readonly<Record<string, NodeSpec>>
   private readonly nodes: WatchedNodes
-  private readonly met = new Map<string, Group>()
-  /** By the node's index, its kinds of parts, with those that it has had by their names: they are asked for at every event. */
-  private readonly kindsOfNodes: {
+  private readonly groupsByName = new Map<string, Group>()
+  /**
+   * Per node, its part kinds, each with a cache of entries by part id. Looked up on every event.
+   */
+  private readonly partKindsByNode: {
     readonly part: PartDescriptor
     readonly known: Map<string, PartOfNode>
   }[][] = []
@@ -32,52 +37,53 @@ export class Groups {
     this.nodes = nodes
   }
 
-  /** The parts that a node holds now. */
-  of(node: NodeView): PartOfNode[] {
+  /** Returns the parts that a node currently has. */
+  listParts(node: NodeView): PartOfNode[] {
     const found: PartOfNode[] = []
-    const kinds = (this.kindsOfNodes[node.index] ??= partsOf(this.specs[node.id]!, this.kinds).map(
+    const kinds = (this.partKindsByNode[node.index] ??= listPartKinds(this.specs[node.id]!, this.kinds).map(
       (part) => ({
         part,
         known: new Map(),
       }),
     ))
-    for (const [place, { part, known }] of kinds.entries())
+    for (const [kindIndex, { part, known }] of kinds.entries())
       for (const id in part.of(node.state)) {
-        let one = known.get(id)
-        if (one === undefined) {
-          const group = this.nameOf(part, id)
-          one = { group, view: this.group(group, part, id, node).views[node.index]![place]! }
-          known.set(id, one)
+        let entry = known.get(id)
+        if (entry === undefined) {
+          const group = this.formatGroupName(part, id)
+          entry = { group, view: this.group(group, part, id, node).views[node.index]![kindIndex]! }
+          known.set(id, entry)
         }
-        found.push(one)
+        found.push(entry)
       }
     return found
   }
 
-  /** The groups that any node holds a part of now, with all nodes that could. */
-  present(): [group: string, nodes: WatchedNodes][] {
-    const names = new Set(this.nodes.flatMap((node) => this.of(node).map(({ group }) => group)))
-    return [...names].map((name) => [name, this.nodesOf(name)])
+  /**
+   * Returns the groups that currently have a part on some node, each with all potential members.
+   */
+  listPresent(): [group: string, nodes: WatchedNodes][] {
+    const names = new Set(this.nodes.flatMap((node) => this.listParts(node).map(({ group }) => group)))
+    return [...names].map((name) => [name, this.getMembers(name)])
   }
 
-  /** All that a group consists of. */
-  nodesOf(group: string): WatchedNodes {
-    return this.met.get(group)!.nodes
+  getMembers(group: string): WatchedNodes {
+    return this.groupsByName.get(group)!.nodes
   }
 
-  /** Where a property reads several kinds, parts of one name belong together whatever their kinds are called. */
-  private nameOf({ name }: PartDescriptor, id: string): string {
+  /** If a property reads several kinds, parts are grouped by id alone, regardless of kind. */
+  private formatGroupName({ name }: PartDescriptor, id: string): string {
     if (this.kinds.length > 1) return id === '' ? 'parts' : id
     return id === '' ? name : `${name} ${id}`
   }
 
-  private group(name: string, { name: part }: PartDescriptor, id: string, from: NodeView): Group {
-    let group = this.met.get(name)
+  private group(name: string, { name: part }: PartDescriptor, id: string, holder: NodeView): Group {
+    let group = this.groupsByName.get(name)
     if (group === undefined) {
       const views = this.nodes.map((node) => {
         const spec = this.specs[node.id]!
-        return partsOf(spec, this.kinds).map(
-          (kind) => new PartView(node, kind, spec, id, kind.name === part ? from : node),
+        return listPartKinds(spec, this.kinds).map(
+          (kind) => new PartView(node, kind, spec, id, kind.name === part ? holder : node),
         )
       })
       const members =
@@ -85,14 +91,14 @@ export class Groups {
           ? [...this.nodes.filter(({ kind }) => this.kinds.includes(kind)), ...views.flat()]
           : views.flat().filter((view) => view.name === part)
       group = { views, nodes: members }
-      this.met.set(name, group)
+      this.groupsByName.set(name, group)
     }
     return group
   }
 }
 
-/** The parts of some kinds that nodes of a definition hold. */
-export function partsOf({ definition }: NodeSpec, kinds: readonly string[]): PartDescriptor[] {
+/** Returns the part kinds of a node's definition that are among `kinds`. */
+export function listPartKinds({ definition }: NodeSpec, kinds: readonly string[]): PartDescriptor[] {
   return definition.holding?.kinds.filter(({ definition: { kind } }) => kinds.includes(kind)) ?? []
 }
 
@@ -104,11 +110,11 @@ class PartView implements NodeView {
   private readonly node: NodeView
   private readonly part: PartDescriptor
   private readonly partId: string
-  /** As a node that has never had one would begin with it. */
-  private readonly unborn: unknown
+  /** The state shown while the node has no such part. */
+  private readonly initialState: unknown
 
-  /** @param from a node that holds one of the group */
-  constructor(node: NodeView, part: PartDescriptor, { options }: NodeSpec, partId: string, from: NodeView) {
+  /** @param holder a node that has a part of this group */
+  constructor(node: NodeView, part: PartDescriptor, { options }: NodeSpec, partId: string, holder: NodeView) {
     this.id = node.id
     this.index = node.index
     this.kind = part.definition.kind
@@ -116,8 +122,8 @@ class PartView implements NodeView {
     this.node = node
     this.part = part
     this.partId = partId
-    const given = part.of(from.state)[partId]?.given
-    this.unborn = part.unborn(partId, given, options, node.id).state
+    const given = part.of(holder.state)[partId]?.given
+    this.initialState = part.unborn(partId, given, options, node.id).state
   }
 
   get up(): boolean {
@@ -129,6 +135,6 @@ class PartView implements NodeView {
   }
 
   get state(): unknown {
-    return this.part.of(this.node.state)[this.partId]?.state ?? this.unborn
+    return this.part.of(this.node.state)[this.partId]?.state ?? this.initialState
   }
 }

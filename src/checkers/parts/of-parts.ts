@@ -6,48 +6,50 @@ import {
   type NodeView,
   type Property,
   type Rule,
+  toViolationMessage,
   undecided,
-  violation,
   type WatchedNodes,
 } from '../property.ts'
-import { Groups, partsOf } from './groups.ts'
+import { listPartKinds, PartGroups } from './groups.ts'
 
 type Specs = Readonly<Record<string, NodeSpec>>
 
 /**
- * A property as it judges nodes some of which hold parts of the kinds that it reads: each group of parts by itself, as it
- * would the nodes of a cluster, and nodes of those kinds as ever. The property itself where there are no such parts.
+ * Extends a property to nested protocols (parts). Each group of parts of the kinds that it reads is
+ * checked as a separate cluster; standalone nodes of those kinds are checked as usual. Returns the
+ * property unchanged if there are no such parts.
  */
-export function ofParts(property: Property, specs: Specs): Property {
+export function liftToParts(property: Property, specs: Specs): Property {
   const { kinds, rule } = property
-  const holders = Object.values(specs).filter((spec) => partsOf(spec, kinds).length > 0)
+  const holders = Object.values(specs).filter((spec) => listPartKinds(spec, kinds).length > 0)
   if (holders.length === 0) return property
   const { news: _news, reads: _reads, unread: _unread, rule: _rule, ...rest } = property
   return {
     ...rest,
     kinds: [...new Set([...kinds, ...holders.map(({ kind }) => kind)])],
     monitor: (nodes) => new GroupsMonitor(property, specs, nodes),
-    ...(rule && { rule: ruleOfParts(rule, kinds, specs) }),
+    ...(rule && { rule: liftRule(rule, kinds, specs) }),
   }
 }
 
-/** A property at work on each group that shows up in a run, and on the nodes of the kinds that it reads. */
+/** Runs one monitor per group of parts, plus one, keyed '', for the standalone nodes. */
 class GroupsMonitor implements Monitor {
   private readonly property: Property
-  private readonly groups: Groups
+  private readonly groups: PartGroups
   private readonly monitors = new Map<string, Monitor>()
-  private readonly seen = new Map<NodeView, News>()
-  /** How often it would have held, as nothing that it reads was new. */
-  private spared = 0
+  private readonly changeDetectors = new Map<NodeView, News>()
+  /** The number of checks skipped because nothing was dirty. They count as exercised. */
+  private skippedChecks = 0
   private healedAt: number | null = null
-  private violated: Monitor | null = null
+  private violatedMonitor: Monitor | null = null
 
   constructor(property: Property, specs: Specs, nodes: WatchedNodes) {
     this.property = property
-    this.groups = new Groups(property.kinds, specs, nodes)
-    const alone = nodes.filter(({ kind }) => property.kinds.includes(kind))
-    if (alone.length > 0) this.monitors.set('', property.monitor(nodes))
-    for (const [group, members] of this.groups.present()) this.monitors.set(group, property.monitor(members))
+    this.groups = new PartGroups(property.kinds, specs, nodes)
+    const standaloneNodes = nodes.filter(({ kind }) => property.kinds.includes(kind))
+    if (standaloneNodes.length > 0) this.monitors.set('', property.monitor(nodes))
+    for (const [group, members] of this.groups.listPresent())
+      this.monitors.set(group, property.monitor(members))
   }
 
   started(): void {
@@ -56,21 +58,21 @@ class GroupsMonitor implements Monitor {
 
   changed(node: NodeView, now: number): string | null {
     const { kind } = node as NodeView & { readonly kind: string }
-    if (this.property.kinds.includes(kind)) return this.show('', node, now)
-    for (const { group, view } of this.groups.of(node)) {
-      const sentence = this.show(group, view, now)
-      if (sentence !== null) return sentence
+    if (this.property.kinds.includes(kind)) return this.forwardChange('', node, now)
+    for (const { group, view } of this.groups.listParts(node)) {
+      const message = this.forwardChange(group, view, now)
+      if (message !== null) return message
     }
     return null
   }
 
   regrouped(node: NodeView, now: number): string | null {
     for (const [group, monitor] of this.monitors) {
-      const members = group === '' ? [node] : this.groups.nodesOf(group)
+      const members = group === '' ? [node] : this.groups.getMembers(group)
       for (const member of members) {
         if (member.index !== node.index) continue
-        const sentence = monitor.regrouped?.(member, now) ?? null
-        if (sentence !== null) return named(group, sentence)
+        const message = monitor.regrouped?.(member, now) ?? null
+        if (message !== null) return prefixWithGroup(group, message)
       }
     }
     return null
@@ -78,84 +80,87 @@ class GroupsMonitor implements Monitor {
 
   healed(now: number): string | null {
     this.healedAt = now
-    return this.ask((monitor) => monitor.healed?.(now) ?? null) as string | null
+    return this.checkAll((monitor) => monitor.healed?.(now) ?? null) as string | null
   }
 
   ended(ending: Parameters<NonNullable<Monitor['ended']>>[0]): string | null | typeof undecided {
-    return this.ask((monitor) => monitor.ended?.(ending) ?? null)
+    return this.checkAll((monitor) => monitor.ended?.(ending) ?? null)
   }
 
   explained(): string {
-    return this.violated?.explained?.() ?? ''
+    return this.violatedMonitor?.explained?.() ?? ''
   }
 
   exercised(): number {
-    let sum = this.spared
+    let sum = this.skippedChecks
     for (const monitor of this.monitors.values()) sum += monitor.exercised()
     return sum
   }
 
-  /** Whether anything that the property reads of a part is new: it is asked about each part whenever its node has changed. */
-  private hasNews(view: NodeView): boolean {
+  /**
+   * Whether anything that the property reads of a part has changed. A node's change is forwarded
+   * for all of its parts, so most are clean.
+   */
+  private isDirty(view: NodeView): boolean {
     const { news, reads = -1, unread } = this.property
     if (news === undefined) return true
-    let seen = this.seen.get(view)
-    if (seen === undefined) {
-      seen = news()
-      this.seen.set(view, seen)
+    let detector = this.changeDetectors.get(view)
+    if (detector === undefined) {
+      detector = news()
+      this.changeDetectors.set(view, detector)
     }
-    if ((seen.of(view.state) & reads) !== 0) return true
-    if (unread !== 'nothing at risk') this.spared++
+    if ((detector.of(view.state) & reads) !== 0) return true
+    if (unread !== 'nothing at risk') this.skippedChecks++
     return false
   }
 
-  private show(group: string, view: NodeView, now: number): string | null {
+  private forwardChange(group: string, view: NodeView, now: number): string | null {
     let monitor = this.monitors.get(group)
     if (monitor === undefined) {
-      monitor = this.property.monitor(this.groups.nodesOf(group))
+      monitor = this.property.monitor(this.groups.getMembers(group))
       this.monitors.set(group, monitor)
       monitor.started?.()
       if (this.healedAt !== null) monitor.healed?.(this.healedAt)
     }
-    if (monitor.isAttentive?.() === false || !this.hasNews(view)) return null
-    return named(group, monitor.changed?.(view, now) ?? null)
+    if (monitor.isAttentive?.() === false || !this.isDirty(view)) return null
+    return prefixWithGroup(group, monitor.changed?.(view, now) ?? null)
   }
 
-  private ask(
-    question: (monitor: Monitor) => string | null | typeof undecided,
+  private checkAll(
+    check: (monitor: Monitor) => string | null | typeof undecided,
   ): string | null | typeof undecided {
     let isUndecided = false
     for (const [group, monitor] of this.monitors) {
-      const sentence = question(monitor)
-      if (sentence === undecided) isUndecided = true
-      else if (sentence !== null) {
-        this.violated = monitor
-        return named(group, sentence)
+      const message = check(monitor)
+      if (message === undecided) isUndecided = true
+      else if (message !== null) {
+        this.violatedMonitor = monitor
+        return prefixWithGroup(group, message)
       }
     }
     return isUndecided ? undecided : null
   }
 }
 
-function ruleOfParts(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
-  const groupsOf = (nodes: WatchedNodes) => new Groups(kinds, specs, nodes)
-  const isAlone = (id: string) => kinds.includes(specs[id]!.kind)
+function liftRule(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
+  const createGroups = (nodes: WatchedNodes) => new PartGroups(kinds, specs, nodes)
+  const isStandalone = (id: string) => kinds.includes(specs[id]!.kind)
   switch (rule.type) {
     case 'state':
     case 'progress':
       return {
         ...rule,
         begin(nodes) {
-          const groups = groupsOf(nodes)
-          const asked = new Map<string, () => Answer>()
-          if (nodes.some(({ id }) => isAlone(id))) asked.set('', rule.begin(nodes))
+          const groups = createGroups(nodes)
+          const evaluators = new Map<string, () => Answer>()
+          if (nodes.some(({ id }) => isStandalone(id))) evaluators.set('', rule.begin(nodes))
           return () => {
-            const present = groups.present()
+            const present = groups.listPresent()
             for (const [group, members] of present)
-              if (!asked.has(group)) asked.set(group, rule.begin(members))
-            for (const group of [...(asked.has('') ? [''] : []), ...present.map(([name]) => name)]) {
-              const sentence = named(group, violation(asked.get(group)!()))
-              if (sentence !== null) return sentence
+              if (!evaluators.has(group)) evaluators.set(group, rule.begin(members))
+            for (const group of [...(evaluators.has('') ? [''] : []), ...present.map(([name]) => name)]) {
+              const message = prefixWithGroup(group, toViolationMessage(evaluators.get(group)!()))
+              if (message !== null) return message
             }
             return true
           }
@@ -166,13 +171,13 @@ function ruleOfParts(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
         type: 'step',
         view: (state) => state,
         holds(before, after, node) {
-          if (isAlone(node.id)) return rule.holds(rule.view(before), rule.view(after), node)
-          for (const part of partsOf(specs[node.id]!, kinds))
+          if (isStandalone(node.id)) return rule.holds(rule.view(before), rule.view(after), node)
+          for (const part of listPartKinds(specs[node.id]!, kinds))
             for (const [id, { state }] of Object.entries(part.of(after))) {
-              const was = part.of(before)[id]
-              if (was === undefined || was.state === state) continue
-              const answer = rule.holds(rule.view(was.state), rule.view(state), { ...node, state })
-              if (answer !== true) return answer
+              const previous = part.of(before)[id]
+              if (previous === undefined || previous.state === state) continue
+              const result = rule.holds(rule.view(previous.state), rule.view(state), { ...node, state })
+              if (result !== true) return result
             }
           return true
         },
@@ -182,7 +187,7 @@ function ruleOfParts(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
         type: 'memory',
         memory: (): Record<string, object> => ({}),
         observer(nodes) {
-          const groups = groupsOf(nodes)
+          const groups = createGroups(nodes)
           const observers = new Map<string, ReturnType<typeof rule.observer>>()
           const observe = (
             memory: Record<string, object>,
@@ -195,15 +200,16 @@ function ruleOfParts(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
             return observers.get(group)!(memory[group], view.state, view)
           }
           return (memory, _state, node) => {
-            const all = memory as Record<string, object>
-            if (isAlone(node.id)) return observe(all, '', () => nodes, node)
-            let said: Answer | null = null
-            for (const { group, view } of groups.of(node)) {
-              const answer = observe(all, group, () => groups.nodesOf(group), view)
-              if (answer !== null && answer !== true) return named(group, violation(answer))
-              said ??= answer
+            const memories = memory as Record<string, object>
+            if (isStandalone(node.id)) return observe(memories, '', () => nodes, node)
+            let combined: Answer | null = null
+            for (const { group, view } of groups.listParts(node)) {
+              const result = observe(memories, group, () => groups.getMembers(group), view)
+              if (result !== null && result !== true)
+                return prefixWithGroup(group, toViolationMessage(result))
+              combined ??= result
             }
-            return said
+            return combined
           }
         },
       }
@@ -212,8 +218,8 @@ function ruleOfParts(rule: Rule, kinds: readonly string[], specs: Specs): Rule {
   }
 }
 
-/** A sentence about a group of parts, or `null`. */
-function named(group: string, sentence: string | null): string | null {
-  if (sentence === null || group === '') return sentence
-  return sentence === '' ? `not so in ${group}` : `${group}: ${sentence}`
+/** Prefixes a violation message with its group's name. */
+function prefixWithGroup(group: string, message: string | null): string | null {
+  if (message === null || group === '') return message
+  return message === '' ? `not so in ${group}` : `${group}: ${message}`
 }

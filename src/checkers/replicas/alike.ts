@@ -1,31 +1,35 @@
-import { Marks } from '../marks.ts'
+import { IndexSet } from '../marks.ts'
 import type { Predicate } from '../predicate.ts'
 import type { NodeView } from '../property.ts'
-import { textOfState } from './same-state.ts'
+import { fingerprintState } from './same-state.ts'
 
 /**
- * Asks whether all nodes show the same: `eventuallyAlways('all stores end alike', store, alike(({ entries }) => entries))`. Only
- * nodes that have changed are looked at again.
+ * A predicate that holds if `view` returns equal data for all nodes. Only changed nodes are
+ * re-evaluated.
+ *
+ * @example
+ * eventuallyAlways('all stores converge', store, alike(({ entries }) => entries))
  */
 export function alike<State>(view: (state: State) => unknown): Predicate<State, true | string> {
   const follow = (nodes: readonly NodeView<State>[]) => {
     const texts: string[] = []
-    /** What the first node shows, and who shows something else. */
+    /** The first node's fingerprint. `differing` holds the nodes that have another. */
     let first = ''
-    const others = new Marks(nodes.length)
+    const differing = new IndexSet(nodes.length)
     return (changed: readonly number[]) => {
-      for (const place of changed) {
-        const { state, id } = nodes[place]!
-        texts[place] = textOfState(view(state), () => `what alike(…) reads of ${id}`)
+      for (const index of changed) {
+        const { state, id } = nodes[index]!
+        texts[index] = fingerprintState(view(state), () => `what alike(…) reads of ${id}`)
       }
-      const isNew = texts[0] !== undefined && texts[0] !== first
-      if (isNew) first = texts[0]!
-      for (const place of isNew ? texts.keys() : changed) others.set(place, texts[place] !== first)
-      const other = others.first()
+      const hasFirstChanged = texts[0] !== undefined && texts[0] !== first
+      if (hasFirstChanged) first = texts[0]!
+      for (const index of hasFirstChanged ? texts.keys() : changed)
+        differing.set(index, texts[index] !== first)
+      const other = differing.first()
       return other < 0 || `${nodes[0]!.id} has ${first}, and ${nodes[other]!.id} has ${texts[other]}`
     }
   }
-  const ask = (_states: readonly State[], nodes: readonly NodeView<State>[]) =>
+  const evaluateAll = (_states: readonly State[], nodes: readonly NodeView<State>[]) =>
     follow(nodes)([...nodes.keys()])
-  return Object.assign(ask, { follow })
+  return Object.assign(evaluateAll, { follow })
 }

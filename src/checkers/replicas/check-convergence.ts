@@ -1,42 +1,41 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { History } from '../history.ts'
-import type { Judgement } from '../judgement.ts'
-import { textOfState, textOfUpdates } from './same-state.ts'
+import type { HistoryVerdict } from '../judgement.ts'
+import { fingerprintState, fingerprintUpdates } from './same-state.ts'
 
-/** How many differences are told. */
-const mostExamples = 3
+const examplesMax = 3
 
 /**
- * Judges what was read from replicas: after the same updates, each shows the same state. Every `read` returns both, as
- * `{ updates, state }`; other operations say nothing of it.
+ * Checks that replicas which have applied the same updates have the same state. Every `read` must
+ * return `{ updates, state }`; other operations are ignored.
  */
-export function checkConvergence(history: History): Judgement {
-  const met = new Map<string, { readonly by: number; readonly state: string }>()
+export function checkConvergence(history: History): HistoryVerdict {
+  const firstReads = new Map<string, { readonly index: number; readonly state: string }>()
   const differences: string[] = []
   let compared = 0
   let different = 0
-  for (const [by, { input, outcome, output, process }] of history.entries()) {
+  for (const [index, { input, outcome, output, process }] of history.entries()) {
     if ((input as { readonly f?: unknown } | null)?.f !== 'read' || outcome !== 'ok') continue
-    const where = () => `operation ${by} (process ${process})`
+    const describeOperation = () => `operation ${index} (process ${process})`
     const read = output as { readonly updates?: unknown; readonly state?: unknown } | null | undefined
     if (read?.updates === undefined || read.state === undefined)
       throw new UsageError(
-        `Expected ${where()} to return what the replica had taken in, and its state, { updates: ['a1', 'b1'], state: 2 }, got ${formatValue(output)}.`,
+        `Expected ${describeOperation()} to return the updates that the replica had applied, and its state, { updates: ['a1', 'b1'], state: 2 }, got ${formatValue(output)}.`,
       )
-    const updates = textOfUpdates(read.updates, where)
-    const state = textOfState(read.state, where)
-    const first = met.get(updates)
+    const updates = fingerprintUpdates(read.updates, describeOperation)
+    const state = fingerprintState(read.state, describeOperation)
+    const first = firstReads.get(updates)
     if (first === undefined) {
-      met.set(updates, { by, state })
+      firstReads.set(updates, { index, state })
       continue
     }
     compared++
     if (first.state === state) continue
     different++
-    if (differences.length < mostExamples)
+    if (differences.length < examplesMax)
       differences.push(
-        `After the same updates, ${updates || 'none'}, operation ${first.by} (process ${history[first.by]!.process}) read ${first.state}, and ${where()} read ${state}.`,
+        `After the same updates, ${updates || 'none'}, operation ${first.index} (process ${history[first.index]!.process}) read ${first.state}, and ${describeOperation()} read ${state}.`,
       )
   }
   const details = { compared, different }

@@ -1,24 +1,24 @@
 import type { NodeKind } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { validateProperty } from '../arguments.ts'
-import { type Property, remembering } from '../property.ts'
-import { textOfState, textOfUpdates } from './same-state.ts'
+import { createMemoryProperty, type Property } from '../property.ts'
+import { fingerprintState, fingerprintUpdates } from './same-state.ts'
 
-/** What is to be compared of replicas. */
+/** Selects the data that `convergent` compares. */
 export interface Replicated<State> {
   /**
-   * What the replica has taken in: a list of what names the updates, in any order, or a record of how many there are of each
-   * origin (a version vector), which is shorter.
+   * The updates that the replica has applied: a list of update ids in any order or, more compactly,
+   * a version vector (a record of counts by origin).
    */
   readonly updates: (state: State) => unknown
-  /** What is to be the same then: plain data, lists in an order of their own. */
+  /** The state that must then be equal: plain data, with lists in a canonical order. */
   readonly state: (state: State) => unknown
 }
 
 /**
- * Replicas that have taken in the same updates are in the same state, in whatever order these came, at the same time or not: the
- * safety of strong eventual consistency (Shapiro, Preguiça, Baquero & Zawirski 2011). That all updates arrive is for
- * `eventuallyAlways(…, alike(…))` to say.
+ * The safety property of strong eventual consistency (Shapiro, Preguiça, Baquero & Zawirski 2011):
+ * replicas that have applied the same updates have the same state, whenever and in whatever order
+ * they applied them. To check that all updates arrive, add `eventuallyAlways(…, alike(…))`.
  */
 export function convergent<State>(
   name: string,
@@ -30,27 +30,27 @@ export function convergent<State>(
     'updates',
     'state',
   ])(replicated, 'convergent()')
-  return remembering<Record<string, Met>>(name, [kind.kind], {
+  return createMemoryProperty<Record<string, FirstObservation>>(name, [kind.kind], {
     memory: () => ({}),
     observer:
       () =>
       (memory, replica, { id }) => {
-        const where = () => `what '${name}' reads of ${id}`
-        const taken = textOfUpdates(updates(replica as State), where)
-        const text = textOfState(state(replica as State), where)
-        const met = memory[taken]
-        if (met === undefined) {
-          memory[taken] = { by: id, state: text }
+        const describeSource = () => `what '${name}' reads of ${id}`
+        const updateSet = fingerprintUpdates(updates(replica as State), describeSource)
+        const text = fingerprintState(state(replica as State), describeSource)
+        const first = memory[updateSet]
+        if (first === undefined) {
+          memory[updateSet] = { by: id, state: text }
           return null
         }
-        if (met.state === text) return met.by === id ? null : true
-        return `after the same updates, ${taken || 'none'}, ${met.by} had ${met.state}, and ${id} has ${text}`
+        if (first.state === text) return first.by === id ? null : true
+        return `after the same updates, ${updateSet || 'none'}, ${first.by} had ${first.state}, and ${id} has ${text}`
       },
   })
 }
 
-/** A set of updates that somebody has had. */
-interface Met {
+/** The first replica seen with a given set of updates, and its state. */
+interface FirstObservation {
   readonly by: string
   readonly state: string
 }

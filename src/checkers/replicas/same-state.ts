@@ -1,22 +1,19 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 
-/**
- * What a replica has taken in, as a text: the same for the same updates in any order. Either a list of what names them, or a
- * record of how many there are of each origin (a version vector).
- */
-export function textOfUpdates(updates: unknown, where: () => string): string {
-  if (!Array.isArray(updates)) return fingerprint(updates, where)
-  const names = updates.map((update) => fingerprint(update, where)).sort()
-  return names.filter((name, place) => name !== names[place - 1]).join()
+/** Returns an order-independent fingerprint of a list of update ids, or of a version vector. */
+export function fingerprintUpdates(updates: unknown, describeSource: () => string): string {
+  if (!Array.isArray(updates)) return fingerprint(updates, describeSource)
+  const names = updates.map((update) => fingerprint(update, describeSource)).sort()
+  return names.filter((name, index) => name !== names[index - 1]).join()
 }
 
-/** Texts up to so many letters are kept as they are. */
-const longest = 160
+/** Longer fingerprints are truncated and hashed. */
+const lengthMax = 160
 
-/** A state to compare with later ones, and to tell of. */
-export function textOfState(state: unknown, where: () => string): string {
-  const text = fingerprint(state, where)
-  if (text.length <= longest) return text
-  return `${text.slice(0, longest)}… (${text.length} characters, ${(hashText(text) >>> 0).toString(16)})`
+/** Returns a fingerprint of a state that is short enough to print. */
+export function fingerprintState(state: unknown, describeSource: () => string): string {
+  const text = fingerprint(state, describeSource)
+  if (text.length <= lengthMax) return text
+  return `${text.slice(0, lengthMax)}… (${text.length} characters, ${(hashText(text) >>> 0).toString(16)})`
 }

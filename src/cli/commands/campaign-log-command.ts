@@ -1,9 +1,9 @@
-import { readLedger, usualLedger } from '../../runner/campaign-log/log-file.ts'
+import { defaultLogPath, readCampaignLog } from '../../runner/campaign-log/log-file.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { newsOf, newsText } from '../output/campaign-log-summary.ts'
+import { formatLogSummary, summarizeLog } from '../output/campaign-log-summary.ts'
 import { console } from '../output/console.ts'
-import { requirePageName, writeLedgerPage } from '../pages/campaign-log-page.ts'
-import { parseSpan } from './run/run-options.ts'
+import { validateReportPath, writeLogReport } from '../pages/campaign-log-page.ts'
+import { parseDurationMs } from './run/run-options.ts'
 
 export interface LedgerCommandOptions {
   readonly since: string
@@ -11,18 +11,19 @@ export interface LedgerCommandOptions {
   readonly json?: true
 }
 
-/** `lightcone ledger`: what was tried and what is new, without running anything. */
+/** `lightcone ledger`: summarizes the campaign log without running anything. */
 export async function ledgerCommand(
   path: string | undefined,
   options: LedgerCommandOptions,
 ): Promise<ExitCode> {
-  const since = Date.now() - parseSpan(options.since, '--since')
-  if (options.report !== undefined) requirePageName(options.report)
-  const entries = await readLedger(path ?? usualLedger(), console.error)
-  const news = newsOf(entries, since)
-  const text = newsText(news, since)
-  if (options.json) for (const one of news) console.log(JSON.stringify({ type: 'ledger', ...one }))
+  const since = Date.now() - parseDurationMs(options.since, '--since')
+  if (options.report !== undefined) validateReportPath(options.report)
+  const entries = await readCampaignLog(path ?? defaultLogPath(), console.error)
+  const summaries = summarizeLog(entries, since)
+  const text = formatLogSummary(summaries, since)
+  if (options.json)
+    for (const summary of summaries) console.log(JSON.stringify({ type: 'ledger', ...summary }))
   else console.log(text)
-  if (options.report !== undefined) console.error(writeLedgerPage(options.report, entries, text))
+  if (options.report !== undefined) console.error(writeLogReport(options.report, entries, text))
   return exitCodes.ok
 }

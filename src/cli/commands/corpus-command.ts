@@ -1,12 +1,17 @@
 import { type Corpus, readCorpus, removeFailure, type SavedFailure } from '../../corpus/corpus.ts'
-import { isAsDeclared, isUnanswered, type SavedOutcome, unanswered } from '../../corpus/replay-saved.ts'
+import {
+  createInconclusiveOutcome,
+  hasExpectedOutcome,
+  isInconclusive,
+  type SavedOutcome,
+} from '../../corpus/replay-saved.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { parseTime } from '../../kernel/time.ts'
 import { replaySavedFailures } from '../../runner/campaign/saved-failures.ts'
-import { oneScenarioFile, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
+import { findSingleScenarioFile, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { loadScenario } from '../../runner/loader/scenario-loader.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { paint } from '../output/colors.ts'
+import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
 
 export interface CorpusCommandOptions {
@@ -20,44 +25,46 @@ export interface PruneOptions extends CorpusCommandOptions {
   readonly dryRun?: true
 }
 
-/** `lightcone corpus list`: the saved failures, and what comes of each now. */
+/** `lightcone corpus list`: replays the saved failures and prints each outcome. */
 export async function corpusListCommand(options: CorpusCommandOptions): Promise<ExitCode> {
   const corpus = readCorpus(options.corpus)
-  const rows = await outcomesOf(corpus, options)
+  const rows = await replayCorpus(corpus, options)
   if (options.json) for (const { json } of rows) console.log(JSON.stringify(json))
   else {
     const width = Math.max(...rows.map(({ outcome }) => outcome.path.length), 0)
     for (const { outcome, size } of rows)
-      console.log(`${mark(outcome)} ${outcome.path.padEnd(width)}  ${inWords(outcome)} (${size})`)
+      console.log(
+        `${statusIcon(outcome)} ${outcome.path.padEnd(width)}  ${describeOutcome(outcome)} (${size})`,
+      )
     if (rows.length === 0) console.log(`No failure is saved in ${options.corpus}.`)
   }
   for (const { reason } of corpus.unreadable) console.error(reason)
   return corpus.unreadable.length > 0 ? exitCodes.usage : exitCodes.ok
 }
 
-/** `lightcone corpus prune`: removes what can't be replayed any more and what is saved twice; says what. */
+/** `lightcone corpus prune`: removes duplicates and failures that can no longer be replayed. */
 export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCode> {
   const corpus = readCorpus(options.corpus)
-  const rows = await outcomesOf(corpus, options)
+  const rows = await replayCorpus(corpus, options)
   const seen = new Set<string>()
   let removed = 0
   for (const { outcome, saved } of rows) {
     const { scenario, property, hash } = saved.failure
     const key = JSON.stringify([scenario, property, hash])
-    const isTwin = seen.has(key)
+    const isDuplicate = seen.has(key)
     seen.add(key)
-    const why =
+    const reason =
       outcome.outcome === 'unfit'
         ? outcome.message
-        : isTwin
+        : isDuplicate
           ? 'it is saved twice'
           : options.passing && outcome.outcome === 'passes'
             ? `${outcome.property} holds`
             : null
-    if (why === null) continue
+    if (reason === null) continue
     removed++
     if (!options.dryRun) removeFailure(saved)
-    console.log(`${options.dryRun ? 'would remove' : 'removed'} ${saved.path}: ${why}`)
+    console.log(`${options.dryRun ? 'would remove' : 'removed'} ${saved.path}: ${reason}`)
   }
   console.log(`${removed} of ${rows.length} saved failures ${options.dryRun ? 'would be ' : ''}removed`)
   for (const { path, reason } of corpus.unreadable)
@@ -72,19 +79,19 @@ interface Row {
   readonly json: unknown
 }
 
-/** What comes of each saved failure, in the order of their paths. */
-async function outcomesOf({ saved }: Corpus, { stall }: CorpusCommandOptions): Promise<Row[]> {
+/** Replays every saved failure. Rows are sorted by path. */
+async function replayCorpus({ saved }: Corpus, { stall }: CorpusCommandOptions): Promise<Row[]> {
   const byScenario = new Map<string, SavedFailure[]>()
-  for (const one of saved) {
-    const { scenario } = one.failure
-    byScenario.set(scenario, [...(byScenario.get(scenario) ?? []), one])
+  for (const entry of saved) {
+    const { scenario } = entry.failure
+    byScenario.set(scenario, [...(byScenario.get(scenario) ?? []), entry])
   }
   const rows: Row[] = []
-  for (const [name, ofScenario] of byScenario) {
-    const outcomes = await outcomesOfScenario(name, ofScenario, parseTime(stall) / 1000)
-    for (const [index, one] of ofScenario.entries()) {
+  for (const [name, entries] of byScenario) {
+    const outcomes = await replayScenarioFailures(name, entries, parseTime(stall) / 1000)
+    for (const [index, entry] of entries.entries()) {
       const outcome = outcomes[index]!
-      const { plan, scenario, property } = one.failure
+      const { plan, scenario, property } = entry.failure
       const count = {
         faults: plan.faults.length + plan.conditions.length,
         operations: Object.values(plan.operations).flat().length,
@@ -92,44 +99,46 @@ async function outcomesOf({ saved }: Corpus, { stall }: CorpusCommandOptions): P
       }
       const size = Object.entries(count)
         .filter(([, number]) => number > 0)
-        .map(([what, number]) => `${number} ${number === 1 && what !== 'pinned' ? what.slice(0, -1) : what}`)
+        .map(
+          ([label, number]) => `${number} ${number === 1 && label !== 'pinned' ? label.slice(0, -1) : label}`,
+        )
         .join(', ')
-      const json = { path: one.path, scenario, property, outcome: outcome.outcome, ...count }
-      rows.push({ saved: one, outcome, size: size || 'no faults', json })
+      const json = { path: entry.path, scenario, property, outcome: outcome.outcome, ...count }
+      rows.push({ saved: entry, outcome, size: size || 'no faults', json })
     }
   }
   return rows.sort((a, b) => (a.saved.path < b.saved.path ? -1 : 1))
 }
 
-async function outcomesOfScenario(
+async function replayScenarioFailures(
   name: string,
   saved: readonly SavedFailure[],
   stall: number,
 ): Promise<readonly SavedOutcome[]> {
   let file: ScenarioFile
-  const all = (outcome: 'unfit' | 'undecided', error: unknown) => {
+  const failAll = (outcome: 'unfit' | 'undecided', error: unknown) => {
     if (!(error instanceof UsageError)) throw error
-    return saved.map((one) => unanswered(one, outcome, error))
+    return saved.map((entry) => createInconclusiveOutcome(entry, outcome, error))
   }
   try {
-    file = oneScenarioFile(name)
+    file = findSingleScenarioFile(name)
   } catch (error) {
-    return all('unfit', error)
+    return failAll('unfit', error)
   }
   try {
     return await replaySavedFailures({ file, scenario: await loadScenario(file) }, saved, stall)
   } catch (error) {
-    // It may be under repair: nothing that is saved for it must go.
-    return all('undecided', error)
+    // The scenario may be broken only temporarily, so its saved failures must not be pruned.
+    return failAll('undecided', error)
   }
 }
 
-function mark(outcome: SavedOutcome): string {
-  if (isUnanswered(outcome)) return paint('yellow', '?')
-  return isAsDeclared(outcome) ? paint('green', '✓') : paint('red', '✗')
+function statusIcon(outcome: SavedOutcome): string {
+  if (isInconclusive(outcome)) return colorize('yellow', '?')
+  return hasExpectedOutcome(outcome) ? colorize('green', '✓') : colorize('red', '✗')
 }
 
-function inWords({ outcome, property, message }: SavedOutcome): string {
+function describeOutcome({ outcome, property, message }: SavedOutcome): string {
   switch (outcome) {
     case 'reproduced':
       return `${property} fails as it did`

@@ -1,13 +1,13 @@
 import { serialize } from '../../data/serialize.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime, parseTime } from '../../kernel/time.ts'
-import { oneScenario } from '../../runner/loader/scenario-loader.ts'
-import { soonOrInThread } from '../../runner/threads/main-thread.ts'
-import type { ComparedRun, DiffAnswer, DiffTask } from '../../runner/workers/diff-worker.ts'
+import { loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
+import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
+import type { ComparedRun, DiffResult, DiffTask } from '../../runner/workers/diff-worker.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { savedFailure } from '../options/run-selection.ts'
+import { parseSavedFailure } from '../options/run-selection.ts'
 import { console } from '../output/console.ts'
-import { partingInWords } from '../output/divergence-text.ts'
+import { formatDivergence } from '../output/divergence-text.ts'
 
 export interface DiffCommandOptions {
   readonly context: string
@@ -15,60 +15,73 @@ export interface DiffCommandOptions {
   readonly stall: string
 }
 
-/** `lightcone diff`: two runs of a scenario side by side, up to the first decision in which they part. */
+/** `lightcone diff`: compares two runs of a scenario up to their first divergence. */
 export async function diffCommand(
   name: string,
   a: string,
   b: string,
   options: DiffCommandOptions,
 ): Promise<ExitCode> {
-  const { scenario, file } = await oneScenario(name)
-  const task: DiffTask = { file, a: comparedRun(a), b: comparedRun(b), context: linesOf(options.context) }
-  const answer = await soonOrInThread<DiffTask, never, DiffAnswer>('diff-worker', task, {
+  const { scenario, file } = await loadSingleScenario(name)
+  const task: DiffTask = {
+    file,
+    a: parseComparedRun(a),
+    b: parseComparedRun(b),
+    context: parseContextLines(options.context),
+  }
+  const result = await runInlineOrInWorker<DiffTask, never, DiffResult>('diff-worker', task, {
     stall: parseTime(options.stall) / 1000,
     nodes: Object.keys(scenario.nodes),
   })
   console.log(
-    options.json ? serialize({ type: 'diff', scenario: file.name, ...answer }) : inWords(a, b, answer),
+    options.json ? serialize({ type: 'diff', scenario: file.name, ...result }) : formatDiff(a, b, result),
   )
   return exitCodes.ok
 }
 
-function comparedRun(argument: string): ComparedRun {
-  const failure = savedFailure(argument)
+function parseComparedRun(argument: string): ComparedRun {
+  const failure = parseSavedFailure(argument)
   return failure ? { failure } : { seed: argument }
 }
 
-function linesOf(context: string): number {
+function parseContextLines(context: string): number {
   if (/^\d{1,6}$/.test(context)) return Number(context)
   throw new UsageError(`Expected --context to be a number of lines, such as 5, got '${context}'.`)
 }
 
-function inWords(nameA: string, nameB: string, answer: DiffAnswer): string {
-  const { a, b, onlyA, onlyB, difference } = answer
-  const lines = [`A: ${runInWords(nameA, a)}`, `B: ${runInWords(nameB, b)}`, '']
+function formatDiff(nameA: string, nameB: string, result: DiffResult): string {
+  const { a, b, onlyA, onlyB, difference } = result
+  const lines = [`A: ${formatRunSummary(nameA, a)}`, `B: ${formatRunSummary(nameB, b)}`, '']
   if (onlyA.length + onlyB.length > 0)
-    lines.push('Their scripts differ:', ...scriptLines('A', onlyA), ...scriptLines('B', onlyB), '')
+    lines.push(
+      'Their scripts differ:',
+      ...formatScriptLines('A', onlyA),
+      ...formatScriptLines('B', onlyB),
+      '',
+    )
   if (difference === null) lines.push('They are the same run.')
-  else lines.push(difference.sentence, '', ...partingInWords(difference.parting, 'A', 'B'))
+  else lines.push(difference.sentence, '', ...formatDivergence(difference.parting, 'A', 'B'))
   return lines.join('\n')
 }
 
-/** More lines of a script than so many are only counted. */
-const mostLines = 12
+/** Longer scripts are truncated. */
+const MAX_SCRIPT_LINES = 12
 
-function scriptLines(name: string, lines: readonly string[]): string[] {
-  const told = lines.length > mostLines ? lines.slice(0, mostLines - 1) : lines
-  const more = lines.length - told.length
+function formatScriptLines(name: string, lines: readonly string[]): string[] {
+  const shown = lines.length > MAX_SCRIPT_LINES ? lines.slice(0, MAX_SCRIPT_LINES - 1) : lines
+  const omitted = lines.length - shown.length
   return [
-    ...told.map((line) => `  only ${name}  ${line}`),
-    ...(more > 0 ? [`  only ${name}  … and ${more} lines more`] : []),
+    ...shown.map((line) => `  only ${name}  ${line}`),
+    ...(omitted > 0 ? [`  only ${name}  … and ${omitted} lines more`] : []),
   ]
 }
 
-function runInWords(name: string, { verdict, violations, events, endedAt, hash }: DiffAnswer['a']): string {
-  const what =
+function formatRunSummary(
+  name: string,
+  { verdict, violations, events, endedAt, hash }: DiffResult['a'],
+): string {
+  const outcome =
     violations.length > 0 ? `violates ${violations.map(({ property }) => property).join(', ')}` : verdict
-  const called = /^lc\d_/.test(name) ? `${name.slice(0, 12)}…` : /^-?\d+$/.test(name) ? `seed ${name}` : name
-  return `${called}: ${what} after ${formatTime(endedAt)}, ${events} events, hash ${hash}`
+  const label = /^lc\d_/.test(name) ? `${name.slice(0, 12)}…` : /^-?\d+$/.test(name) ? `seed ${name}` : name
+  return `${label}: ${outcome} after ${formatTime(endedAt)}, ${events} events, hash ${hash}`
 }

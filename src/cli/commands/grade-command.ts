@@ -4,12 +4,12 @@ import { isFolder } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import { type CourseFolder, type ExerciseFolder, readCourse } from '../../learn/grading/course-folder.ts'
-import { Cells } from '../../learn/grading/sandbox-pool.ts'
+import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import { Workspace } from '../../learn/grading/workspace.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { interruption } from '../interruption.ts'
+import { createInterruptSignal } from '../interruption.ts'
 import { parseJobs } from '../options/jobs.ts'
-import { classTable, type Mark } from '../output/class-table.ts'
+import { formatClassTable, type GradedAnswer } from '../output/class-table.ts'
 import { console } from '../output/console.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
@@ -20,25 +20,25 @@ export interface GradeCommandOptions {
   readonly json?: true
 }
 
-/** What one attempt may take. */
+/** Time (ms) and memory (MB) limits for one submission. */
 const limits = { time: 30_000, memory: 1024 }
 
-/** `lightcone grade`: judges the answers of one student, or of a class with a folder each. */
+/** `lightcone grade`: grades one student's answers, or a class with one folder per student. */
 export async function gradeCommand(folder: string, options: GradeCommandOptions): Promise<ExitCode> {
   const course = readCourse(options.course ?? shippedCourse)
   const jobs = parseJobs(options.jobs)
-  const tasks = answersIn(folder, course)
-  const cells = new Cells(limits)
-  const line = new ProgressLine(process.stderr)
-  const signal = interruption()
-  const marks: (Mark | undefined)[] = []
+  const tasks = findSubmissions(folder, course)
+  const sandboxes = new SandboxPool(limits)
+  const progressLine = new ProgressLine(process.stderr)
+  const signal = createInterruptSignal()
+  const marks: (GradedAnswer | undefined)[] = []
   let [next, done] = [0, 0]
   const work = async () => {
     while (next < tasks.length && !signal.aborted) {
       const index = next++
       const { student, exercise, answer } = tasks[index]!
-      line.show(() => `${done} of ${tasks.length} answers judged`)
-      const attempt = await cells.grade(exercise.judge, answer, options.salt ?? null)
+      progressLine.show(() => `${done} of ${tasks.length} answers graded`)
+      const attempt = await sandboxes.grade(exercise.checkerPath, answer, options.salt ?? null)
       marks[index] = { student, exercise, attempt }
       done++
     }
@@ -46,52 +46,52 @@ export async function gradeCommand(folder: string, options: GradeCommandOptions)
   try {
     await Promise.all(Array.from({ length: Math.min(jobs, tasks.length) }, work))
   } finally {
-    line.clear()
-    await cells.end()
+    progressLine.clear()
+    await sandboxes.end()
   }
-  const judged = marks.filter((mark) => mark !== undefined)
-  if (options.json) for (const mark of judged) console.log(JSON.stringify(recordOf(mark)))
-  else console.log(classTable(course.exercises, judged))
+  const graded = marks.filter((mark) => mark !== undefined)
+  if (options.json) for (const mark of graded) console.log(JSON.stringify(toJsonRecord(mark)))
+  else console.log(formatClassTable(course.exercises, graded))
   if (signal.aborted) return exitCodes.interrupted
-  return judged.every(({ attempt }) => attempt.verdict.passed) ? exitCodes.ok : exitCodes.violated
+  return graded.every(({ attempt }) => attempt.verdict.passed) ? exitCodes.ok : exitCodes.violated
 }
 
-interface GivenAnswer {
+interface Submission {
   readonly student: string
   readonly exercise: ExerciseFolder
   readonly answer: string
 }
 
-/** The answers in a folder; where it has none, those in its folders, each of which is a student's. */
-function answersIn(folder: string, course: CourseFolder): GivenAnswer[] {
+/** Returns the answers in `folder`. If it has none, treats each subfolder as one student's. */
+function findSubmissions(folder: string, course: CourseFolder): Submission[] {
   const path = resolve(folder)
   if (!isFolder(path)) {
-    const what = existsSync(path) ? 'is a file' : 'is not there'
-    throw new UsageError(`Expected a folder with answers, got '${folder}', which ${what}.`)
+    const problem = existsSync(path) ? 'is a file' : 'is not there'
+    throw new UsageError(`Expected a folder with answers, got '${folder}', which ${problem}.`)
   }
-  const own = answersOf(path, course)
+  const own = readStudentSubmissions(path, course)
   if (own.length > 0) return own
   const entries = readdirSync(path, { withFileTypes: true })
   const students = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
-  const all = students.sort().flatMap((name) => answersOf(join(path, name), course))
+  const all = students.sort().flatMap((name) => readStudentSubmissions(join(path, name), course))
   if (all.length > 0) return all
   throw new UsageError(
     `Expected '${folder}' to have answers, such as ${course.exercises[0]!.name}.ts, or a folder with answers for each student; it has none.`,
   )
 }
 
-function answersOf(path: string, { exercises }: CourseFolder): GivenAnswer[] {
-  // As they are handed in: whole, or in the folder that the course made.
+function readStudentSubmissions(path: string, { exercises }: CourseFolder): Submission[] {
+  // Students may submit the answer files directly, or the workspace folder that the course created.
   const inner = join(path, 'lightcone-course')
   const workspace = new Workspace(existsSync(inner) ? inner : path)
   return exercises.flatMap((exercise) => {
-    const answer = workspace.answerTo(exercise)
-    // Who has opened an exercise and not touched it has given no answer.
+    const answer = workspace.readAnswer(exercise)
+    // Unmodified starter code does not count as an answer.
     return answer === null || answer === exercise.start ? [] : [{ student: basename(path), exercise, answer }]
   })
 }
 
-function recordOf({ student, exercise, attempt: { verdict, printed } }: Mark) {
+function toJsonRecord({ student, exercise, attempt: { verdict, printed } }: GradedAnswer) {
   const { passed, found, run } = verdict
   return { student, exercise: exercise.name, passed, found, printed, run }
 }

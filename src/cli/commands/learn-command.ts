@@ -1,27 +1,27 @@
 import { emitKeypressEvents } from 'node:readline'
-import { commandText } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import {
   type CourseFolder,
   type ExerciseFolder,
-  exerciseOf,
+  findExercise,
   readCourse,
 } from '../../learn/grading/course-folder.ts'
-import { complaintsAbout } from '../../learn/grading/course-validation.ts'
-import { nextExercise } from '../../learn/grading/exercise-order.ts'
-import { type Attempt, Cells } from '../../learn/grading/sandbox-pool.ts'
-import { typeErrorsIn } from '../../learn/grading/type-errors.ts'
+import { validateCourse } from '../../learn/grading/course-validation.ts'
+import { findNextExercise } from '../../learn/grading/exercise-order.ts'
+import { type Attempt, SandboxPool } from '../../learn/grading/sandbox-pool.ts'
+import { findTypeErrors } from '../../learn/grading/type-errors.ts'
 import { Workspace } from '../../learn/grading/workspace.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { watchSaves } from '../file-watcher.ts'
-import { paint } from '../output/colors.ts'
+import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
 import {
-  afterwardsText,
-  contentsText,
-  lessonText,
-  type Standing,
-  standingText,
+  type ExerciseStatus,
+  formatContents,
+  formatDebrief,
+  formatLesson,
+  formatStatus,
 } from '../output/lesson-text.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { showAttempt } from '../pages/attempt-page.ts'
@@ -36,12 +36,12 @@ export interface LearnCommandOptions {
   readonly site?: string
 }
 
-/** What one attempt may take. */
+/** Time (ms) and memory (MB) limits for one attempt. */
 const limits = { time: 30_000, memory: 1024 }
 
 /**
- * `lightcone learn`: shows an exercise, judges its file whenever it is saved, and goes on to the next. Without a terminal,
- * the file is judged once.
+ * `lightcone learn`: shows an exercise and grades its file on every save. Without a terminal,
+ * grades it once.
  */
 export async function learnCommand(
   name: string | undefined,
@@ -53,63 +53,63 @@ export async function learnCommand(
   const workspace = Workspace.at(options.folder)
   const first =
     name === undefined
-      ? nextExercise(course, workspace, { fast: options.fast ?? false })
-      : exerciseOf(course, name)
+      ? findNextExercise(course, workspace, { fast: options.fast ?? false })
+      : findExercise(course, name)
   if (options.list) {
-    console.log(contentsText(course, workspace, first))
+    console.log(formatContents(course, workspace, first))
     return exitCodes.ok
   }
   workspace.open()
-  const lesson = new Lesson(course, workspace, options.fast ?? false)
+  const lesson = new LessonSession(course, workspace, options.fast ?? false)
   try {
-    if (!(process.stdin.isTTY && process.stdout.isTTY)) return await lesson.judgeOnce(first)
-    return await lesson.attend(first)
+    if (!(process.stdin.isTTY && process.stdout.isTTY)) return await lesson.gradeOnce(first)
+    return await lesson.runInteractive(first)
   } finally {
     await lesson.end()
   }
 }
 
-/** For who writes exercises: whether all of a course are as they say. */
+/** `--check`, for course authors: validates every exercise of a course. */
 async function checkCourse(course: CourseFolder): Promise<ExitCode> {
-  const cells = new Cells(limits)
-  const line = new ProgressLine(process.stderr)
-  let [done, wrong] = [0, 0]
+  const sandboxes = new SandboxPool(limits)
+  const progressLine = new ProgressLine(process.stderr)
+  let [done, invalid] = [0, 0]
   try {
-    for await (const complaints of complaintsAbout(course, cells)) {
+    for await (const problems of validateCourse(course, sandboxes)) {
       done++
-      line.clear()
-      if (complaints.length > 0) wrong++
-      for (const complaint of complaints) console.log(`✗ ${complaint}`)
-      line.show(() => `${done} of ${course.exercises.length} exercises checked`)
+      progressLine.clear()
+      if (problems.length > 0) invalid++
+      for (const problem of problems) console.log(`✗ ${problem}`)
+      progressLine.show(() => `${done} of ${course.exercises.length} exercises checked`)
     }
   } finally {
-    line.clear()
-    await cells.end()
+    progressLine.clear()
+    await sandboxes.end()
   }
-  console.log(`${done - wrong} of ${done} exercises are as they say.`)
-  return wrong === 0 ? exitCodes.ok : exitCodes.violated
+  console.log(`${done - invalid} of ${done} exercises are valid.`)
+  return invalid === 0 ? exitCodes.ok : exitCodes.violated
 }
 
-const keys = {
+const KEY_BINDINGS = {
   n: 'next',
   h: 'hint',
   r: 'run again',
-  o: 'open the run as a page',
+  o: 'open the trace viewer',
   s: 'see the solution',
   l: 'list',
-  x: 'begin it anew',
+  x: 'start over',
   q: 'quit',
 } as const
 
-/** Somebody before a terminal, who works on one exercise at a time. */
-class Lesson {
+/** An interactive terminal session that works through one exercise at a time. */
+class LessonSession {
   private readonly course: CourseFolder
   private readonly workspace: Workspace
   private readonly fast: boolean
-  private readonly cells = new Cells(limits)
+  private readonly sandboxes = new SandboxPool(limits)
   private exercise: ExerciseFolder | null = null
-  private standing: Standing = { attempt: null, typeErrors: [] }
-  /** Counts attempts, so that what comes late of an older one is not shown. */
+  private status: ExerciseStatus = { attempt: null, typeErrors: [] }
+  /** Incremented for each attempt, so that late results of an older attempt are ignored. */
   private attempts = 0
   private unwatch: (() => void) | null = null
 
@@ -119,25 +119,25 @@ class Lesson {
     this.fast = fast
   }
 
-  /** Judges the file of an exercise, and says what came of it. */
-  async judgeOnce(exercise: ExerciseFolder | null): Promise<ExitCode> {
+  /** Grades an exercise once and prints the result. */
+  async gradeOnce(exercise: ExerciseFolder | null): Promise<ExitCode> {
     const { course, workspace } = this
     if (exercise === null) {
-      console.log(contentsText(course, workspace, null))
+      console.log(formatContents(course, workspace, null))
       return exitCodes.ok
     }
     workspace.begin(exercise)
-    console.log(lessonText(course, workspace, exercise))
-    const [attempt, typeErrors] = await Promise.all([this.graded(exercise), this.typeErrors(exercise)])
-    console.log(`\n${standingText({ attempt, typeErrors })}`)
+    console.log(formatLesson(course, workspace, exercise))
+    const [attempt, typeErrors] = await Promise.all([this.grade(exercise), this.findTypeErrors(exercise)])
+    console.log(`\n${formatStatus({ attempt, typeErrors })}`)
     if (!attempt.verdict.passed) return exitCodes.violated
     workspace.markDone(exercise)
-    console.log(`\n${afterwardsText(exercise)}`)
+    console.log(`\n${formatDebrief(exercise)}`)
     return exitCodes.ok
   }
 
-  /** Until somebody quits. */
-  async attend(first: ExerciseFolder | null): Promise<ExitCode> {
+  /** Handles key presses until the user quits. */
+  async runInteractive(first: ExerciseFolder | null): Promise<ExitCode> {
     const { stdin } = process
     emitKeypressEvents(stdin)
     stdin.setRawMode(true)
@@ -147,122 +147,122 @@ class Lesson {
         stdin.on('keypress', (_, { name, ctrl }: { name?: string; ctrl: boolean }) => {
           if (ctrl && name === 'c') resolve(exitCodes.interrupted)
           else if (name === 'q') resolve(exitCodes.ok)
-          else this.press(name ?? '').catch(reject)
+          else this.handleKey(name ?? '').catch(reject)
         })
-        this.turnTo(first).catch(reject)
+        this.openExercise(first).catch(reject)
       })
     } finally {
-      this.leave()
+      this.stopWatching()
       stdin.setRawMode(false)
       stdin.pause()
-      console.log(`\nTo go on: ${commandText('learn')}`)
+      console.log(`\nTo continue: ${formatCommand('learn')}`)
     }
   }
 
   async end(): Promise<void> {
-    await this.cells.end()
+    await this.sandboxes.end()
   }
 
-  private async press(key: string): Promise<void> {
-    const { workspace, exercise, standing } = this
-    if (key === 'l') this.show(contentsText(this.course, workspace, exercise))
+  private async handleKey(key: string): Promise<void> {
+    const { workspace, exercise, status } = this
+    if (key === 'l') this.show(formatContents(this.course, workspace, exercise))
     if (exercise === null) return
     const isDone = workspace.isDone(exercise)
-    if (key === 'n' || (key === 'return' && isDone)) await this.turnTo(this.after(exercise))
-    else if (key === 'r') await this.judge()
+    if (key === 'n' || (key === 'return' && isDone)) await this.openExercise(this.findNext(exercise))
+    else if (key === 'r') await this.gradeAndShow()
     else if (key === 'h') {
       workspace.takeHint(exercise)
-      this.showAll()
+      this.render()
     } else if (key === 'x') {
-      const kept = workspace.reset(exercise)
-      await this.judge()
-      console.log(`What you had is in ${kept}.`)
+      const backupPath = workspace.reset(exercise)
+      await this.gradeAndShow()
+      console.log(`Your previous answer is saved in ${backupPath}.`)
     } else if (key === 's')
       console.log(
         isDone ? `\n${exercise.solution}` : '\nThe solution is shown once you have done it; h gives a hint.',
       )
     else if (key === 'o') {
-      const run = standing.attempt?.verdict.run ?? null
+      const run = status.attempt?.verdict.run ?? null
       if (run === null) return console.log('\nThere is no run to be shown.')
-      console.log(paint('dim', '\nWriting the page …'))
+      console.log(colorize('dim', '\nWriting the report …'))
       console.log(await showAttempt(workspace, exercise, run))
     }
   }
 
-  /** The one behind it that is not done; at the end, the first of all that are left. */
-  private after(exercise: ExerciseFolder): ExerciseFolder | null {
-    return nextExercise(this.course, this.workspace, { fast: this.fast, after: exercise })
+  /** Returns the next unfinished exercise, wrapping around at the end. */
+  private findNext(exercise: ExerciseFolder): ExerciseFolder | null {
+    return findNextExercise(this.course, this.workspace, { fast: this.fast, after: exercise })
   }
 
-  private async turnTo(exercise: ExerciseFolder | null): Promise<void> {
-    this.leave()
+  private async openExercise(exercise: ExerciseFolder | null): Promise<void> {
+    this.stopWatching()
     this.exercise = exercise
     if (exercise === null) {
       this.show(
-        `${contentsText(this.course, this.workspace, null)}\n\n${paint('green', 'All is done.')} Any exercise can be opened again by its name.`,
+        `${formatContents(this.course, this.workspace, null)}\n\n${colorize('green', 'All is done.')} Any exercise can be opened again by its name.`,
       )
       return
     }
     this.workspace.begin(exercise)
-    this.unwatch = watchSaves([this.workspace.fileOf(exercise)], ({ mtimeMs }) => {
-      if (mtimeMs > 0) this.judge().catch(() => {})
+    this.unwatch = watchSaves([this.workspace.getFilePath(exercise)], ({ mtimeMs }) => {
+      if (mtimeMs > 0) this.gradeAndShow().catch(() => {})
     })
-    await this.judge()
+    await this.gradeAndShow()
   }
 
-  private leave(): void {
+  private stopWatching(): void {
     this.unwatch?.()
     this.attempts++
   }
 
-  private async judge(): Promise<void> {
+  private async gradeAndShow(): Promise<void> {
     const { exercise } = this
     if (exercise === null) return
-    const number = ++this.attempts
-    this.standing = { attempt: null, typeErrors: [] }
-    this.showAll()
-    console.log(paint('dim', 'Running it …'))
-    const attempt = await this.graded(exercise)
-    if (number !== this.attempts) return
-    this.standing = { attempt, typeErrors: [] }
+    const attemptId = ++this.attempts
+    this.status = { attempt: null, typeErrors: [] }
+    this.render()
+    console.log(colorize('dim', 'Running it …'))
+    const attempt = await this.grade(exercise)
+    if (attemptId !== this.attempts) return
+    this.status = { attempt, typeErrors: [] }
     if (attempt.verdict.passed) this.workspace.markDone(exercise)
-    this.showAll()
-    this.cells.prepare()
-    // TypeScript mostly has nothing to say, and takes all cores for it: the verdict does not wait.
-    const typeErrors = await this.typeErrors(exercise)
-    if (number !== this.attempts || typeErrors.length === 0) return
-    this.standing = { attempt, typeErrors }
-    this.showAll()
+    this.render()
+    this.sandboxes.prepare()
+    // Type checking uses all cores and usually finds nothing, so show the verdict first.
+    const typeErrors = await this.findTypeErrors(exercise)
+    if (attemptId !== this.attempts || typeErrors.length === 0) return
+    this.status = { attempt, typeErrors }
+    this.render()
   }
 
-  private graded(exercise: ExerciseFolder): Promise<Attempt> {
-    return this.cells.grade(exercise.judge, this.workspace.answerTo(exercise) ?? exercise.start)
+  private grade(exercise: ExerciseFolder): Promise<Attempt> {
+    return this.sandboxes.grade(exercise.checkerPath, this.workspace.readAnswer(exercise) ?? exercise.start)
   }
 
-  private typeErrors(exercise: ExerciseFolder): Promise<readonly string[]> {
-    return typeErrorsIn(this.workspace.fileOf(exercise), this.workspace.path)
+  private findTypeErrors(exercise: ExerciseFolder): Promise<readonly string[]> {
+    return findTypeErrors(this.workspace.getFilePath(exercise), this.workspace.path)
   }
 
-  private showAll(): void {
-    const { course, workspace, exercise, standing } = this
+  private render(): void {
+    const { course, workspace, exercise, status } = this
     if (exercise === null) return
-    const isPassed = standing.attempt?.verdict.passed ?? false
+    const isPassed = status.attempt?.verdict.passed ?? false
     this.show(
       [
-        lessonText(course, workspace, exercise),
+        formatLesson(course, workspace, exercise),
         '',
-        standingText(standing),
-        ...(isPassed ? ['', afterwardsText(exercise)] : []),
+        formatStatus(status),
+        ...(isPassed ? ['', formatDebrief(exercise)] : []),
         '',
-        Object.entries(keys)
+        Object.entries(KEY_BINDINGS)
           .filter(([key]) => key !== 's' || isPassed)
-          .map(([key, meaning]) => `${paint('bold', key)} ${meaning}`)
+          .map(([key, meaning]) => `${colorize('bold', key)} ${meaning}`)
           .join('  '),
       ].join('\n'),
     )
   }
 
-  /** On a screen of its own beginning; what was there before can still be scrolled to. */
+  /** Clears the screen and prints `text`. The scrollback is preserved. */
   private show(text: string): void {
     process.stdout.write(`\x1b[2J\x1b[H${text}\n`)
   }

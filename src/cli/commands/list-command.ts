@@ -1,9 +1,9 @@
 import { bugZoo } from '../../explore/bug-zoo.ts'
-import { projectFiles, shippedFiles } from '../../runner/loader/scenario-files.ts'
+import { listBuiltInFiles, listProjectFiles } from '../../runner/loader/scenario-files.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { loadedOf, loadScenarios } from '../options/scenario-arguments.ts'
-import { paint } from '../output/colors.ts'
+import { loadFoundFiles, loadScenarios } from '../options/scenario-arguments.ts'
+import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
 
 export interface ListCommandOptions {
@@ -17,28 +17,28 @@ interface Row {
   readonly json: unknown
 }
 
-/** `lightcone list`: the scenarios with what one learns from them, or the planted bugs. */
-export async function listCommand(given: readonly string[], options: ListCommandOptions): Promise<ExitCode> {
+/** `lightcone list`: lists the scenarios with their titles, or the planted bugs. */
+export async function listCommand(args: readonly string[], options: ListCommandOptions): Promise<ExitCode> {
   if (options.bugs) print(bugRows(), options)
-  else if (given.length > 0) print(scenarioRows(await loadScenarios(given)), options)
+  else if (args.length > 0) print(scenarioRows(await loadScenarios(args)), options)
   else {
-    const own = scenarioRows(await loadedOf(projectFiles()))
-    const shipped = scenarioRows(await loadedOf(shippedFiles()), 'lightcone')
+    const own = scenarioRows(await loadFoundFiles(listProjectFiles()))
+    const shipped = scenarioRows(await loadFoundFiles(listBuiltInFiles()), 'lightcone')
     print(own, options)
     if (shipped.length > 0 && !options.json)
-      console.log(paint('bold', `${own.length > 0 ? '\n' : ''}With lightcone come:`))
+      console.log(colorize('bold', `${own.length > 0 ? '\n' : ''}Built-in scenarios:`))
     print(shipped, options)
   }
   return exitCodes.ok
 }
 
-function print(rows: readonly Row[], { json: forMachines }: ListCommandOptions): void {
+function print(rows: readonly Row[], { json: asJson }: ListCommandOptions): void {
   const width = Math.max(...rows.map(({ name }) => name.length))
   for (const { name, text, json } of rows)
-    console.log(forMachines ? JSON.stringify(json) : `${name.padEnd(width)}  ${text}`)
+    console.log(asJson ? JSON.stringify(json) : `${name.padEnd(width)}  ${text}`)
 }
 
-/** @param from with whom they come, where that is not the project */
+/** @param from set for built-in scenarios */
 function scenarioRows(scenarios: readonly LoadedScenario[], from?: 'lightcone'): Row[] {
   return scenarios.map(({ file: { name }, scenario: { title, holds, violates } }) => {
     const names = (properties: typeof holds) => properties.map((property) => property.name)

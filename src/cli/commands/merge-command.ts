@@ -2,54 +2,54 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { isFile, isFolder } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { Campaign, type Harvest, type ScenarioOutcome } from '../../runner/campaign/campaign.ts'
-import { Dispatcher, inSequence, type RangeFindings } from '../../runner/campaign/dispatcher.ts'
-import { RunWorkers } from '../../runner/campaign/seed-pool.ts'
-import { countOf } from '../../runner/campaign/seed-range.ts'
-import { filesWith } from '../../runner/distributed/code-version.ts'
-import { readParts, sliceKey } from '../../runner/distributed/shard-file.ts'
-import { type DealtGeneration, dealt } from '../../runner/distributed/shards.ts'
-import { findScenarioFiles, projectFiles } from '../../runner/loader/scenario-files.ts'
+import { Campaign, type GenerationResult, type ScenarioOutcome } from '../../runner/campaign/campaign.ts'
+import { concatFindings, Dispatcher, type RangeFindings } from '../../runner/campaign/dispatcher.ts'
+import { LocalWorkers } from '../../runner/campaign/seed-pool.ts'
+import { countSeeds } from '../../runner/campaign/seed-range.ts'
+import { findMatchingFiles } from '../../runner/distributed/code-version.ts'
+import { readShardResults, sliceKey } from '../../runner/distributed/shard-file.ts'
+import { type AssignedGeneration, assignGenerations } from '../../runner/distributed/shards.ts'
+import { findScenarioFiles, listProjectFiles } from '../../runner/loader/scenario-files.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
-import { loadedOf } from '../options/scenario-arguments.ts'
+import { loadFoundFiles } from '../options/scenario-arguments.ts'
 import { type ReportingOptions, RunSession } from './run/run-session.ts'
 
 export interface MergeCommandOptions extends ReportingOptions {
   readonly jobs?: string
 }
 
-/** `lightcone merge`: the run that the shards were parts of, with their findings in the place of running its seeds. */
-export async function mergeCommand(
-  given: readonly string[],
-  options: MergeCommandOptions,
-): Promise<ExitCode> {
-  const { run, harvests } = await readParts(given.flatMap(partFiles))
+/**
+ * `lightcone merge`: reports a sharded run as if one machine had run it, using the shards' result
+ * files.
+ */
+export async function mergeCommand(args: readonly string[], options: MergeCommandOptions): Promise<ExitCode> {
+  const { run, results } = await readShardResults(args.flatMap(findResultFiles))
   const session = new RunSession({ ...options, ...(run.strict && { strict: true }) })
-  const workers = new RunWorkers(parseOptionalJobs(options.jobs), run.seeds)
-  const own = projectFiles()
-  const files = await filesWith(run, (name) => [
-    ...own.filter((file) => file.name === name),
+  const workers = new LocalWorkers(parseOptionalJobs(options.jobs), run.seeds)
+  const localFiles = listProjectFiles()
+  const files = await findMatchingFiles(run, (name) => [
+    ...localFiles.filter((file) => file.name === name),
     ...findScenarioFiles([name]),
   ])
-  const scenarios = await loadedOf(files.map((file) => ({ ...file, isNamed: true })))
+  const scenarios = await loadFoundFiles(files.map((file) => ({ ...file, isNamed: true })))
   const division = { ...run, scenarios: scenarios.length }
   const { signal, stall } = session
   const dispatcher = new Dispatcher(workers)
-  const progress = session.progress({ runs: scenarios.length * countOf(run.seeds) })
+  const progress = session.createProgressReporter({ runs: scenarios.length * countSeeds(run.seeds) })
   async function* outcomes(): AsyncGenerator<ScenarioOutcome> {
     for (const [scenario, loaded] of scenarios.entries()) {
       if (signal.aborted) return
       const campaign = new Campaign(loaded, dispatcher, { ...run, signal, stall, progress, untilQuiet: null })
-      for (const generation of dealt(division, scenario)) {
-        if (campaign.isOver || signal.aborted) break
-        const harvest = await gathered(campaign, generation, (first) =>
-          harvests.get(sliceKey(scenario, first)),
+      for (const generation of assignGenerations(division, scenario)) {
+        if (campaign.isFinished || signal.aborted) break
+        const result = await assembleGeneration(campaign, generation, (first) =>
+          results.get(sliceKey(scenario, first)),
         )
-        campaign.add(harvest)
-        progress(harvest.seeds.batch, loaded.file)
+        campaign.add(result)
+        progress(result.seeds.batch, loaded.file)
       }
-      yield await campaign.outcome(countOf(run.seeds))
+      yield await campaign.outcome(countSeeds(run.seeds))
     }
   }
   try {
@@ -60,21 +60,28 @@ export async function mergeCommand(
   }
 }
 
-/** A generation out of its slices; its games are played here if it had several. */
-async function gathered(
+/**
+ * Combines the slices of a generation. If it was split across shards, its guided runs are executed
+ * here.
+ */
+async function assembleGeneration(
   campaign: Campaign,
-  generation: DealtGeneration,
-  written: (first: number) => Harvest | undefined,
-): Promise<Harvest> {
-  const found: RangeFindings[] = []
-  // A shard has left seeds out if it got stuck in a game, which does not count where an earlier seed of another has failed.
+  generation: AssignedGeneration,
+  getShardResult: (first: number) => GenerationResult | undefined,
+): Promise<GenerationResult> {
+  const sliceFindings: RangeFindings[] = []
+  // A shard stops early if a guided run hangs, but that run is discarded if another shard has an
+  // earlier failure. Run the missing seeds here.
   for (const { seeds } of generation.slices)
-    found.push(written(seeds.first)?.seeds ?? (await campaign.runRange(seeds)))
-  const seeds = inSequence(campaign.loaded.scenario, found)
-  return { seeds, games: written(generation.seeds.first)?.games ?? (await campaign.play(generation, seeds)) }
+    sliceFindings.push(getShardResult(seeds.first)?.seeds ?? (await campaign.runRange(seeds)))
+  const seeds = concatFindings(campaign.loaded.scenario, sliceFindings)
+  return {
+    seeds,
+    games: getShardResult(generation.seeds.first)?.games ?? (await campaign.runGuided(generation, seeds)),
+  }
 }
 
-function partFiles(path: string): string[] {
+function findResultFiles(path: string): string[] {
   if (!isFolder(path)) return expandPattern(path)
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) =>
     /^part.*\.jsonl$/.test(basename(name)),
@@ -98,5 +105,7 @@ function expandPattern(path: string): string[] {
   if (names.length === 0) throw new UsageError(`No file matches '${path}'; run --shard writes the parts.`)
   return names
     .sort()
-    .flatMap((name) => (isFile(join(folder, name)) ? join(folder, name) : partFiles(join(folder, name))))
+    .flatMap((name) =>
+      isFile(join(folder, name)) ? join(folder, name) : findResultFiles(join(folder, name)),
+    )
 }

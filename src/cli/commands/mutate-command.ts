@@ -1,18 +1,18 @@
-import { commandText } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
 import { parseStrategy } from '../../explore/search/strategy-names.ts'
 import { formatTime, parseTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
-import { experimentOf } from '../../runner/mutation/experiment.ts'
-import { Campaign } from '../../runner/mutation/mutation-campaign.ts'
-import { mutantsOfNodes } from '../../runner/mutation/node-mutants.ts'
-import type { Betrayal, Fate } from '../../runner/mutation/trial.ts'
+import { resolveMutationTarget } from '../../runner/mutation/experiment.ts'
+import { MutationCampaign } from '../../runner/mutation/mutation-campaign.ts'
+import { findNodeMutants } from '../../runner/mutation/node-mutants.ts'
+import type { FailedTrial, MutantResult } from '../../runner/mutation/trial.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { interruption } from '../interruption.ts'
+import { createInterruptSignal } from '../interruption.ts'
 import { parseJobs } from '../options/jobs.ts'
-import { parseSelection, selected } from '../options/mutant-selection.ts'
+import { parseSelection, selectMutants } from '../options/mutant-selection.ts'
 import { parseSeeds } from '../options/seeds.ts'
 import { console } from '../output/console.ts'
-import { mutantReport, mutantsAsJson, triedMutants } from '../output/mutation-report.ts'
+import { collectTestedMutants, formatMutationReport, mutantsAsJson } from '../output/mutation-report.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 export interface MutateCommandOptions {
@@ -25,60 +25,77 @@ export interface MutateCommandOptions {
   readonly stall: string
 }
 
-/** `lightcone mutate`: which mistakes in a protocol its scenarios would let pass. */
+/**
+ * `lightcone mutate`: mutation testing. Reports the mutants of a protocol that its scenarios fail
+ * to kill.
+ */
 export async function mutateCommand(
-  given: readonly string[],
+  args: readonly string[],
   options: MutateCommandOptions,
 ): Promise<ExitCode> {
   const selection = parseSelection(options)
   const seeds = parseSeeds(options.seeds)
   const jobs = parseJobs(options.jobs)
   const stall = parseTime(options.stall) / 1000
-  const plays = parseStrategy(options.strategy) === 'adversary' && seeds.first < seeds.last
-  const { scenarios, ...planted } = await experimentOf(given)
-  const signal = interruption()
-  const line = new ProgressLine(process.stderr)
-  const campaign = new Campaign(planted, { jobs, seeds, plays, stall, signal })
+  const useAdversary = parseStrategy(options.strategy) === 'adversary' && seeds.first < seeds.last
+  const { scenarios, ...instrumented } = await resolveMutationTarget(args)
+  const signal = createInterruptSignal()
+  const progressLine = new ProgressLine(process.stderr)
+  const campaign = new MutationCampaign(instrumented, { jobs, seeds, useAdversary, stall, signal })
   try {
-    line.show(() => `0/${planted.planting.mutants.length} mutants: first, all runs without any`)
-    const outsets = await Promise.all(scenarios.map((_, index) => campaign.outsetOf(index)))
-    const originals = outsets.flatMap((outset) => outset.originals)
-    const wrong = outsets.flatMap(({ betrayal }) => betrayal ?? [])
-    line.clear()
+    progressLine.show(() => `0/${instrumented.instrumenter.mutants.length} mutants: running the baseline`)
+    const baselines = await Promise.all(scenarios.map((_, index) => campaign.runBaseline(index)))
+    const originals = baselines.flatMap((baseline) => baseline.runs)
+    const baselineFailures = baselines.flatMap(({ failure }) => failure ?? [])
+    progressLine.clear()
     if (signal.aborted) return exitCodes.interrupted
-    for (const betrayal of wrong) console.error(inWords(betrayal, scenarios))
-    if (wrong.length > 0) return exitCodes.violated
-    const mutants = selected(mutantsOfNodes(planted, originals), planted.planting.mutants, selection)
-    const fates = new Map<number, Fate>()
-    const begun = Date.now()
-    await campaign.fates(mutants, originals, (mutant, fate) => {
-      fates.set(mutant, fate)
-      line.show(() => progress(fates, mutants.length, Date.now() - begun))
+    for (const failure of baselineFailures) console.error(describeBaselineFailure(failure, scenarios))
+    if (baselineFailures.length > 0) return exitCodes.violated
+    const mutants = selectMutants(
+      findNodeMutants(instrumented, originals),
+      instrumented.instrumenter.mutants,
+      selection,
+    )
+    const results = new Map<number, MutantResult>()
+    const startTime = Date.now()
+    await campaign.runMutants(mutants, originals, (mutant, result) => {
+      results.set(mutant, result)
+      progressLine.show(() => formatProgress(results, mutants.length, Date.now() - startTime))
     })
-    line.clear()
-    const tried = triedMutants(planted.planting.mutants, fates)
+    progressLine.clear()
+    const tried = collectTestedMutants(instrumented.instrumenter.mutants, results)
     if (options.json)
-      for (const told of mutantsAsJson(tried, scenarios)) process.stdout.write(`${JSON.stringify(told)}\n`)
-    else console.log(mutantReport(tried).join('\n'))
+      for (const record of mutantsAsJson(tried, scenarios))
+        process.stdout.write(`${JSON.stringify(record)}\n`)
+    else console.log(formatMutationReport(tried).join('\n'))
     if (!signal.aborted) return exitCodes.ok
-    console.error(`Stopped: ${fates.size} of ${mutants.length} mutants were tried.`)
+    console.error(`Stopped: ${results.size} of ${mutants.length} mutants were tried.`)
     return exitCodes.interrupted
   } finally {
     await campaign.end()
   }
 }
 
-/** What a scenario shows that it should not, before anything is changed. */
-function inWords({ scenario, type, number, by }: Betrayal, scenarios: readonly ScenarioFile[]): string {
+/** Describes a failure of the unmutated code. */
+function describeBaselineFailure(
+  { scenario, type, number, reason }: FailedTrial,
+  scenarios: readonly ScenarioFile[],
+): string {
   const { name } = scenarios[scenario]!
   return [
-    `${name} fails as it is written, in ${type} ${number} (${by}): mutants would prove nothing. First mend what this shows:`,
-    `  ${commandText('run', name)}`,
+    `${name} fails without mutations, in ${type} ${number} (${reason}): mutants would prove nothing. Fix this failure first:`,
+    `  ${formatCommand('run', name)}`,
   ].join('\n')
 }
 
-function progress(fates: ReadonlyMap<number, Fate>, mutants: number, took: number): string {
-  const noticed = [...fates.values()].filter(({ type }) => type === 'killed').length
-  const left = formatTime(Math.round(((mutants - fates.size) * took) / fates.size / 1000) * 1_000_000)
-  return `${fates.size}/${mutants} mutants, ${noticed} noticed, ${left} left`
+function formatProgress(
+  results: ReadonlyMap<number, MutantResult>,
+  mutants: number,
+  elapsedMs: number,
+): string {
+  const killed = [...results.values()].filter(({ type }) => type === 'killed').length
+  const remaining = formatTime(
+    Math.round(((mutants - results.size) * elapsedMs) / results.size / 1000) * 1_000_000,
+  )
+  return `${results.size}/${mutants} mutants, ${killed} killed, ${remaining} left`
 }

@@ -5,16 +5,16 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { console } from '../output/console.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
-/** `lightcone learn --site`: writes a course as pages, and says where. */
+/** `lightcone learn --site`: exports a course as a static website. */
 export async function siteCommand(course: CourseFolder, folder: string): Promise<ExitCode> {
-  const line = new ProgressLine(process.stderr)
+  const progressLine = new ProgressLine(process.stderr)
   let site: Awaited<ReturnType<typeof writeSite>>
   try {
     site = await writeSite(course, folder, (written) =>
-      line.show(() => `${written} of ${course.exercises.length} exercises written`),
+      progressLine.show(() => `${written} of ${course.exercises.length} exercises written`),
     )
   } finally {
-    line.clear()
+    progressLine.clear()
   }
   console.log(`The course is written: open ${join(folder, 'index.html')}, or put the folder on any web host.`)
   if (!site.hasTypes)

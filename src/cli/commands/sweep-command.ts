@@ -1,31 +1,31 @@
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { estimateInWords } from '../../checkers/distribution.ts'
-import type { Overview } from '../../explore/measured.ts'
+import { formatEstimate } from '../../checkers/distribution.ts'
+import type { MetricOverview } from '../../explore/measured.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import { parseTime } from '../../kernel/time.ts'
-import { chartsSvg } from '../../measures/chart.ts'
-import { inUnit } from '../../measures/in-unit.ts'
+import { renderChartsSvg } from '../../measures/chart.ts'
+import { formatQuantity } from '../../measures/in-unit.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
 import { runScenarios } from '../../runner/campaign/scenario-runner.ts'
-import type { RunWorkers } from '../../runner/campaign/seed-pool.ts'
+import type { LocalWorkers } from '../../runner/campaign/seed-pool.ts'
 import type { SeedRange } from '../../runner/campaign/seed-range.ts'
-import { type LoadedScenario, oneScenario } from '../../runner/loader/scenario-loader.ts'
+import { type LoadedScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import { withParameters } from '../../simulation/parameters.ts'
 import type { Parameters } from '../../simulation/scenario.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
-import { interruption } from '../interruption.ts'
-import { requirePlace } from '../options/export-target.ts'
-import { combinations, parseVaried, type Varied } from '../options/sweep-parameters.ts'
-import { aligned } from '../output/columns.ts'
+import { createInterruptSignal } from '../interruption.ts'
+import { requireOutputPath } from '../options/export-target.ts'
+import { cartesianProduct, parseSweepParameter, type SweepParameter } from '../options/sweep-parameters.ts'
+import { formatColumns } from '../output/columns.ts'
 import { console } from '../output/console.ts'
-import { overviews } from '../output/metrics-report.ts'
+import { summarizeMetrics } from '../output/metrics-report.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { requireReportName } from '../pages/html-report.ts'
-import { chartsOfSweep, type Figure, figures, type SweptPoint } from '../pages/sweep-charts.ts'
-import { sweepPage } from '../pages/sweep-page.ts'
+import { createSweepCharts, STATISTICS, type Statistic, type SweepPoint } from '../pages/sweep-charts.ts'
+import { renderSweepHtml } from '../pages/sweep-page.ts'
 
 export interface SweepCommandOptions {
   readonly vary: readonly string[]
@@ -39,29 +39,29 @@ export interface SweepCommandOptions {
   readonly stall: string
 }
 
-/** `lightcone sweep`: what a scenario measures as its parameters change. */
+/** `lightcone sweep`: reports a scenario's metrics across a range of parameter values. */
 export async function sweepCommand(
   name: string,
   options: SweepCommandOptions,
   seeds: SeedRange,
-  workers: RunWorkers,
+  workers: LocalWorkers,
 ): Promise<ExitCode> {
-  const figure = figureOf(options.figure)
+  const figure = parseStatistic(options.figure)
   if (options.report !== undefined) requireReportName(options.report)
   if (options.export !== undefined && !options.export.endsWith('.svg'))
     throw new UsageError(
       `Expected --export to name an SVG file, such as sweep.svg, got '${options.export}'; --json prints the figures.`,
     )
-  if (options.export !== undefined) requirePlace(options.export, '--export')
-  if (options.report !== undefined) requirePlace(options.report, '--report')
-  const loaded = await oneScenario(name)
-  const varied = variedOf(loaded, options.vary)
-  const worlds = combinations(varied).map((parameters) => varyBy(loaded, parameters))
-  const interrupted = interruption()
-  const line = new ProgressLine(process.stderr)
-  const points: SweptPoint[] = []
-  const troubles: string[] = []
-  for await (const outcome of runScenarios(worlds, {
+  if (options.export !== undefined) requireOutputPath(options.export, '--export')
+  if (options.report !== undefined) requireOutputPath(options.report, '--report')
+  const loaded = await loadSingleScenario(name)
+  const varied = parseSweepParameters(loaded, options.vary)
+  const variants = cartesianProduct(varied).map((parameters) => createVariant(loaded, parameters))
+  const interrupted = createInterruptSignal()
+  const progressLine = new ProgressLine(process.stderr)
+  const points: SweepPoint[] = []
+  const failures: string[] = []
+  for await (const outcome of runScenarios(variants, {
     workers,
     seeds,
     stall: parseTime(options.stall) / 1000,
@@ -70,71 +70,76 @@ export async function sweepCommand(
     checkDeterminism: false,
     signal: interrupted,
     progress: (_, file) =>
-      line.show(() => `${points.length} of ${worlds.length} done: ${inWords(file.parameters!)}`),
+      progressLine.show(
+        () => `${points.length} of ${variants.length} done: ${formatParameters(file.parameters!)}`,
+      ),
   })) {
     const { parameters } = outcome.file
-    const point = { parameters: parameters!, measures: overviews(outcome.batch) }
-    troubles.push(...troubleOf(outcome))
+    const point = { parameters: parameters!, measures: summarizeMetrics(outcome.batch) }
+    failures.push(...describeFailure(outcome))
     if (!outcome.complete && outcome.trouble === null) continue
     points.push(point)
     if (options.json) process.stdout.write(`${JSON.stringify({ type: 'point', ...point })}\n`)
   }
-  line.clear()
-  const measures = measuresOf(points, options.measure, loaded)
-  const shown = [...(points.length > 0 ? tables(points, varied, measures) : []), ...troubles].join('\n')
+  progressLine.clear()
+  const measures = selectMetrics(points, options.measure, loaded)
+  const shown = [...(points.length > 0 ? formatTables(points, varied, measures) : []), ...failures].join('\n')
   if (options.json) console.error(shown)
   else console.log(shown)
-  const charts = chartsOfSweep(points, varied, measures, figure)
+  const charts = createSweepCharts(points, varied, measures, figure)
   if (options.export !== undefined) {
-    write(options.export, chartsSvg(charts))
-    console.error(`The curves: ${options.export}`)
+    write(options.export, renderChartsSvg(charts))
+    console.error(`Charts: ${options.export}`)
   }
   if (options.report !== undefined) {
-    const tablesOfPage = tables(points, varied, measures).join('\n')
-    write(options.report, sweepPage(loaded.scenario.title, charts, tablesOfPage))
-    console.error(`The curves as a page: ${pathToFileURL(resolve(options.report))}`)
+    const tableText = formatTables(points, varied, measures).join('\n')
+    write(options.report, renderSweepHtml(loaded.scenario.title, charts, tableText))
+    console.error(`HTML report: ${pathToFileURL(resolve(options.report))}`)
   }
   if (interrupted.aborted) return exitCodes.interrupted
-  return troubles.length > 0 ? exitCodes.violated : exitCodes.ok
+  return failures.length > 0 ? exitCodes.violated : exitCodes.ok
 }
 
-/** @throws UsageError unless something is varied, and nothing twice. */
-function variedOf({ scenario }: LoadedScenario, given: readonly string[]): Varied[] {
-  const varied = given.map(parseVaried)
+/** @throws UsageError if no parameter is varied, or one is varied twice. */
+function parseSweepParameters({ scenario }: LoadedScenario, args: readonly string[]): SweepParameter[] {
+  const varied = args.map(parseSweepParameter)
   const names = Object.keys(scenario.variable?.parameters ?? {})
   if (varied.length === 0)
     throw new UsageError(
       `Expected --vary with a parameter and values for it, such as --vary ${names[0] ?? 'servers'}=1..20, got none.`,
     )
-  const twice = varied.find(({ name }, index) => varied.findIndex((other) => other.name === name) < index)
-  if (twice)
-    throw new UsageError(`Expected each parameter to be varied once, got --vary ${twice.name} twice.`)
+  const duplicate = varied.find(({ name }, index) => varied.findIndex((other) => other.name === name) < index)
+  if (duplicate)
+    throw new UsageError(`Expected each parameter to be varied once, got --vary ${duplicate.name} twice.`)
   return varied
 }
 
-function varyBy({ file, scenario }: LoadedScenario, parameters: Parameters): LoadedScenario {
+function createVariant({ file, scenario }: LoadedScenario, parameters: Parameters): LoadedScenario {
   return { file: { ...file, parameters }, scenario: withParameters(scenario, parameters) }
 }
 
-/** What went wrong at a point: its measures are those of a broken system. */
-function troubleOf({ file, trouble, batch }: ScenarioOutcome): string[] {
-  const where = `With ${inWords(file.parameters!)}`
+/** Describes a failure at one point of the sweep, whose metrics then come from a broken system. */
+function describeFailure({ file, trouble, batch }: ScenarioOutcome): string[] {
+  const where = `With ${formatParameters(file.parameters!)}`
   if (trouble !== null) return [`${where}, seed ${trouble.seed}: ${trouble.sentence}`]
   const [failure] = batch.failures
   if (failure === undefined) return []
   return [`${where}, ${failure.property} does not hold in seed ${failure.seed}: ${failure.message}`]
 }
 
-function inWords(parameters: Parameters): string {
+function formatParameters(parameters: Parameters): string {
   return Object.entries(parameters)
     .map(([name, value]) => `${name}=${value}`)
     .join(' ')
 }
 
-/** The measures that are asked for; all unless told. @throws UsageError for one that is none. */
-function measuresOf(
-  points: readonly SweptPoint[],
-  asked: readonly string[],
+/**
+ * Returns the requested metrics, or all by default.
+ * @throws UsageError for an unknown metric.
+ */
+function selectMetrics(
+  points: readonly SweepPoint[],
+  requested: readonly string[],
   { scenario }: LoadedScenario,
 ): string[] {
   const all = [...new Set(points.flatMap(({ measures }) => Object.keys(measures)))]
@@ -142,46 +147,49 @@ function measuresOf(
     throw new UsageError(
       `Expected '${scenario.title}' to measure something, by ctx.measure('latency', …) or measures: { every: ms(100) }, got nothing to draw.`,
     )
-  for (const name of asked)
+  for (const name of requested)
     if (points.length > 0 && !all.includes(name))
       throw new UsageError(
         `Expected --measure to name what is measured (${all.join(', ')}), got '${name}'.${didYouMean(name, all)}`,
       )
-  return asked.length > 0 ? [...asked] : all
+  return requested.length > 0 ? [...requested] : all
 }
 
-function figureOf(name: string): Figure {
-  const found = figures.find((figure) => figure === name)
+function parseStatistic(name: string): Statistic {
+  const found = STATISTICS.find((figure) => figure === name)
   if (found) return found
   throw new UsageError(
-    `Expected --figure to be one of ${figures.join(', ')}, got '${name}'.${didYouMean(name, figures)}`,
+    `Expected --figure to be one of ${STATISTICS.join(', ')}, got '${name}'.${didYouMean(name, STATISTICS)}`,
   )
 }
 
-/** For each measure, a row for each point. */
-function tables(
-  points: readonly SweptPoint[],
-  varied: readonly Varied[],
+/** Formats one table per metric, with one row per point. */
+function formatTables(
+  points: readonly SweepPoint[],
+  varied: readonly SweepParameter[],
   measures: readonly string[],
 ): string[] {
   const names = varied.map(({ name }) => name)
   return measures.flatMap((measure, index) => [
     ...(index === 0 ? [] : ['']),
     measure,
-    ...aligned([
+    ...formatColumns([
       [...names, 'mean', 'median', '90 %', '99 %'],
       ...points.map(({ parameters, measures: found }) => [
         ...names.map((name) => String(parameters[name])),
-        ...cells(found[measure]),
+        ...formatCells(found[measure]),
       ]),
     ]),
   ])
 }
 
-function cells(overview: Overview | undefined): string[] {
+function formatCells(overview: MetricOverview | undefined): string[] {
   if (overview === undefined) return ['nothing', '', '', '']
   const { unit, mean, median, p90, p99 } = overview
-  return [estimateInWords(mean, unit), ...[median, p90, p99].map((figure) => inUnit(figure.mean, unit))]
+  return [
+    formatEstimate(mean, unit),
+    ...[median, p90, p99].map((figure) => formatQuantity(figure.mean, unit)),
+  ]
 }
 
 /** @throws UsageError when the file can't be written. */

@@ -1,76 +1,82 @@
 import { randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
 import { UsageError } from '../../kernel/errors.ts'
-import { JobStream, openRuns } from '../../runner/distributed/job-stream.ts'
-import { complainer, connected, repeat, shownAddress } from '../../runner/distributed/redis.ts'
-import { Shift } from '../../runner/distributed/worker-session.ts'
+import { JobStream, listOpenRuns } from '../../runner/distributed/job-stream.ts'
+import { connectToRedis, createErrorReporter, redactUrl, repeat } from '../../runner/distributed/redis.ts'
+import { WorkerSession } from '../../runner/distributed/worker-session.ts'
 import {
   findScenarioFiles,
-  projectFiles,
+  listBuiltInFiles,
+  listProjectFiles,
   type ScenarioFile,
-  shippedFiles,
 } from '../../runner/loader/scenario-files.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
 import { console } from '../output/console.ts'
-import { parseSpan } from './run/run-options.ts'
+import { parseDurationMs } from './run/run-options.ts'
 
 export interface WorkerCommandOptions {
   readonly jobs?: string
   readonly idle?: string
 }
 
-/** How often it looks for runs, ms. */
-const lookEvery = 250
+const POLL_INTERVAL_MS = 250
 
-/** `lightcone worker`: works for every run of a queue whose code it has. When it is stopped, it hands its jobs back. */
+/**
+ * `lightcone worker`: takes jobs from every queued run whose code it has. Releases its jobs when
+ * stopped.
+ */
 export async function workerCommand(
   url: string,
-  given: readonly string[],
+  args: readonly string[],
   options: WorkerCommandOptions,
 ): Promise<ExitCode> {
   const threads = parseJobs(options.jobs)
-  const idle = options.idle === undefined ? Number.POSITIVE_INFINITY : parseSpan(options.idle, '--idle')
-  // A typo is told now, and not when a run comes.
-  findScenarioFiles(given)
-  const redis = await connected(url)
+  const idle = options.idle === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(options.idle, '--idle')
+  // Report a bad path now rather than when a run arrives.
+  findScenarioFiles(args)
+  const redis = await connectToRedis(url)
   const name = `${hostname()}-${randomBytes(3).toString('hex')}`
-  const complain = complainer(url, console.error)
-  const worker = { name, threads, log: console.error, complain, offered: () => offered(given) }
+  const reportError = createErrorReporter(url, console.error)
+  const worker = { name, threads, log: console.error, reportError, scanScenarios: () => scanScenarios(args) }
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stop.abort(signal))
-  console.error(`Worker ${name} waits for runs at ${shownAddress(url)}.`)
-  const shifts = new Map<string, Shift>()
-  let busyAt = performance.now()
-  const look = async () => {
-    if (performance.now() - busyAt > idle && redis.status !== 'ready') stop.abort()
-    for (const id of new Set([...shifts.keys(), ...(await openRuns(redis))])) {
+  console.error(`Worker ${name} waits for runs at ${redactUrl(url)}.`)
+  const sessions = new Map<string, WorkerSession>()
+  let lastBusyAt = performance.now()
+  const poll = async () => {
+    if (performance.now() - lastBusyAt > idle && redis.status !== 'ready') stop.abort()
+    for (const id of new Set([...sessions.keys(), ...(await listOpenRuns(redis))])) {
       const stream = new JobStream(redis, id)
       if (!(await stream.isOpen())) {
-        await shifts.get(id)?.end()
-        shifts.delete(id)
-      } else if (!shifts.has(id)) {
+        await sessions.get(id)?.end()
+        sessions.delete(id)
+      } else if (!sessions.has(id)) {
         const code = await stream.codeVersion()
-        if (code !== null) shifts.set(id, new Shift(worker, stream, code, await connected(url)))
+        if (code !== null)
+          sessions.set(id, new WorkerSession(worker, stream, code, await connectToRedis(url)))
       }
     }
-    if ([...shifts.values()].some(({ isOver }) => !isOver)) busyAt = performance.now()
-    else if (performance.now() - busyAt > idle) stop.abort()
+    if ([...sessions.values()].some(({ isFinished }) => !isFinished)) lastBusyAt = performance.now()
+    else if (performance.now() - lastBusyAt > idle) stop.abort()
   }
-  await repeat(stop.signal, lookEvery, look, complain)
-  await Promise.all([...shifts.values()].map((shift) => shift.end('It was stopped.')))
+  await repeat(stop.signal, POLL_INTERVAL_MS, poll, reportError)
+  await Promise.all([...sessions.values()].map((session) => session.end('It was stopped.')))
   redis.disconnect()
   return stop.signal.reason === 'SIGINT' ? exitCodes.interrupted : exitCodes.ok
 }
 
-/** The files of a name among those that the worker may run: what comes through the queue is never taken for a path. */
-function offered(given: readonly string[]): (name: string) => ScenarioFile[] {
-  const files = given.length > 0 ? findScenarioFiles(given) : [...projectFiles(), ...shippedFiles()]
+/**
+ * Returns a lookup by name over the files that the worker may run. Names from the queue are never
+ * treated as paths.
+ */
+function scanScenarios(args: readonly string[]): (name: string) => ScenarioFile[] {
+  const files = args.length > 0 ? findScenarioFiles(args) : [...listProjectFiles(), ...listBuiltInFiles()]
   return (name) => {
-    const named = files.filter((file) => file.name === name)
-    if (named.length > 0) return named
+    const matches = files.filter((file) => file.name === name)
+    if (matches.length > 0) return matches
     throw new UsageError(
-      `Expected the scenario '${name}' in ${given.join(', ') || 'scenarios/'}, got none; start the worker in the same project, with the run's files behind the address.`,
+      `Expected the scenario '${name}' in ${args.join(', ') || 'scenarios/'}, got none; start the worker in the same project, with the run's files behind the address.`,
     )
   }
 }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { usualCorpus } from '../../corpus/project.ts'
+import { defaultCorpusFolder } from '../../corpus/project.ts'
 import type { LedgerCommandOptions } from '../commands/campaign-log-command.ts'
 import type { MergeCommandOptions } from '../commands/merge-command.ts'
 import type { RunCommandOptions } from '../commands/run/run-options.ts'
@@ -7,55 +7,54 @@ import type { SweepCommandOptions } from '../commands/sweep-command.ts'
 import type { UiCommandOptions } from '../commands/ui-command.ts'
 import type { WorkerCommandOptions } from '../commands/worker-command.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
-import { seedsAskedFor } from '../options/seeds.ts'
-import { collected, ending, stall } from './shared-options.ts'
+import { parseSeedOptions } from '../options/seeds.ts'
+import { collectValues, STALL_OPTION, withExitCode } from './shared-options.ts'
 
-/** Adds the commands that run scenarios over many seeds. */
-export function addRunning(program: Command): void {
+/** Registers the commands that run scenarios over many seeds. */
+export function addRunCommands(program: Command): void {
   program
     .command('run')
-    .description('run scenarios over many seeds, and say what held and what broke')
-    .argument('[scenarios...]', 'files, folders, or names under scenarios/; all of these by default')
-    .option('--seeds <count or A..B>', 'how many seeds, or which', '100')
-    .option('--seed <seed>', 'only this seed')
+    .description('run scenarios over many seeds and report violated properties')
+    .argument('[scenarios...]', 'files, folders, or names under scenarios/ (default: all)')
+    .option('--seeds <count or A..B>', 'number or range of seeds', '100')
+    .option('--seed <seed>', 'run only this seed')
+    .option('--strategy <name>', 'adversary: seeds, then adversarial runs; random: seeds only', 'adversary')
     .option(
-      '--strategy <name>',
-      'adversary: after the seeds, one plays against the system; random: seeds alone',
-      'adversary',
+      '--until-quiet [percentage]',
+      'stop when the chance of new coverage falls below this (default: 1%)',
     )
-    .option('--until-quiet [percentage]', 'stop once a further seed reaches something new that rarely (1%)')
-    .option('--jobs <threads>', 'worker threads; one for each core by default')
+    .option('--jobs <threads>', 'worker threads (default: one per core)')
     .option('--until <time>', 'end each run early, such as 500ms or 10s')
-    .option('--json', 'one JSON object a line on standard output')
+    .option('--json', 'print one JSON object per line')
     .option('--check-determinism', 'run every seed twice, and name the first event that differs')
-    .option('--strict', 'exit 2 when a fault never struck or a property was never put at risk')
-    .option('--report <file>', 'write one run as a page: the first failing seed, or else the first')
+    .option('--strict', 'exit 2 if a fault was never injected or a property was never exercised')
+    .option('--report <file>', 'write an HTML report of the first failing seed, or else of the first seed')
     .option('--export <file>', 'write that run to a .jsonl, .log, .json, .mmd, .edn or .svg file')
-    .option('--format <format>', 'jsonl, shiviz, chrome, mermaid, edn or svg, whatever the name of the file')
-    .option(...stall)
+    .option(
+      '--format <format>',
+      'jsonl, shiviz, chrome, mermaid, edn or svg (default: from the file extension)',
+    )
+    .option(...STALL_OPTION)
     .option(
       '--corpus <folder>',
-      'where failures are saved, and replayed from before anything else',
-      usualCorpus(),
+      'folder of saved failures, which are replayed before the seeds',
+      defaultCorpusFolder(),
     )
-    .option('--no-corpus', 'replay no saved failures, and save none')
+    .option('--no-corpus', 'do not replay or save failures')
     .option(
       '--shard <index/count>',
-      'run only this part of the seeds, such as 3/16, and write it down for merge',
+      'run one shard of the seeds, such as 3/16, and write its results for merge',
     )
-    .option('--part <file>', 'with --shard: where to write; part-<index>.jsonl by default')
-    .option('--queue <url>', 'have the workers of this Redis run the seeds, such as redis://queue:6379')
-    .option('--wait <time>', 'with --queue: give up after so long without any worker', '5m')
-    .option('--budget <time>', 'with --queue: how long a worker shrinks a failure; 0s for not at all', '30s')
-    .option('--for <time>', 'go on with new seeds for so long, such as 8h; --report then draws the ledger')
-    .option(
-      '--ledger <file>',
-      "with --for: where to note what was tried; the project's ledger.jsonl by default",
-    )
+    .option('--part <file>', 'with --shard: output file (default: part-<index>.jsonl)')
+    .option('--queue <url>', 'distribute the seeds to workers through Redis, such as redis://queue:6379')
+    .option('--wait <time>', 'with --queue: give up after this long without a worker', '5m')
+    .option('--budget <time>', 'with --queue: time limit for shrinking a failure; 0s disables it', '30s')
+    .option('--for <time>', 'run new seeds for this long, such as 8h; --report then charts the campaign log')
+    .option('--ledger <file>', "with --for: the campaign log (default: the project's ledger.jsonl)")
     .action(
-      ending(async (given: string[], options: RunCommandOptions, command: Command) =>
+      withExitCode(async (args: string[], options: RunCommandOptions, command: Command) =>
         (await import('../commands/run/run-command.ts')).runCommand(
-          given,
+          args,
           options,
           (name) => command.getOptionValueSource(name) === 'cli',
         ),
@@ -64,78 +63,75 @@ export function addRunning(program: Command): void {
 
   program
     .command('merge')
-    .description('put together what the shards of a run wrote, and report as one machine would')
-    .argument('<parts...>', 'the files of all shards, or folders with them')
-    .option('--json', 'one JSON object a line on standard output')
+    .description('combine the results of all shards into one report')
+    .argument('<parts...>', 'the result files of all shards, or folders that contain them')
+    .option('--json', 'print one JSON object per line')
     .option('--strict', 'as for run')
     .option('--report <file>', 'as for run')
     .option('--export <file>', 'as for run')
     .option('--format <format>', 'as for run')
-    .option(
-      '--jobs <threads>',
-      'worker threads, for games that no shard could play; one for each core by default',
-    )
-    .option(...stall)
-    .option('--corpus <folder>', 'where failures are saved, and replayed from', usualCorpus())
-    .option('--no-corpus', 'replay no saved failures, and save none')
+    .option('--jobs <threads>', 'worker threads for the remaining adversarial runs (default: one per core)')
+    .option(...STALL_OPTION)
+    .option('--corpus <folder>', 'folder of saved failures', defaultCorpusFolder())
+    .option('--no-corpus', 'do not replay or save failures')
     .action(
-      ending(async (given: string[], options: MergeCommandOptions) =>
-        (await import('../commands/merge-command.ts')).mergeCommand(given, options),
+      withExitCode(async (args: string[], options: MergeCommandOptions) =>
+        (await import('../commands/merge-command.ts')).mergeCommand(args, options),
       ),
     )
 
   program
     .command('worker')
-    .description('run seeds and shrink failures for every run --queue on a Redis, until stopped')
+    .description('run seeds and shrink failures from a Redis queue (see run --queue)')
     .argument('<url>', 'such as redis://queue:6379')
     .argument(
       '[scenarios...]',
-      "the files or folders that it may run; scenarios/ and lightcone's own by default",
+      'files or folders that it may run (default: scenarios/ and the built-in scenarios)',
     )
-    .option('--jobs <threads>', 'worker threads; one for each core by default')
-    .option('--idle <time>', 'end after so long without a run to work for')
+    .option('--jobs <threads>', 'worker threads (default: one per core)')
+    .option('--idle <time>', 'exit after being idle for this long')
     .action(
-      ending(async (url: string, given: string[], options: WorkerCommandOptions) =>
-        (await import('../commands/worker-command.ts')).workerCommand(url, given, options),
+      withExitCode(async (url: string, args: string[], options: WorkerCommandOptions) =>
+        (await import('../commands/worker-command.ts')).workerCommand(url, args, options),
       ),
     )
 
   program
     .command('ledger')
-    .description('say what run --for has tried, and what is new since yesterday')
-    .argument('[file]', "the project's ledger.jsonl by default")
-    .option('--since <time>', 'what runs found that began so long ago or later is new', '24h')
-    .option('--report <file>', 'draw failures, coverage and speed over time as a page')
-    .option('--json', 'one JSON object a line for each scenario')
+    .description('summarize the campaign log of run --for, including new failures')
+    .argument('[file]', "the campaign log (default: the project's ledger.jsonl)")
+    .option('--since <time>', 'count runs that started within this period as recent', '24h')
+    .option('--report <file>', 'write an HTML report of failures, coverage and speed over time')
+    .option('--json', 'print one JSON object per scenario')
     .action(
-      ending(async (file: string | undefined, options: LedgerCommandOptions) =>
+      withExitCode(async (file: string | undefined, options: LedgerCommandOptions) =>
         (await import('../commands/campaign-log-command.ts')).ledgerCommand(file, options),
       ),
     )
 
   program
     .command('sweep')
-    .description('run a scenario with other values of its parameters, and draw what it measures')
+    .description('run a scenario across parameter values and chart its metrics')
     .argument('<scenario>', 'a file, or a name under scenarios/')
     .option(
       '--vary <parameter=values>',
-      'such as servers=1..20, load=0.1..0.9:0.2 or policy=random,two; the first is drawn from left to right, others as curves',
-      collected,
+      'such as servers=1..20, load=0.1..0.9:0.2 or policy=random,two; the first is the x axis, the others select curves',
+      collectValues,
       [],
     )
-    .option('--seeds <count or A..B>', 'how many seeds, or which, for each value', '10')
-    .option('--measure <name>', 'which measures to show; all by default (repeatable)', collected, [])
-    .option('--figure <name>', 'what of them to draw: mean, median, p90, p99 or all', 'all')
-    .option('--export <file>', 'write the curves to an .svg file')
-    .option('--report <file>', 'write curves and figures as a page')
-    .option('--json', 'one JSON object a line for each combination of values')
-    .option('--jobs <threads>', 'worker threads; one for each core by default')
-    .option(...stall)
+    .option('--seeds <count or A..B>', 'number or range of seeds for each value', '10')
+    .option('--measure <name>', 'a metric to show (repeatable; all if omitted)', collectValues, [])
+    .option('--figure <name>', 'the statistic to plot: mean, median, p90, p99 or all', 'all')
+    .option('--export <file>', 'write the charts to an .svg file')
+    .option('--report <file>', 'write the charts and tables as an HTML report')
+    .option('--json', 'print one JSON object per combination of values')
+    .option('--jobs <threads>', 'worker threads (default: one per core)')
+    .option(...STALL_OPTION)
     .action(
-      ending(async (name: string, options: SweepCommandOptions) => {
-        const { RunWorkers } = await import('../../runner/campaign/seed-pool.ts')
-        const seeds = seedsAskedFor(options)
-        const workers = new RunWorkers(parseOptionalJobs(options.jobs), seeds)
+      withExitCode(async (name: string, options: SweepCommandOptions) => {
+        const { LocalWorkers } = await import('../../runner/campaign/seed-pool.ts')
+        const seeds = parseSeedOptions(options)
+        const workers = new LocalWorkers(parseOptionalJobs(options.jobs), seeds)
         try {
           return await (await import('../commands/sweep-command.ts')).sweepCommand(
             name,
@@ -151,15 +147,15 @@ export function addRunning(program: Command): void {
 
   program
     .command('ui')
-    .description('show a scenario as a page that follows while you write it')
+    .description('open a scenario in the trace viewer and reload it on every save')
     .argument('<scenario>', 'a file, or a name under scenarios/')
-    .option('--seeds <count or A..B>', 'among which seeds to look for one that fails', '100')
-    .option('--seed <seed>', 'only this seed')
-    .option('--port <port>', 'where the page is to be had on this machine; a free one by default')
-    .option('--no-open', 'do not open the page in a browser')
-    .option(...stall)
+    .option('--seeds <count or A..B>', 'number or range of seeds to search for a failure', '100')
+    .option('--seed <seed>', 'run only this seed')
+    .option('--port <port>', 'local port to serve on (default: any free port)')
+    .option('--no-open', 'do not open a browser')
+    .option(...STALL_OPTION)
     .action(
-      ending(async (name: string, options: UiCommandOptions) =>
+      withExitCode(async (name: string, options: UiCommandOptions) =>
         (await import('../commands/ui-command.ts')).uiCommand(name, options),
       ),
     )

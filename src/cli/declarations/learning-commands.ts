@@ -2,20 +2,20 @@ import type { Command } from 'commander'
 import type { DemoCommandOptions } from '../commands/demo-command.ts'
 import type { GradeCommandOptions } from '../commands/grade-command.ts'
 import type { LearnCommandOptions } from '../commands/learn-command.ts'
-import { ending } from './shared-options.ts'
+import { withExitCode } from './shared-options.ts'
 
-/** Adds the commands with which one begins, learns and teaches. */
-export function addLearning(program: Command): void {
+/** Registers the commands for getting started and for the course. */
+export function addLearningCommands(program: Command): void {
   program
     .command('demo')
-    .description('show in some ten seconds what this is: a bug in Raft is found, shrunk and told')
-    .option('--report <file>', 'where the run is written as a page', 'lightcone-demo.html')
-    .option('--no-open', 'do not open the page in a browser')
+    .description('find, shrink and explain a bug in Raft, in about ten seconds')
+    .option('--report <file>', 'where to write the HTML report', 'lightcone-demo.html')
+    .option('--no-open', 'do not open the report in a browser')
     .action(
-      ending(async (options: DemoCommandOptions) => {
-        const { RunWorkers } = await import('../../runner/campaign/seed-pool.ts')
+      withExitCode(async (options: DemoCommandOptions) => {
+        const { LocalWorkers } = await import('../../runner/campaign/seed-pool.ts')
         const seeds = { first: 1, last: 100 }
-        const workers = new RunWorkers(undefined, seeds)
+        const workers = new LocalWorkers(undefined, seeds)
         try {
           return await (await import('../commands/demo-command.ts')).demoCommand(options, seeds, workers)
         } finally {
@@ -26,38 +26,41 @@ export function addLearning(program: Command): void {
 
   program
     .command('new')
-    .description('write a first protocol and its test into a project')
+    .description('create a starter protocol and its test')
     .argument('<name>', 'such as lock')
-    .action(ending(async (name: string) => (await import('../commands/new-command.ts')).newCommand(name)))
+    .action(
+      withExitCode(async (name: string) => (await import('../commands/new-command.ts')).newCommand(name)),
+    )
 
   program
     .command('learn')
-    .description('learn distributed systems by breaking them: exercises that judge themselves by running')
-    .argument('[exercise]', 'such as messages/a-lost-message; the next one by default')
-    .option('--list', 'list the exercises, and which are done')
-    .option('--fast', 'only the last exercise of each topic, for who knows much of it')
-    .option('--folder <folder>', 'where your answers are; this folder, if they are here, or lightcone-course')
-    .option('--course <folder>', "another course than lightcone's own")
-    .option('--check', 'for who writes exercises: judge their solutions and wrong answers')
-    .option('--site <folder>', 'write the whole course as a page for any browser, with or without a server')
+    .description('learn distributed systems through automatically graded exercises')
+    .argument('[exercise]', 'such as messages/a-lost-message (default: the next unfinished one)')
+    .option('--list', 'list the exercises and your progress')
+    .option('--fast', 'do only the last exercise of each topic')
+    .option(
+      '--folder <folder>',
+      'folder for your answers (default: this folder if it has them, else lightcone-course)',
+    )
+    .option('--course <folder>', 'use this course instead of the built-in one')
+    .option('--check', 'for course authors: check the solution and wrong answers of every exercise')
+    .option('--site <folder>', 'export the course as a static website')
     .action(
-      ending(async (name: string | undefined, options: LearnCommandOptions) =>
+      withExitCode(async (name: string | undefined, options: LearnCommandOptions) =>
         (await import('../commands/learn-command.ts')).learnCommand(name, options),
       ),
     )
 
   program
     .command('grade')
-    .description(
-      'judge the answers to exercises of a student, or of a class, each in a room without a way out',
-    )
-    .argument('<folder>', 'with the answers, or with a folder for each student')
-    .option('--salt <secret>', 'judge with other seeds than those that everybody knows')
-    .option('--course <folder>', "another course than lightcone's own")
-    .option('--jobs <processes>', 'how many answers at once; one for each core by default')
-    .option('--json', 'one JSON object a line for each answer')
+    .description('grade the answers of a student or a class, each in a sandbox')
+    .argument('<folder>', 'a folder of answers, or one with a subfolder per student')
+    .option('--salt <secret>', 'derive secret seeds instead of using the public ones')
+    .option('--course <folder>', 'use this course instead of the built-in one')
+    .option('--jobs <processes>', 'answers to grade in parallel (default: one per core)')
+    .option('--json', 'print one JSON object per answer')
     .action(
-      ending(async (folder: string, options: GradeCommandOptions) =>
+      withExitCode(async (folder: string, options: GradeCommandOptions) =>
         (await import('../commands/grade-command.ts')).gradeCommand(folder, options),
       ),
     )

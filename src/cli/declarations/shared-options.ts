@@ -1,23 +1,23 @@
 import type { ExitCode } from '../exit-codes.ts'
 
 /**
- * Ends the process with what the command came to. Each command is loaded when it is called for: the engine takes longer
- * to load than a help text to read.
+ * Wraps a command so that its result becomes the process exit code. Commands import their code
+ * lazily, so that `--help` does not load the engine.
  */
-export function ending<Given extends unknown[]>(command: (...given: Given) => Promise<ExitCode>) {
-  return async (...given: Given) => {
-    process.exitCode = await command(...given)
+export function withExitCode<Args extends unknown[]>(command: (...args: Args) => Promise<ExitCode>) {
+  return async (...args: Args) => {
+    process.exitCode = await command(...args)
   }
 }
 
-/** For options that may be given several times. */
-export function collected(value: string, before: readonly string[]): string[] {
-  return [...before, value]
+/** Commander reducer for repeatable options. */
+export function collectValues(value: string, previous: readonly string[]): string[] {
+  return [...previous, value]
 }
 
-/** The option of all commands that run handlers. */
-export const stall = [
+/** The watchdog option shared by all commands that run handlers. */
+export const STALL_OPTION = [
   '--stall <time>',
-  'give up on a handler that does not return for so long',
+  'watchdog timeout for a handler that does not return',
   '10s',
 ] as const

@@ -4,10 +4,11 @@ import { UsageError } from '../../kernel/errors.ts'
 import { type ExportTarget, formats } from '../../runner/reports/export-file.ts'
 
 /**
- * The file that `--export` names, in the format that `--format` or its extension says; `null` without `--export`.
- * @throws UsageError when neither says one, or no such file can be written.
+ * Resolves `--export` and `--format` (by default, inferred from the extension). Returns `null`
+ * without `--export`.
+ * @throws UsageError if the format is unknown or the path is not a valid output file.
  */
-export function exportTarget({
+export function parseExportTarget({
   export: path,
   format,
 }: {
@@ -31,12 +32,15 @@ export function exportTarget({
         : `Expected --format to be one of ${names.join(', ')}, got '${format}'.`,
     )
   }
-  requirePlace(path, '--export')
+  requireOutputPath(path, '--export')
   return { path, format: found }
 }
 
-/** Asked before long work, whose outcome is to go there. @throws UsageError where no file can be. */
-export function requirePlace(path: string, option: string): void {
+/**
+ * Validates an output path before long-running work starts.
+ * @throws UsageError if it is a directory or its parent does not exist.
+ */
+export function requireOutputPath(path: string, option: string): void {
   if (existsSync(path) && statSync(path).isDirectory())
     throw new UsageError(`Expected ${option} to name a file, got the folder '${path}'.`)
   if (!existsSync(dirname(path)) || !statSync(dirname(path)).isDirectory())

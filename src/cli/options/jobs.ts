@@ -1,7 +1,10 @@
 import { availableParallelism } from 'node:os'
 import { UsageError } from '../../kernel/errors.ts'
 
-/** As many threads as asked for, or as there are cores. @throws UsageError unless it is a number of threads. */
+/**
+ * Parses `--jobs`, which defaults to the number of cores.
+ * @throws UsageError if it is not an integer from 1 to 256.
+ */
 export function parseJobs(text: string | undefined): number {
   if (text === undefined) return availableParallelism()
   const jobs = Number(text)

@@ -1,61 +1,65 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import type { Mutant } from '../../runner/mutation/instrumentation.ts'
-import { MutantPlaces } from '../../runner/mutation/mutant-locations.ts'
+import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
 
-/** Which mutants are tried. */
-export interface Selection {
-  /** Files or lines, such as `lock.ts` and `raft/election.ts:12`; all unless told. */
-  readonly places: readonly string[] | null
-  /** How many at most. */
+/** Selects the mutants to run. */
+export interface MutantSelection {
+  /** Files or lines, such as `lock.ts` or `raft/election.ts:12`; `null` for all. */
+  readonly locations: readonly string[] | null
+  /** Maximum number of mutants. */
   readonly count: number
 }
 
-/** @throws UsageError for a sample of none. */
+/** @throws UsageError if `--sample` is not a positive integer. */
 export function parseSelection({
   only,
   sample,
 }: {
   readonly only?: string
   readonly sample?: string
-}): Selection {
+}): MutantSelection {
   if (sample !== undefined && !/^[1-9]\d*$/.test(sample))
     throw new UsageError(`Expected --sample to be a number of mutants, 1 or more, got '${sample}'.`)
-  return { places: only?.split(',') ?? null, count: sample === undefined ? Infinity : Number(sample) }
+  return { locations: only?.split(',') ?? null, count: sample === undefined ? Infinity : Number(sample) }
 }
 
 /**
- * The numbers of those that are asked for, in their order. A sample goes by what the mutants are and not by where: a change
- * elsewhere leaves it as it was.
- * @throws UsageError for places in which there are none.
+ * Returns the selected mutant IDs in ascending order. Sampling hashes a mutant's file and text but
+ * not its line, so edits elsewhere do not change the sample.
+ * @throws UsageError if the locations contain no mutants.
  */
-export function selected(
+export function selectMutants(
   numbers: readonly number[],
   mutants: readonly Mutant[],
-  { places: asked, count }: Selection,
+  { locations: requested, count }: MutantSelection,
 ): readonly number[] {
-  if (asked === null && count >= numbers.length) return numbers
-  const places = new MutantPlaces()
-  const all = numbers.map((number) => ({ number, place: places.of(mutants[number - 1]!) }))
-  const wanted = asked === null ? all : all.filter(({ place }) => isIn(asked, place))
+  if (requested === null && count >= numbers.length) return numbers
+  const locator = new MutantLocator()
+  const all = numbers.map((number) => ({ number, location: locator.locate(mutants[number - 1]!) }))
+  const wanted = requested === null ? all : all.filter(({ location }) => matchesLocation(requested, location))
   if (wanted.length === 0)
     throw new UsageError(
-      `Expected --only to name files or lines of the protocol, such as ${all[0]?.place ?? 'lock.ts:12'}, got '${asked}'.`,
+      `Expected --only to name files or lines of the protocol, such as ${all[0]?.location ?? 'lock.ts:12'}, got '${requested}'.`,
     )
-  const order = ({ number, place }: (typeof wanted)[number]) => {
+  const order = ({ number, location }: (typeof wanted)[number]) => {
     const { original, changed } = mutants[number - 1]!
-    return hashText(`${place.replace(/:\d+$/, '')} ${original} ${changed}`)
+    return hashText(`${location.replace(/:\d+$/, '')} ${original} ${changed}`)
   }
   return wanted
-    .map((one) => ({ number: one.number, order: order(one) }))
+    .map((item) => ({ number: item.number, order: order(item) }))
     .sort((a, b) => a.order - b.order || a.number - b.number)
     .slice(0, count)
     .map(({ number }) => number)
     .sort((a, b) => a - b)
 }
 
-/** Whether a place is one of those asked for, each a file or a line of one, with as many of its folders as one likes. */
-function isIn(asked: readonly string[], place: string): boolean {
-  const file = place.replace(/:\d+$/, '')
-  return asked.some((one) => [place, file].some((whole) => whole === one || whole.endsWith(`/${one}`)))
+/**
+ * Returns true if a location matches a requested file or line. Requests may omit leading folders.
+ */
+function matchesLocation(requested: readonly string[], location: string): boolean {
+  const file = location.replace(/:\d+$/, '')
+  return requested.some((item) =>
+    [location, file].some((candidate) => candidate === item || candidate.endsWith(`/${item}`)),
+  )
 }

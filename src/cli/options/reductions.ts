@@ -2,19 +2,26 @@ import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
 
-/** The reductions that a search does without unless told, and those that it makes unless told. */
-export const reductionsOff = ['sleep'] as const satisfies readonly (keyof Reductions)[]
-export const reductionsOn = ['symmetry', 'unheard', 'idle'] as const satisfies readonly (keyof Reductions)[]
+/** State-space reductions that are disabled by default. */
+export const OPT_IN_REDUCTIONS = ['sleep'] as const satisfies readonly (keyof Reductions)[]
+export const DEFAULT_REDUCTIONS = [
+  'symmetry',
+  'unheard',
+  'idle',
+] as const satisfies readonly (keyof Reductions)[]
 
-/** @throws UsageError when there is no such reduction. */
-export function parseReductions(wanted: readonly string[], unwanted: readonly string[]): Reductions {
-  const names: readonly string[] = [...reductionsOn, ...reductionsOff]
+/**
+ * Parses `--with` and `--without`.
+ * @throws UsageError for an unknown reduction.
+ */
+export function parseReductions(enabled: readonly string[], disabled: readonly string[]): Reductions {
+  const names: readonly string[] = [...DEFAULT_REDUCTIONS, ...OPT_IN_REDUCTIONS]
   const reductions: Record<string, boolean> = {}
-  for (const [option, given, isOn] of [
-    ['with', wanted, true],
-    ['without', unwanted, false],
+  for (const [option, values, isOn] of [
+    ['with', enabled, true],
+    ['without', disabled, false],
   ] as const)
-    for (const name of given) {
+    for (const name of values) {
       if (!names.includes(name))
         throw new UsageError(
           `Expected --${option} to name a reduction: ${names.join(', ')}, got '${name}'.${didYouMean(name, names)}`,
@@ -24,11 +31,11 @@ export function parseReductions(wanted: readonly string[], unwanted: readonly st
   return reductions
 }
 
-/** The names of the reductions that are made. */
-export function namesOfReductions(reductions: Reductions): string {
-  const made = [
-    ...reductionsOn.filter((name) => reductions[name] !== false),
-    ...reductionsOff.filter((name) => reductions[name] === true),
+/** Returns the names of the enabled reductions, comma-separated. */
+export function formatReductions(reductions: Reductions): string {
+  const active = [
+    ...DEFAULT_REDUCTIONS.filter((name) => reductions[name] !== false),
+    ...OPT_IN_REDUCTIONS.filter((name) => reductions[name] === true),
   ]
-  return made.join(', ')
+  return active.join(', ')
 }

@@ -5,23 +5,24 @@ import { type FailureRecord, parseFailure } from '../../explore/replay/failure-r
 import { isToken, parseToken } from '../../explore/replay/token.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { findScenarioFiles, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
-import { loadScenario, oneScenario } from '../../runner/loader/scenario-loader.ts'
+import { loadScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { requireSeed } from './seeds.ts'
 
 /**
- * The failure that an argument carries as a token, or names as a file; `null` when it means a scenario.
- * @throws UsageError when the token or the file is broken, or of a newer version.
+ * Parses an argument that is a replay token or a failure file. Returns `null` if it names a
+ * scenario instead.
+ * @throws UsageError if the token or file is corrupt or from a newer version.
  */
-export function savedFailure(argument: string): FailureRecord | null {
+export function parseSavedFailure(argument: string): FailureRecord | null {
   if (isToken(argument)) return parseToken(argument)
   const isFile = existsSync(argument) && statSync(argument).isFile()
   if (!isFile || /^\.m?[jt]s$/.test(extname(argument))) return null
   return parseFailure(readTextFile(argument), argument)
 }
 
-/** What is replayed or explained: a seed of a scenario, or a saved failure. */
-export interface ChosenRun {
+/** The run to replay or explain: a scenario's seed, or a saved failure. */
+export interface SelectedRun {
   readonly file: ScenarioFile
   readonly scenario: Scenario
   /** `null` for a saved failure. */
@@ -30,45 +31,46 @@ export interface ChosenRun {
   readonly failure: FailureRecord | null
 }
 
-/** What is replayed, and how patiently. */
-export interface Replayed extends ChosenRun {
-  /** How long a handler may take, ms of real time. */
+/** The run to replay and its watchdog timeout. */
+export interface ReplayTarget extends SelectedRun {
+  /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
 }
 
 /**
- * The run that the arguments choose: a scenario and a seed, or a saved failure and perhaps where its scenario is.
- * @throws UsageError when they choose none, or two.
+ * Resolves the arguments to a run: a scenario and a seed, or a saved failure and optional paths to
+ * its scenario.
+ * @throws UsageError if they select no run, or more than one.
  */
-export async function chosenRun(
+export async function selectRun(
   name: string,
-  given: readonly string[],
+  args: readonly string[],
   seed: string | undefined,
-): Promise<ChosenRun> {
-  const failure = savedFailure(name)
+): Promise<SelectedRun> {
+  const failure = parseSavedFailure(name)
   if (failure === null) {
-    const only = requireSeed(seed)
-    if (given.length > 0)
-      throw new UsageError(`Expected one scenario with --seed, got '${name}' and ${given.join(', ')}.`)
-    return { ...(await oneScenario(name)), seed: only, failure }
+    const requiredSeed = requireSeed(seed)
+    if (args.length > 0)
+      throw new UsageError(`Expected one scenario with --seed, got '${name}' and ${args.join(', ')}.`)
+    return { ...(await loadSingleScenario(name)), seed: requiredSeed, failure }
   }
   if (seed !== undefined)
     throw new UsageError(
       `Expected a saved failure or --seed, got both; name the scenario '${failure.scenario}' for another seed of it.`,
     )
-  return { ...(await scenarioOf(failure, given)), seed: null, failure }
+  return { ...(await findFailureScenario(failure, args)), seed: null, failure }
 }
 
 /**
- * The scenario of a failure: among the files and folders that are given, or else where its name says.
- * @throws UsageError when it is not there.
+ * Finds a failure's scenario among the given files and folders, or by its name if none are given.
+ * @throws UsageError if it is not found.
  */
-async function scenarioOf(
+async function findFailureScenario(
   { scenario: name }: FailureRecord,
-  given: readonly string[],
+  args: readonly string[],
 ): Promise<{ file: ScenarioFile; scenario: Scenario }> {
-  if (given.length === 0) return oneScenario(name)
-  const files = findScenarioFiles(given)
+  if (args.length === 0) return loadSingleScenario(name)
+  const files = findScenarioFiles(args)
   const file = files.length === 1 ? files[0] : files.find((other) => other.name === name)
   if (file === undefined)
     throw new UsageError(

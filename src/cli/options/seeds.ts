@@ -1,7 +1,10 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { SeedRange } from '../../runner/campaign/seed-range.ts'
 
-/** `100` (the seeds 1 to 100) or `5..20`. @throws UsageError for anything else. */
+/**
+ * Parses `100` (seeds 1 to 100) or `5..20`.
+ * @throws UsageError for anything else.
+ */
 export function parseSeeds(text: string): SeedRange {
   const range = /^(\d+)\.\.(\d+)$/.exec(text)
   const count = /^\d+$/.test(text) ? Number(text) : null
@@ -13,19 +16,25 @@ export function parseSeeds(text: string): SeedRange {
   return { first, last }
 }
 
-/** The seeds that a command is told, by `--seeds` or `--seed`. @throws UsageError as these do. */
-export function seedsAskedFor(options: { readonly seeds: string; readonly seed?: string }): SeedRange {
-  return options.seed === undefined ? parseSeeds(options.seeds) : onlySeed(options.seed)
+/**
+ * Returns the seeds selected by `--seed` or `--seeds`.
+ * @throws UsageError if the value is invalid.
+ */
+export function parseSeedOptions(options: { readonly seeds: string; readonly seed?: string }): SeedRange {
+  return options.seed === undefined ? parseSeeds(options.seeds) : parseSingleSeed(options.seed)
 }
 
-/** The range of one seed. @throws UsageError unless it is a number. */
-export function onlySeed(text: string): SeedRange {
+/**
+ * Parses `--seed` into a range of one.
+ * @throws UsageError if it is not an integer.
+ */
+export function parseSingleSeed(text: string): SeedRange {
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(Number(text)))
     throw new UsageError(`Expected --seed to be a whole number, such as 17, got '${text}'.`)
   return { first: Number(text), last: Number(text) }
 }
 
-/** @throws UsageError unless there is a seed. */
+/** @throws UsageError if the seed is missing. */
 export function requireSeed(seed: string | undefined): string {
   if (seed === undefined || seed === '')
     throw new UsageError('Expected --seed with the seed to run, such as --seed 17, got none.')
@@ -33,10 +42,10 @@ export function requireSeed(seed: string | undefined): string {
 }
 
 /**
- * The probability from `--until-quiet`, 1% unless told; `null` without the option.
- * @throws UsageError unless it is a percentage.
+ * Parses `--until-quiet` into a probability, 1% by default. Returns `null` if the option is absent.
+ * @throws UsageError if it is not a percentage.
  */
-export function parseQuiet(text: string | true | undefined): number | null {
+export function parseUntilQuiet(text: string | true | undefined): number | null {
   if (text === undefined) return null
   if (text === true) return 0.01
   const percentage = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1] ?? Number.NaN)

@@ -1,20 +1,20 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Parameters } from '../../simulation/scenario.ts'
 
-/** A parameter, and the values that it is to take in turn. */
-export interface Varied {
+/** A parameter and the values to sweep it over. */
+export interface SweepParameter {
   readonly name: string
   readonly values: readonly Parameters[string][]
 }
 
-/** More values than so many are a slip. */
-const mostValues = 10_000
+/** More values than this are assumed to be a typo. */
+const MAX_VALUES = 10_000
 
 /**
- * `servers=1..20`, `load=0.1..0.9:0.2` (in steps of 0.2) or `policy=random,two`.
- * @throws UsageError for anything else, and for no value at all.
+ * Parses `servers=1..20`, `load=0.1..0.9:0.2` (step 0.2) or `policy=random,two`.
+ * @throws UsageError if the text is malformed or yields no values.
  */
-export function parseVaried(text: string): Varied {
+export function parseSweepParameter(text: string): SweepParameter {
   const [, name, list] = /^([^=\s]+)=(.*)$/.exec(text) ?? []
   const fail = (): never => {
     throw new UsageError(
@@ -23,16 +23,16 @@ export function parseVaried(text: string): Varied {
   }
   if (name === undefined || list === undefined) return fail()
   const range = /^(-?[\d.]+)\.\.(-?[\d.]+)(?::([\d.]+))?$/.exec(list)
-  const values = range ? between(range.slice(1).map(asNumber)) : list.split(',').map(readValue)
-  if (values === null || values.length > mostValues || values.some((value) => value === '')) return fail()
+  const values = range ? expandRange(range.slice(1).map(asNumber)) : list.split(',').map(readValue)
+  if (values === null || values.length > MAX_VALUES || values.some((value) => value === '')) return fail()
   return { name, values: [...new Set(values)] }
 }
 
-/** `null` where there is nothing between the two. */
-function between([from, to, step = 1]: readonly (number | undefined)[]): number[] | null {
+/** Returns `null` if the range is empty or too large. */
+function expandRange([from, to, step = 1]: readonly (number | undefined)[]): number[] | null {
   const count = Math.floor((to! - from!) / step + 1e-9) + 1
-  if (!(count >= 1 && count <= mostValues)) return null
-  // 0.1 + 2 · 0.1 is a little more than 0.3 in binary.
+  if (!(count >= 1 && count <= MAX_VALUES)) return null
+  // Round off floating-point error: 0.1 + 2 · 0.1 is slightly more than 0.3.
   return Array.from({ length: count }, (_, index) => Number((from! + index * step).toPrecision(12)))
 }
 
@@ -45,9 +45,9 @@ function readValue(text: string): Parameters[string] {
   return text !== '' && Number.isFinite(Number(text)) ? Number(text) : text
 }
 
-/** All combinations; the values of the first change last. */
-export function combinations(varied: readonly Varied[]): Parameters[] {
-  return varied.reduce<Parameters[]>(
+/** Returns all combinations of values. The first parameter varies slowest. */
+export function cartesianProduct(sweepParameters: readonly SweepParameter[]): Parameters[] {
+  return sweepParameters.reduce<Parameters[]>(
     (found, { name, values }) =>
       found.flatMap((parameters) => values.map((value) => ({ ...parameters, [name]: value }))),
     [{}],

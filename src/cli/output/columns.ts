@@ -1,5 +1,5 @@
-/** Rows of cells as lines with columns: the first to the left, the others to the right. */
-export function aligned(rows: readonly (readonly string[])[]): string[] {
+/** Formats rows as aligned columns. The first column is left-aligned, the rest right-aligned. */
+export function formatColumns(rows: readonly (readonly string[])[]): string[] {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)))
   return rows.map((row) =>
     row

@@ -1,4 +1,6 @@
 import { Console } from 'node:console'
 
-/** What a command prints. The console that users' files have writes elsewhere, see {@link giveUsersTheirOwn}. */
+/**
+ * The console for command output. User code gets a different one; see {@link redirectUserConsole}.
+ */
 export const console = new Console(process.stdout, process.stderr)

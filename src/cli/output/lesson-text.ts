@@ -1,48 +1,44 @@
 import type { CourseFolder, ExerciseFolder } from '../../learn/grading/course-folder.ts'
 import type { Attempt } from '../../learn/grading/sandbox-pool.ts'
 import type { Workspace } from '../../learn/grading/workspace.ts'
-import { paint } from './colors.ts'
-import { terminalText } from './terminal-markdown.ts'
+import { colorize } from './colors.ts'
+import { renderMarkdown } from './terminal-markdown.ts'
 
-/** How an exercise stands: what was made of it last. */
-export interface Standing {
+/** The result of the latest attempt at an exercise. */
+export interface ExerciseStatus {
   readonly attempt: Attempt | null
   readonly typeErrors: readonly string[]
 }
 
-/** An exercise as it is shown: the task, the hints that were taken, and what came of the last attempt. */
-export function lessonText(course: CourseFolder, workspace: Workspace, exercise: ExerciseFolder): string {
+/** Formats an exercise's task, revealed hints and file path. */
+export function formatLesson(course: CourseFolder, workspace: Workspace, exercise: ExerciseFolder): string {
   const { title, task, hints } = exercise.text
   const number = course.exercises.indexOf(exercise) + 1
-  const taken = hints.slice(0, workspace.hintsOf(exercise))
+  const revealedHints = hints.slice(0, workspace.countRevealedHints(exercise))
   return [
-    paint('dim', `${number} of ${course.exercises.length} · ${exercise.topic}`),
-    paint('bold', title),
+    colorize('dim', `${number} of ${course.exercises.length} · ${exercise.topic}`),
+    colorize('bold', title),
     '',
-    terminalText(task, process.stdout.columns),
-    ...taken.map(
+    renderMarkdown(task, process.stdout.columns),
+    ...revealedHints.map(
       (hint, index) =>
-        `\n${paint('bold', `Hint ${index + 1}.`)} ${terminalText(hint, process.stdout.columns)}`,
+        `\n${colorize('bold', `Hint ${index + 1}.`)} ${renderMarkdown(hint, process.stdout.columns)}`,
     ),
     '',
-    `Your file: ${paint('bold', workspace.shownFileOf(exercise))}`,
+    `Your file: ${colorize('bold', workspace.getDisplayPath(exercise))}`,
   ].join('\n')
 }
 
-/** What came of an attempt: types first, as they may be all that is wrong. */
-export function standingText({ attempt, typeErrors }: Standing): string {
+/** Formats an attempt's result. Type errors come first, because they may be the only problem. */
+export function formatStatus({ attempt, typeErrors }: ExerciseStatus): string {
   const lines: string[] = []
   if (typeErrors.length > 0)
-    lines.push(
-      paint('yellow', 'TypeScript does not follow yet:'),
-      ...typeErrors.map((text) => `  ${text}`),
-      '',
-    )
+    lines.push(colorize('yellow', 'Type errors:'), ...typeErrors.map((text) => `  ${text}`), '')
   if (attempt === null) return lines.join('\n')
   const { verdict, printed } = attempt
-  if (printed.length > 0) lines.push(paint('dim', 'Printed:'), ...printed.map((text) => `  ${text}`), '')
+  if (printed.length > 0) lines.push(colorize('dim', 'Printed:'), ...printed.map((text) => `  ${text}`), '')
   const [first = '', ...rest] = verdict.found.split('\n')
-  lines.push(paint(verdict.passed ? 'green' : 'red', `${verdict.passed ? '✓' : '✗'} ${first}`), ...rest)
+  lines.push(colorize(verdict.passed ? 'green' : 'red', `${verdict.passed ? '✓' : '✗'} ${first}`), ...rest)
   if (verdict.run !== null) {
     const { story, diagram } = verdict.run
     lines.push('', ...story.map((text) => `  ${text}`))
@@ -51,28 +47,28 @@ export function standingText({ attempt, typeErrors }: Standing): string {
   return lines.join('\n')
 }
 
-/** All exercises, with those that are done. */
-export function contentsText(
+/** Lists all exercises and marks the completed ones. */
+export function formatContents(
   { title, topics, exercises }: CourseFolder,
   workspace: Workspace,
   current: ExerciseFolder | null,
 ): string {
-  const done = exercises.filter((one) => workspace.isDone(one)).length
+  const done = exercises.filter((exercise) => workspace.isDone(exercise)).length
   return [
-    paint('bold', title),
+    colorize('bold', title),
     `${done} of ${exercises.length} done`,
     ...topics.flatMap((topic) => [
       '',
-      paint('bold', topic.title),
-      ...topic.exercises.map((one) => {
-        const mark = workspace.isDone(one) ? paint('green', '✓') : ' '
-        return `${one === current ? '→' : ' '} ${mark} ${one.name.padEnd(44)} ${one.text.title}`
+      colorize('bold', topic.title),
+      ...topic.exercises.map((exercise) => {
+        const mark = workspace.isDone(exercise) ? colorize('green', '✓') : ' '
+        return `${exercise === current ? '→' : ' '} ${mark} ${exercise.name.padEnd(44)} ${exercise.text.title}`
       }),
     ]),
   ].join('\n')
 }
 
-/** What follows on an exercise that is done. */
-export function afterwardsText({ text }: ExerciseFolder): string {
-  return terminalText(text.afterwards, process.stdout.columns)
+/** Formats the text shown after an exercise is solved. */
+export function formatDebrief({ text }: ExerciseFolder): string {
+  return renderMarkdown(text.afterwards, process.stdout.columns)
 }

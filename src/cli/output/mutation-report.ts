@@ -1,98 +1,108 @@
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { Mutant } from '../../runner/mutation/instrumentation.ts'
-import { MutantPlaces } from '../../runner/mutation/mutant-locations.ts'
-import { leftOut } from '../../runner/mutation/mutation-operators.ts'
-import type { Fate } from '../../runner/mutation/trial.ts'
-import { paint } from './colors.ts'
+import { MutantLocator } from '../../runner/mutation/mutant-locations.ts'
+import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
+import type { MutantResult } from '../../runner/mutation/trial.ts'
+import { colorize } from './colors.ts'
 
-/** A mutant and what came of it. */
-export interface TriedMutant {
+export interface TestedMutant {
   /** Such as `lock.ts:12`. */
-  readonly place: string
+  readonly location: string
   readonly original: string
-  /** `null` when it is left out. */
+  /** `null` if the mutation removes the code. */
   readonly changed: string | null
-  readonly fate: Fate
+  readonly result: MutantResult
 }
 
-/** The mutants whose fate is known, in the order of their numbers. */
-export function triedMutants(mutants: readonly Mutant[], fates: ReadonlyMap<number, Fate>): TriedMutant[] {
-  const places = new MutantPlaces()
+/** Returns the mutants that have a result, in ID order. */
+export function collectTestedMutants(
+  mutants: readonly Mutant[],
+  results: ReadonlyMap<number, MutantResult>,
+): TestedMutant[] {
+  const locator = new MutantLocator()
   return mutants.flatMap((mutant, index) => {
-    const fate = fates.get(index + 1)
-    if (fate === undefined) return []
+    const result = results.get(index + 1)
+    if (result === undefined) return []
     const { original, changed } = mutant
-    return [{ place: places.of(mutant), original, changed: changed === leftOut ? null : changed, fate }]
+    return [
+      { location: locator.locate(mutant), original, changed: changed === REMOVED ? null : changed, result },
+    ]
   })
 }
 
-/** One object for each mutant, and one for the score. */
-export function mutantsAsJson(tried: readonly TriedMutant[], scenarios: readonly ScenarioFile[]): unknown[] {
-  const told = tried.map(({ place, original, changed, fate }) => {
-    const mutant = { type: 'mutant', place, original, changed, fate: fate.type }
-    if (fate.type === 'lived') return { ...mutant, differed: fate.differed }
-    if (fate.type === 'never ran') return mutant
-    const { scenario, type, number, by } = fate.betrayal
-    return { ...mutant, scenario: scenarios[scenario]!.name, [type]: number, by }
+/** Returns one JSON record per mutant, and one for the mutation score. */
+export function mutantsAsJson(
+  tested: readonly TestedMutant[],
+  scenarios: readonly ScenarioFile[],
+): unknown[] {
+  const records = tested.map(({ location, original, changed, result }) => {
+    const mutant = { type: 'mutant', place: location, original, changed, fate: result.type }
+    if (result.type === 'lived') return { ...mutant, differed: result.differed }
+    if (result.type === 'never ran') return mutant
+    const { scenario, type, number, reason } = result.failure
+    return { ...mutant, scenario: scenarios[scenario]!.name, [type]: number, by: reason }
   })
-  return [...told, { type: 'score', scenarios: scenarios.map(({ name }) => name), ...scoreOf(tried) }]
-}
-
-/** The mutants that live, and how many do not. */
-export function mutantReport(tried: readonly TriedMutant[]): string[] {
-  const { mutants, killed, lived, unchanged, neverRan } = scoreOf(tried)
-  const share = mutants === 0 ? '' : ` (${Math.floor((100 * killed) / mutants)}%)`
   return [
-    ...listed(
-      'No property notices, though runs go another way:',
-      tried.filter(({ fate }) => fate.type === 'lived' && fate.differed),
-    ),
-    ...listed(
-      'No run goes another way:',
-      tried.filter(({ fate }) => fate.type === 'lived' && !fate.differed),
-    ),
-    ...unvisited(tried.filter(({ fate }) => fate.type === 'never ran')),
-    `${killed} of ${mutants} mutants were noticed${share}; ${lived} went another way unnoticed, ${unchanged} made no difference, ${neverRan} never ran`,
+    ...records,
+    { type: 'score', scenarios: scenarios.map(({ name }) => name), ...computeScore(tested) },
   ]
 }
 
-function scoreOf(tried: readonly TriedMutant[]) {
-  const count = (is: (fate: Fate) => boolean) => tried.filter(({ fate }) => is(fate)).length
+/** Lists the surviving and uncovered mutants, followed by the mutation score. */
+export function formatMutationReport(tested: readonly TestedMutant[]): string[] {
+  const { mutants, killed, lived, unchanged, neverRan } = computeScore(tested)
+  const percent = mutants === 0 ? '' : ` (${Math.floor((100 * killed) / mutants)}%)`
+  return [
+    ...formatSection(
+      'Survived (the trace changed, but no property failed):',
+      tested.filter(({ result }) => result.type === 'lived' && result.differed),
+    ),
+    ...formatSection(
+      'Survived (no trace changed):',
+      tested.filter(({ result }) => result.type === 'lived' && !result.differed),
+    ),
+    ...formatUncovered(tested.filter(({ result }) => result.type === 'never ran')),
+    `${killed} of ${mutants} mutants were killed${percent}; ${lived} survived with a changed trace, ${unchanged} made no difference, ${neverRan} never ran`,
+  ]
+}
+
+function computeScore(tested: readonly TestedMutant[]) {
+  const count = (predicate: (result: MutantResult) => boolean) =>
+    tested.filter(({ result }) => predicate(result)).length
   return {
-    mutants: tried.length,
+    mutants: tested.length,
     killed: count(({ type }) => type === 'killed'),
-    lived: count((fate) => fate.type === 'lived' && fate.differed),
-    unchanged: count((fate) => fate.type === 'lived' && !fate.differed),
+    lived: count((result) => result.type === 'lived' && result.differed),
+    unchanged: count((result) => result.type === 'lived' && !result.differed),
     neverRan: count(({ type }) => type === 'never ran'),
   }
 }
 
-function listed(title: string, tried: readonly TriedMutant[]): string[] {
-  if (tried.length === 0) return []
-  const width = Math.max(...tried.map(({ place }) => place.length))
-  const lines = tried.map(
-    ({ place, original, changed }) =>
-      `  ${place.padEnd(width)}  ${inOneLine(original)}  ${paint('yellow', '→')}  ${changed === null ? 'left out' : inOneLine(changed)}`,
+function formatSection(title: string, tested: readonly TestedMutant[]): string[] {
+  if (tested.length === 0) return []
+  const width = Math.max(...tested.map(({ location }) => location.length))
+  const lines = tested.map(
+    ({ location, original, changed }) =>
+      `  ${location.padEnd(width)}  ${formatSnippet(original)}  ${colorize('yellow', '→')}  ${changed === null ? 'left out' : formatSnippet(changed)}`,
   )
-  return [paint('bold', title), ...lines, '']
+  return [colorize('bold', title), ...lines, '']
 }
 
-/** Only the lines: what was changed there does not matter before some run comes there. */
-function unvisited(tried: readonly TriedMutant[]): string[] {
-  if (tried.length === 0) return []
+/** Lists only line numbers, because the mutation is irrelevant until a run covers the line. */
+function formatUncovered(tested: readonly TestedMutant[]): string[] {
+  if (tested.length === 0) return []
   const lines = new Map<string, Set<string>>()
-  for (const { place } of tried) {
-    const [, file = place, line = ''] = /^(.*):(\d+)$/.exec(place) ?? []
+  for (const { location } of tested) {
+    const [, file = location, line = ''] = /^(.*):(\d+)$/.exec(location) ?? []
     lines.set(file, (lines.get(file) ?? new Set()).add(line))
   }
   const files = [...lines].map(([file, numbers]) => `  ${file}:${[...numbers].join(', ')}`)
-  return [paint('bold', 'No run comes there:'), ...files, '']
+  return [colorize('bold', 'No coverage:'), ...files, '']
 }
 
-/** The longest piece of code that is shown whole. */
-const longest = 60
+const MAX_SNIPPET_LENGTH = 60
 
-function inOneLine(code: string): string {
+function formatSnippet(code: string): string {
   const line = code.replace(/\s+/g, ' ')
-  return line.length <= longest ? line : `${line.slice(0, longest - 2)} …`
+  return line.length <= MAX_SNIPPET_LENGTH ? line : `${line.slice(0, MAX_SNIPPET_LENGTH - 2)} …`
 }

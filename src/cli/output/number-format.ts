@@ -1,4 +1,7 @@
-/** A whole number with a comma between thousands; `toLocaleString` loads all languages for it, which takes longer than a run. */
-export function grouped(number: number): string {
+/**
+ * Formats an integer with thousands separators. Avoids `toLocaleString`, whose locale data takes
+ * longer to load than a run takes.
+ */
+export function formatCount(number: number): string {
   return String(number).replace(/\B(?=(?:\d{3})+$)/g, ',')
 }

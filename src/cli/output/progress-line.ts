@@ -1,4 +1,4 @@
-/** A line on a terminal that is written anew now and then; nothing where there is no terminal. */
+/** A status line that is rewritten in place. Does nothing if the stream is not a terminal. */
 export class ProgressLine {
   private readonly stream: NodeJS.WriteStream
   private writtenAt = 0
@@ -8,7 +8,7 @@ export class ProgressLine {
     this.stream = stream
   }
 
-  /** At most ten times a second. */
+  /** Updates the line, at most ten times a second. */
   show(text: () => string): void {
     const now = Date.now()
     if (!this.stream.isTTY || now - this.writtenAt < 100) return

@@ -1,35 +1,37 @@
-import { commandText } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
 import type { UnreadableFile } from '../../corpus/corpus.ts'
-import { isAsDeclared, type SavedOutcome } from '../../corpus/replay-saved.ts'
-import { paint } from './colors.ts'
+import { hasExpectedOutcome, type SavedOutcome } from '../../corpus/replay-saved.ts'
+import { colorize } from './colors.ts'
 
-/** What to say of the saved failures that a run began with. */
-export function savedReport(
+/** Formats the outcomes of the saved failures that were replayed at the start of a run. */
+export function formatSavedReport(
   outcomes: readonly SavedOutcome[],
   unreadable: readonly UnreadableFile[] = [],
 ): string[] {
-  const bad = outcomes.filter((outcome) => !isAsDeclared(outcome))
-  const all = outcomes.length
-  const good = all - bad.length
-  const count = bad.length > 0 ? `${good} of ${all}` : all
+  const unexpected = outcomes.filter((outcome) => !hasExpectedOutcome(outcome))
+  const total = outcomes.length
+  const expected = total - unexpected.length
+  const count = unexpected.length > 0 ? `${expected} of ${total}` : total
   return [
-    ...(all > 0 ? [`${count} saved ${all === 1 ? 'failure' : 'failures'} replayed first, as declared`] : []),
-    ...bad.flatMap(savedTrouble),
-    ...unreadable.map(({ reason }) => `${paint('yellow', '?')} ${reason}`),
+    ...(total > 0
+      ? [`${count} saved ${total === 1 ? 'failure' : 'failures'} replayed first, as expected`]
+      : []),
+    ...unexpected.flatMap(formatUnexpectedOutcome),
+    ...unreadable.map(({ reason }) => `${colorize('yellow', '?')} ${reason}`),
   ]
 }
 
-function savedTrouble({ path, property, outcome, message, declared }: SavedOutcome): string[] {
-  if (outcome === 'undecided') return [`${paint('yellow', '?')} ${path}: ${message}`]
+function formatUnexpectedOutcome({ path, property, outcome, message, declared }: SavedOutcome): string[] {
+  if (outcome === 'undecided') return [`${colorize('yellow', '?')} ${path}: ${message}`]
   if (outcome === 'unfit')
     return [
-      `${paint('yellow', '?')} ${path} cannot be replayed: ${message}`,
-      `  ${commandText('corpus', 'prune')}`,
+      `${colorize('yellow', '?')} ${path} cannot be replayed: ${message}`,
+      `  ${formatCommand('corpus', 'prune')}`,
     ]
-  if (declared) return [`${paint('red', '✗')} ${path}: ${property} holds, and is declared to be violated`]
+  if (declared) return [`${colorize('red', '✗')} ${path}: ${property} holds, but is expected to be violated`]
   return [
-    `${paint('red', '✗')} ${path}: ${property} still does not hold`,
+    `${colorize('red', '✗')} ${path}: ${property} still does not hold`,
     ...(message ?? '').split('\n').map((line) => `  ${line}`),
-    `  ${commandText('replay', path)}`,
+    `  ${formatCommand('replay', path)}`,
   ]
 }

@@ -1,12 +1,13 @@
 import { stripVTControlCharacters } from 'node:util'
-import { paint } from './colors.ts'
+import { colorize } from './colors.ts'
 
-/** The widest that text is set, however wide the terminal is. */
-const widest = 96
+const MAX_WIDTH = 96
 
-/** Markdown as a terminal shows it: paragraphs and lists in lines that fit, and code as it stands. */
-export function terminalText(markdown: string, columns = widest): string {
-  const width = Math.min(columns, widest)
+/**
+ * Renders Markdown for a terminal. Paragraphs and lists are wrapped; code blocks are only indented.
+ */
+export function renderMarkdown(markdown: string, columns = MAX_WIDTH): string {
+  const width = Math.min(columns, MAX_WIDTH)
   return markdown
     .split(/^(```[\s\S]*?^```)$/m)
     .map((part) =>
@@ -18,32 +19,34 @@ export function terminalText(markdown: string, columns = widest): string {
         : part
             .trim()
             .split(/\n(?=\n|[-*] |\d+\. )/)
-            .map((block) => (block.startsWith('\n') ? `\n${set(block.trim(), width)}` : set(block, width)))
+            .map((block) =>
+              block.startsWith('\n') ? `\n${wrapBlock(block.trim(), width)}` : wrapBlock(block, width),
+            )
             .join('\n'),
     )
     .filter((part) => part !== '')
     .join('\n\n')
 }
 
-/** One paragraph, or one point of a list. */
-function set(block: string, width: number): string {
+/** Wraps one paragraph or list item. */
+function wrapBlock(block: string, width: number): string {
   const indent = /^(?:[-*] |\d+\. )/.exec(block)?.[0].length ?? 0
   const lines: string[] = []
   let line = ''
-  for (const word of styled(block.replace(/\s*\n\s*/g, ' ')).split(' ')) {
-    const longer = line === '' ? word : `${line} ${word}`
-    if (line !== '' && stripVTControlCharacters(longer).length > width) {
+  for (const word of applyInlineStyles(block.replace(/\s*\n\s*/g, ' ')).split(' ')) {
+    const extended = line === '' ? word : `${line} ${word}`
+    if (line !== '' && stripVTControlCharacters(extended).length > width) {
       lines.push(line)
       line = ' '.repeat(indent) + word
-    } else line = longer
+    } else line = extended
   }
   return [...lines, line].join('\n')
 }
 
-function styled(text: string): string {
+function applyInlineStyles(text: string): string {
   return text
     .replace(/\[([^\]]+)\]\([^)]+\)/g, '$1')
-    .replace(/\*\*([^*]+)\*\*/g, (_, inner: string) => paint('bold', inner))
-    .replace(/(?<![\w`*])\*(\w[^*`]*)\*(?![\w`*])/g, (_, inner: string) => paint('bold', inner))
-    .replace(/`([^`]+)`/g, (_, inner: string) => paint('yellow', inner))
+    .replace(/\*\*([^*]+)\*\*/g, (_, inner: string) => colorize('bold', inner))
+    .replace(/(?<![\w`*])\*(\w[^*`]*)\*(?![\w`*])/g, (_, inner: string) => colorize('bold', inner))
+    .replace(/`([^`]+)`/g, (_, inner: string) => colorize('yellow', inner))
 }

@@ -1,13 +1,13 @@
-import { commandText } from '../../corpus/command-text.ts'
-import { isAsDeclared, isUnanswered, type SavedOutcome } from '../../corpus/replay-saved.ts'
-import { type Batch, type BatchVerdict, firstFailures, verdictOf } from '../../explore/batch.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
+import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
+import { type Batch, type BatchVerdict, evaluateBatch, firstFailures } from '../../explore/batch.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/campaign.ts'
 import { hasProperties } from '../../simulation/scenario.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { paint } from './colors.ts'
-import { ignoredInWords } from './ignored-messages.ts'
-import { grouped } from './number-format.ts'
+import { colorize } from './colors.ts'
+import { describeIgnoredMessages } from './ignored-messages.ts'
+import { formatCount } from './number-format.ts'
 
 export interface TableOptions {
   /** How many scenarios were to run; an interrupted run has fewer outcomes. */
@@ -21,109 +21,119 @@ export interface TableOptions {
 export type Status = 'passed' | 'failed' | 'undecided'
 
 /** One row for each scenario, and a summary line. */
-export function verdictTable(outcomes: readonly ScenarioOutcome[], options: TableOptions): string {
+export function formatVerdictTable(outcomes: readonly ScenarioOutcome[], options: TableOptions): string {
   const width = Math.max(8, ...outcomes.map(({ file }) => file.name.length))
   const rows = outcomes.map((outcome) => {
     const { batch, file } = outcome
     const counts = `${batch.seeds} seeds`.padStart(11)
-    const text = summary(outcome, findUnexpected(outcome, options.saved).length)
-    return `${mark(outcome, options)} ${file.name.padEnd(width)} ${counts}  ${text}`
+    const text = formatResult(outcome, findUnexpected(outcome, options.saved).length)
+    return `${statusIcon(outcome, options)} ${file.name.padEnd(width)} ${counts}  ${text}`
   })
-  return [...rows, '', total(outcomes, options)].join('\n')
+  return [...rows, '', formatTotals(outcomes, options)].join('\n')
 }
 
 /**
- * A scenario passes only if all its runs finished, and they and its saved failures went as
- * declared.
+ * A scenario passes only if all its runs finished, and they and its saved failures had the expected
+ * results.
  */
 export function getStatus(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): Status {
   const { scenario, batch, trouble, complete } = outcome
-  const verdict = verdictOf(scenario, batch)
+  const verdict = evaluateBatch(scenario, batch)
   const unexpected = findUnexpected(outcome, saved)
-  if (trouble !== null || verdict.violated.length > 0 || !unexpected.every(isUnanswered)) return 'failed'
+  if (trouble !== null || verdict.violated.length > 0 || !unexpected.every(isInconclusive)) return 'failed'
   if (!complete || batch.undecided + verdict.open.length > 0) return 'undecided'
   if (!verdict.asDeclared) return 'failed'
   return unexpected.length > 0 ? 'undecided' : 'passed'
 }
 
 function findUnexpected({ file }: ScenarioOutcome, saved: readonly SavedOutcome[]): SavedOutcome[] {
-  return saved.filter((one) => one.scenario === file.name && !isAsDeclared(one))
+  return saved.filter((entry) => entry.scenario === file.name && !hasExpectedOutcome(entry))
 }
 
-function mark(outcome: ScenarioOutcome, { saved, strict }: TableOptions): string {
+function statusIcon(outcome: ScenarioOutcome, { saved, strict }: TableOptions): string {
   const status = getStatus(outcome, saved)
-  if (status === 'failed') return paint('red', '✗')
-  const isVacuous = strict && verdictOf(outcome.scenario, outcome.batch).notExercised.length > 0
-  return status === 'undecided' || isVacuous ? paint('yellow', '?') : paint('green', '✓')
+  if (status === 'failed') return colorize('red', '✗')
+  const isVacuous = strict && evaluateBatch(outcome.scenario, outcome.batch).notExercised.length > 0
+  return status === 'undecided' || isVacuous ? colorize('yellow', '?') : colorize('green', '✓')
 }
 
-function summary({ scenario, batch, trouble, complete }: ScenarioOutcome, unexpectedSaved: number): string {
-  if (trouble?.type === 'difference') return `seed ${trouble.seed} went two ways: ${trouble.sentence}`
+function formatResult(
+  { scenario, batch, trouble, complete }: ScenarioOutcome,
+  unexpectedSaved: number,
+): string {
+  if (trouble?.type === 'difference') return `seed ${trouble.seed} is nondeterministic: ${trouble.sentence}`
   if (trouble !== null)
     return `${typeof trouble.seed === 'number' ? 'seed ' : ''}${trouble.seed}: ${trouble.sentence}`
-  const verdict = verdictOf(scenario, batch)
+  const verdict = evaluateBatch(scenario, batch)
   const parts: string[] = []
   if (verdict.violated.length > 0)
     parts.push(`violated ${verdict.violated.join(', ')}${batch.failed > 0 ? ` (${batch.failed} seeds)` : ''}`)
   if (batch.undecided > 0) parts.push(`${batch.undecided} undecided`)
   if (verdict.open.length > 0) parts.push(`not decided: ${verdict.open.join(', ')}`)
   if (complete && verdict.notShown.length > 0)
-    parts.push(`no seed violates ${verdict.notShown.join(', ')}, as declared`)
+    parts.push(`no seed violates ${verdict.notShown.join(', ')}, which is expected to fail`)
   if (complete && verdict.notReached.length > 0)
     parts.push(`no seed reaches ${verdict.notReached.join(', ')}`)
   if (unexpectedSaved > 0)
     parts.push(`${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`)
   if (!complete) parts.push('stopped')
-  const ofAllSeeds = scenario.violates
+  const statisticalViolations = scenario.violates
     .map(({ name }) => name)
     .filter((name) => verdict.judgements[name]?.answer === 'violated')
   if (parts.length === 0 && !hasProperties(scenario))
     parts.push('no property is checked, only that no handler throws; list properties under holds')
   if (parts.length === 0)
     parts.push(
-      asDeclared(scenario.holds.length, [...batch.shown.map(({ property }) => property), ...ofAllSeeds]),
+      formatPassed(scenario.holds.length, [
+        ...batch.shown.map(({ property }) => property),
+        ...statisticalViolations,
+      ]),
     )
   return parts.join('; ')
 }
 
-function asDeclared(held: number, shown: readonly string[]): string {
+function formatPassed(held: number, expectedViolations: readonly string[]): string {
   const holds = `${held} ${held === 1 ? 'property holds' : 'properties hold'}`
-  return shown.length === 0
+  return expectedViolations.length === 0
     ? holds
-    : `shows the violation of ${shown.join(', ')}${held > 0 ? `; ${holds}` : ''}`
+    : `expected failure: ${expectedViolations.join(', ')}${held > 0 ? `; ${holds}` : ''}`
 }
 
-function total(outcomes: readonly ScenarioOutcome[], { scenarios, saved }: TableOptions): string {
-  const asDeclaredCount = outcomes.filter((outcome) => getStatus(outcome, saved) === 'passed').length
+function formatTotals(outcomes: readonly ScenarioOutcome[], { scenarios, saved }: TableOptions): string {
+  const passedCount = outcomes.filter((outcome) => getStatus(outcome, saved) === 'passed').length
   const seeds = outcomes.reduce((sum, { batch }) => sum + batch.seeds, 0)
   const events = outcomes.reduce((sum, { batch }) => sum + batch.events, 0)
-  const games = outcomes.reduce((sum, { batch }) => sum + batch.games, 0)
-  const played = games === 0 ? '' : `; an adversary played ${games} games more`
-  return `${asDeclaredCount} of ${scenarios} scenarios behaved as declared (${seeds} runs, ${grouped(events)} events${played})`
+  const guidedRuns = outcomes.reduce((sum, { batch }) => sum + batch.games, 0)
+  const guidedSuffix = guidedRuns === 0 ? '' : `; plus ${guidedRuns} adversarial runs`
+  return `${passedCount} of ${scenarios} scenarios passed (${seeds} runs, ${formatCount(events)} events${guidedSuffix})`
 }
 
-/** What no seed put at risk, and what faults never met with: a line or two for each scenario that has such. */
-export function vacuityReport(outcomes: readonly ScenarioOutcome[]): string[] {
+/**
+ * Lists each scenario's unexercised properties and the fault coverage points that were never hit.
+ */
+export function formatVacuityReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) => {
-    const { notExercised, neverMet }: BatchVerdict = verdictOf(scenario, batch)
+    const { notExercised, neverMet }: BatchVerdict = evaluateBatch(scenario, batch)
     return [
       ...(notExercised.length === 0 ? [] : [`${file.name}: not exercised: ${notExercised.join(', ')}`]),
-      ...neverMet.map((sentence) => `${file.name}: ${sentence}`),
+      ...neverMet.map((message) => `${file.name}: ${message}`),
     ]
   })
 }
 
-/** What nodes ignored for want of a handler, a line for each type of message. */
-export function ignoredReport(outcomes: readonly ScenarioOutcome[]): string[] {
+/** Lists the message types that nodes ignored because they have no handler. */
+export function formatIgnoredReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file }) =>
-    ignoredInWords(scenario, batch.ignored).map((sentence) => `${file.name}: ${sentence}`),
+    describeIgnoredMessages(scenario, batch.ignored).map((message) => `${file.name}: ${message}`),
   )
 }
 
-/** Why what behaved as declared is no pass all the same; nothing if all was exercised. */
-export function strictReport(outcomes: readonly ScenarioOutcome[]): string[] {
+/**
+ * Explains why `--strict` rejected a run that otherwise passed. Empty if everything was exercised.
+ */
+export function formatStrictReport(outcomes: readonly ScenarioOutcome[]): string[] {
   const vacuous = outcomes.filter(
-    ({ scenario, batch }) => verdictOf(scenario, batch).notExercised.length > 0,
+    ({ scenario, batch }) => evaluateBatch(scenario, batch).notExercised.length > 0,
   ).length
   return vacuous === 0
     ? []
@@ -133,12 +143,12 @@ export function strictReport(outcomes: readonly ScenarioOutcome[]): string[] {
       ]
 }
 
-/** Whether more seeds would pay, where that was asked; a line for each scenario. */
-export function noveltyReport(outcomes: readonly ScenarioOutcome[]): string[] {
+/** With `--until-quiet`, estimates for each scenario whether more seeds would add coverage. */
+export function formatCoverageReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ file, novelty }) => {
     if (novelty === null) return []
     return [
-      `${file.name}: ${novelty.runs} seeds reached ${novelty.situations} situations; a further seed would reach a new one with a probability of about ${percentage(novelty.ofNext)}, any of the next 1,000 with at most ${percentage(novelty.ofAny(1_000))}`,
+      `${file.name}: ${novelty.runs} seeds reached ${novelty.stateCount} situations; a further seed would reach a new one with a probability of about ${percentage(novelty.nextRunProbability)}, any of the next 1,000 with at most ${percentage(novelty.probabilityWithin(1_000))}`,
     ]
   })
 }
@@ -149,33 +159,38 @@ function percentage(probability: number): string {
 }
 
 /**
- * The first failing seed of each violation that no scenario declares, and the commands that show it.
- * @param doubts why a scenario's first failure does not replay, if that is so
+ * Lists the first failing seed of each unexpected violation, with commands to replay and explain
+ * it.
+ * @param replayWarnings for each scenario, the reason why its first failure does not reproduce, or
+ *   `null`
  */
-export function failureReport(
+export function formatFailureReport(
   outcomes: readonly ScenarioOutcome[],
-  doubts: readonly (string | null)[],
+  replayWarnings: readonly (string | null)[],
 ): string[] {
   return outcomes.flatMap(({ batch, file }, row) => {
-    const doubt = doubts[row] ?? null
+    const warning = replayWarnings[row] ?? null
     return firstFailures(batch).flatMap(({ seed, property, node, at, message, plan }, index) => [
       '',
       `${file.name}, ${plan ? '' : 'seed '}${seed}: ${property} does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
       ...message.split('\n').map((line) => `  ${line}`),
-      ...(index === 0 && doubt !== null ? [`  ${doubt}`] : []),
-      // What an adversary did is replayed from where it is saved.
+      ...(index === 0 && warning !== null ? [`  ${warning}`] : []),
+      // A guided run has no seed. It is replayed from its corpus file instead.
       ...(plan
         ? []
         : [
-            `  ${commandText('replay', file.name, '--seed', seed)}`,
-            `  ${commandText('explain', file.name, '--seed', seed, '--property', property, ...alsoOf(batch, property))}`,
+            `  ${formatCommand('replay', file.name, '--seed', seed)}`,
+            `  ${formatCommand('explain', file.name, '--seed', seed, '--property', property, ...getAlsoArgs(batch, property))}`,
           ]),
     ])
   })
 }
 
-/** Where failures are so rare that explain would find no others to begin with, it is told some. */
-function alsoOf({ seeds, failed, failures }: Batch, property: string): string[] {
+/**
+ * If at most 1% of the seeds fail, `explain` is unlikely to find other failures itself, so pass it
+ * some.
+ */
+function getAlsoArgs({ seeds, failed, failures }: Batch, property: string): string[] {
   const others = failures.filter((failure) => failure.property === property && !failure.plan).slice(1, 5)
   return others.length === 0 || 100 * failed > seeds
     ? []

@@ -1,99 +1,99 @@
-import { commandText } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
 import { version } from '../../corpus/version.ts'
 import { toJsonValue } from '../../data/serialize.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
-import { explainedFailureOf, failureOf } from '../../explore/replay/failure-of.ts'
-import { tokenOf } from '../../explore/replay/token.ts'
+import { createFailureRecord, recordFromExplanation } from '../../explore/replay/failure-of.ts'
+import { encodeToken } from '../../explore/replay/token.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
-import type { VerifyAnswer } from '../../runner/workers/verify-worker.ts'
+import type { VerifyResult } from '../../runner/workers/verify-worker.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import type { Counterexample } from '../../verify/counterexample.ts'
-import { estimatedStates } from '../../verify/order/estimate.ts'
+import { estimateStateCount } from '../../verify/order/estimate.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 import { deadlock } from '../../verify/states/judged-system.ts'
 import type { Verification } from '../../verify/verification.ts'
-import { paint } from './colors.ts'
-import { grouped } from './number-format.ts'
-import { stepText } from './step-text.ts'
+import { colorize } from './colors.ts'
+import { formatCount } from './number-format.ts'
+import { formatStep } from './step-text.ts'
 
-/** How far a search is, on one line. */
-export function progressText(progress: VerifyProgress, took: number): string {
+/** Formats a search's progress as one line. */
+export function formatProgress(progress: VerifyProgress, elapsedMs: number): string {
   const { states, generated, queued, depth, bytes, walks } = progress
-  const perSecond = Math.round((generated * 1000) / Math.max(1, took))
-  const estimate = estimateText(progress)
-  const left = walks === null ? `${grouped(queued)} queued` : `${grouped(walks)} walks`
-  return `depth ${depth}, ${grouped(states)} states, ${left}, ${grouped(generated)} steps (${grouped(perSecond)}/s), ${megabytes(bytes)}${estimate && `; ${estimate}`}`
+  const perSecond = Math.round((generated * 1000) / Math.max(1, elapsedMs))
+  const estimate = formatEstimate(progress)
+  const left = walks === null ? `${formatCount(queued)} queued` : `${formatCount(walks)} walks`
+  return `depth ${depth}, ${formatCount(states)} states, ${left}, ${formatCount(generated)} steps (${formatCount(perSecond)}/s), ${formatMegabytes(bytes)}${estimate && `; ${estimate}`}`
 }
 
-/** How many states there may be in all; empty where nothing can be told. */
-function estimateText({ states, levels }: VerifyProgress): string {
-  const all = levels === null ? null : estimatedStates(levels)
-  if (all === null || all <= states) return ''
-  const share = Math.round((states * 100) / all)
-  return `about ${share} % of what may be ${grouped(Number(all.toPrecision(2)))} states in all (an estimate)`
+/** Formats the estimated size of the state space. Empty if there is no estimate. */
+function formatEstimate({ states, levels }: VerifyProgress): string {
+  const total = levels === null ? null : estimateStateCount(levels)
+  if (total === null || total <= states) return ''
+  const percent = Math.round((states * 100) / total)
+  return `about ${percent} % of an estimated ${formatCount(Number(total.toPrecision(2)))} states`
 }
 
-/** What a search came to, for people. */
-export function verificationReport(
+/** Formats a search result for the terminal. */
+export function formatVerification(
   file: ScenarioFile,
   scenario: Scenario,
-  { verification, explanation, took }: VerifyAnswer,
+  { verification, explanation, took }: VerifyResult,
 ): string[] {
   const { verdict, violations } = verification
   const mark =
     verdict === 'violated'
-      ? paint('red', '✗')
+      ? colorize('red', '✗')
       : verdict === 'undecided'
-        ? paint('yellow', '?')
-        : paint('green', '✓')
-  const lines = [`${mark} ${file.name}  ${verdictText(scenario, verification)}`]
-  lines.push(paint('dim', `  ${searchText(verification, took)}`))
-  lines.push(paint('dim', `  ${reductionsText(verification)}`))
+        ? colorize('yellow', '?')
+        : colorize('green', '✓')
+  const lines = [`${mark} ${file.name}  ${formatVerdict(scenario, verification)}`]
+  lines.push(colorize('dim', `  ${formatSearchStats(verification, took)}`))
+  lines.push(colorize('dim', `  ${formatReductionsHint(verification)}`))
   if (verification.repeated !== undefined) lines.push(`  ${verification.repeated}`)
-  const declared = new Set(scenario.violates.map(({ name }) => name))
+  const expected = new Set(scenario.violates.map(({ name }) => name))
   for (const violation of violations) {
-    const isTold = explanation?.violation.property === violation.property
-    const isExpected = declared.has(violation.property)
+    const isExplained = explanation?.violation.property === violation.property
+    const isExpected = expected.has(violation.property)
     lines.push(`  ${violation.property}, violated after ${violation.depth} steps: ${violation.message}`)
-    if (!isExpected && !isTold) lines.push(...stepLines(violation))
-    if (!violation.replays && violation.property !== deadlock) lines.push(`  ${whyNoReplay(violation)}`)
+    if (!isExpected && !isExplained) lines.push(...formatCounterexample(violation))
+    if (!violation.replays && violation.property !== deadlock)
+      lines.push(`  ${explainReplayMismatch(violation)}`)
     if (violation.cycle !== undefined && violation.replays)
-      lines.push(`  ${commandText('replay', endlessToken(file, scenario, violation))}`)
+      lines.push(`  ${formatCommand('replay', createLassoToken(file, scenario, violation))}`)
   }
   if (explanation !== null) {
     const { property } = explanation.violation
-    if (!declared.has(property)) lines.push('', explanationText(explanation), '')
-    lines.push(`  ${commandText('replay', tokenFor(file, explanation))}`)
+    if (!expected.has(property)) lines.push('', explanationText(explanation), '')
+    lines.push(`  ${formatCommand('replay', createToken(file, explanation))}`)
   }
   return lines
 }
 
-function whyNoReplay({ cycle }: Counterexample): string {
+function explainReplayMismatch({ cycle }: Counterexample): string {
   return cycle === undefined
     ? 'A run of these steps does not violate it: runs cannot put several events at one tick, and a handler tells the difference.'
     : 'A run takes these steps but does not violate it: healAt restarts crashed nodes, or the run ends before the deadline.'
 }
 
-function verdictText(scenario: Scenario, verification: Verification): string {
+function formatVerdict(scenario: Scenario, verification: Verification): string {
   const { verdict, notShown, reached, violations } = verification
-  if (verdict === 'undecided') return undecidedText(verification)
+  if (verdict === 'undecided') return formatUndecided(verification)
   if (verdict === 'verified' && verification.properties.length === 0)
-    return `no property is checked, only that no handler throws within its bounds (${boundsText(scenario)}); list properties under holds`
+    return `no property is checked, only that no handler throws within its bounds (${formatBounds(scenario)}); list properties under holds`
   if (verdict === 'verified') {
     const caveats = (verification.assumptions ?? []).map((assumption) => `, assuming that ${assumption}`)
-    return `verified within its bounds (${boundsText(scenario)})${caveats.join('')}`
+    return `verified within its bounds (${formatBounds(scenario)})${caveats.join('')}`
   }
-  if (verdict === 'shown')
-    return `shows the violation of ${violations.map(({ property }) => property).join(', ')}`
-  const declared = new Set(scenario.violates.map(({ name }) => name))
-  const broken = violations.map(({ property }) => property).filter((name) => !declared.has(name))
+  if (verdict === 'shown') return `expected failure: ${violations.map(({ property }) => property).join(', ')}`
+  const expected = new Set(scenario.violates.map(({ name }) => name))
+  const broken = violations.map(({ property }) => property).filter((name) => !expected.has(name))
   const unreached = Object.keys(reached).filter((name) => reached[name] === null)
   return [
     ...(broken.length > 0 ? [`violated ${broken.join(', ')}`] : []),
     ...(broken.length === 0 && notShown.length > 0
-      ? [`nothing violates ${notShown.join(', ')} within the bounds, as declared`]
+      ? [`nothing violates ${notShown.join(', ')} within the bounds, but a violation is expected`]
       : []),
     ...(broken.length === 0 && unreached.length > 0
       ? [`nothing reaches ${unreached.join(', ')} within the bounds`]
@@ -101,18 +101,18 @@ function verdictText(scenario: Scenario, verification: Verification): string {
   ].join('; ')
 }
 
-function undecidedText({ exhausted, unsettled }: Verification): string {
-  if (exhausted === 'stopped') return 'stopped before everything was seen'
-  if (exhausted === 'walks') return 'undecided: random walks see a part of what can happen'
+function formatUndecided({ exhausted, unsettled }: Verification): string {
+  if (exhausted === 'stopped') return 'stopped before the search was complete'
+  if (exhausted === 'walks') return 'undecided: random walks cover only part of the state space'
   const names = Object.keys(unsettled)
-  const what = names.length === 0 ? '' : ` before it was clear whether ${names.join(', ')} comes to hold`
-  if (exhausted === 'within') return `undecided: what is left out by within had to happen${what}`
+  const suffix = names.length === 0 ? '' : ` before it was clear whether ${names.join(', ')} eventually holds`
+  if (exhausted === 'within') return `undecided: the search needed states that within excludes${suffix}`
   if (exhausted === 'synchronous')
-    return `undecided: timers had to fire that wait, in a synchronous system, for others of a shorter time${what}`
-  return `undecided: the bound on ${exhausted} ran out${what}`
+    return `undecided: the search needed timers that synchronous mode delays behind shorter ones${suffix}`
+  return `undecided: the bound on ${exhausted} ran out${suffix}`
 }
 
-function boundsText({ verify }: Scenario): string {
+function formatBounds({ verify }: Scenario): string {
   const {
     network = 'unordered',
     crashes,
@@ -130,12 +130,12 @@ function boundsText({ verify }: Scenario): string {
   } = verify ?? {}
   const parts = [`network: ${network}`]
   if (initial.length > 1) parts.push(`${initial.length} initial states`)
-  for (const [name, most] of Object.entries({ crashes, drops, duplicates, breaks }))
-    if (most !== undefined && most > 0) parts.push(`${name}: ${most}`)
+  for (const [name, limit] of Object.entries({ crashes, drops, duplicates, breaks }))
+    if (limit !== undefined && limit > 0) parts.push(`${name}: ${limit}`)
   if (restarts !== undefined) parts.push(`restarts: ${restarts}`)
   if (typeof timeouts === 'number') parts.push(`timeouts: ${timeouts} at each node`)
-  for (const [node, most] of typeof timeouts === 'object' ? Object.entries(timeouts) : [])
-    parts.push(`timeouts of ${node}: ${most}`)
+  for (const [node, limit] of typeof timeouts === 'object' ? Object.entries(timeouts) : [])
+    parts.push(`timeouts of ${node}: ${limit}`)
   if (synchronous) parts.push('synchronous')
   if (mayFire !== undefined) parts.push(`timers that fire: ${mayFire.join(' and ') || 'none'}`)
   if (clock !== undefined)
@@ -145,53 +145,53 @@ function boundsText({ verify }: Scenario): string {
   return parts.join(', ')
 }
 
-function searchText(verification: Verification, took: number): string {
+function formatSearchStats(verification: Verification, elapsedMs: number): string {
   const { states, generated, unchanged, depth, bytes, ends, handlerRuns, collision, queued, walks, seed } =
     verification
-  const perSecond = Math.round((generated * 1000) / Math.max(1, took))
-  const estimate = verification.verdict === 'undecided' ? estimateText(verification) : ''
+  const perSecond = Math.round((generated * 1000) / Math.max(1, elapsedMs))
+  const estimate = verification.verdict === 'undecided' ? formatEstimate(verification) : ''
   return [
-    `${walks === null ? '' : `${grouped(walks)} walks: `}${grouped(states)} states${queued > 0 ? ` (${grouped(queued)} not expanded)` : ''}, ${grouped(generated)} steps${unchanged ? ` (${grouped(unchanged)} of them change nothing)` : ''}, depth ${depth}, ${grouped(ends)} ends`,
-    `${(took / 1000).toFixed(1)} s (${grouped(perSecond)} steps/s), ${megabytes(bytes)}, ${grouped(handlerRuns)} runs of handlers`,
+    `${walks === null ? '' : `${formatCount(walks)} walks: `}${formatCount(states)} states${queued > 0 ? ` (${formatCount(queued)} not expanded)` : ''}, ${formatCount(generated)} steps${unchanged ? ` (${formatCount(unchanged)} of them change nothing)` : ''}, depth ${depth}, ${formatCount(ends)} terminal states`,
+    `${(elapsedMs / 1000).toFixed(1)} s (${formatCount(perSecond)} steps/s), ${formatMegabytes(bytes)}, ${formatCount(handlerRuns)} handler calls`,
     ...(estimate === '' ? [] : [estimate]),
-    `operations of seed ${seed}; two states taken for one: p < ${collision.toExponential(0)}`,
+    `operations of seed ${seed}; hash collision probability: p < ${collision.toExponential(0)}`,
   ].join('; ')
 }
 
-/** What was spared, and how to look at it. */
-function reductionsText({ reductions }: Verification): string {
+/** Lists the reductions used and the flags that disable them. */
+function formatReductionsHint({ reductions }: Verification): string {
   if (reductions.length === 0) return 'reductions: none'
   const without = reductions.map((name) => `--without ${name}`).join(' ')
   return `reductions: ${reductions.join(', ')}; to count every state and step: ${without}`
 }
 
-/** The counterexample as it was found, a line for each step. */
-function stepLines({ steps, cycle }: Counterexample): string[] {
-  const beginnings = steps.filter(({ type }) => type === 'begin').length
-  return steps.slice(beginnings).flatMap((step, index) => {
-    const line = `    ${String(index + 1).padStart(3)}  ${stepText(step)}`
-    return index + beginnings === cycle ? ['    and then for ever', line] : [line]
+/** Formats the unshrunk counterexample, one step per line. */
+function formatCounterexample({ steps, cycle }: Counterexample): string[] {
+  const initialSteps = steps.filter(({ type }) => type === 'begin').length
+  return steps.slice(initialSteps).flatMap((step, index) => {
+    const line = `    ${String(index + 1).padStart(3)}  ${formatStep(step)}`
+    return index + initialSteps === cycle ? ['    and then for ever', line] : [line]
   })
 }
 
-function tokenFor({ name }: ScenarioFile, explanation: Explanation): string {
-  return tokenOf(explainedFailureOf(explanation, { engine: version, scenario: name }))
+function createToken({ name }: ScenarioFile, explanation: Explanation): string {
+  return encodeToken(recordFromExplanation(explanation, { engine: version, scenario: name }))
 }
 
-/** Of a run that goes on for ever, as far as it was searched: it is not shrunk. */
-function endlessToken({ name }: ScenarioFile, scenario: Scenario, violation: Counterexample): string {
+/** Returns the replay token of a liveness counterexample, which is not shrunk. */
+function createLassoToken({ name }: ScenarioFile, scenario: Scenario, violation: Counterexample): string {
   const { plan, property } = violation
-  return tokenOf(failureOf(scenario, plan, property, { engine: version, scenario: name }))
+  return encodeToken(createFailureRecord(scenario, plan, property, { engine: version, scenario: name }))
 }
 
-/** What a search came to, for machines. */
-export function verificationJson(
+/** Converts a search result to its `--json` form. */
+export function verificationToJson(
   file: ScenarioFile,
-  { verification, explanation, took }: VerifyAnswer,
+  { verification, explanation, took }: VerifyResult,
 ): unknown {
   const { violations, witnesses, ...rest } = verification
   const { verdict, levels } = verification
-  const estimate = verdict === 'undecided' && levels !== null ? estimatedStates(levels) : null
+  const estimate = verdict === 'undecided' && levels !== null ? estimateStateCount(levels) : null
   return {
     type: 'verification',
     scenario: file.name,
@@ -211,10 +211,10 @@ export function verificationJson(
       replays,
       plan: plan && toJsonValue(plan),
     })),
-    ...(explanation !== null && { token: tokenFor(file, explanation) }),
+    ...(explanation !== null && { token: createToken(file, explanation) }),
   }
 }
 
-function megabytes(bytes: number): string {
+function formatMegabytes(bytes: number): string {
   return `${(bytes / 1_000_000).toFixed(1)} MB`
 }

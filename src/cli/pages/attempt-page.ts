@@ -7,7 +7,10 @@ import type { Workspace } from '../../learn/grading/workspace.ts'
 import { openInBrowser } from './browser.ts'
 import { writeReport } from './html-report.ts'
 
-/** Writes the run that an attempt ended in as a page, and opens it where there is a browser. What is to be said of it. */
+/**
+ * Writes an attempt's run as an HTML report and opens it if a browser is available. Returns the
+ * message to print.
+ */
 export async function showAttempt(
   workspace: Workspace,
   exercise: ExerciseFolder,
@@ -16,19 +19,19 @@ export async function showAttempt(
   const folder = join(workspace.path, '.attempt')
   mkdirSync(folder, { recursive: true })
   const path = join(folder, 'scenario.ts')
-  const from = (file: string) => JSON.stringify(relative(folder, file).replaceAll('\\', '/'))
+  const toImportPath = (file: string) => JSON.stringify(relative(folder, file).replaceAll('\\', '/'))
   writeFileSync(
     path,
     [
-      `import exercise from ${from(exercise.judge)}`,
-      `import * as answer from ${from(workspace.fileOf(exercise))}`,
+      `import exercise from ${toImportPath(exercise.checkerPath)}`,
+      `import * as answer from ${toImportPath(workspace.getFilePath(exercise))}`,
       `export default exercise.worlds(answer)[${JSON.stringify(world)}]`,
       '',
     ].join('\n'),
   )
   const file = { name: exercise.name, path }
-  const page = join(folder, 'run.html')
+  const reportPath = join(folder, 'run.html')
   const task = { file, plan, property, explanation: null, commands: [] }
-  const written = await writeReport(task, page, { scenario: { nodes: {} }, stall: 10_000 })
-  return (await openInBrowser(pathToFileURL(page).href)) ? 'It opens in your browser.' : written
+  const message = await writeReport(task, reportPath, { scenario: { nodes: {} }, stall: 10_000 })
+  return (await openInBrowser(pathToFileURL(reportPath).href)) ? 'It opens in your browser.' : message
 }

@@ -1,25 +1,28 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 
-/** What tells whether somebody sits before a screen on which a browser can open. */
-export interface Surroundings {
+/** The process properties used to detect an interactive desktop session. */
+export interface DisplayEnvironment {
   readonly platform: NodeJS.Platform
   readonly isTerminal: boolean
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
-/** The program that opens a page in a browser; `null` where there is no screen, as over ssh, or nobody before it. */
-export function browserProgram({ platform, isTerminal, env }: Surroundings): string | null {
+/**
+ * Returns the command that opens a URL, or `null` in a headless or non-interactive session (SSH,
+ * CI).
+ */
+export function findBrowserCommand({ platform, isTerminal, env }: DisplayEnvironment): string | null {
   if (!isTerminal || env.CI || env.SSH_CONNECTION || env.SSH_TTY) return null
   if (platform === 'darwin') return 'open'
   if (platform === 'win32') return 'explorer.exe'
   return env.DISPLAY || env.WAYLAND_DISPLAY ? 'xdg-open' : null
 }
 
-/** Opens a page in a browser, if there is one; whether there is. */
+/** Opens `url` in the default browser. Returns false if no browser could be started. */
 export async function openInBrowser(url: string): Promise<boolean> {
   const { platform, env, stdout } = process
-  const program = browserProgram({ platform, env, isTerminal: stdout.isTTY })
+  const program = findBrowserCommand({ platform, env, isTerminal: stdout.isTTY })
   if (program === null) return false
   const browser = spawn(program, [url], { detached: true, stdio: 'ignore' })
   browser.unref()

@@ -1,15 +1,14 @@
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { requireWritable, writeWhole } from '../../corpus/whole-file.ts'
+import { requireWritable, writeFileAtomically } from '../../corpus/whole-file.ts'
 import type { Chart, Point } from '../../measures/chart.ts'
-import { Coverage } from '../../runner/campaign-log/coverage-sketch.ts'
-import { type Entry, groupedBy } from '../../runner/campaign-log/log-file.ts'
-import { momentText, seedsIn } from '../output/campaign-log-summary.ts'
+import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
+import { groupEntries, type LogEntry } from '../../runner/campaign-log/log-file.ts'
+import { countDistinctSeeds, formatTimestamp } from '../output/campaign-log-summary.ts'
 import { requireReportName } from './html-report.ts'
-import { sweepPage } from './sweep-page.ts'
+import { renderSweepHtml } from './sweep-page.ts'
 
-/** Into how many steps time is divided at most. */
-const steps = 200
+const MAX_TIME_BUCKETS = 200
 
 const units = [
   ['days', 86_400_000],
@@ -18,69 +17,78 @@ const units = [
   ['seconds', 1_000],
 ] as const
 
-/** @throws UsageError unless a page can be written there: before a night's work, and not after it. */
-export function requirePageName(target: string): void {
+/**
+ * Called before a long run rather than after it.
+ * @throws UsageError if `target` is not a writable HTML file.
+ */
+export function validateReportPath(target: string): void {
   requireReportName(target)
   requireWritable(target, '--report')
 }
 
-/** Writes the charts of a ledger and its news as a page, and says where it is. */
-export function writeLedgerPage(target: string, entries: readonly Entry[], news: string): string {
-  writeWhole(target, [Buffer.from(sweepPage('What has been tried', ledgerCharts(entries), news))], 'the page')
-  return `The ledger as a page: ${pathToFileURL(resolve(target))}`
+/** Writes the campaign log's charts and summary as an HTML report. Returns the message to print. */
+export function writeLogReport(target: string, entries: readonly LogEntry[], summary: string): string {
+  writeFileAtomically(
+    target,
+    [Buffer.from(renderSweepHtml('What has been tried', createLogCharts(entries), summary))],
+    'the page',
+  )
+  return `HTML report: ${pathToFileURL(resolve(target))}`
 }
 
-/** Failures, coverage and speed over time, of all scenarios together. */
-export function ledgerCharts(entries: readonly Entry[]): Chart[] {
+/** Charts failures, coverage and speed over time, across all scenarios. */
+export function createLogCharts(entries: readonly LogEntry[]): Chart[] {
   if (entries.length === 0) return []
   const begin = Date.parse(entries[0]!.run)
   const span = Math.max(1, Date.parse(entries.at(-1)!.at) - begin)
   const [unit, size] = units.find(([, size]) => span >= 3 * size) ?? units[3]
   const groups = [
-    ...groupedBy(entries, ({ at }) => Math.floor(((Date.parse(at) - begin) / span) * steps)).values(),
+    ...groupEntries(entries, ({ at }) =>
+      Math.floor(((Date.parse(at) - begin) / span) * MAX_TIME_BUCKETS),
+    ).values(),
   ]
-  const over = (figure: (group: readonly Entry[]) => number): Point[] =>
-    groups.map((group) => ({ x: (Date.parse(group.at(-1)!.at) - begin) / size, y: figure(group) }))
+  const toSeries = (getValue: (group: readonly LogEntry[]) => number): Point[] =>
+    groups.map((group) => ({ x: (Date.parse(group.at(-1)!.at) - begin) / size, y: getValue(group) }))
   const chart = (title: string, name: string, points: readonly Point[]): Chart => ({
     title,
-    x: { label: `${unit} since ${momentText(begin)}`, unit: '' },
+    x: { label: `${unit} since ${formatTimestamp(begin)}`, unit: '' },
     y: { label: name, unit: '' },
     curves: [{ name, points }],
   })
-  const seeds = (group: readonly Entry[]) => sumOf(group, (entry) => seedsIn([entry]))
-  const failing = (group: readonly Entry[]) =>
-    (1_000 * sumOf(group, ({ failed }) => failed)) / Math.max(1, seeds(group))
-  // The time between two runs is none in which anything was slow.
+  const seeds = (group: readonly LogEntry[]) => sumBy(group, (entry) => countDistinctSeeds([entry]))
+  const failureRate = (group: readonly LogEntry[]) =>
+    (1_000 * sumBy(group, ({ failed }) => failed)) / Math.max(1, seeds(group))
+  // Exclude the idle time between runs from the speed.
   const writtenAt = new Map<string, string>()
-  const took = ({ run, at }: Entry) => {
+  const getDurationMs = ({ run, at }: LogEntry) => {
     const from = writtenAt.get(run) ?? run
     writtenAt.set(run, at)
     return Date.parse(at) - Date.parse(from)
   }
   return [
-    chart('Failures', 'failing runs for 1,000 seeds', over(failing)),
-    chart('Coverage', 'situations reached so far', over(distinctSituations())),
+    chart('Failures', 'failing runs for 1,000 seeds', toSeries(failureRate)),
+    chart('Coverage', 'situations reached so far', toSeries(createCoverageCounter())),
     chart(
       'Speed',
       'seeds a second',
-      over((group) => (1_000 * seeds(group)) / Math.max(1, sumOf(group, took))),
+      toSeries((group) => (1_000 * seeds(group)) / Math.max(1, sumBy(group, getDurationMs))),
     ),
   ]
 }
 
-/** Counts on from one group to the next. */
-function distinctSituations(): (group: readonly Entry[]) => number {
-  const reached = new Map<string, Coverage>()
+/** Returns a function that adds a group of entries and returns the cumulative coverage. */
+function createCoverageCounter(): (group: readonly LogEntry[]) => number {
+  const reached = new Map<string, CoverageSketch>()
   return (group) => {
     for (const { scenario, situations } of group) {
-      const own = reached.get(scenario) ?? new Coverage()
-      own.add(situations)
-      reached.set(scenario, own)
+      const sketch = reached.get(scenario) ?? new CoverageSketch()
+      sketch.add(situations)
+      reached.set(scenario, sketch)
     }
-    return sumOf([...reached.values()], ({ size }) => size)
+    return sumBy([...reached.values()], ({ size }) => size)
   }
 }
 
-function sumOf<Item>(items: readonly Item[], figure: (item: Item) => number): number {
-  return items.reduce((sum, item) => sum + figure(item), 0)
+function sumBy<Item>(items: readonly Item[], getValue: (item: Item) => number): number {
+  return items.reduce((sum, item) => sum + getValue(item), 0)
 }

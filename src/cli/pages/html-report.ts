@@ -1,29 +1,29 @@
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { UsageError } from '../../kernel/errors.ts'
-import { inThread } from '../../runner/threads/thread-task.ts'
-import type { ReportAnswer, ReportTask } from '../../runner/workers/report-worker.ts'
+import { runInWorker } from '../../runner/threads/thread-task.ts'
+import type { ReportResult, ReportTask } from '../../runner/workers/report-worker.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 
 export interface ReportOptions {
   readonly scenario: Pick<Scenario, 'nodes'>
-  /** How long a handler may go without returning, ms of real time. */
+  /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
 }
 
-/** Writes a run as one page, and says where it is. */
+/** Writes a run as an HTML report. Returns the message to print. */
 export async function writeReport(
   task: Omit<ReportTask, 'target'>,
   target: string,
   { scenario, stall }: ReportOptions,
 ): Promise<string> {
   requireReportName(target)
-  const problem = await inThread<ReportTask, never, ReportAnswer>(
+  const problem = await runInWorker<ReportTask, never, ReportResult>(
     'report-worker',
     { ...task, target: resolve(target) },
     { stall, nodes: Object.keys(scenario.nodes) },
   )
-  const written = `The run as a page: ${pathToFileURL(resolve(target))}`
+  const written = `HTML report: ${pathToFileURL(resolve(target))}`
   return problem === null ? written : `${written}\n${problem} It shows the recording only.`
 }
 

@@ -1,19 +1,19 @@
-import type { Overview } from '../../explore/measured.ts'
+import type { MetricOverview } from '../../explore/measured.ts'
 import type { Chart, Curve } from '../../measures/chart.ts'
 import type { Parameters } from '../../simulation/scenario.ts'
-import { combinations, type Varied } from '../options/sweep-parameters.ts'
+import { cartesianProduct, type SweepParameter } from '../options/sweep-parameters.ts'
 
-/** What was measured with some values of the parameters. */
-export interface SweptPoint {
+/** The metrics for one combination of parameter values. */
+export interface SweepPoint {
   readonly parameters: Parameters
-  readonly measures: Readonly<Record<string, Overview>>
+  readonly measures: Readonly<Record<string, MetricOverview>>
 }
 
-/** What of a distribution is drawn; `all` are the mean and two percentiles. */
-export const figures = ['all', 'mean', 'median', 'p90', 'p99'] as const
-export type Figure = (typeof figures)[number]
+/** The statistics that can be plotted. `all` means the mean, median and 99th percentile. */
+export const STATISTICS = ['all', 'mean', 'median', 'p90', 'p99'] as const
+export type Statistic = (typeof STATISTICS)[number]
 
-const titles: Readonly<Record<Exclude<Figure, 'all'>, string>> = {
+const titles: Readonly<Record<Exclude<Statistic, 'all'>, string>> = {
   mean: 'mean',
   median: 'median',
   p90: '90th percentile',
@@ -21,53 +21,53 @@ const titles: Readonly<Record<Exclude<Figure, 'all'>, string>> = {
 }
 
 /**
- * A chart for each measure: over the values of the first parameter, with curves for all values of the others; where there are
- * none, for several figures.
+ * Creates one chart per metric. The x axis is the first parameter, and there is one curve per
+ * combination of the other parameters or, if there are none, per statistic.
  */
-export function chartsOfSweep(
-  points: readonly SweptPoint[],
-  [first, ...further]: readonly Varied[],
+export function createSweepCharts(
+  points: readonly SweepPoint[],
+  [first, ...rest]: readonly SweepParameter[],
   measures: readonly string[],
-  figure: Figure,
+  statistic: Statistic,
 ): Chart[] {
   const { name, values } = first!
-  // A parameter with one value is merely set, and tells no curves apart.
-  const others = further.filter((varied) => varied.values.length > 1)
+  // A parameter with a single value does not distinguish curves.
+  const others = rest.filter((varied) => varied.values.length > 1)
   const words = values.every((value) => typeof value === 'number') ? undefined : values.map(String)
-  const drawn: readonly Exclude<Figure, 'all'>[] =
-    figure !== 'all' ? [figure] : others.length > 0 ? ['mean'] : ['mean', 'median', 'p99']
+  const plotted: readonly Exclude<Statistic, 'all'>[] =
+    statistic !== 'all' ? [statistic] : others.length > 0 ? ['mean'] : ['mean', 'median', 'p99']
   const charts = measures.map((measure): Chart => {
     const found = points.flatMap(({ parameters, measures: all }) =>
       all[measure] === undefined ? [] : [{ parameters, overview: all[measure] }],
     )
-    const curves = combinations(others).flatMap((fixed) => {
-      const along = found.filter(({ parameters }) =>
+    const curves = cartesianProduct(others).flatMap((fixed) => {
+      const curvePoints = found.filter(({ parameters }) =>
         Object.keys(fixed).every((key) => parameters[key] === fixed[key]),
       )
-      return drawn.map((of): Curve => {
+      return plotted.map((plottedStatistic): Curve => {
         const label = Object.entries(fixed).map(([key, value]) => `${key} ${value}`)
         return {
-          name: label.length === 0 ? titles[of] : label.join(', '),
-          points: along.map(({ parameters, overview }) => ({
+          name: label.length === 0 ? titles[plottedStatistic] : label.join(', '),
+          points: curvePoints.map(({ parameters, overview }) => ({
             x: words ? words.indexOf(String(parameters[name])) : (parameters[name] as number),
-            y: overview[of].mean,
-            error: overview[of].error,
+            y: overview[plottedStatistic].mean,
+            error: overview[plottedStatistic].error,
           })),
         }
       })
     })
     return {
-      title: drawn.length === 1 ? `${measure}: ${titles[drawn[0]!]}` : measure,
+      title: plotted.length === 1 ? `${measure}: ${titles[plotted[0]!]}` : measure,
       x: { label: name, unit: '', ...(words && { words }) },
       y: { label: measure, unit: found[0]?.overview.unit ?? '' },
       curves,
     }
   })
-  const [one] = charts
-  const isComparable = charts.every(({ y }) => y.unit === one?.y.unit)
-  if (one === undefined || figure === 'all' || others.length > 0 || !isComparable) return charts
-  // One figure of several measures: they are to be compared.
-  const title = titles[figure]
+  const [firstChart] = charts
+  const isComparable = charts.every(({ y }) => y.unit === firstChart?.y.unit)
+  if (firstChart === undefined || statistic === 'all' || others.length > 0 || !isComparable) return charts
+  // One statistic of several metrics with the same unit: plot them in one chart for comparison.
+  const title = titles[statistic]
   const curves = charts.map((chart, index) => ({ name: measures[index]!, points: chart.curves[0]!.points }))
-  return [{ ...one, title, y: { ...one.y, label: title }, curves }]
+  return [{ ...firstChart, title, y: { ...firstChart.y, label: title }, curves }]
 }

@@ -1,8 +1,8 @@
 import { escapeMarkup } from '../../kernel/markup.ts'
-import { type Chart, chartsSvg } from '../../measures/chart.ts'
+import { type Chart, renderChartsSvg } from '../../measures/chart.ts'
 
-/** The curves of a sweep and their figures as a page that needs nothing besides itself. */
-export function sweepPage(title: string, charts: readonly Chart[], tables: string): string {
+/** Renders a sweep's charts and tables as a self-contained HTML page. */
+export function renderSweepHtml(title: string, charts: readonly Chart[], tables: string): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -21,7 +21,7 @@ pre { overflow-x: auto; }
 </head>
 <body>
 <h1>${escapeMarkup(title)}</h1>
-${charts.map((chart) => chartsSvg([chart])).join('\n')}
+${charts.map((chart) => renderChartsSvg([chart])).join('\n')}
 <pre>${escapeMarkup(tables)}</pre>
 </body>
 </html>

@@ -2,23 +2,23 @@ import { readFileSync } from 'node:fs'
 import { escapeMarkup } from '../../kernel/markup.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 
-/** What keeps a scenario from running, as a page: the sentence, and the place in the code if it names one. */
-export function troublePage({ name, path }: ScenarioFile, sentence: string): string {
-  const [, file = path, line] = /^In (.+?): [\s\S]*\(line:column (\d+):\d+\)$/.exec(sentence) ?? []
-  const code = line === undefined ? '' : codeAround(file, Number(line))
-  return plainPage(
+/** Renders a scenario's error message, with a code excerpt if the message names a location. */
+export function renderErrorPage({ name, path }: ScenarioFile, message: string): string {
+  const [, file = path, line] = /^In (.+?): [\s\S]*\(line:column (\d+):\d+\)$/.exec(message) ?? []
+  const code = line === undefined ? '' : renderCodeExcerpt(file, Number(line))
+  return renderPage(
     name,
-    `<h1>✗ ${escapeMarkup(name)} does not run</h1>\n<pre>${escapeMarkup(sentence)}</pre>\n${code}<p>The page follows when the file is saved.</p>`,
+    `<h1>✗ ${escapeMarkup(name)} does not run</h1>\n<pre>${escapeMarkup(message)}</pre>\n${code}<p>The page reloads when the file is saved.</p>`,
   )
 }
 
-/** What is shown until there is a run. */
-export function waitingPage({ name }: ScenarioFile): string {
-  return plainPage(name, `<h1>${escapeMarkup(name)}</h1>\n<p>It is running …</p>`)
+/** Renders the placeholder shown until the first run finishes. */
+export function renderLoadingPage({ name }: ScenarioFile): string {
+  return renderPage(name, `<h1>${escapeMarkup(name)}</h1>\n<p>It is running …</p>`)
 }
 
-/** The lines around one, which is marked. */
-function codeAround(path: string, line: number): string {
+/** Renders the lines around `line` and highlights it. */
+function renderCodeExcerpt(path: string, line: number): string {
   const lines = readFileSync(path, 'utf8').split('\n')
   const first = Math.max(0, line - 4)
   const shown = lines.slice(first, line + 3).map((text, index) => {
@@ -29,7 +29,7 @@ function codeAround(path: string, line: number): string {
   return `<pre class="code">${shown.join('\n')}</pre>\n`
 }
 
-function plainPage(title: string, body: string): string {
+function renderPage(title: string, body: string): string {
   return `<!doctype html>
 <html lang="en">
 <head>

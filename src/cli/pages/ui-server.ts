@@ -5,22 +5,25 @@ import type { AddressInfo } from 'node:net'
 import { UsageError } from '../../kernel/errors.ts'
 
 const host = '127.0.0.1'
-const newsPath = '/news'
+const EVENTS_PATH = '/news'
 
-/** Which page there is: by its digest, and the seed that it shows. */
-interface Edition {
+/** Identifies the current page by its SHA-256 and the seed that it shows. */
+interface PageVersion {
   readonly page: string
   readonly seed: string
 }
 
-/** Shows one page to browsers on this machine, and tells them when there is another. */
+/**
+ * Serves one page on the loopback interface and notifies browsers through server-sent events when
+ * it changes.
+ */
 export class UiServer {
   private readonly server: Server
   private html = ''
-  private edition: Edition = { page: '', seed: '' }
-  private readonly viewers = new Set<ServerResponse>()
+  private version: PageVersion = { page: '', seed: '' }
+  private readonly clients = new Set<ServerResponse>()
 
-  /** @throws UsageError when the port is taken, or not to be had. */
+  /** @throws UsageError if the port is unavailable. */
   static async open(port: number): Promise<UiServer> {
     const server = createServer()
     server.listen(port, host)
@@ -36,7 +39,7 @@ export class UiServer {
 
   private constructor(server: Server) {
     this.server = server
-    server.on('request', (request, response) => this.answer(request, response))
+    server.on('request', (request, response) => this.handleRequest(request, response))
   }
 
   get address(): string {
@@ -44,14 +47,14 @@ export class UiServer {
   }
 
   /**
-   * Shows another page from now on, to those who look already too: they keep their place in the run if it is of the same
-   * seed.
-   * @param seed the one before, unless told
+   * Replaces the page. Connected browsers reload, and keep their position in the run if the seed is
+   * unchanged.
+   * @param seed defaults to the previous seed
    */
-  show(html: string, seed = this.edition.seed): void {
-    this.edition = { page: createHash('sha256').update(html).digest('hex'), seed }
-    this.html = `${html}<script type="module">${following(this.edition)}</script>\n`
-    for (const viewer of this.viewers) this.tell(viewer)
+  show(html: string, seed = this.version.seed): void {
+    this.version = { page: createHash('sha256').update(html).digest('hex'), seed }
+    this.html = `${html}<script type="module">${createReloadScript(this.version)}</script>\n`
+    for (const client of this.clients) this.notify(client)
   }
 
   async close(): Promise<void> {
@@ -65,36 +68,39 @@ export class UiServer {
     return (this.server.address() as AddressInfo).port
   }
 
-  private answer({ url, headers }: IncomingMessage, response: ServerResponse): void {
+  private handleRequest({ url, headers }: IncomingMessage, response: ServerResponse): void {
     const end = (status: number, type: string, text: string) =>
       response
         .writeHead(status, { 'content-type': `${type}; charset=utf-8`, 'cache-control': 'no-store' })
         .end(text)
-    // A page of somebody else's may have a name that leads here, and would read along.
+    // Check the Host header to prevent DNS rebinding attacks.
     const names = [host, 'localhost'].map((name) => `${name}:${this.port}`)
     if (!names.includes(headers.host ?? ''))
-      end(403, 'text/plain', `This is only to be had as ${this.address}`)
-    else if (url === newsPath) this.follow(response)
+      end(403, 'text/plain', `This page is only served at ${this.address}`)
+    else if (url === EVENTS_PATH) this.subscribe(response)
     else if (url === '/') end(200, 'text/html', this.html)
     else end(404, 'text/plain', `There is nothing here; the page is at ${this.address}`)
   }
 
-  private follow(viewer: ServerResponse): void {
-    viewer.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
-    this.viewers.add(viewer)
-    viewer.on('close', () => this.viewers.delete(viewer))
-    this.tell(viewer)
+  private subscribe(client: ServerResponse): void {
+    client.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
+    this.clients.add(client)
+    client.on('close', () => this.clients.delete(client))
+    this.notify(client)
   }
 
-  /** Which page there is now: who has another takes it. */
-  private tell(viewer: ServerResponse): void {
-    viewer.write(`data: ${JSON.stringify(this.edition)}\n\n`)
+  /** Sends the current version. A client that has a different one reloads. */
+  private notify(client: ServerResponse): void {
+    client.write(`data: ${JSON.stringify(this.version)}\n\n`)
   }
 }
 
-/** What a page does when there is another: an address within the run of another seed leads nowhere in it. */
-function following({ page, seed }: Edition): string {
-  return `new EventSource('${newsPath}').onmessage = ({ data }) => {
+/**
+ * Returns the live-reload script. It drops the URL fragment if the seed changes, because the
+ * fragment is a position in the old run.
+ */
+function createReloadScript({ page, seed }: PageVersion): string {
+  return `new EventSource('${EVENTS_PATH}').onmessage = ({ data }) => {
   const next = JSON.parse(data)
   if (next.page === ${JSON.stringify(page)}) return
   if (!['', next.seed].includes(${JSON.stringify(seed)})) history.replaceState(null, '', '/')

@@ -5,62 +5,63 @@ import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import { drawParameters, selectVariant } from '../../simulation/swarm.ts'
 import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
-import { Hand } from './hand.ts'
+import { FaultInjectionRun } from './hand.ts'
 import { LateDeliveryRun } from './late-delivery-run.ts'
-import { Repertoire } from './repertoire.ts'
+import { AllowedFaults } from './repertoire.ts'
 
 /** The outcome of a guided run. */
-export interface Game {
+export interface GuidedRunResult {
   readonly events: number
-  /** Its fault coverage, if requested. */
-  readonly perils: readonly Peril[]
-  /** The run of the plan that violates a property; `null` if it found none. */
-  readonly won: Run | null
+  /** Fault coverage, if requested. */
+  readonly faultCoverage: readonly Peril[]
+  /** The replayed run that violates a property; `null` if no violation was found. */
+  readonly failingRun: Run | null
 }
 
-/** One guided run in so many is a late-delivery run, where the scenario allows late messages. */
+/** Every nth guided run is a late-delivery run, if the scenario allows late messages. */
 const lateDeliveryOneIn = 5
 
 /**
- * The guided search. A seed draws its faults before the run; a guided run watches the nodes and
- * injects faults, delays messages and aligns timers just after something has happened. It knows no
- * protocol, and uses only kinds of fault that the scenario's generators draw. A violation counts only
- * if it recurs when the run's decisions are replayed as an ordinary plan.
+ * Guided (adversarial) search. An ordinary seed draws its faults before the run. A guided run
+ * instead observes the nodes, and injects faults, delays messages and aligns timers right after a
+ * state change. It has no protocol knowledge, and uses only the fault kinds that the scenario's
+ * generators can produce. A violation counts only if it recurs when the run's decisions are
+ * replayed as an ordinary plan.
  */
 export class Adversary {
   /** The faults that the scenario allows with its default parameters. */
-  readonly repertoire: Repertoire
+  readonly allowedFaults: AllowedFaults
   private readonly scenario: Scenario
   private readonly until: Micros | undefined
 
-  /** @param until ends runs early, in µs */
+  /** @param until Overrides the scenario's end time, in µs. */
   constructor(scenario: Scenario, until?: Micros) {
     this.scenario = scenario
     this.until = until
-    this.repertoire = new Repertoire(scenario)
+    this.allowedFaults = new AllowedFaults(scenario)
   }
 
   /**
-   * Makes the guided run with that number.
-   * @param options as in `simulate`
+   * Executes one guided run, which is fully determined by its number.
+   * @param options As for `simulate`.
    */
-  play(number: number, options: Omit<GuidedRunOptions, 'until'> = {}): Game {
-    const seed = `game ${number}`
+  run(runNumber: number, options: Omit<GuidedRunOptions, 'until'> = {}): GuidedRunResult {
+    const seed = `game ${runNumber}`
     const parameters = drawParameters(this.scenario, seed)
     const scenario = parameters ? selectVariant(this.scenario, { parameters }) : this.scenario
-    const repertoire = parameters ? new Repertoire(scenario) : this.repertoire
-    const { withholds, repeats } = repertoire.lateDelivery
-    const deliversLate = number % lateDeliveryOneIn === 0 && (withholds || repeats)
+    const allowedFaults = parameters ? new AllowedFaults(scenario) : this.allowedFaults
+    const { withholds, repeats } = allowedFaults.lateDelivery
+    const deliversLate = runNumber % lateDeliveryOneIn === 0 && (withholds || repeats)
     const create = (isRecorded: boolean): GuidedRun =>
-      new (deliversLate ? LateDeliveryRun : Hand)(scenario, repertoire, seed, isRecorded)
+      new (deliversLate ? LateDeliveryRun : FaultInjectionRun)(scenario, allowedFaults, seed, isRecorded)
     const until = this.until ?? scenario.until
-    const { events, violations, perils = [] } = create(false).play({ ...options, until })
-    if (violations.length === 0) return { events, perils, won: null }
+    const { events, violations, perils: faultCoverage = [] } = create(false).execute({ ...options, until })
+    if (violations.length === 0) return { events, faultCoverage, failingRun: null }
 
-    const vitals = options.vitals && { vitals: options.vitals }
+    const progressOptions = options.vitals && { vitals: options.vitals }
     const recorded = create(true)
-    const plan = recorded.toPlan(recorded.play({ ...vitals, until }))
-    const run = repertoire.allows(plan) ? simulate(scenario, { plan, ...vitals }) : null
-    return { events, perils, won: run?.verdict === 'violated' ? run : null }
+    const plan = recorded.toPlan(recorded.execute({ ...progressOptions, until }))
+    const replayed = allowedFaults.allows(plan) ? simulate(scenario, { plan, ...progressOptions }) : null
+    return { events, faultCoverage, failingRun: replayed?.verdict === 'violated' ? replayed : null }
   }
 }

@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import { type Pin, pinOf, type SentMessage } from '../../simulation/pinned-network.ts'
+import { type Pin, type SentMessage, toPin } from '../../simulation/pinned-network.ts'
 
 /** The nth message on the link between two nodes, given by their indexes. */
 interface MessageKey {
@@ -8,7 +8,10 @@ interface MessageKey {
   readonly nth: number
 }
 
-/** The messages that a guided run withheld or delivered late, for its plan to pin. */
+/**
+ * Records the messages that a guided run withheld or delivered late, so that its plan can pin their
+ * arrival times.
+ */
 export class ChangedArrivals {
   /** The times of the late arrivals of each message in µs. */
   private readonly times = new Map<string, Micros[]>()
@@ -32,7 +35,7 @@ export class ChangedArrivals {
       const { from, to, nth, at, arrivals } = message
       const late = this.times.get(formatKey({ from: nodes.indexOf(from), to: nodes.indexOf(to), nth }))
       if (late === undefined) return []
-      return { ...pinOf(message), arrivals: [...arrivals, ...late.map((time) => time - at)] }
+      return { ...toPin(message), arrivals: [...arrivals, ...late.map((time) => time - at)] }
     })
   }
 }

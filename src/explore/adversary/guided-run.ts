@@ -4,10 +4,10 @@ import type { SimulationOptions } from '../../simulation/simulation-options.ts'
 
 export type GuidedRunOptions = Pick<SimulationOptions, 'until' | 'vitals' | 'perils'>
 
-/** A run that decides on faults and message deliveries as it goes, by watching the nodes. */
+/** A run that chooses faults and message deliveries on the fly, by observing the nodes. */
 export interface GuidedRun {
   /** Runs once. The result depends only on the scenario and the run's seed. */
-  play(options: GuidedRunOptions): Run
-  /** Everything that a recorded `play` did, as an ordinary plan. */
+  execute(options: GuidedRunOptions): Run
+  /** Converts the decisions of a recorded `execute` into an ordinary plan. */
   toPlan(run: Run): Plan
 }

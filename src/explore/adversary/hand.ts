@@ -9,72 +9,76 @@ import {
   restart,
   type TimedFault,
 } from '../../faults/fault.ts'
-import { inOrder, scaled } from '../../faults/generator.ts'
+import { drawLogUniform, sortByTime } from '../../faults/generator.ts'
 import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
-import { kindsUnderTest, Lookout } from '../search/lookout.ts'
+import { ChangeDetector, kindsUnderTest } from '../search/lookout.ts'
 import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
-import { KeptMessages } from './kept-messages.ts'
-import { LoadedTimers } from './loaded-timers.ts'
-import type { Blow, Repertoire } from './repertoire.ts'
-import { type Temper, temperOf } from './temper.ts'
+import { HeldMessages } from './kept-messages.ts'
+import { AlignedTimers } from './loaded-timers.ts'
+import type { AllowedFaults, NodeFaultKind } from './repertoire.ts'
+import { drawFaultInjectionStrategy, type FaultInjectionStrategy } from './temper.ts'
 
-/** A game in which nothing new has happened for so many hundredths of the time for faults is over. */
-const patience = 12
+/** The run ends once no abstract state has changed for this percentage of the fault period. */
+const idleLimitPercent = 12
 
-/** What an adversary means to do when a node brings news, as bits. */
-const intentions = { strike: 1, release: 2 } as const
+/** Bit flags for the actions to take when a node's abstract state changes. */
+const actionBits = { inject: 1, release: 2 } as const
 
-/** Who is down until another node is struck. */
-interface Persecution extends TimedFault {
+/** A fault that lasts until the next one is injected. */
+interface OpenEndedFault extends TimedFault {
   readonly node: string
-  readonly blow: Blow
+  readonly kind: NodeFaultKind
 }
 
-/** The adversary's hand in one game: what it decides while the run is under way, and writes down. */
-export class Hand implements GuidedRun {
+/**
+ * A guided run that injects crashes, pauses and partitions, and delivers held messages, right after
+ * a server's abstract state changes. It records its decisions so that they can be replayed as a
+ * plan.
+ */
+export class FaultInjectionRun implements GuidedRun {
   private readonly scenario: Scenario
-  private readonly repertoire: Repertoire
-  private readonly opening: Plan
+  private readonly allowedFaults: AllowedFaults
+  private readonly basePlan: Plan
   private readonly random: Random
-  private readonly temper: Temper
+  private readonly strategy: FaultInjectionStrategy
   private readonly isRecorded: boolean
   private readonly nodes: readonly string[]
-  private readonly messages: KeptMessages
-  private readonly timers: LoadedTimers
-  /** What was done to nodes and is over, or ends by itself. */
+  private readonly messages: HeldMessages
+  private readonly timers: AlignedTimers
+  /** Injected faults whose duration is known. */
   private readonly faults: TimedFault[] = []
-  /** Until when nodes are down, µs, by their names. */
-  private readonly down = new Map<string, Micros>()
-  private persecuted: Persecution | null = null
+  /** When each faulty node recovers, in µs. */
+  private readonly downUntil = new Map<string, Micros>()
+  private openFault: OpenEndedFault | null = null
   private simulation: Simulation | null = null
-  /** What to do at the next event of each node, by its index. */
-  private readonly intents: Uint8Array
-  private strikesLeft: number
-  private latestNews: Micros = 0
+  /** The `actionBits` drawn for each node's next event, by node index. */
+  private readonly plannedActions: Uint8Array
+  private injectionsLeft: number
+  private lastChangeAt: Micros = 0
 
-  constructor(scenario: Scenario, repertoire: Repertoire, seed: string, isRecorded: boolean) {
+  constructor(scenario: Scenario, allowedFaults: AllowedFaults, seed: string, isRecorded: boolean) {
     this.scenario = scenario
-    this.repertoire = repertoire
-    this.opening = repertoire.opening(seed)
+    this.allowedFaults = allowedFaults
+    this.basePlan = allowedFaults.createBasePlan(seed)
     this.random = new Random(`${seed}/adversary`)
-    this.temper = temperOf(this.random, repertoire)
+    this.strategy = drawFaultInjectionStrategy(this.random, allowedFaults)
     this.isRecorded = isRecorded
-    this.strikesLeft = this.temper.strikes
+    this.injectionsLeft = this.strategy.injectionsMax
     this.nodes = Object.keys(scenario.nodes)
-    const isServer = this.nodes.map((id) => repertoire.servers.includes(id))
-    this.intents = new Uint8Array(this.nodes.length)
-    this.messages = new KeptMessages(isServer, this.random, this.temper)
-    this.timers = new LoadedTimers(this.random, this.temper, isRecorded)
+    const isServer = this.nodes.map((id) => allowedFaults.servers.includes(id))
+    this.plannedActions = new Uint8Array(this.nodes.length)
+    this.messages = new HeldMessages(isServer, this.random, this.strategy)
+    this.timers = new AlignedTimers(this.random, this.strategy, isRecorded)
   }
 
-  play(options: GuidedRunOptions): Run {
-    const { opening, messages, timers, repertoire, temper, isRecorded } = this
+  execute(options: GuidedRunOptions): Run {
+    const { basePlan, messages, timers, allowedFaults, strategy, isRecorded } = this
     const simulation = new Simulation(this.scenario, {
-      plan: opening,
+      plan: basePlan,
       fates: messages,
       timers,
       watch: (nodes) => this.watch(nodes),
@@ -83,24 +87,24 @@ export class Hand implements GuidedRun {
       ...options,
     })
     this.simulation = simulation
-    const end = Math.floor((repertoire.end * temper.endsAfter) / 100)
-    const longestWait = Math.ceil((repertoire.end * patience) / 100)
+    const end = Math.floor((allowedFaults.end * strategy.runLengthPercent) / 100)
+    const idleLimit = Math.ceil((allowedFaults.end * idleLimitPercent) / 100)
     while (simulation.now < end && simulation.violations.length === 0) {
       const before = simulation.now
-      if (before - this.latestNews > longestWait) break
-      simulation.runUntil(Math.min(end, this.latestNews + longestWait + 1))
+      if (before - this.lastChangeAt > idleLimit) break
+      simulation.runUntil(Math.min(end, this.lastChangeAt + idleLimit + 1))
       if (simulation.now === before) break
     }
     return simulation.finish()
   }
 
   toPlan({ endedAt, sent = [] }: Run): Plan {
-    const pins = this.messages.pins(sent, this.nodes)
+    const pins = this.messages.toPins(sent, this.nodes)
     const { pins: timers } = this.timers
-    const last = this.persecuted === null ? [] : [{ at: this.persecuted.at, fault: this.persecuted.fault }]
+    const last = this.openFault === null ? [] : [{ at: this.openFault.at, fault: this.openFault.fault }]
     return {
-      ...this.opening,
-      faults: inOrder([...this.opening.faults, ...this.faults, ...last]),
+      ...this.basePlan,
+      faults: sortByTime([...this.basePlan.faults, ...this.faults, ...last]),
       until: endedAt,
       ...(pins.length > 0 && { pins }),
       ...(timers.length > 0 && { timers }),
@@ -109,88 +113,93 @@ export class Hand implements GuidedRun {
 
   private watch(nodes: WatchedNodes): (node: NodeView, now: Micros) => void {
     const kinds = kindsUnderTest(this.scenario)
-    const lookout = new Lookout(nodes, kinds, this.scenario.abstract)
+    const detector = new ChangeDetector(nodes, kinds, this.scenario.abstract)
     const isWatched = nodes.map(({ kind }) => kinds.includes(kind))
     return (node, now) => {
-      if (isWatched[node.index]) this.answer(node, now, lookout)
+      if (isWatched[node.index]) this.onServerEvent(node, now, detector)
     }
   }
 
-  /** A server has run, crashed or started. */
-  private answer(node: NodeView, now: Micros, lookout: Lookout): void {
-    const { random, temper, intents } = this
-    const intent = intents[node.index]!
-    const next = this.nextIntent()
-    intents[node.index] = next
-    // To know whether an event brings news, one has to have looked after the one before: most are spared both.
-    const isNews = intent + next > 0 && lookout.isNews(node)
-    if (isNews) {
-      this.latestNews = now
-      if ((intent & intentions.release) !== 0) this.release(node.index, now)
+  /** Called after a server has handled an event, crashed or started. */
+  private onServerEvent(node: NodeView, now: Micros, detector: ChangeDetector): void {
+    const { random, strategy, plannedActions } = this
+    const planned = plannedActions[node.index]!
+    const next = this.drawNextActions()
+    plannedActions[node.index] = next
+    // Detecting a change needs the abstract state after this event and after the previous one.
+    // Actions are drawn one event ahead, so most events can skip the abstraction.
+    const hasChanged = planned + next > 0 && detector.detectChange(node)
+    if (hasChanged) {
+      this.lastChangeAt = now
+      if ((planned & actionBits.release) !== 0) this.deliverHeldMessage(node.index, now)
     }
-    const strikes =
-      (isNews && (intent & intentions.strike) !== 0) ||
-      (temper.atAnythingOneIn > 0 && random.chance(1, temper.atAnythingOneIn))
-    if (strikes && this.strikesLeft > 0) this.strikeSomebody(node, now)
+    const shouldInject =
+      (hasChanged && (planned & actionBits.inject) !== 0) ||
+      (strategy.injectsAtEventOneIn > 0 && random.chance(1, strategy.injectsAtEventOneIn))
+    if (shouldInject && this.injectionsLeft > 0) this.injectRandomFault(node, now)
   }
 
-  /** What to do at a node's next event, if that brings news. */
-  private nextIntent(): number {
-    const { random, temper } = this
-    const strike = random.chance(1, temper.atNewsOneIn) ? intentions.strike : 0
-    const release = temper.keepsOneIn > 0 && random.chance(1, temper.releasesOneIn) ? intentions.release : 0
-    return strike | release
+  /** Draws the actions to take if a node's next event changes its abstract state. */
+  private drawNextActions(): number {
+    const { random, strategy } = this
+    const inject = random.chance(1, strategy.injectsAtChangeOneIn) ? actionBits.inject : 0
+    const release =
+      strategy.holdsOneIn > 0 && random.chance(1, strategy.releasesOneIn) ? actionBits.release : 0
+    return inject | release
   }
 
-  private strikeSomebody(node: NodeView, now: Micros): void {
-    const { random, temper, messages, repertoire } = this
-    this.strikesLeft--
-    const victim = random.chance(temper.atBusiest, 100)
-      ? this.nodes[messages.busiest()]!
+  private injectRandomFault(node: NodeView, now: Micros): void {
+    const { random, strategy, messages, allowedFaults } = this
+    this.injectionsLeft--
+    const target = random.chance(strategy.targetsBusiestPercent, 100)
+      ? this.nodes[messages.findBusiestSender()]!
       : random.chance(1, 4)
-        ? random.pick(repertoire.servers)
+        ? random.pick(allowedFaults.servers)
         : node.id
-    messages.forgetBusy()
-    const blow = random.pick(temper.blows)
-    if (!repertoire.victims[blow].includes(victim)) return
-    if (temper.lastFor === null) this.persecute(victim, blow, now)
-    else this.fell(victim, blow, now, scaled(random, ...temper.lastFor))
+    messages.resetSendCounts()
+    const kind = random.pick(strategy.faultKinds)
+    if (!allowedFaults.targets[kind].includes(target)) return
+    if (strategy.durationRange === null) this.moveOpenFault(target, kind, now)
+    else this.injectTimedFault(target, kind, now, drawLogUniform(random, ...strategy.durationRange))
   }
 
-  private release(to: number, now: Micros): void {
-    const delay = this.random.int(1, 4 * this.repertoire.hop)
+  private deliverHeldMessage(to: number, now: Micros): void {
+    const delay = this.random.int(1, 4 * this.allowedFaults.medianLatency)
     const message = this.messages.take(to, now + delay)
     if (message !== null) this.simulation!.deliverLater(delay, message)
   }
 
-  /** Strikes another node than before, which comes back. */
-  private persecute(node: string, blow: Blow, now: Micros): void {
-    const before = this.persecuted
-    if (before !== null) {
-      if (before.node === node || before.at > now) return
-      this.strike(now + 1, before.blow === 'crash' ? restart(before.node) : heal())
-      this.faults.push({ at: before.at, fault: { ...before.fault, lasts: now + 1 - before.at } as Fault })
+  /** Ends the current open-ended fault and injects one on a different node. */
+  private moveOpenFault(node: string, kind: NodeFaultKind, now: Micros): void {
+    const previous = this.openFault
+    if (previous !== null) {
+      if (previous.node === node || previous.at > now) return
+      this.scheduleFault(now + 1, previous.kind === 'crash' ? restart(previous.node) : heal())
+      this.faults.push({
+        at: previous.at,
+        fault: { ...previous.fault, lasts: now + 1 - previous.at } as Fault,
+      })
     }
     const at = now + 2
-    const fault = this.faultOf(node, blow)
-    this.persecuted = { node, blow, at, fault }
-    this.strike(at, fault)
+    const fault = this.createFault(node, kind)
+    this.openFault = { node, kind, at, fault }
+    this.scheduleFault(at, fault)
   }
 
-  /** Strikes a node for a while, unless too many are down. */
-  private fell(node: string, blow: Blow, now: Micros, lasts: Micros): void {
-    const { down, repertoire } = this
-    for (const [other, until] of down) if (until < now) down.delete(other)
-    if (down.has(node) || down.size >= repertoire.mostDown) return
-    down.set(node, now + 1 + lasts)
-    const fault = { ...this.faultOf(node, blow), lasts } as Fault
+  /** Injects a fault for `lasts` µs, unless too many nodes are already down. */
+  private injectTimedFault(node: string, kind: NodeFaultKind, now: Micros, lasts: Micros): void {
+    const { downUntil, allowedFaults } = this
+    for (const [other, until] of downUntil) if (until < now) downUntil.delete(other)
+    if (downUntil.has(node) || downUntil.size >= allowedFaults.downMax) return
+    downUntil.set(node, now + 1 + lasts)
+    const fault = { ...this.createFault(node, kind), lasts } as Fault
     this.faults.push({ at: now + 1, fault })
-    this.strike(now + 1, fault)
+    this.scheduleFault(now + 1, fault)
   }
 
-  private faultOf(node: string, blow: Blow): Fault {
-    const others = this.repertoire.servers.filter((other) => other !== node)
-    switch (blow) {
+  private createFault(node: string, kind: NodeFaultKind): Fault {
+    const others = this.allowedFaults.servers.filter((other) => other !== node)
+    switch (kind) {
       case 'crash':
         return crash(node)
       case 'pause':
@@ -200,11 +209,11 @@ export class Hand implements GuidedRun {
       case 'cut one way':
         return this.random.chance(1, 2) ? partitionOneWay([node], others) : partitionOneWay(others, [node])
       default:
-        return blow satisfies never
+        return kind satisfies never
     }
   }
 
-  private strike(at: Micros, fault: Fault): void {
+  private scheduleFault(at: Micros, fault: Fault): void {
     this.simulation!.strikeLater(at - this.simulation!.now, fault)
   }
 }

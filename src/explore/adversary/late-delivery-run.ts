@@ -1,20 +1,24 @@
 /**
  * A guided run that looks for stale-message bugs. It archives a sample of the messages between
  * servers, forces role changes by isolating or crashing the busiest server, and delivers archived
- * messages after such changes. It knows no protocol: only message types, traffic, and a coarse
- * signature of each node's state.
+ * messages after such changes. It has no protocol knowledge: it sees only message types, traffic,
+ * and a coarse signature of each node's state.
  *
- * Its partitions drop single messages instead of cutting links, because the reply to a late message
- * has to get through: a stale acknowledgement harms only a leader that hears nothing newer. The plan
- * pins these losses and the late arrivals, so it replays without this class.
+ * Its partitions drop individual messages instead of cutting links, because the reply to a late
+ * message must get through: a stale acknowledgement harms only a leader that receives nothing
+ * newer. The plan pins these losses and the late arrivals, so it replays without this class.
  */
 import type { NodeView } from '../../checkers/property.ts'
 import { crash, type TimedFault, wipe } from '../../faults/fault.ts'
-import { inOrder, scaled } from '../../faults/generator.ts'
+import { drawLogUniform, sortByTime } from '../../faults/generator.ts'
 import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage } from '../../node/context.ts'
-import { type Fate, type Fates, MessageCount } from '../../simulation/pinned-network.ts'
+import {
+  type DeliveryDecision,
+  type DeliveryPolicy,
+  LinkMessageCounter,
+} from '../../simulation/pinned-network.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
@@ -22,7 +26,7 @@ import { ChangedArrivals } from './changed-arrivals.ts'
 import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
 import { drawLateDeliveryStrategy, type LateDeliveryStrategy } from './late-delivery-strategy.ts'
 import { MessageArchive } from './message-archive.ts'
-import type { Repertoire } from './repertoire.ts'
+import type { AllowedFaults } from './repertoire.ts'
 
 /** The length of a run, and how often its scheduled actions are polled, relative to the timeout. */
 const timeoutsPerRun = 24
@@ -31,7 +35,7 @@ const pollsPerTimeout = 40
 /** A late message may change a role, which triggers another burst. This limit ends that feedback. */
 const lateDeliveriesMax = 1_500
 
-/** What the run tracks of one node. */
+/** Per-server tracking state. */
 interface Server {
   readonly id: string
   readonly index: number
@@ -39,26 +43,28 @@ interface Server {
   epoch: number
   /** How many messages it has sent since the last disruption. */
   sends: number
-  /** The times at which late messages reach it. What it sends then is a reply to one. */
+  /** Arrival times of late messages. A message sent at one of these times is treated as a reply. */
   readonly lateArrivals: Set<Micros>
 }
 
-export class LateDeliveryRun implements GuidedRun, Fates {
+export class LateDeliveryRun implements GuidedRun, DeliveryPolicy {
   private readonly scenario: Scenario
-  private readonly repertoire: Repertoire
-  private readonly opening: Plan
+  private readonly allowedFaults: AllowedFaults
+  private readonly basePlan: Plan
   private readonly random: Random
   private readonly strategy: LateDeliveryStrategy
   private readonly isRecorded: boolean
   private readonly nodes: readonly string[]
   private readonly servers: readonly Server[]
-  private readonly serverAt: readonly (Server | undefined)[]
-  private readonly counts: MessageCount
+  private readonly serversByIndex: readonly (Server | undefined)[]
+  private readonly counts: LinkMessageCounter
   private readonly archive = new MessageArchive()
   private readonly isArchived = new Map<string, boolean>()
   private readonly arrivals = new ChangedArrivals()
   private readonly faults: TimedFault[] = []
-  /** The present partition: from when each of its links drops messages, and until when all do. */
+  /**
+   * The current partition: when each link starts dropping messages, and when the partition ends.
+   */
   private cut = { links: new Map<number, Micros>(), until: 0 }
   private scheduled: { readonly at: Micros; readonly action: () => void }[] = []
   private downUntil: Micros = 0
@@ -66,28 +72,28 @@ export class LateDeliveryRun implements GuidedRun, Fates {
   private deliveriesLeft = lateDeliveriesMax
   private simulation!: Simulation
 
-  constructor(scenario: Scenario, repertoire: Repertoire, seed: string, isRecorded: boolean) {
+  constructor(scenario: Scenario, allowedFaults: AllowedFaults, seed: string, isRecorded: boolean) {
     this.scenario = scenario
-    this.repertoire = repertoire
-    this.opening = repertoire.opening(seed)
+    this.allowedFaults = allowedFaults
+    this.basePlan = allowedFaults.createBasePlan(seed)
     this.random = new Random(`${seed}/late delivery`)
-    this.strategy = drawLateDeliveryStrategy(this.random, repertoire)
+    this.strategy = drawLateDeliveryStrategy(this.random, allowedFaults)
     this.isRecorded = isRecorded
     this.nodes = Object.keys(scenario.nodes)
-    this.serverAt = this.nodes.map((id, index) =>
-      repertoire.servers.includes(id)
+    this.serversByIndex = this.nodes.map((id, index) =>
+      allowedFaults.servers.includes(id)
         ? { id, index, signature: null, epoch: 0, sends: 0, lateArrivals: new Set() }
         : undefined,
     )
-    this.servers = this.serverAt.filter((server) => server !== undefined)
-    this.counts = new MessageCount(this.nodes.length)
-    this.wipesLeft = repertoire.wipes.countMax
+    this.servers = this.serversByIndex.filter((server) => server !== undefined)
+    this.counts = new LinkMessageCounter(this.nodes.length)
+    this.wipesLeft = allowedFaults.wipes.countMax
   }
 
-  play(options: GuidedRunOptions): Run {
+  execute(options: GuidedRunOptions): Run {
     const { timeout } = this.strategy
     const simulation = new Simulation(this.scenario, {
-      plan: this.opening,
+      plan: this.basePlan,
       fates: this,
       watch: () => (node) => this.observe(node),
       messages: 'trusted',
@@ -95,8 +101,8 @@ export class LateDeliveryRun implements GuidedRun, Fates {
       ...options,
     })
     this.simulation = simulation
-    const end = Math.min(this.repertoire.end - 1, timeoutsPerRun * timeout)
-    this.schedule(this.duration(0.05, 3), () => this.disrupt())
+    const end = Math.min(this.allowedFaults.end - 1, timeoutsPerRun * timeout)
+    this.schedule(this.drawDuration(0.05, 3), () => this.disrupt())
     while (simulation.now < end && simulation.violations.length === 0) {
       const due = this.scheduled.filter(({ at }) => at <= simulation.now)
       if (due.length > 0) this.scheduled = this.scheduled.filter(({ at }) => at > simulation.now)
@@ -112,18 +118,18 @@ export class LateDeliveryRun implements GuidedRun, Fates {
     const pins = this.arrivals.toPins(sent, this.nodes)
     const faults = this.faults.filter(({ at }) => at <= endedAt)
     return {
-      ...this.opening,
-      faults: inOrder([...this.opening.faults, ...faults]),
+      ...this.basePlan,
+      faults: sortByTime([...this.basePlan.faults, ...faults]),
       until: endedAt,
       ...(pins.length > 0 && { pins }),
     }
   }
 
   /** Archives a message that is being sent, and decides whether it is dropped. */
-  next(from: number, to: number, message: AnyMessage, call: number): Fate | null {
+  next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null {
     const nth = this.counts.next(from, to)
-    const sender = this.serverAt[from]
-    if (from === to || sender === undefined || this.serverAt[to] === undefined) return null
+    const sender = this.serversByIndex[from]
+    if (from === to || sender === undefined || this.serversByIndex[to] === undefined) return null
     const { strategy, archive, cut } = this
     const { now } = this.simulation
     const sent = { from, to, message, call, nth, sentAt: now }
@@ -136,7 +142,7 @@ export class LateDeliveryRun implements GuidedRun, Fates {
       this.isArchived.set(message.type, this.oneIn(strategy.archivesTypeOneIn))
     if (this.isArchived.get(message.type)) {
       isDropped ||= archive.isFirst(sent, sender.epoch) && this.oneIn(strategy.withholdsOneIn)
-      if (isDropped || this.repertoire.lateDelivery.repeats) archive.add(sent, sender.epoch)
+      if (isDropped || this.allowedFaults.lateDelivery.repeats) archive.add(sent, sender.epoch)
     }
     if (!isDropped) return null
     this.arrivals.withhold(sent)
@@ -145,10 +151,10 @@ export class LateDeliveryRun implements GuidedRun, Fates {
 
   /** Reacts when a server has changed its role or restarted. */
   private observe({ index, up, state }: NodeView): void {
-    const server = this.serverAt[index]
+    const server = this.serversByIndex[index]
     if (server === undefined) return
     const before = server.signature
-    server.signature = up ? this.signState(state) : 'down'
+    server.signature = up ? this.computeSignature(state) : 'down'
     if (server.signature === before) return
     server.epoch++
     if (before === null || !up) return
@@ -157,15 +163,18 @@ export class LateDeliveryRun implements GuidedRun, Fates {
     if (this.oneIn(strategy.burstsAtChangeOneIn)) this.deliverBurst(server)
     if (this.oneIn(2 * strategy.burstsAtChangeOneIn)) this.deliverBurst(random.pick(servers))
     if (strategy.crashes && this.oneIn(strategy.disruptsAtChangeOneIn))
-      this.schedule(this.duration(0.005, 0.1), () => this.crash(server))
+      this.schedule(this.drawDuration(0.005, 0.1), () => this.crash(server))
     else if (this.oneIn(2 * strategy.disruptsAtChangeOneIn))
-      this.schedule(this.duration(0.005, 0.5), () =>
+      this.schedule(this.drawDuration(0.005, 0.5), () =>
         this.isolate(this.oneIn(2) ? server : random.pick(servers)),
       )
   }
 
-  /** A text that changes with a node's role: its booleans, words and `type` tags, without node ids. */
-  private signState(state: unknown): string {
+  /**
+   * Returns a string that changes with a node's role, built from its booleans, strings and `type`
+   * tags but not node ids.
+   */
+  private computeSignature(state: unknown): string {
     let signature = ''
     for (const value of Object.values(state as object)) {
       if (typeof value === 'boolean') signature += value ? '1' : '0'
@@ -183,35 +192,38 @@ export class LateDeliveryRun implements GuidedRun, Fates {
     for (const server of servers) server.sends = 0
     if (this.oneIn(2)) this.deliverBurst(target)
     if (strategy.crashes && this.oneIn(2))
-      this.crash(servers.find(({ id }) => id === strategy.wiped) ?? target)
+      this.crash(servers.find(({ id }) => id === strategy.wipedNode) ?? target)
     else if (this.oneIn(2)) this.isolate(target)
-    else this.schedule(this.duration(0.05, 0.5), () => this.isolate(target))
-    this.schedule(scaled(random, Math.ceil(strategy.pace / 2), 2 * strategy.pace), () => this.disrupt())
+    else this.schedule(this.drawDuration(0.05, 0.5), () => this.isolate(target))
+    this.schedule(
+      drawLogUniform(random, Math.ceil(strategy.disruptionInterval / 2), 2 * strategy.disruptionInterval),
+      () => this.disrupt(),
+    )
   }
 
   private deliverBurst({ index }: Server): void {
     const { random, strategy, simulation, arrivals } = this
-    const { repeats, delayMax } = this.repertoire.lateDelivery
+    const { repeats, delayMax } = this.allowedFaults.lateDelivery
     const count = Math.min(random.int(1, strategy.burstMax), this.deliveriesLeft)
     if (count === 0) return
     this.deliveriesLeft -= count
     for (const sent of this.archive.sample(random, index, count, strategy.isBurstOneType)) {
-      const delay = this.duration(0.005, 0.2)
+      const delay = this.drawDuration(0.005, 0.2)
       if (simulation.now + delay - sent.sentAt > delayMax || (!repeats && arrivals.arrivesLate(sent)))
         continue
       simulation.deliverLater(delay, sent)
       arrivals.add(sent, simulation.now + delay)
-      this.serverAt[sent.to]!.lateArrivals.add(simulation.now + delay)
+      this.serversByIndex[sent.to]!.lateArrivals.add(simulation.now + delay)
     }
   }
 
   /** Restarts a server quickly. Only one is down at a time. */
   private crash({ id }: Server): void {
-    const { simulation, repertoire } = this
-    const isWipe = id === this.strategy.wiped && this.wipesLeft > 0
-    if (simulation.now < this.downUntil || !(isWipe || repertoire.victims.crash.includes(id))) return
+    const { simulation, allowedFaults } = this
+    const isWipe = id === this.strategy.wipedNode && this.wipesLeft > 0
+    if (simulation.now < this.downUntil || !(isWipe || allowedFaults.targets.crash.includes(id))) return
     if (isWipe) this.wipesLeft--
-    const lasts = this.duration(0.005, 0.5)
+    const lasts = this.drawDuration(0.005, 0.5)
     const fault = (isWipe ? wipe : crash)(id, { lasts })
     this.downUntil = simulation.now + lasts + 1
     this.faults.push({ at: simulation.now + 1, fault })
@@ -223,8 +235,8 @@ export class LateDeliveryRun implements GuidedRun, Fates {
     const { random, strategy, servers } = this
     const { now } = this.simulation
     const chosen = servers.length > 4 && this.oneIn(2) ? [target, random.pick(servers)] : [target]
-    const side = chosen.filter(({ id }) => this.repertoire.victims.cut.includes(id))
-    const lasts = this.duration(1, 7.5)
+    const side = chosen.filter(({ id }) => this.allowedFaults.targets.cut.includes(id))
+    const lasts = this.drawDuration(1, 7.5)
     const cut = { links: new Map<number, Micros>(), until: now + lasts }
     this.cut = cut
     for (const a of side)
@@ -243,10 +255,10 @@ export class LateDeliveryRun implements GuidedRun, Fates {
     this.scheduled.push({ at: this.simulation.now + delay, action })
   }
 
-  /** A random duration between two multiples of the timeout, with each doubling equally likely. */
-  private duration(min: number, max: number): Micros {
+  /** Draws a log-uniform duration between two multiples of the timeout. */
+  private drawDuration(min: number, max: number): Micros {
     const { timeout } = this.strategy
-    return scaled(this.random, Math.ceil(min * timeout), Math.ceil(max * timeout))
+    return drawLogUniform(this.random, Math.ceil(min * timeout), Math.ceil(max * timeout))
   }
 
   private oneIn(n: number): boolean {

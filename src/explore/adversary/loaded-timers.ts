@@ -1,38 +1,41 @@
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Delay, NodeId } from '../../node/context.ts'
-import type { TimerDelays, TimerPin } from '../../simulation/timer-pins.ts'
-import type { Temper } from './temper.ts'
+import type { TimerPin, TimerPolicy } from '../../simulation/timer-pins.ts'
+import type { FaultInjectionStrategy } from './temper.ts'
 
-/** Lets timers run for one of a few times of their spans, so that those of several nodes run out together. */
-export class LoadedTimers implements TimerDelays {
-  /** What a plan pins to have the same timers run as long. */
+/**
+ * Restricts randomized timers to a few values of their range, so that several nodes' timers expire
+ * together.
+ */
+export class AlignedTimers implements TimerPolicy {
+  /** The pins that reproduce these delays in a plan. */
   readonly pins: TimerPin[] = []
   private readonly counts = new Map<string, number>()
   private readonly random: Random
-  private readonly temper: Temper
+  private readonly strategy: FaultInjectionStrategy
   private readonly isRecorded: boolean
 
-  constructor(random: Random, temper: Temper, isRecorded: boolean) {
+  constructor(random: Random, strategy: FaultInjectionStrategy, isRecorded: boolean) {
     this.random = random
-    this.temper = temper
+    this.strategy = strategy
     this.isRecorded = isRecorded
   }
 
-  next(node: NodeId, timer: string, key: string, delay: Micros, span: Delay): Micros {
-    const after = typeof span === 'number' ? delay : this.loaded(delay, span)
-    if (this.isRecorded) this.write({ node, timer, key, after }, after !== delay)
+  next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay): Micros {
+    const after = typeof range === 'number' ? delay : this.alignDelay(delay, range)
+    if (this.isRecorded) this.recordPin({ node, timer, key, after }, after !== delay)
     return after
   }
 
-  private loaded(delay: Micros, [min, max]: readonly [Micros, Micros]): Micros {
-    const { random, temper } = this
-    const { timerLevels: levels, freeTimerIn } = temper
-    if (levels === 0 || random.chance(1, freeTimerIn)) return delay
+  private alignDelay(delay: Micros, [min, max]: readonly [Micros, Micros]): Micros {
+    const { random, strategy } = this
+    const { timerLevels: levels, unalignedTimerOneIn } = strategy
+    if (levels === 0 || random.chance(1, unalignedTimerOneIn)) return delay
     return min + Math.floor(((max - min) * random.int(0, levels - 1)) / levels)
   }
 
-  private write(pin: Required<Omit<TimerPin, 'nth'>>, isPinned: boolean): void {
+  private recordPin(pin: Required<Omit<TimerPin, 'nth'>>, isPinned: boolean): void {
     const label = `${pin.node}\n${pin.timer}\n${pin.key}`
     const nth = (this.counts.get(label) ?? 0) + 1
     this.counts.set(label, nth)

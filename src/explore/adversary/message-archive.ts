@@ -1,9 +1,9 @@
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { SentOnce } from '../../simulation/pinned-network.ts'
+import type { IndexedMessage } from '../../simulation/pinned-network.ts'
 
 /** A message that was sent, with its position on its link and its time. */
-export interface ArchivedMessage extends SentOnce {
+export interface ArchivedMessage extends IndexedMessage {
   readonly nth: number
   readonly sentAt: Micros
 }
@@ -17,11 +17,11 @@ export class MessageArchive {
   private readonly byType = new Map<string, Map<string, { epoch: number; sent: ArchivedMessage }[]>>()
 
   /** Whether no message of this type has been archived on this link in this epoch. */
-  isFirst({ from, to, message }: SentOnce, epoch: number): boolean {
+  isFirst({ from, to, message }: IndexedMessage, epoch: number): boolean {
     return this.byType.get(message.type)?.get(`${from}>${to}`)?.at(-1)?.epoch !== epoch
   }
 
-  /** Archives a message, in place of an earlier one of its epoch. */
+  /** Archives a message, replacing an earlier one from the same epoch. */
   add(sent: ArchivedMessage, epoch: number): void {
     const { from, to, message } = sent
     const byLink = this.byType.get(message.type) ?? new Map()
@@ -34,7 +34,7 @@ export class MessageArchive {
 
   /** Samples `count` messages from or to a node, with a bias towards recent epochs. */
   sample(random: Random, node: number, count: number, isOneType: boolean): ArchivedMessage[] {
-    const touchesNode = ({ from, to }: SentOnce) => from === node || to === node
+    const touchesNode = ({ from, to }: IndexedMessage) => from === node || to === node
     let types = [...this.byType.values()]
       .map((byLink) => [...byLink.values()].filter(([first]) => touchesNode(first!.sent)))
       .filter((links) => links.length > 0)

@@ -1,144 +1,161 @@
 import { formatTime } from '../../kernel/time.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { pathOf } from '../../trace/state-changes.ts'
-import { diagramOf } from './diagram.ts'
-import { sentenceOf, subjectOf, timesOf } from './sentence.ts'
-import type { ToldEvent } from './story.ts'
+import { getChangePath } from '../../trace/state-changes.ts'
+import { renderDiagram } from './diagram.ts'
+import { formatAnnotatedEvent, formatEventSummary, formatTimeColumn } from './sentence.ts'
+import type { AnnotatedEvent } from './story.ts'
 
-/** A story told on a part of a screen: the events nearest to the failure, with what is repeated told once. */
+/**
+ * A one-screen summary of a causal trace: the events closest to the failure, with repeated events
+ * collapsed.
+ */
 export interface Brief {
+  /** One line per event, with its time. */
   readonly story: readonly string[]
-  /** The most telling of these lines without times, each with the first event that it tells, by its number. */
+  /** The most relevant lines, without times, each with the journal index of its first event. */
   readonly steps: readonly { readonly event: number; readonly text: string }[]
   readonly diagram: readonly string[]
-  /** How many events its lines stand for. */
+  /** Number of events that the lines cover. */
   readonly events: number
-  /** The parts of the script that they speak of, as `fault#2`. */
+  /** The script entries that the lines refer to, such as `fault#2`. */
   readonly parts: readonly string[]
 }
 
-/** The most lines of a story, and of its diagram. */
-const most = 14
-/** The most steps in which somebody is led to the failure. */
-const mostSteps = 10
+/** Maximum lines in the summary and in its diagram. */
+const linesMax = 14
+/** Maximum steps in the viewer's walkthrough of the failure. */
+const stepsMax = 10
 
-/** Events that are alike: the first stands for all. */
-interface Fold {
-  readonly first: ToldEvent
-  last: ToldEvent
+/** Similar events, represented by the first. */
+interface EventGroup {
+  readonly first: AnnotatedEvent
+  last: AnnotatedEvent
   count: number
-  /** How many steps the nearest of them is away from the failure. */
+  /** The smallest causal distance from any of these events to the failure. */
   distance: number
 }
 
-/** @param distances how many steps each event of the plot is away from the failure */
-export function briefOf(
-  plot: readonly ToldEvent[],
+/** @param distances Each event's causal distance to the failure, by journal index. */
+export function createBrief(
+  causalTrace: readonly AnnotatedEvent[],
   distances: ReadonlyMap<number, number>,
   nodes: readonly string[],
 ): Brief {
-  const folds = foldsOf(plot, distances)
-  // A message that takes something away is rare, and hardly ever beside the point. Of those as near, the latest come first.
-  const ranked = folds
+  const groups = groupSimilarEvents(causalTrace, distances)
+  // Deliveries that remove list entries are rare and almost always relevant, so they rank first.
+  // Ties in distance go to the later event.
+  const ranked = groups
     .toReversed()
-    .sort((a, b) => Number(takesAway(b)) - Number(takesAway(a)) || a.distance - b.distance)
-  const chosen = (count: number) => {
-    const some = new Set(ranked.slice(0, count))
-    return folds.filter((fold) => some.has(fold))
+    .sort((a, b) => Number(removesEntries(b)) - Number(removesEntries(a)) || a.distance - b.distance)
+  const selectTop = (count: number) => {
+    const selected = new Set(ranked.slice(0, count))
+    return groups.filter((group) => selected.has(group))
   }
-  const shown = chosen(most)
-  const times = timesOf(shown.map(({ first }) => first.event.at))
+  const shown = selectTop(linesMax)
+  const times = formatTimeColumn(shown.map(({ first }) => first.event.at))
   return {
-    story: shown.map((fold, row) => `${times[row]}  ${inOneLine(fold)}`),
-    steps: chosen(mostSteps).map((fold) => ({ event: fold.first.event.index, text: inOneLine(fold) })),
-    diagram: diagramOf(
+    story: shown.map((group, row) => `${times[row]}  ${formatGroup(group)}`),
+    steps: selectTop(stepsMax).map((group) => ({ event: group.first.event.index, text: formatGroup(group) })),
+    diagram: renderDiagram(
       shown.map(({ first }) => first),
       nodes,
     ),
     events: shown.reduce((sum, { count }) => sum + count, 0),
-    parts: shown.flatMap(({ first: { part }, count }) => (count === 1 && part !== null ? [part] : [])),
+    parts: shown.flatMap(({ first: { scriptEntry }, count }) =>
+      count === 1 && scriptEntry !== null ? [scriptEntry] : [],
+    ),
   }
 }
 
-function takesAway({ first: { event, changes } }: Fold): boolean {
-  return event.kind === 'deliver' && changes.some((change) => change.endsWith(' gone'))
+function removesEntries({ first: { event, changes } }: EventGroup): boolean {
+  return event.kind === 'deliver' && changes.some((change) => change.endsWith(' removed'))
 }
 
-/** Events that are alike are told together as long as nothing goes wrong between them. */
-function foldsOf(plot: readonly ToldEvent[], distances: ReadonlyMap<number, number>): Fold[] {
-  const folds: Fold[] = []
-  let alike = new Map<string, Fold>()
-  for (const told of withoutFaultsOfNodes(plot)) {
-    const { index } = told.event
-    if (isTurn(told)) alike = new Map()
+/** Groups similar events, but never across a fault, crash or heal. */
+function groupSimilarEvents(
+  causalTrace: readonly AnnotatedEvent[],
+  distances: ReadonlyMap<number, number>,
+): EventGroup[] {
+  const groups: EventGroup[] = []
+  let groupsByKey = new Map<string, EventGroup>()
+  for (const annotated of mergeNodeFaults(causalTrace)) {
+    const { index } = annotated.event
+    if (startsNewPhase(annotated)) groupsByKey = new Map()
     const distance = distances.get(index) ?? Number.POSITIVE_INFINITY
-    const likeness = likenessOf(told)
-    const known = alike.get(likeness)
-    if (known === undefined) {
-      const fold = { first: told, last: told, count: 1, distance }
-      alike.set(likeness, fold)
-      folds.push(fold)
+    const key = getSimilarityKey(annotated)
+    const existing = groupsByKey.get(key)
+    if (existing === undefined) {
+      const group = { first: annotated, last: annotated, count: 1, distance }
+      groupsByKey.set(key, group)
+      groups.push(group)
     } else {
-      known.last = told
-      known.count++
-      known.distance = Math.min(known.distance, distance)
+      existing.last = annotated
+      existing.count++
+      existing.distance = Math.min(existing.distance, distance)
     }
   }
-  return folds
+  return groups
 }
 
-/** Who crashes, comes or goes is told by that: it alone stands for its fault. */
-function withoutFaultsOfNodes(plot: readonly ToldEvent[]): ToldEvent[] {
-  return plot.flatMap((told, row) => {
-    const { kind, index, cause } = told.event
-    const [before, next] = [plot[row - 1], plot[row + 1]?.event]
-    if (kind === 'fault' && next !== undefined && isOfNode(next) && next.cause === index) return []
-    const isOfFault = isOfNode(told.event) && before !== undefined && before.event.index === cause
-    return isOfFault ? { ...told, part: before.part } : told
+/**
+ * Drops a fault event that is directly followed by the crash or join it causes, and gives that
+ * event the fault's script entry.
+ */
+function mergeNodeFaults(causalTrace: readonly AnnotatedEvent[]): AnnotatedEvent[] {
+  return causalTrace.flatMap((annotated, row) => {
+    const { kind, index, cause } = annotated.event
+    const [before, next] = [causalTrace[row - 1], causalTrace[row + 1]?.event]
+    if (kind === 'fault' && next !== undefined && isCrashOrJoin(next) && next.cause === index) return []
+    const isCausedByFault =
+      isCrashOrJoin(annotated.event) && before !== undefined && before.event.index === cause
+    return isCausedByFault ? { ...annotated, scriptEntry: before.scriptEntry } : annotated
   })
 }
 
-function isOfNode({ kind, detail }: TraceEvent): boolean {
+function isCrashOrJoin({ kind, detail }: TraceEvent): boolean {
   return kind === 'crash' || (kind === 'boot' && detail === 'added')
 }
 
-/** Whether it is another story from here on: something goes wrong, or no longer does. */
-function isTurn({ event: { kind }, changes }: ToldEvent): boolean {
+/** Whether a fault, crash or heal occurs here. */
+function startsNewPhase({ event: { kind }, changes }: AnnotatedEvent): boolean {
   return kind === 'fault' || kind === 'heal' || (kind === 'crash' && changes.length > 0)
 }
 
-/** The same for events that differ in values alone; a message that takes longer than others is like none. */
-function likenessOf({ event, changes, part }: ToldEvent): string {
-  // Which answer came when is what clients are judged by.
+/**
+ * Returns a key shared by events that differ only in values. A pinned delivery gets a key of its
+ * own.
+ */
+function getSimilarityKey({ event, changes, scriptEntry }: AnnotatedEvent): string {
+  // Client responses are never grouped, because their order matters to history checkers.
   if (event.kind === 'return') return String(event.index)
-  const what = subjectOf(event).replace(/\{.*\}/, '')
-  const changed = new Set(changes.map((change) => pathOf(change).replace(/\d+/g, '#')))
-  const own = event.kind === 'lost' || event.kind === 'crash' ? '' : part
-  return [event.kind, event.node, what, own, ...changed].join(' ')
+  const subject = formatEventSummary(event).replace(/\{.*\}/, '')
+  const changed = new Set(changes.map((change) => getChangePath(change).replace(/\d+/g, '#')))
+  const scriptPart = event.kind === 'lost' || event.kind === 'crash' ? '' : scriptEntry
+  return [event.kind, event.node, subject, scriptPart, ...changed].join(' ')
 }
 
-/** How many characters most screens have in a row. */
-export const longestLine = 130
+/** Assumed terminal width. */
+export const lineLengthMax = 130
 
-/** How much of a message has room beside what it changes. */
-export const longestPayload = 30
+/** Maximum payload length on a line that also shows state changes. */
+export const payloadLengthMax = 30
 
-function inOneLine({ first, last, count }: Fold): string {
-  const more = count === 1 ? '' : ` (${count} times, until ${formatTime(last.event.at)})`
+function formatGroup({ first, last, count }: EventGroup): string {
+  const suffix = count === 1 ? '' : ` (${count} times, until ${formatTime(last.event.at)})`
   const source = first.source?.replace(/^.*\//, '') ?? null
-  const payload = first.changes.length > 0 ? longestPayload : undefined
-  // What became of a value says more than what a list got besides.
+  const payload = first.changes.length > 0 ? payloadLengthMax : undefined
+  // Show changed values before list additions, since they are more informative.
   const isAddition = (change: string) => !change.includes(' → ')
   const changes = [...first.changes].sort((a, b) => Number(isAddition(a)) - Number(isAddition(b)))
-  // Those that are told together come of a part of the script each.
-  const part = count === 1 ? first.part : null
-  const sentence = sentenceOf({ ...first, source, changes, part }, payload)
-  return shortLine(sentence, longestLine - more.length) + more
+  // Grouped events come from different script entries, so none is shown.
+  const part = count === 1 ? first.scriptEntry : null
+  const line = formatAnnotatedEvent({ ...first, source, changes, scriptEntry: part }, payload)
+  return truncateLine(line, lineLengthMax - suffix.length) + suffix
 }
 
-/** The first line of a text, cut where it is longer than most screens are wide. */
-export function shortLine(text: string, longest = longestLine): string {
+/** Returns the first line of `text`, truncated to `lengthMax` characters. */
+export function truncateLine(text: string, lengthMax = lineLengthMax): string {
   const [line = '', ...rest] = text.split('\n')
-  if (line.length > longest) return `${line.slice(0, longest - 1)}…`
+  if (line.length > lengthMax) return `${line.slice(0, lengthMax - 1)}…`
   return rest.length > 0 ? `${line} …` : line
 }

@@ -1,20 +1,20 @@
-import { timesOf } from './sentence.ts'
-import type { ToldEvent } from './story.ts'
+import { formatTimeColumn } from './sentence.ts'
+import type { AnnotatedEvent } from './story.ts'
 
 /**
- * A space–time diagram in characters: a lane for each node, time downwards, messages as arrows to where they are
- * handled, or to a `✕` where they are lost. `●` handles something, `✕` crashes, `○` starts, `✗` is where a property
- * broke.
+ * Renders a text space-time diagram with one lane per node and time flowing down. A message is an
+ * arrow to its receiver, ending in `✕` if it is lost. `●` marks a handled event, `✕` a crash, `○` a
+ * start and `✗` the violation.
  */
-export function diagramOf(plot: readonly ToldEvent[], nodes: readonly string[]): string[] {
+export function renderDiagram(causalTrace: readonly AnnotatedEvent[], nodes: readonly string[]): string[] {
   const involved = nodes.filter((node) =>
-    plot.some(({ event }) => event.node === node || event.peer === node),
+    causalTrace.some(({ event }) => event.node === node || event.peer === node),
   )
   if (involved.length === 0) return []
   const width = Math.max(6, ...involved.map(({ length }) => length + 2))
-  const times = timesOf(plot.map(({ event }) => event.at))
+  const times = formatTimeColumn(causalTrace.map(({ event }) => event.at))
   const margin = ' '.repeat(times[0]!.length + 2)
-  const rows = plot.map(({ event }, row) => {
+  const rows = causalTrace.map(({ event }, row) => {
     const lanes = laneCharacters(involved.length, width)
     const at = involved.indexOf(event.node ?? '')
     const from = involved.indexOf(event.peer ?? '')
@@ -22,8 +22,8 @@ export function diagramOf(plot: readonly ToldEvent[], nodes: readonly string[]):
     const isLost = event.kind === 'lost'
     if (at >= 0 && !isLost) lanes[at * width] = mark
     if (at >= 0 && from >= 0 && from !== at) drawArrow(lanes, from * width, at * width, isLost)
-    const ofAll = event.kind === 'violation' ? ' ✗ ' : '  '
-    const label = at < 0 ? `${ofAll}${labelOf(event)}` : `   ${labelOf(event)}`
+    const globalPrefix = event.kind === 'violation' ? ' ✗ ' : '  '
+    const label = at < 0 ? `${globalPrefix}${formatLabel(event)}` : `   ${formatLabel(event)}`
     return `${times[row]}  ${lanes.join('')}${label}`.trimEnd()
   })
   return [
@@ -51,7 +51,7 @@ function drawArrow(lanes: string[], from: number, to: number, isLost: boolean): 
   lanes[to - step] = isLost ? '✕' : from < to ? '▶' : '◀'
 }
 
-function labelOf({ kind, detail }: ToldEvent['event']): string {
+function formatLabel({ kind, detail }: AnnotatedEvent['event']): string {
   if (kind === 'deliver' || kind === 'corrupted') return (detail as { type: string }).type
   if (kind === 'worked') return (detail as { type: string } | null)?.type ?? 'work'
   if (kind === 'lost') return (detail as { message: { type: string } }).message.type

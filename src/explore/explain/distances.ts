@@ -1,51 +1,58 @@
-import { pathOf } from '../../trace/state-changes.ts'
-import type { ToldEvent } from './story.ts'
+import { getChangePath } from '../../trace/state-changes.ts'
+import type { AnnotatedEvent } from './story.ts'
 
-/** A fault is told before what is further away from the failure than this. */
-const ofAFault = 3
+/** Faults and crashes rank as if they were at most this far from the failure. */
+const faultDistance = 3
 
 /**
- * How many steps each event of a plot is away from its end: over what caused it, who had set what it changes, and who
- * set alike what the failing node set last.
+ * Computes each event's distance to the failure by breadth-first search. An event's predecessors
+ * are its cause and the previous writers of the fields it changes. The failure also depends on
+ * events that made the same change as the failing node's last event.
  */
-export function distancesIn(plot: readonly ToldEvent[]): ReadonlyMap<number, number> {
+export function computeCausalDistances(causalTrace: readonly AnnotatedEvent[]): ReadonlyMap<number, number> {
   const distances = new Map<number, number>()
-  const before = new Map<number, readonly number[]>()
-  const setters = new Map<string, { readonly index: number; readonly change: string }>()
-  const end = plot.at(-1)
-  const last = plot.findLast(({ event }) => event !== end?.event && event.node === end?.event.node)
-  for (const { event, changes } of plot) {
+  const predecessors = new Map<number, readonly number[]>()
+  const lastWriters = new Map<string, { readonly index: number; readonly change: string }>()
+  const end = causalTrace.at(-1)
+  const last = causalTrace.findLast(({ event }) => event !== end?.event && event.node === end?.event.node)
+  for (const { event, changes } of causalTrace) {
     const { index, node, cause, kind } = event
     const earlier = cause === null ? [] : [cause]
     for (const change of changes) {
-      const place = `${node} ${pathOf(change)}`
-      const setter = setters.get(place)
-      if (setter !== undefined) earlier.push(setter.index)
-      setters.set(place, { index, change })
+      const field = `${node} ${getChangePath(change)}`
+      const writer = lastWriters.get(field)
+      if (writer !== undefined) earlier.push(writer.index)
+      lastWriters.set(field, { index, change })
     }
-    before.set(index, earlier)
-    if (kind === 'fault' || kind === 'crash') distances.set(index, ofAFault)
+    predecessors.set(index, earlier)
+    if (kind === 'fault' || kind === 'crash') distances.set(index, faultDistance)
   }
   if (end === undefined) return distances
-  const alike = [...setters].flatMap(([place, { index, change }]) =>
-    last?.changes.some((one) => one === change && place.endsWith(` ${pathOf(one)}`)) ? [index] : [],
+  const sameValueWriters = [...lastWriters].flatMap(([field, { index, change }]) =>
+    last?.changes.some((other) => other === change && field.endsWith(` ${getChangePath(other)}`))
+      ? [index]
+      : [],
   )
-  // What clients saw is judged by all their answers.
-  const answers = end.event.node === null ? plot.filter(({ event }) => event.kind === 'return') : []
-  before.set(end.event.index, [
-    ...(before.get(end.event.index) ?? []),
-    ...answers.map(({ event }) => event.index),
+  // A history violation depends on all client responses.
+  const responses = end.event.node === null ? causalTrace.filter(({ event }) => event.kind === 'return') : []
+  predecessors.set(end.event.index, [
+    ...(predecessors.get(end.event.index) ?? []),
+    ...responses.map(({ event }) => event.index),
     ...(last ? [last.event.index] : []),
-    ...alike,
+    ...sameValueWriters,
   ])
-  let front = new Set([end.event.index])
-  const known = new Set<number>()
-  for (let distance = 0; front.size > 0; distance++) {
-    for (const index of front) {
-      known.add(index)
+  let frontier = new Set([end.event.index])
+  const visited = new Set<number>()
+  for (let distance = 0; frontier.size > 0; distance++) {
+    for (const index of frontier) {
+      visited.add(index)
       distances.set(index, Math.min(distance, distances.get(index) ?? distance))
     }
-    front = new Set([...front].flatMap((index) => (before.get(index) ?? []).filter((one) => !known.has(one))))
+    frontier = new Set(
+      [...frontier].flatMap((index) =>
+        (predecessors.get(index) ?? []).filter((other) => !visited.has(other)),
+      ),
+    )
   }
   return distances
 }

@@ -3,58 +3,71 @@ import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { selectVariant } from '../../simulation/swarm.ts'
 import type { Violation } from '../../simulation/violation.ts'
-import { savedTrail } from '../replay/failure-record.ts'
+import { createSavedTrail } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/trail.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
 import { shrink, shrinkShape } from '../shrink/shrink.ts'
 import type { ShrinkOptions } from '../shrink/shrinking.ts'
-import { judgedByOne, Trials } from '../shrink/trials.ts'
-import { type Brief, briefOf } from './brief.ts'
-import { diagramOf } from './diagram.ts'
-import { distancesIn } from './distances.ts'
-import { necessaryMessages, necessaryParts } from './necessity.ts'
-import { neededEvents } from './needed-events.ts'
-import { scriptOf } from './script.ts'
-import { sentenceOf, timesOf } from './sentence.ts'
-import { plotOfMessages, plotOfNeeded, type SourceOf, tell } from './story.ts'
+import { restrictToProperty, TrialRunner } from '../shrink/trials.ts'
+import { type Brief, createBrief } from './brief.ts'
+import { renderDiagram } from './diagram.ts'
+import { computeCausalDistances } from './distances.ts'
+import { findNecessaryEntries, findNecessaryMessages } from './necessity.ts'
+import { computeCausalSlice } from './needed-events.ts'
+import { formatScript } from './script.ts'
+import { formatAnnotatedEvent, formatTimeColumn } from './sentence.ts'
+import { annotateRun, type SourceLocator, traceFromMessages, traceFromSlice } from './story.ts'
 
-/** A failure that arrives explained. */
+/** A minimized counterexample with its causal trace. */
 export interface Explanation {
   readonly violation: Violation
-  /** What seed it is of, such as `seed 7`, where that is another than was given, as it fails with less; else `null`. */
+  /**
+   * The seed that was used instead of the given one because it shrank further, such as `seed 7`;
+   * otherwise `null`.
+   */
   readonly instead: string | null
   /** The smallest plan found that fails in the same way. */
   readonly plan: Plan
   readonly hash: string
-  /** Where the plan's run goes, for a record of the failure. */
+  /** Prefix hashes of the plan's run, used to locate a divergence on replay. */
   readonly trail: Trail
+  /** Plan size before shrinking. */
   readonly before: PlanSize
+  /** Plan size after shrinking. */
   readonly after: PlanSize
   /** Whether everything in the plan was found to be necessary. */
   readonly minimal: boolean
+  /** Number of candidate plans that were run. */
   readonly trials: number
-  /** The plan in words, a line each. */
+  /** The plan as human-readable lines. */
   readonly script: readonly string[]
-  /** The parts without which the property holds, by the numbers of the script: `fault#2`. */
+  /** The script entries without which the property holds, such as `fault#2`. */
   readonly necessary: readonly string[]
-  /** The events that matter, a line each. */
+  /** The causal trace: one line for each event that contributes to the failure. */
   readonly story: readonly string[]
-  /** The same lines without their times, each with the index of its event in the journal of the plan's run. */
+  /** The lines of `story` without times, each with its event's journal index. */
   readonly sentences: readonly { readonly event: number; readonly text: string }[]
-  /** How many events the story leaves out. */
+  /** Number of events omitted from `story`. */
   readonly omitted: number
-  /** The same events as a space–time diagram in characters. */
+  /** The same events as a text space-time diagram. */
   readonly diagram: readonly string[]
-  /** What of the story fits on a screen. */
+  /** A one-screen summary of `story`. */
   readonly brief: Brief
 }
 
 export interface ExplainOptions extends ShrinkOptions {
-  /** Tells where handlers are written, for the story. */
-  readonly sourceOf?: SourceOf
+  /** Resolves a handler to its source location, for the causal trace. */
+  readonly sourceOf?: SourceLocator
 }
 
-/** Shrinks a failing plan and tells what happens in it. @throws UsageError when the plan does not violate the property. */
+/**
+ * Shrinks a failing plan and extracts the events that cause the violation.
+ * @throws UsageError if the plan does not violate the property.
+ * @example
+ * const run = simulate(lock, { seed: 7 })
+ * const explanation = explain(lock, run.plan, run.violations[0].property)
+ * console.log(explanationText(explanation))
+ */
 export function explain(
   scenario: Scenario,
   plan: Plan,
@@ -66,39 +79,44 @@ export function explain(
   const stop = options.stop ?? (() => false)
   const shrunk = shrink(scenario, plan, property, shrinkOptions)
   scenario = selectVariant(scenario, shrunk.plan)
-  const judged = judgedByOne(scenario, property)
-  const told = tell(judged, shrunk.plan, options.sourceOf)
-  const violation = told.run.violations[0]!
-  const trials = new Trials(scenario, property, options.vitals)
-  const events = [...told.run.trace!.events]
-  const parts = necessaryParts(scenario, shrunk.plan, events, trials, stop)
-  const needed = neededEvents(judged, shrunk.plan, events, violation, options.vitals)
-  const { plot, omitted } = needed
-    ? plotOfNeeded(told, needed)
-    : plotOfMessages(told, necessaryMessages(shrunk.plan, told.run.sent!, trials, stop))
-  const times = timesOf(plot.map(({ event }) => event.at))
+  const singlePropertyScenario = restrictToProperty(scenario, property)
+  const annotatedRun = annotateRun(singlePropertyScenario, shrunk.plan, options.sourceOf)
+  const violation = annotatedRun.run.violations[0]!
+  const trials = new TrialRunner(scenario, property, options.vitals)
+  const events = [...annotatedRun.run.trace!.events]
+  const parts = findNecessaryEntries(scenario, shrunk.plan, events, trials, stop)
+  const needed = computeCausalSlice(singlePropertyScenario, shrunk.plan, events, violation, options.vitals)
+  const { selected: causalTrace, omitted } = needed
+    ? traceFromSlice(annotatedRun, needed)
+    : traceFromMessages(
+        annotatedRun,
+        findNecessaryMessages(shrunk.plan, annotatedRun.run.sent!, trials, stop),
+      )
+  const times = formatTimeColumn(causalTrace.map(({ event }) => event.at))
   const nodes = shrunk.plan.nodes ?? Object.keys(scenario.nodes)
   return {
     violation,
-    instead: shrunk.from === plan ? null : origin(shrunk.from),
+    instead: shrunk.from === plan ? null : describeOrigin(shrunk.from),
     plan: shrunk.plan,
-    hash: told.run.hash,
-    trail: savedTrail(told.run.trace!.events),
+    hash: annotatedRun.run.hash,
+    trail: createSavedTrail(annotatedRun.run.trace!.events),
     before: shrunk.before,
     after: shrunk.after,
     minimal: shrunk.minimal,
     trials: shrunk.trials + trials.count,
-    script: scriptOf(scenario, shrunk.plan),
+    script: formatScript(scenario, shrunk.plan),
     necessary: [...parts],
-    story: plot.map((event, row) => `${times[row]}  ${sentenceOf(event)}`),
-    sentences: plot.map((told) => ({ event: told.event.index, text: sentenceOf(told) })),
+    story: causalTrace.map((event, row) => `${times[row]}  ${formatAnnotatedEvent(event)}`),
+    sentences: causalTrace.map((annotated) => ({
+      event: annotated.event.index,
+      text: formatAnnotatedEvent(annotated),
+    })),
     omitted,
-    diagram: diagramOf(plot, nodes),
-    brief: briefOf(plot, distancesIn(plot), nodes),
+    diagram: renderDiagram(causalTrace, nodes),
+    brief: createBrief(causalTrace, computeCausalDistances(causalTrace), nodes),
   }
 }
 
-/** Where a plan comes from, in words. */
-function origin({ seed }: Plan): string {
+function describeOrigin({ seed }: Plan): string {
   return seed.startsWith('game ') ? seed : `seed ${seed}`
 }

@@ -1,13 +1,13 @@
 import type { NodeDefinition } from '../../node/definition.ts'
-import { asWritten } from '../../node/parts/holding.ts'
+import { unwrapHandler } from '../../node/parts/holding.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 
-/** The handler that an event of a node ran, if it ran one. */
-export function handlerOf(definition: NodeDefinition, event: TraceEvent): unknown {
-  return definition.isReal ? null : asWritten(handlerOfEvent(definition, event))
+/** Returns the user's handler that an event ran, or `null`. */
+export function findHandler(definition: NodeDefinition, event: TraceEvent): unknown {
+  return definition.isReal ? null : unwrapHandler(lookUpHandler(definition, event))
 }
 
-function handlerOfEvent(definition: NodeDefinition, { kind, detail }: TraceEvent): unknown {
+function lookUpHandler(definition: NodeDefinition, { kind, detail }: TraceEvent): unknown {
   const { boot, on, timeout, disk, corrupted, run } = definition
   switch (kind) {
     case 'boot':
@@ -18,7 +18,7 @@ function handlerOfEvent(definition: NodeDefinition, { kind, detail }: TraceEvent
     case 'timeout':
       return run ?? timeout.get(String(detail)) ?? null
     case 'synced':
-      // Which of several completions it was, the event does not tell.
+      // The event does not identify which of several disk handlers ran.
       return run ?? (disk.size === 1 ? [...disk.values()][0] : null)
     case 'corrupted':
       return run ?? corrupted

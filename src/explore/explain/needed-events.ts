@@ -1,6 +1,12 @@
+// Computes the causal slice of a violation: a minimal set of events whose effects suffice to
+// reproduce it. Delta debugging reruns the plan with subsets of events suppressed. A suppressed
+// handler still runs, so that random draws and timers stay as in the original run, but its state
+// changes are rolled back and its messages are discarded on arrival. Events are matched across runs
+// by node, type, time and occurrence count.
+
 import { cloneGraph } from '../../data/clone.ts'
 import type { AnyMessage } from '../../node/context.ts'
-import type { Host } from '../../node/host.ts'
+import type { NodeInstance } from '../../node/host.ts'
 import type { InterceptedEvent, Interceptor } from '../../simulation/interceptor.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
@@ -8,25 +14,25 @@ import { Simulation } from '../../simulation/simulation.ts'
 import type { Violation } from '../../simulation/violation.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { minimise } from '../shrink/minimise.ts'
-import { Understudy } from './understudy.ts'
+import { EffectReplayer } from './understudy.ts'
 
-/** How many events may be handled to find those that are needed: some seconds' worth. */
-const mostHandled = 300_000
+/** Total events to simulate during the search; a few seconds of CPU time. */
+const eventBudget = 300_000
 
-/** As how many of them the start of a real program counts. */
-const startOfProgram = 100
+/** The cost of starting a Node.js program, in events. */
+const programStartCost = 100
 
 /**
- * The events from which a violation really follows, by their indexes: without what all others changed and sent, it comes
- * the same; without any of these, it does not. Random draws and timers stay as they were, so that no event is needed for
- * merely moving one.
+ * Returns the journal indexes of the events that the violation depends on: it recurs with all other
+ * events suppressed, but not with any of these suppressed.
  *
- * Where there was too much to try, more than are needed; `undefined` for what had to come to hold some time, as that fails
- * without any event, and for what does not come again when states are kept apart.
- * @param scenario judged by the violated property alone
- * @param vitals where another thread can see how far it is
+ * If the budget runs out, the result is a superset. Returns `undefined` for liveness properties,
+ * which also fail with no events at all, and if the violation does not recur when messages are
+ * copied.
+ * @param scenario The scenario, restricted to the violated property.
+ * @param vitals Progress counters shared with a watchdog thread.
  */
-export function neededEvents(
+export function computeCausalSlice(
   scenario: Scenario,
   plan: Plan,
   events: readonly TraceEvent[],
@@ -34,49 +40,56 @@ export function neededEvents(
   vitals?: Int32Array,
 ): ReadonlySet<number> | undefined {
   if (scenario.holds.some(({ type }) => type === 'eventually')) return undefined
-  const candidates = voidable(scenario, events)
+  const candidates = listSuppressibleEvents(scenario, events)
   const programs = Object.values(scenario.nodes).filter(({ definition }) => definition.isReal).length
-  const understudy = new Understudy()
+  const replayer = new EffectReplayer()
   let handled = 0
-  const failsWith = (needed: readonly Voidable[], messages: 'trusted' | 'copied') => {
+  const failsWith = (needed: readonly SuppressibleEvent[], messages: 'trusted' | 'copied') => {
     const kept = new Set(needed.map(({ name }) => name))
     const isKept = (name: string) => kept.has(name)
-    const { again, count } = violationWith(scenario, plan, violation.at, isKept, {
+    const { violationFound, count } = runWithSuppression(scenario, plan, violation.at, isKept, {
       messages,
       vitals,
-      understudy,
+      replayer,
     })
-    handled += count + programs * startOfProgram
-    // What a violation says may go on with who changed a message.
+    handled += count + programs * programStartCost
+    // The original message may have a suffix that names a node that mutated a message.
     return (
-      again !== undefined &&
-      again.node === violation.node &&
-      again.at === violation.at &&
-      violation.message.startsWith(again.message)
+      violationFound !== undefined &&
+      violationFound.node === violation.node &&
+      violationFound.at === violation.at &&
+      violation.message.startsWith(violationFound.message)
     )
   }
   if (!failsWith(candidates, 'copied')) return undefined
-  const leastWith = (messages: 'trusted' | 'copied') =>
+  const minimiseWith = (messages: 'trusted' | 'copied') =>
     minimise(
       candidates,
-      (part) => failsWith(part, messages),
-      () => handled > mostHandled,
+      (subset) => failsWith(subset, messages),
+      () => handled > eventBudget,
     )
-  // Sharing messages is faster, but only copies keep the nodes' states apart, so they decide.
-  const found = leastWith('trusted')
-  const needed = failsWith(found, 'copied') ? found : leastWith('copied')
+  // Sharing messages is faster, but only copying isolates node states, so verify the result with
+  // copies.
+  const found = minimiseWith('trusted')
+  const needed = failsWith(found, 'copied') ? found : minimiseWith('copied')
   return new Set(needed.map(({ index }) => index))
 }
 
-/** An event that can be had without what comes of it. */
-export interface Voidable {
+/** An event whose effects can be suppressed. */
+export interface SuppressibleEvent {
   readonly index: number
-  /** By which it is known when the plan is run again. */
+  /** Identifies the event across reruns of the plan. */
   readonly name: string
 }
 
-/** The timeouts, the deliveries and the work of a run; not what makes a program go on, but what is sent to it, as that can get lost. */
-export function voidable(scenario: Scenario, events: readonly TraceEvent[]): Voidable[] {
+/**
+ * Lists a run's deliveries, work completions and timeouts. Timeouts of generator nodes are
+ * excluded, because the generator needs them to resume.
+ */
+export function listSuppressibleEvents(
+  scenario: Scenario,
+  events: readonly TraceEvent[],
+): SuppressibleEvent[] {
   const names = new EventNames()
   return events.flatMap(({ index, kind, node, peer, at, detail }) => {
     if (kind === 'deliver') {
@@ -90,8 +103,11 @@ export function voidable(scenario: Scenario, events: readonly TraceEvent[]): Voi
   })
 }
 
-/** What is violated when nothing stays of events but those that are kept: neither what they change nor what they send. */
-export function violationWith(
+/**
+ * Reruns the plan, discarding the state changes and messages of every event that `isKept` rejects.
+ * Returns the first violation and the event count.
+ */
+export function runWithSuppression(
   scenario: Scenario,
   plan: Plan,
   until: number,
@@ -99,52 +115,52 @@ export function violationWith(
   {
     messages = 'trusted',
     vitals,
-    understudy = new Understudy(),
+    replayer = new EffectReplayer(),
   }: {
-    readonly understudy?: Understudy
+    readonly replayer?: EffectReplayer
     readonly messages?: 'trusted' | 'copied'
     readonly vitals?: Int32Array | undefined
   } = {},
-): { readonly again: Violation | undefined; readonly count: number } {
+): { readonly violationFound: Violation | undefined; readonly count: number } {
   const names = new EventNames()
-  const voided = new WeakSet<AnyMessage>()
-  let isVoid = false
+  const suppressed = new WeakSet<AnyMessage>()
+  let isSuppressing = false
   const interceptor: Interceptor = {
-    handle(host, event, proceed) {
-      const name = names.nextOf(host, event)
-      const isProgram = host.program !== null
+    handle(instance, event, proceed) {
+      const name = names.nextForEvent(instance, event)
+      const isProgram = instance.generator !== null
       const isDropped =
         event.type === 'deliver'
-          ? voided.has(event.message) || !isKept(name!)
+          ? suppressed.has(event.message) || !isKept(name!)
           : !isProgram && name !== null && !isKept(name)
       if (isDropped && isProgram) return
-      // A voided handler runs all the same, so that it draws its random numbers and sets its timers.
-      const isReal = host.spec.definition.isReal && (event.type === 'deliver' || event.type === 'timeout')
-      const before = isDropped ? cloneGraph(host.state).copy : host.state
-      isVoid = isDropped
+      // A suppressed handler still runs, so that it draws its random numbers and sets its timers.
+      const isReal = instance.spec.definition.isReal && (event.type === 'deliver' || event.type === 'timeout')
+      const before = isDropped ? cloneGraph(instance.state).copy : instance.state
+      isSuppressing = isDropped
       try {
-        if (isReal) understudy.handle(host, name!, isDropped, proceed)
+        if (isReal) replayer.handle(instance, name!, isDropped, proceed)
         else proceed()
       } finally {
-        isVoid = false
-        if (isDropped && !isReal) host.state = before
+        isSuppressing = false
+        if (isDropped && !isReal) instance.state = before
       }
     },
     send(from, to, type, original, call) {
       const message = messages === 'copied' ? cloneGraph(original).copy : original
-      if (isVoid) voided.add(message)
-      else voided.delete(message)
-      understudy.hear([from, to, type, message, call])
+      if (isSuppressing) suppressed.add(message)
+      else suppressed.delete(message)
+      replayer.recordSend([from, to, type, message, call])
       return message
     },
   }
   const options = { plan, until, messages: 'trusted', interceptor, ...(vitals && { vitals }) } as const
   const { violations, events } = new Simulation(scenario, options).run()
-  understudy.finish()
-  return { again: violations[0], count: events }
+  replayer.finish()
+  return { violationFound: violations[0], count: events }
 }
 
-/** Tells events apart that have the same name, by counting them. */
+/** Makes event names unique by appending an occurrence count. */
 class EventNames {
   private readonly counts = new Map<string, number>()
 
@@ -154,8 +170,8 @@ class EventNames {
     return `${name} #${count}`
   }
 
-  /** The name of an event as it happens; `null` if it cannot be voided. */
-  nextOf({ id, world: { now } }: Host, event: InterceptedEvent): string | null {
+  /** Names an event that is about to be handled; `null` if it cannot be suppressed. */
+  nextForEvent({ id, environment: { now } }: NodeInstance, event: InterceptedEvent): string | null {
     switch (event.type) {
       case 'deliver':
         return this.next(deliveryName(id, event.from, event.name, now))

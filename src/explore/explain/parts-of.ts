@@ -2,26 +2,29 @@ import type { SentMessage } from '../../simulation/pinned-network.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { numberedParts } from './script.ts'
+import { listScriptEntries } from './script.ts'
 
-/** Tells by its number in the script which part of a plan brought an event about: `fault#2`, `pin#1`; else `null`. */
-export function partsOf(
+/**
+ * Returns a function that maps an event to the script entry that caused it, such as `fault#2` or
+ * `pin#1`, or to `null`.
+ */
+export function createScriptAttributor(
   scenario: Scenario,
   plan: Plan,
   sent: readonly SentMessage[],
 ): (event: TraceEvent) => string | null {
-  const { fault, condition, pin } = numberedParts(plan)
+  const { fault, condition, pin } = listScriptEntries(plan)
   const links = new Map(pin.map(({ from, to, nth }, index) => [`${from}>${to}#${nth}`, `pin#${index + 1}`]))
   const pinned = new Map<unknown, Map<string, string>>()
   for (const { from, to, nth, message } of links.size === 0 ? [] : sent) {
     const name = links.get(`${from}>${to}#${nth}`)
     if (name === undefined) continue
-    const ofMessage = pinned.get(message) ?? new Map()
-    pinned.set(message, ofMessage.set(`${from}>${to}`, name))
+    const namesByLink = pinned.get(message) ?? new Map()
+    pinned.set(message, namesByLink.set(`${from}>${to}`, name))
   }
   return ({ kind, at, node, peer, detail }) => {
     if (kind === 'fault') {
-      const timed = fault.findIndex((one) => one.at === at && one.fault === detail)
+      const timed = fault.findIndex((entry) => entry.at === at && entry.fault === detail)
       if (timed >= 0) return `fault#${timed + 1}`
       const armed = condition.findIndex((index) => {
         const source = scenario.faults[index]!

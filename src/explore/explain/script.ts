@@ -8,8 +8,8 @@ import { selectVariant } from '../../simulation/swarm.ts'
 import type { TimerPin } from '../../simulation/timer-pins.ts'
 import { shortJson } from '../../trace/short-json.ts'
 
-/** The parts of a plan that a script numbers, each kind from 1 on. */
-export interface NumberedParts {
+/** The removable entries of a plan. A script numbers each kind from 1. */
+export interface ScriptEntries {
   readonly operation: readonly { readonly node: string; readonly operation: unknown }[]
   /** Armed conditional faults, by their index in the scenario's faults. */
   readonly condition: readonly number[]
@@ -19,8 +19,8 @@ export interface NumberedParts {
   readonly timer: readonly TimerPin[]
 }
 
-/** The parts of a plan in the order in which its script numbers them: `fault#2` is the second of `fault`. */
-export function numberedParts(plan: Plan): NumberedParts {
+/** Lists a plan's entries in script order: `fault#2` is the second element of `fault`. */
+export function listScriptEntries(plan: Plan): ScriptEntries {
   const { operations, conditions, faults, network, pins = [], timers = [] } = plan
   return {
     operation: Object.entries(operations).flatMap(([node, all]) =>
@@ -33,36 +33,36 @@ export function numberedParts(plan: Plan): NumberedParts {
   }
 }
 
-/** A plan as a script for people, a line for each thing in it; what can be left out is numbered. */
-export function scriptOf(scenario: Scenario, plan: Plan): string[] {
+/** Formats a plan as human-readable lines. Removable entries are numbered. */
+export function formatScript(scenario: Scenario, plan: Plan): string[] {
   scenario = selectVariant(scenario, plan)
   const all = Object.keys(scenario.nodes)
   const nodes = plan.nodes ?? all
   const { network } = plan
-  const { operation, condition, fault, pin, timer } = numberedParts(plan)
+  const { operation, condition, fault, pin, timer } = listScriptEntries(plan)
   const lines = [`nodes ${nodes.join(' ')}${nodes.length < all.length ? ` (of ${all.length})` : ''}`]
   const parameters = Object.entries(plan.parameters ?? {}).map(([name, value]) => `${name}=${value}`)
   if (parameters.length > 0) lines.push(`parameters ${parameters.join(' ')}`)
   if (network) lines.push(`every message takes ${formatTime(network.latency)}`)
-  else lines.push(`the network is the scenario's, drawn from seed ${plan.seed}`)
+  else lines.push(`the scenario's random network, with seed ${plan.seed}`)
   for (const { at, seed } of plan.chances ?? [])
-    lines.push(`from ${formatTime(at)} on, chance is that of seed ${seed}`)
+    lines.push(`from ${formatTime(at)} on, random draws use seed ${seed}`)
   for (const [node, fields] of Object.entries(plan.initial ?? {}))
     lines.push(`${node} begins with ${shortJson(fields)}`)
-  const number = (kind: keyof NumberedParts, texts: readonly string[]) => {
+  const addNumbered = (kind: keyof ScriptEntries, texts: readonly string[]) => {
     for (const [index, text] of texts.entries()) lines.push(`${kind}#${index + 1}: ${text}`)
   }
-  number(
+  addNumbered(
     'operation',
     operation.map(({ node, operation: what }) => `${node}: ${describeOperation(what)}`),
   )
-  number(
+  addNumbered(
     'condition',
     condition.map((index) => describeCondition(scenario, index)),
   )
-  number('fault', fault.map(describeTimedFault))
-  number('pin', pin.map(describePin))
-  number('timer', timer.map(describeTimerPin))
+  addNumbered('fault', fault.map(describeTimedFault))
+  addNumbered('pin', pin.map(describePin))
+  addNumbered('timer', timer.map(describeTimerPin))
   if (plan.until !== undefined) lines.push(`end at ${formatTime(plan.until)}`)
   return lines
 }
@@ -96,9 +96,9 @@ function describeCondition({ faults }: Scenario, index: number): string {
   if (source === undefined || !('when' in source))
     return `the fault ${index} of the scenario, which is no condition`
   const { when, delay, fault } = source
-  return `when ${oneLine(String(when))}${delay ? `, ${formatTime(delay)} later` : ''}: ${describeFault(fault)}`
+  return `when ${collapseSource(String(when))}${delay ? `, ${formatTime(delay)} later` : ''}: ${describeFault(fault)}`
 }
 
-function oneLine(source: string): string {
+function collapseSource(source: string): string {
   return source.replace(/\s+/g, ' ').replace(/^\((.*?)\) => /, (_, parameters: string) => `${parameters} => `)
 }

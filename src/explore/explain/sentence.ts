@@ -1,48 +1,52 @@
 import { describeFault } from '../../faults/describe.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
-import { reasonOfEnd } from '../../node/connection.ts'
+import { getDisconnectReason } from '../../node/connection.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { messageText } from '../../trace/message-text.ts'
+import { formatMessage } from '../../trace/message-text.ts'
 import { shortJson } from '../../trace/short-json.ts'
-import { by } from '../../trace/transcript.ts'
-import type { ToldEvent } from './story.ts'
+import { formatRequester } from '../../trace/transcript.ts'
+import type { AnnotatedEvent } from './story.ts'
 
-/** An event of the plot as a sentence without its time: `n2 gets requestVote {term: 3} from n1 (election.ts:67)`. */
-export function sentenceOf({ event, changes, source, part }: ToldEvent, most?: number): string {
-  const what = [subjectOf(event, most)]
-  if (event.kind === 'fault') what[0] = `${part ?? 'fault'}: ${what[0]}`
-  else if (part !== null) what.push(`, by ${part}`)
-  if (source !== null) what.push(` (${source})`)
-  if (changes.length > 0) what.push(`: ${changes.slice(0, 4).join(', ')}${changes.length > 4 ? ', …' : ''}`)
-  return what.join('')
+/** Formats an event without its time: `n2 gets requestVote {term: 3} from n1 (election.ts:67)`. */
+export function formatAnnotatedEvent(
+  { event, changes, source, scriptEntry }: AnnotatedEvent,
+  payloadLengthMax?: number,
+): string {
+  const pieces = [formatEventSummary(event, payloadLengthMax)]
+  if (event.kind === 'fault') pieces[0] = `${scriptEntry ?? 'fault'}: ${pieces[0]}`
+  else if (scriptEntry !== null) pieces.push(`, by ${scriptEntry}`)
+  if (source !== null) pieces.push(` (${source})`)
+  if (changes.length > 0) pieces.push(`: ${changes.slice(0, 4).join(', ')}${changes.length > 4 ? ', …' : ''}`)
+  return pieces.join('')
 }
 
-/**
- * What happened, without what it changed.
- * @param most how long a message's payload may get
- */
-export function subjectOf({ kind, at, node, peer, detail }: TraceEvent, most = 60): string {
+/** Formats an event without its state changes. */
+export function formatEventSummary(
+  { kind, at, node, peer, detail }: TraceEvent,
+  payloadLengthMax = 60,
+): string {
   switch (kind) {
     case 'deliver': {
-      const ending = reasonOfEnd(detail)
-      if (ending !== null) return `${node} hears that its connection with ${peer} is over (${ending})`
-      return `${node} gets ${messageText(detail, most)} from ${peer}`
+      const closeReason = getDisconnectReason(detail)
+      if (closeReason !== null)
+        return `${node} learns that its connection with ${peer} is over (${closeReason})`
+      return `${node} gets ${formatMessage(detail, payloadLengthMax)} from ${peer}`
     }
     case 'corrupted':
-      return `${node} gets a damaged ${messageText(detail, most)} from ${peer}`
+      return `${node} gets a damaged ${formatMessage(detail, payloadLengthMax)} from ${peer}`
     case 'lost':
-      return `${node} never gets ${messageText((detail as { message: unknown }).message, most)} from ${peer}`
+      return `${node} never gets ${formatMessage((detail as { message: unknown }).message, payloadLengthMax)} from ${peer}`
     case 'held':
-      return `${messageText(detail, most)} from ${peer} to ${node} is held up`
+      return `${formatMessage(detail, payloadLengthMax)} from ${peer} to ${node} is held up`
     case 'duplicate':
-      return `${messageText(detail, most)} from ${peer} to ${node} is doubled`
+      return `${formatMessage(detail, payloadLengthMax)} from ${peer} to ${node} is duplicated`
     case 'timeout':
       return `${node}: timeout ${String(detail)}`
     case 'synced':
       return `${node}: ${String(detail)} is synced`
     case 'worked':
-      return `${node} has done ${detail === null ? 'its work' : messageText(detail, most)}`
+      return `${node} has done ${detail === null ? 'its work' : formatMessage(detail, payloadLengthMax)}`
     case 'fault':
       return describeFault(detail as Fault)
     case 'fault-end':
@@ -50,12 +54,12 @@ export function subjectOf({ kind, at, node, peer, detail }: TraceEvent, most = 6
     case 'note':
       return `${node} notes: ${String(detail)}`
     case 'heal':
-      return 'all is healed'
+      return 'all faults healed'
     case 'crash':
-      if (detail === 'removed') return `${node} is removed${by(peer)}`
+      if (detail === 'removed') return `${node} is removed${formatRequester(peer)}`
       return `${node} crashes${detail === true ? ', its disk is lost' : ''}`
     case 'boot':
-      if (detail === 'added') return `${node} is added${by(peer)}`
+      if (detail === 'added') return `${node} is added${formatRequester(peer)}`
       return at === 0 ? `${node} starts` : `${node} starts again`
     case 'invoke':
       return `${node} asks for ${shortJson(detail)}`
@@ -73,9 +77,9 @@ export function subjectOf({ kind, at, node, peer, detail }: TraceEvent, most = 6
   }
 }
 
-/** A column of times, as wide as the widest. */
-export function timesOf(times: readonly Micros[]): string[] {
-  const written = times.map(formatTime)
-  const width = Math.max(0, ...written.map(({ length }) => length))
-  return written.map((time) => time.padStart(width))
+/** Formats times, right-aligned to a common width. */
+export function formatTimeColumn(times: readonly Micros[]): string[] {
+  const formatted = times.map(formatTime)
+  const width = Math.max(0, ...formatted.map(({ length }) => length))
+  return formatted.map((time) => time.padStart(width))
 }

@@ -1,40 +1,58 @@
+// Builds the causal trace of a failure: reruns the plan, annotates each event with its state
+// changes, and selects the events worth showing.
+
 import type { SentMessage } from '../../simulation/pinned-network.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
-import { pathOf, stateChanges } from '../../trace/state-changes.ts'
-import { handlerOf } from './handler-of.ts'
-import { partsOf } from './parts-of.ts'
+import { describeStateChanges, getChangePath } from '../../trace/state-changes.ts'
+import { findHandler } from './handler-of.ts'
+import { createScriptAttributor } from './parts-of.ts'
 
-/** An event of a run with what it changed. */
-export interface ToldEvent {
+/** A trace event with its state changes and its origin. */
+export interface AnnotatedEvent {
   readonly event: TraceEvent
-  /** What became of the node's state, in words. */
+  /** Descriptions of the changes to the node's state. */
   readonly changes: readonly string[]
-  /** Where the handler that it ran is written, as `lock.ts:12`; `null` when it ran none, or nothing is known. */
+  /**
+   * The handler's source location, such as `lock.ts:12`; `null` if unknown or if no handler ran.
+   */
   readonly source: string | null
-  /** The part of the script that brought it about, as `fault#2`, or `pin#1` that has its message late; else `null`. */
-  readonly part: string | null
+  /**
+   * The script entry that caused or delayed the event, such as `fault#2` or `pin#1`; otherwise
+   * `null`.
+   */
+  readonly scriptEntry: string | null
 }
 
-/** Tells where a function is written; an engine in a browser cannot know. */
-export type SourceOf = (handler: unknown) => string | null
+/** Returns a function's source location, or `null` if it is unavailable, as in a browser. */
+export type SourceLocator = (handler: unknown) => string | null
 
-/** A run with what every event changed. */
-export interface ToldRun {
+export interface AnnotatedRun {
   readonly run: Run
-  readonly events: readonly ToldEvent[]
+  readonly events: readonly AnnotatedEvent[]
 }
 
-/** Runs a plan step by step, to see what each event changes. */
-export function tell(scenario: Scenario, plan: Plan, sourceOf: SourceOf = () => null): ToldRun {
-  const told = tellBy('copied', scenario, plan, sourceOf)
-  // What came of nodes that share their messages, and change them, shows only where they do.
-  return told.run.violations.length > 0 ? told : tellBy('shared', scenario, plan, sourceOf)
+/** Runs a plan step by step, recording the state changes of each event. */
+export function annotateRun(
+  scenario: Scenario,
+  plan: Plan,
+  sourceOf: SourceLocator = () => null,
+): AnnotatedRun {
+  const annotated = annotateWithMessageMode('copied', scenario, plan, sourceOf)
+  // A bug caused by mutating a shared message shows only when messages are shared.
+  return annotated.run.violations.length > 0
+    ? annotated
+    : annotateWithMessageMode('shared', scenario, plan, sourceOf)
 }
 
-function tellBy(messages: 'copied' | 'shared', scenario: Scenario, plan: Plan, sourceOf: SourceOf): ToldRun {
+function annotateWithMessageMode(
+  messages: 'copied' | 'shared',
+  scenario: Scenario,
+  plan: Plan,
+  sourceOf: SourceLocator,
+): AnnotatedRun {
   const simulation = new Simulation(scenario, {
     plan,
     record: true,
@@ -47,29 +65,29 @@ function tellBy(messages: 'copied' | 'shared', scenario: Scenario, plan: Plan, s
   const journal = simulation.journal!
   const changes = new Map<number, string[]>()
   const sources = new Map<number, string>()
-  for (let going = true; going; ) {
+  for (let isRunning = true; isRunning; ) {
     const length = journal.length
-    going = simulation.step()
+    isRunning = simulation.step()
     for (let index = length; index < journal.length; index++) {
       const event = journal.at(index)!
-      const host = simulation.hosts.find(({ id }) => id === event.node)
-      const source = host && sourceOf(handlerOf(host.spec.definition, event))
+      const instance = simulation.hosts.find(({ id }) => id === event.node)
+      const source = instance && sourceOf(findHandler(instance.spec.definition, event))
       if (source) sources.set(index, source)
     }
     for (const node of nodesActiveSince(length)) {
       const [before, after] = [latest[node], states[node]]
       latest[node] = after
-      const at = before === after ? null : lastEventOf(node, length)
-      if (at !== null) changes.set(at, stateChanges(before, after))
+      const at = before === after ? null : findLastHandledEvent(node, length)
+      if (at !== null) changes.set(at, describeStateChanges(before, after))
     }
   }
   const run = simulation.run()
-  const partOf = partsOf(scenario, plan, run.sent!)
+  const findScriptEntry = createScriptAttributor(scenario, plan, run.sent!)
   const events = [...journal].map((event) => ({
     event,
     changes: changes.get(event.index) ?? [],
     source: sources.get(event.index) ?? null,
-    part: partOf(event),
+    scriptEntry: findScriptEntry(event),
   }))
   return { run, events }
 
@@ -85,16 +103,16 @@ function tellBy(messages: 'copied' | 'shared', scenario: Scenario, plan: Plan, s
   }
 
   /** The latest event that the node handled in this step. */
-  function lastEventOf(node: string, since: number): number | null {
+  function findLastHandledEvent(node: string, since: number): number | null {
     for (let index = journal.length - 1; index >= since; index--) {
       const event = journal.at(index)!
-      if (event.node === node && handled.has(event.kind)) return index
+      if (event.node === node && handlerKinds.has(event.kind)) return index
     }
     return null
   }
 }
 
-const handled: ReadonlySet<string> = new Set([
+const handlerKinds: ReadonlySet<string> = new Set([
   'boot',
   'deliver',
   'corrupted',
@@ -103,58 +121,65 @@ const handled: ReadonlySet<string> = new Set([
   'worked',
   'crash',
 ])
-const ofTheWorld: ReadonlySet<string> = new Set(['fault', 'heal', 'violation', 'invoke', 'return'])
+const alwaysShownKinds: ReadonlySet<string> = new Set(['fault', 'heal', 'violation', 'invoke', 'return'])
 
-/** A story: the few events that matter, and how many others there were. */
-export interface Plot {
-  readonly plot: readonly ToldEvent[]
+/** The events relevant to a failure, and the number of events omitted. */
+export interface CausalTrace {
+  readonly selected: readonly AnnotatedEvent[]
   readonly omitted: number
 }
 
-/** What the faults did, what clients asked for, the events that are `needed` with who sent their messages, and the violation. */
-export function plotOfNeeded({ events }: ToldRun, needed: ReadonlySet<number>): Plot {
-  const matters = new Set<number>()
-  for (const told of events) {
-    const { index, kind, cause } = told.event
-    if (happensInAnyCase(told) || needed.has(index)) matters.add(index)
-    if ((kind === 'deliver' || kind === 'worked') && cause !== null && needed.has(index)) matters.add(cause)
+/**
+ * Selects faults, client operations, the violation, the `needed` events, and the events that sent
+ * their messages.
+ */
+export function traceFromSlice({ events }: AnnotatedRun, needed: ReadonlySet<number>): CausalTrace {
+  const relevant = new Set<number>()
+  for (const annotated of events) {
+    const { index, kind, cause } = annotated.event
+    if (isAlwaysShown(annotated) || needed.has(index)) relevant.add(index)
+    if ((kind === 'deliver' || kind === 'worked') && cause !== null && needed.has(index)) relevant.add(cause)
   }
-  for (const index of whatUndid(events, matters)) matters.add(index)
-  return withOnly(events, matters)
+  for (const index of findUndoingEvents(events, relevant)) relevant.add(index)
+  return selectEvents(events, relevant)
 }
 
-/** Where a story has the same change twice, what undid the first: a lock that is lent again has been given back. */
-function whatUndid(events: readonly ToldEvent[], plot: ReadonlySet<number>): number[] {
+/**
+ * Where the trace shows the same change twice, finds the event that undid the first: for example,
+ * the release between two grants of a lock.
+ */
+function findUndoingEvents(events: readonly AnnotatedEvent[], relevant: ReadonlySet<number>): number[] {
   const latest = new Map<string, number>()
-  const told = new Set<string>()
+  const seenChanges = new Set<string>()
   const found: number[] = []
   for (const { event, changes } of events)
     for (const change of changes) {
-      const place = `${event.node} ${pathOf(change)}`
-      const again = `${event.node} ${change}`
-      if (plot.has(event.index)) {
-        if (told.has(again)) found.push(latest.get(place)!)
-        told.add(again)
+      const field = `${event.node} ${getChangePath(change)}`
+      const changeKey = `${event.node} ${change}`
+      if (relevant.has(event.index)) {
+        if (seenChanges.has(changeKey)) found.push(latest.get(field)!)
+        seenChanges.add(changeKey)
       }
-      latest.set(place, event.index)
+      latest.set(field, event.index)
     }
   return found
 }
 
 /**
- * What the faults did, what clients asked for, the deliveries of `necessary` messages (or, if that is unknown, all that
- * changed a state), where these were sent, and the violation.
+ * Fallback for when there is no causal slice. Selects faults, client operations, the violation, and
+ * the sends and deliveries of `necessary` messages (if unknown, of all messages that changed a
+ * state).
  */
-export function plotOfMessages(
-  { run, events }: ToldRun,
+export function traceFromMessages(
+  { run, events }: AnnotatedRun,
   necessary: ReadonlySet<SentMessage> | undefined,
-): Plot {
+): CausalTrace {
   const violation = run.violations[0]
-  const matters = new Set<number>()
-  for (const told of events) {
-    const { event, changes } = told
+  const relevant = new Set<number>()
+  for (const annotated of events) {
+    const { event, changes } = annotated
     const { kind, index, cause } = event
-    if (happensInAnyCase(told)) matters.add(index)
+    if (isAlwaysShown(annotated)) relevant.add(index)
     if (kind === 'deliver' || kind === 'corrupted') {
       const isNecessary = necessary
         ? [...necessary].some(
@@ -162,52 +187,53 @@ export function plotOfMessages(
           )
         : changes.length > 0
       if (!isNecessary) continue
-      matters.add(index)
-      if (cause !== null) matters.add(cause)
+      relevant.add(index)
+      if (cause !== null) relevant.add(cause)
     }
   }
-  const last = events.findLast(({ event }) => event.node === violation?.node && handled.has(event.kind))
-  if (last && violation?.node) matters.add(last.event.index)
-  for (const index of whatTheyChanged(events, matters, last)) matters.add(index)
-  return withOnly(events, matters)
+  const last = events.findLast(({ event }) => event.node === violation?.node && handlerKinds.has(event.kind))
+  if (last && violation?.node) relevant.add(last.event.index)
+  for (const index of findPreviousWriters(events, relevant, last)) relevant.add(index)
+  return selectEvents(events, relevant)
 }
 
-/** Whether it comes of the script, or ends the story. */
-function happensInAnyCase({ event: { kind, at, detail }, part }: ToldEvent): boolean {
-  if (kind === 'boot') return at > 0 || detail === 'added' || part !== null
-  return ofTheWorld.has(kind) || part !== null || kind === 'crash'
+/** Whether the event comes from the script or is the violation. */
+function isAlwaysShown({ event: { kind, at, detail }, scriptEntry }: AnnotatedEvent): boolean {
+  if (kind === 'boot') return at > 0 || detail === 'added' || scriptEntry !== null
+  return alwaysShownKinds.has(kind) || scriptEntry !== null || kind === 'crash'
 }
 
-function withOnly(events: readonly ToldEvent[], matters: ReadonlySet<number>): Plot {
-  const plot = events.filter(({ event }) => matters.has(event.index))
-  return { plot, omitted: events.length - plot.length }
+function selectEvents(events: readonly AnnotatedEvent[], relevant: ReadonlySet<number>): CausalTrace {
+  const selected = events.filter(({ event }) => relevant.has(event.index))
+  return { selected, omitted: events.length - selected.length }
 }
 
 /**
- * The events that had last set what events of the plot change, and, at other nodes, what the last of them sets alike
- * (a second leader asks for the first). Messages that would have been sent again are found this way: dropping a single
- * one does not show that they matter.
+ * Finds the previous writers of the fields that relevant events change, and the events at other
+ * nodes that made the same change as `last` (such as the election of the first of two leaders).
+ * This also finds retransmitted messages, which dropping one message at a time cannot show to be
+ * necessary.
  */
-function whatTheyChanged(
-  events: readonly ToldEvent[],
-  plot: ReadonlySet<number>,
-  last: ToldEvent | undefined,
+function findPreviousWriters(
+  events: readonly AnnotatedEvent[],
+  relevant: ReadonlySet<number>,
+  last: AnnotatedEvent | undefined,
 ): number[] {
-  const setters = new Map<string, { readonly index: number; readonly change: string }[]>()
+  const writers = new Map<string, { readonly index: number; readonly change: string }[]>()
   const found: number[] = []
   for (const { event, changes } of events) {
     for (const change of changes) {
-      const place = `${event.node} ${pathOf(change)}`
-      const before = setters.get(place) ?? []
-      if (plot.has(event.index) && before.length > 0) found.push(before.at(-1)!.index)
-      setters.set(place, [...before, { index: event.index, change }])
+      const field = `${event.node} ${getChangePath(change)}`
+      const before = writers.get(field) ?? []
+      if (relevant.has(event.index) && before.length > 0) found.push(before.at(-1)!.index)
+      writers.set(field, [...before, { index: event.index, change }])
     }
   }
   for (const change of last?.changes ?? [])
-    for (const [place, settings] of setters) {
-      const latest = settings.at(-1)!
-      const isAlike = place.endsWith(` ${pathOf(change)}`) && latest.change === change
-      if (isAlike) found.push(latest.index)
+    for (const [field, writes] of writers) {
+      const latest = writes.at(-1)!
+      const isSameWrite = field.endsWith(` ${getChangePath(change)}`) && latest.change === change
+      if (isSameWrite) found.push(latest.index)
     }
   return found
 }

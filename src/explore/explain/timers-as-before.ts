@@ -1,14 +1,14 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Delay, NodeId } from '../../node/context.ts'
-import type { TimerDelays } from '../../simulation/timer-pins.ts'
+import type { TimerPolicy } from '../../simulation/timer-pins.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 
 /**
- * Lets timers fire when they did in another run, as far as that is within the spans that nodes ask for; those that did not fire
- * then run as long as they may.
+ * Fires randomized timers at the same times as in an earlier run, if those are within the requested
+ * range. Other timers get their maximum delay.
  */
-export class TimersAsBefore implements TimerDelays {
-  /** When the timers of each name fired, by node and name. */
+export class ReplayedTimers implements TimerPolicy {
+  /** Firing times, by node and timer name. */
   private readonly fired = new Map<string, Micros[]>()
 
   constructor(events: Iterable<TraceEvent>) {
@@ -21,9 +21,9 @@ export class TimersAsBefore implements TimerDelays {
     }
   }
 
-  next(node: NodeId, timer: string, _key: string, delay: Micros, span: Delay, now: Micros): Micros {
-    if (typeof span === 'number') return delay
-    const [min, max] = span
+  next(node: NodeId, timer: string, _key: string, delay: Micros, range: Delay, now: Micros): Micros {
+    if (typeof range === 'number') return delay
+    const [min, max] = range
     const at = this.fired.get(`${node} ${timer}`)?.find((time) => time >= now + min && time <= now + max)
     return at === undefined ? max : at - now
   }

@@ -1,44 +1,48 @@
-import type { Host } from '../../node/host.ts'
-import type { Sending } from '../../simulation/interceptor.ts'
+import type { NodeInstance } from '../../node/host.ts'
+import type { SendArguments } from '../../simulation/interceptor.ts'
 
-/** What an event did that others would feel without knowing of it. */
-interface Role {
-  readonly sent: Sending[]
+/** The side effects of an event that influence the rest of the run's random draws. */
+interface RecordedEffects {
+  readonly sent: SendArguments[]
   /** The node's random streams afterwards. */
   readonly streams: readonly object[]
 }
 
 /**
- * What a real program has done can't be taken back, so it is not told of an event that is voided. This draws and sends in its
- * place, as the program did in the first run.
+ * Replays the side effects of suppressed events for Node.js programs. A program's state cannot be
+ * rolled back, so it never sees a suppressed event. This class repeats the sends and random draws
+ * that the program made for that event in the first run.
  */
-export class Understudy {
-  private readonly roles = new Map<string, Role>()
-  private learning: Sending[] | null = null
-  private hasLearnt = false
+export class EffectReplayer {
+  private readonly effectsByEvent = new Map<string, RecordedEffects>()
+  private currentSends: SendArguments[] | null = null
+  private isRecordingDone = false
 
-  /** The run is over. */
+  /** Marks the end of a run. Only the first run is recorded. */
   finish(): void {
-    this.hasLearnt = true
+    this.isRecordingDone = true
   }
 
-  hear(sending: Sending): void {
-    this.learning?.push(sending)
+  recordSend(send: SendArguments): void {
+    this.currentSends?.push(send)
   }
 
-  handle<Result>(host: Host, event: string, isVoid: boolean, body: () => Result): Result {
-    const streams = [host.ctx.random, host.disk.draws]
-    const role = this.roles.get(event)
-    this.learning = this.hasLearnt ? null : []
-    const result = isVoid ? host.spec.definition.unheard!(body) : body()
-    if (this.learning !== null)
-      this.roles.set(event, { sent: this.learning, streams: streams.map((stream) => ({ ...stream })) })
-    this.learning = null
-    if (role === undefined) return result
-    // A connection draws from a stream of its own, and may never have been made.
-    for (const [, to, ...rest] of isVoid ? role.sent : [])
-      if (to in host.world.nodes) host.world.send(host, to, ...rest)
-    for (const [index, stream] of streams.entries()) Object.assign(stream, role.streams[index])
+  handle<Result>(instance: NodeInstance, event: string, isSuppressed: boolean, body: () => Result): Result {
+    const streams = [instance.ctx.random, instance.disk.random]
+    const effects = this.effectsByEvent.get(event)
+    this.currentSends = this.isRecordingDone ? null : []
+    const result = isSuppressed ? instance.spec.definition.unheard!(body) : body()
+    if (this.currentSends !== null)
+      this.effectsByEvent.set(event, {
+        sent: this.currentSends,
+        streams: streams.map((stream) => ({ ...stream })),
+      })
+    this.currentSends = null
+    if (effects === undefined) return result
+    // Skip connections: they have their own random streams, and may not exist in this run.
+    for (const [, to, ...rest] of isSuppressed ? effects.sent : [])
+      if (to in instance.environment.nodes) instance.environment.send(instance, to, ...rest)
+    for (const [index, stream] of streams.entries()) Object.assign(stream, effects.streams[index])
     return result
   }
 }

@@ -1,18 +1,18 @@
 import { type Plan, planOf, type Seed } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
-import { judgedByOne } from '../shrink/trials.ts'
-import { type Recording, recordingOf } from './recording.ts'
+import { restrictToProperty } from '../shrink/trials.ts'
+import { type Recording, recordRun } from './recording.ts'
 import { Rewinder } from './rewinder.ts'
 
-/** A scenario with its code: what a page can do with it besides showing a recording. */
+/** A scenario with its code, which lets the viewer run plans as well as display a recording. */
 export interface LiveScenario {
   readonly scenario: Scenario
-  /** Runs a plan and keeps all of it. */
+  /** Runs a plan and records it in full. */
   record(plan: Plan): Recording
   /** The hash of a plan's run. */
   hash(plan: Plan): string
-  /** Tells states of a plan's run at any moment. */
+  /** Creates a rewinder, which gives node states at any step of the plan's run. */
   rewinder(plan: Plan): Rewinder
   /** Whether a plan violates a property. */
   fails(plan: Plan, property: string): boolean
@@ -20,16 +20,16 @@ export interface LiveScenario {
   plan(seed: Seed): Plan
 }
 
-/** @param property the only one to judge by, as a saved failure is; all of the scenario's when `null`. */
+/** @param property The only property to check, as for a saved failure; `null` to check all. */
 export function liveScenario(scenario: Scenario, property: string | null): LiveScenario {
-  const judged = property === null ? scenario : judgedByOne(scenario, property)
+  const checked = property === null ? scenario : restrictToProperty(scenario, property)
   return {
-    scenario: judged,
-    record: (plan) => recordingOf(judged, plan),
-    hash: (plan) => simulate(judged, { plan }).hash,
+    scenario: checked,
+    record: (plan) => recordRun(checked, plan),
+    hash: (plan) => simulate(checked, { plan }).hash,
     fails: (plan, property) =>
-      simulate(judgedByOne(judged, property), { plan, messages: 'trusted' }).violations.length > 0,
-    rewinder: (plan) => new Rewinder(judged, plan),
-    plan: (seed) => planOf(judged, seed),
+      simulate(restrictToProperty(checked, property), { plan, messages: 'trusted' }).violations.length > 0,
+    rewinder: (plan) => new Rewinder(checked, plan),
+    plan: (seed) => planOf(checked, seed),
   }
 }

@@ -1,35 +1,35 @@
 import type { Plan } from '../../simulation/plan.ts'
 
-/** A line of the story of a failure, and the entry of the journal that it tells of. */
-export interface StoryLine {
+/** A line of a causal trace, with the journal index of its event. */
+export interface CausalTraceLine {
   readonly entry: number
   readonly text: string
 }
 
-/** A failure as it is told: shrunk, in a script and a story. */
-export interface ToldFailure {
-  /** The plan that is told of; `null` when it is the page's own. */
+/** A shrunk failure with its script and causal trace. */
+export interface ExplainedFailure {
+  /** The shrunk plan; `null` if it is the plan that the report shows. */
   readonly plan: Plan | null
   readonly script: readonly string[]
-  /** Whether nothing more could be taken from it; else it was shrunk for some seconds only. */
+  /** Whether shrinking finished, rather than reaching its time limit. */
   readonly minimal: boolean
-  /** The parts without which the property holds, by the numbers of the script: `fault#2`. */
+  /** The script entries without which the property holds, such as `fault#2`. */
   readonly necessary: readonly string[]
-  readonly story: readonly StoryLine[]
-  /** The story in a few steps. */
-  readonly steps: readonly StoryLine[]
+  readonly story: readonly CausalTraceLine[]
+  /** The most relevant lines of `story`. */
+  readonly steps: readonly CausalTraceLine[]
 }
 
-/** What the page says of where it comes from. */
-export interface PageOrigin {
+/** Provenance data embedded in an HTML report. */
+export interface ReportOrigin {
   /** The version of lightcone that wrote it. */
   readonly engine: string
   /** The scenario's name, as `lightcone list` prints it. */
   readonly scenario: string
-  /** Lines to paste that show the same run. */
+  /** Commands that reproduce the run. */
   readonly commands: readonly string[]
-  /** Why the page carries no code; `null` when it does. */
+  /** Why the report does not embed the scenario's code; `null` if it does. */
   readonly notLive: string | null
-  /** What went wrong, if anything did. */
-  readonly told: ToldFailure | null
+  /** The explained failure, if the run failed. */
+  readonly told: ExplainedFailure | null
 }

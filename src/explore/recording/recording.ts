@@ -11,20 +11,20 @@ import { type Run, Simulation } from '../../simulation/simulation.ts'
 import type { Violation } from '../../simulation/violation.ts'
 import { eventKinds, type Journal } from '../../trace/journal.ts'
 
-/** A node as a reader of the recording knows it. */
+/** A node's description in a recording. */
 export interface RecordedNode {
   readonly id: NodeId
   readonly kind: string
   readonly client: boolean
-  /** It is not there as the run begins, or never. */
+  /** Set if the node is absent at the start: whether it is added later or never. */
   readonly comes?: 'later' | 'never'
-  /** The fields of its state that lanes show. */
+  /** The state fields that the viewer shows on the node's lane. */
   readonly lane?: readonly [role: string, epoch?: string]
 }
 
 /**
- * A run as data, in columns: everything that can be shown without its code. In every column −1
- * stands for none. It is plain JSON if the run's messages and operations are.
+ * A run in columnar form, with everything needed to display it without its code. In every column,
+ * −1 means none. It is plain JSON if the run's messages and operations are.
  */
 export interface Recording {
   readonly format: typeof recordingFormat
@@ -41,13 +41,15 @@ export interface Recording {
   readonly endedAt: Micros
   readonly healAt: Micros | null
   readonly history: History
-  /** What can be drawn of how the history was judged. */
+  /** Diagrams produced by history checkers. */
   readonly pictures: readonly { readonly property: string; readonly picture: HistoryPicture }[]
-  /** What was measured; absent when nothing was, and where nobody has drawn it. */
+  /** Metric charts; absent if there are no metrics or no chart builder was given. */
   readonly charts?: Charts
   readonly journal: JournalColumns
   readonly sent: SentColumns
-  /** Messages, timers' names, faults, …: each once, however often the columns refer to it. */
+  /**
+   * Deduplicated event details (messages, timer names, faults), which the `detail` columns index.
+   */
   readonly details: readonly unknown[]
   /** How many entries the journal has after the start, and after each step of the simulation. */
   readonly steps: readonly number[]
@@ -64,7 +66,7 @@ export interface JournalColumns {
   readonly kind: readonly number[]
   readonly node: readonly number[]
   readonly peer: readonly number[]
-  /** The entry that brought this one about. */
+  /** Index of the entry that caused this one. */
   readonly cause: readonly number[]
   readonly detail: readonly number[]
 }
@@ -76,26 +78,26 @@ export interface SentColumns {
   readonly from: readonly number[]
   readonly to: readonly number[]
   readonly detail: readonly number[]
-  /** After how long each copy arrives, µs; empty for a message that the network loses. */
+  /** The delay of each delivered copy in µs; empty for a lost message. */
   readonly arrivals: readonly (readonly Micros[])[]
-  /** By the message's place, for those that are damaged on their way. */
+  /** Corruption in transit, by message index. */
   readonly damage: Readonly<Record<number, NonNullable<SentMessage['damage']>>>
 }
 
 /**
- * Runs a plan and keeps all of it.
- * @param draw draws what was measured: pages, which are to be small, do without for the other futures that they run
+ * Runs a plan and records it in full.
+ * @param draw Builds the metric charts. The viewer omits it to keep its bundle small.
  */
-export function recordingOf(scenario: Scenario, plan: Plan, draw?: (run: Run) => Charts | null): Recording {
+export function recordRun(scenario: Scenario, plan: Plan, draw?: (run: Run) => Charts | null): Recording {
   const simulation = new Simulation(scenario, { plan, record: true, recordSent: true })
   scenario = simulation.scenario
   const journal = simulation.journal!
-  const steps = stepsOf(simulation, () => journal.length)
+  const steps = sampleEachStep(simulation, () => journal.length)
   const run = simulation.run()
   const charts = draw?.(run)
-  const details = new Details()
+  const details = new DetailTable()
   const nodes = simulation.nodes
-  const late = lateComers(scenario, nodes, journal)
+  const late = findLateNodes(scenario, nodes, journal)
   return {
     format: recordingFormat,
     title: scenario.title,
@@ -114,24 +116,24 @@ export function recordingOf(scenario: Scenario, plan: Plan, draw?: (run: Run) =>
     endedAt: run.endedAt,
     healAt: scenario.healAt,
     history: run.history,
-    pictures: picturesOf(scenario, run.history),
+    pictures: createHistoryDiagrams(scenario, run.history),
     ...(charts && { charts }),
-    journal: journalColumns(journal, nodes, details),
-    sent: sentColumns(run.sent!, nodes, details),
+    journal: toJournalColumns(journal, nodes, details),
+    sent: toSentColumns(run.sent!, nodes, details),
     details: details.all,
     steps,
   }
 }
 
-function picturesOf({ holds, violates }: Scenario, history: History): Recording['pictures'] {
+function createHistoryDiagrams({ holds, violates }: Scenario, history: History): Recording['pictures'] {
   return [...holds, ...violates].flatMap(({ name, depict }) => {
     const picture = depict?.(history) ?? null
     return picture === null ? [] : [{ property: name, picture }]
   })
 }
 
-/** Those who are not there from the beginning. */
-function lateComers(
+/** Finds the nodes that are absent at the start. */
+function findLateNodes(
   scenario: Scenario,
   nodes: readonly NodeId[],
   journal: Journal,
@@ -143,35 +145,37 @@ function lateComers(
   return late
 }
 
-/** Begins a simulation, then takes step after step to the end; what `measure` said after each. */
-function stepsOf(simulation: Simulation, measure: () => number): number[] {
+/**
+ * Runs a simulation to its end, and returns the value of `measure` after boot and after each step.
+ */
+function sampleEachStep(simulation: Simulation, measure: () => number): number[] {
   boot(simulation)
   const steps = [measure()]
   while (simulation.step()) steps.push(measure())
   return steps
 }
 
-/** Starts all nodes, and handles no event. */
+/** Starts all nodes without handling any event. */
 export function boot(simulation: Simulation): void {
   simulation.runUntil(-1)
 }
 
-/** Gives each detail a number; the same object always the same. */
-class Details {
+/** Assigns each distinct detail an index, by identity. */
+class DetailTable {
   readonly all: unknown[] = []
-  private readonly numbers = new Map<unknown, number>()
+  private readonly indexes = new Map<unknown, number>()
 
-  numberOf(detail: unknown): number {
-    let number = this.numbers.get(detail)
-    if (number === undefined) {
-      number = this.all.push(detail) - 1
-      this.numbers.set(detail, number)
+  intern(detail: unknown): number {
+    let index = this.indexes.get(detail)
+    if (index === undefined) {
+      index = this.all.push(detail) - 1
+      this.indexes.set(detail, index)
     }
-    return number
+    return index
   }
 }
 
-function journalColumns(journal: Journal, nodes: readonly NodeId[], details: Details): JournalColumns {
+function toJournalColumns(journal: Journal, nodes: readonly NodeId[], details: DetailTable): JournalColumns {
   const columns = {
     at: [] as number[],
     kind: [] as number[],
@@ -180,29 +184,29 @@ function journalColumns(journal: Journal, nodes: readonly NodeId[], details: Det
     cause: [] as number[],
     detail: [] as number[],
   }
-  const numbers = new Map<string | null, number>(nodes.map((id, index) => [id, index]))
+  const indexes = new Map<string | null, number>(nodes.map((id, index) => [id, index]))
   for (const event of journal) {
     columns.at.push(event.at)
     columns.kind.push(eventKinds.indexOf(event.kind))
-    columns.node.push(numbers.get(event.node) ?? -1)
-    columns.peer.push(numbers.get(event.peer) ?? -1)
+    columns.node.push(indexes.get(event.node) ?? -1)
+    columns.peer.push(indexes.get(event.peer) ?? -1)
     columns.cause.push(event.cause ?? -1)
-    columns.detail.push(details.numberOf(event.detail))
+    columns.detail.push(details.intern(event.detail))
   }
   return { kinds: eventKinds, ...columns }
 }
 
-function sentColumns(
+function toSentColumns(
   messages: readonly SentMessage[],
   nodes: readonly NodeId[],
-  details: Details,
+  details: DetailTable,
 ): SentColumns {
-  const numbers = new Map(nodes.map((id, index) => [id, index]))
+  const indexes = new Map(nodes.map((id, index) => [id, index]))
   return {
     at: messages.map((message) => message.at),
-    from: messages.map(({ from }) => numbers.get(from)!),
-    to: messages.map(({ to }) => numbers.get(to)!),
-    detail: messages.map(({ message }) => details.numberOf(message)),
+    from: messages.map(({ from }) => indexes.get(from)!),
+    to: messages.map(({ to }) => indexes.get(to)!),
+    detail: messages.map(({ message }) => details.intern(message)),
     arrivals: messages.map(({ arrivals }) => arrivals),
     damage: Object.fromEntries(
       messages.flatMap(({ damage }, index) => (damage === undefined ? [] : [[index, damage]])),

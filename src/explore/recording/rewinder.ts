@@ -7,85 +7,91 @@ import type { Scenario } from '../../simulation/scenario.ts'
 import { Simulation } from '../../simulation/simulation.ts'
 import { boot } from './recording.ts'
 
-/** A node as it was at some moment of a run. */
-export interface NodeMoment {
+/** A node's status, clocks and state at one step of a run. */
+export interface NodeSnapshot {
   readonly id: NodeId
   readonly up: boolean
   readonly paused: boolean
-  /** What its clocks show, µs: the one that somebody may set, and the one that never jumps. */
+  /** Its wall clock and its monotonic clock, in µs. */
   readonly now: Micros
   readonly steadyNow: Micros
-  /** The reader's own. */
+  /** A copy that the caller may keep. */
   readonly state: unknown
 }
 
-/** How many moments are remembered. */
-const remembered = 64
-/** Going anywhere takes a sixty-fourth of the run at most. */
-const share = 64
-/** How many steps are taken between two looks at whether a checkpoint is due. */
-const pace = 512
+/** Number of steps whose snapshots are cached. */
+const cacheSize = 64
+/** A seek re-executes at most 1/64 of the run. */
+const checkpointCount = 64
+/** Steps between checks for whether a checkpoint is due. */
+const checkpointCheckInterval = 512
 
-/** Tells the states of all nodes after any step of a run, by running it again up to there from the nearest checkpoint. */
+/**
+ * Gives the states of all nodes after any step of a run, by re-executing from the nearest
+ * checkpoint.
+ */
 export class Rewinder {
   private readonly scenario: Scenario
   private readonly plan: Plan
-  private readonly moments = new Map<number, readonly NodeMoment[]>()
-  private readonly checkpoints = new Checkpoints<Simulation>(share)
-  /** The run as far as it was looked at, which takes the checkpoints. */
-  private readonly front: Moving
-  /** Where the reader is. */
-  private reader: Moving
+  private readonly cache = new Map<number, readonly NodeSnapshot[]>()
+  private readonly checkpoints = new Checkpoints<Simulation>(checkpointCount)
+  /** The run that has advanced furthest. Only this one takes checkpoints. */
+  private readonly leading: PositionedRun
+  /** The run at the most recently requested step. */
+  private cursor: PositionedRun
 
   constructor(scenario: Scenario, plan: Plan) {
     this.scenario = scenario
     this.plan = plan
-    this.front = this.begun()
-    this.reader = this.front
+    this.leading = this.startRun()
+    this.cursor = this.leading
   }
 
-  /** After so many steps; 0 is when all nodes have just started. */
-  after(steps: number): readonly NodeMoment[] {
-    const known = this.moments.get(steps)
-    if (known) return known
-    const { hosts } = this.at(steps)
-    const moment = hosts.map((host) => ({
-      id: host.id,
-      up: host.up,
-      paused: host.paused,
-      now: host.localNow,
-      steadyNow: host.world.steadyNow(host),
-      state: clone(host.state),
+  /** Returns all nodes after `steps` steps; 0 is right after boot. */
+  getSnapshots(steps: number): readonly NodeSnapshot[] {
+    const cached = this.cache.get(steps)
+    if (cached) return cached
+    const { hosts } = this.seek(steps)
+    const snapshots = hosts.map((instance) => ({
+      id: instance.id,
+      up: instance.up,
+      paused: instance.paused,
+      now: instance.localNow,
+      steadyNow: instance.environment.steadyNow(instance),
+      state: clone(instance.state),
     }))
-    if (this.moments.size >= remembered) this.moments.delete(this.moments.keys().next().value!)
-    this.moments.set(steps, moment)
-    return moment
+    if (this.cache.size >= cacheSize) this.cache.delete(this.cache.keys().next().value!)
+    this.cache.set(steps, snapshots)
+    return snapshots
   }
 
-  /** What `look` says of a node's state after so many steps; it must keep no part of the state. */
-  peek<Seen>(steps: number, node: number, look: (state: unknown) => Seen): Seen {
-    return look(this.at(steps).hosts[node]!.state)
+  /**
+   * Applies `select` to a node's live state after `steps` steps. It must not retain any part of the
+   * state.
+   */
+  peek<Result>(steps: number, node: number, select: (state: unknown) => Result): Result {
+    return select(this.seek(steps).hosts[node]!.state)
   }
 
-  private at(steps: number): Simulation {
-    if (this.front.steps <= steps) this.reader = this.front
+  private seek(steps: number): Simulation {
+    if (this.leading.steps <= steps) this.cursor = this.leading
     else {
-      const nearest = this.checkpoints.latest(({ position }) => position <= steps)
-      const isPast = this.reader === this.front || this.reader.steps > steps
-      if (isPast || (nearest !== null && nearest.position > this.reader.steps))
-        this.reader =
-          nearest === null ? this.begun() : { simulation: nearest.resume(), steps: nearest.position }
+      const nearest = this.checkpoints.findLatest(({ position }) => position <= steps)
+      const isPast = this.cursor === this.leading || this.cursor.steps > steps
+      if (isPast || (nearest !== null && nearest.position > this.cursor.steps))
+        this.cursor =
+          nearest === null ? this.startRun() : { simulation: nearest.resume(), steps: nearest.position }
     }
-    const { reader, front } = this
+    const { cursor, leading } = this
     for (;;) {
-      const taken = reader.simulation.steps(Math.min(pace, steps - reader.steps))
-      if (taken === 0) return reader.simulation
-      reader.steps += taken
-      if (reader === front) this.checkpoints.offer(reader.steps, reader.simulation)
+      const taken = cursor.simulation.steps(Math.min(checkpointCheckInterval, steps - cursor.steps))
+      if (taken === 0) return cursor.simulation
+      cursor.steps += taken
+      if (cursor === leading) this.checkpoints.takeIfDue(cursor.steps, cursor.simulation)
     }
   }
 
-  private begun(): Moving {
+  private startRun(): PositionedRun {
     const simulation = new Simulation(this.scenario, { plan: this.plan, rewindable: true })
     boot(simulation)
     return { simulation, steps: 0 }
@@ -93,7 +99,7 @@ export class Rewinder {
 }
 
 /** A run, and how many steps it has taken. */
-interface Moving {
+interface PositionedRun {
   readonly simulation: Simulation
   steps: number
 }

@@ -1,2 +1,2 @@
-/** The digits of base 64 for URLs (RFC 4648, §5). */
+/** The base64url alphabet (RFC 4648, §5). */
 export const base64url = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'

@@ -1,40 +1,40 @@
 import type { Journal } from '../../trace/journal.ts'
-import { eventInShort, type FailureRecord } from './failure-record.ts'
-import { partingFrom } from './trail.ts'
+import { type FailureRecord, formatEventLine } from './failure-record.ts'
+import { findDivergence } from './trail.ts'
 
-/** Where the run of a saved failure goes another way than it did when it was saved. */
+/** Where the replay of a saved failure diverges from the original run. */
 export interface Drift {
-  /** The number of the first event that is another one, counted from 1; the last that is possible is `to`. */
+  /** The first differing event lies between `from` and `to`, both 1-based and inclusive. */
   readonly from: number
   readonly to: number
-  /** What the saved run had there, in words; empty when it did not write that down, or had ended. */
+  /** The saved run's events in that range; empty if they were not stored or the run had ended. */
   readonly saved: readonly string[]
-  /** What the run has now; empty when it has ended. */
+  /** The current run's events in that range; empty if it has ended. */
   readonly now: readonly string[]
   readonly sentence: string
 }
 
 /**
- * The first decision in which a recorded run of a saved failure is not the run that was saved; `null` when the record
- * does not tell, or there is none.
+ * Finds where a replay first diverges from the saved run; `null` if it does not, or if the record
+ * has no prefix hashes.
  */
-export function driftOf({ trail }: FailureRecord, events: Journal): Drift | null {
-  const parting = trail === undefined ? null : partingFrom(trail, events)
-  if (trail === undefined || parting === null) return null
-  const { shared, within } = parting
-  const told = trail.told ?? []
+export function findDrift({ trail }: FailureRecord, events: Journal): Drift | null {
+  const divergence = trail === undefined ? null : findDivergence(trail, events)
+  if (trail === undefined || divergence === null) return null
+  const { sharedEvents, rangeLength } = divergence
+  const savedLines = trail.told ?? []
   const now: string[] = []
-  for (let index = shared; index < shared + within; index++) {
+  for (let index = sharedEvents; index < sharedEvents + rangeLength; index++) {
     const event = events.at(index)
-    if (event !== undefined) now.push(eventInShort(event))
+    if (event !== undefined) now.push(formatEventLine(event))
   }
-  const saved = told.slice(shared, shared + within)
-  const from = shared + 1
-  const to = Math.max(from, Math.min(shared + within, Math.max(events.length, trail.events)))
-  return { from, to, saved, now, sentence: sentenceOf(shared, to, trail.events, saved, now) }
+  const saved = savedLines.slice(sharedEvents, sharedEvents + rangeLength)
+  const from = sharedEvents + 1
+  const to = Math.max(from, Math.min(sharedEvents + rangeLength, Math.max(events.length, trail.events)))
+  return { from, to, saved, now, sentence: describeDrift(sharedEvents, to, trail.events, saved, now) }
 }
 
-function sentenceOf(
+function describeDrift(
   shared: number,
   to: number,
   savedLength: number,
@@ -42,17 +42,15 @@ function sentenceOf(
   now: readonly string[],
 ): string {
   const from = shared + 1
-  const place =
-    from === to
-      ? `The first other decision is event #${from}`
-      : `It parts among the events #${from} to #${to}`
-  const had = shared >= savedLength ? 'the saved run had ended' : inWords('it was', saved)
-  const has = now.length === 0 ? 'now the run ends' : inWords('now it is', now)
-  return `${place}: ${[had, has].filter((part) => part !== null).join(', ')}.`
+  const location =
+    from === to ? `The runs diverge at event #${from}` : `The runs diverge within events #${from} to #${to}`
+  const savedText = shared >= savedLength ? 'the saved run had ended' : quoteEvents('it was', saved)
+  const currentText = now.length === 0 ? 'now the run ends' : quoteEvents('now it is', now)
+  return `${location}: ${[savedText, currentText].filter((part) => part !== null).join(', ')}.`
 }
 
-function inWords(begin: string, events: readonly string[]): string | null {
+function quoteEvents(prefix: string, events: readonly string[]): string | null {
   if (events.length === 0) return null
   const shown = events.slice(0, 3).map((event) => `"${event}"`)
-  return `${begin} ${shown.join(', ')}${events.length > shown.length ? ', …' : ''}`
+  return `${prefix} ${shown.join(', ')}${events.length > shown.length ? ', …' : ''}`
 }

@@ -3,39 +3,42 @@ import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Explanation } from '../explain/explain.ts'
-import { judgedByOne } from '../shrink/trials.ts'
-import { type FailureRecord, failureFormat, savedTrail } from './failure-record.ts'
+import { restrictToProperty } from '../shrink/trials.ts'
+import { createSavedTrail, type FailureRecord, failureFormat } from './failure-record.ts'
 
-/** By what names a failure is written down. */
-export interface FailureNames {
+/** Identifies where a failure was found. */
+export interface FailureSource {
   /** The version of lightcone. */
   readonly engine: string
   /** The scenario's name, as `lightcone list` prints it. */
   readonly scenario: string
 }
 
-/** A failing plan as a record, to be saved or sent. @throws UsageError when the plan does not violate the property. */
-export function failureOf(
+/**
+ * Runs a failing plan and returns a record that can be saved or shared.
+ * @throws UsageError if the plan does not violate the property.
+ */
+export function createFailureRecord(
   scenario: Scenario,
   plan: Plan,
   property: string,
-  names: FailureNames,
+  source: FailureSource,
 ): FailureRecord {
-  const { violations, hash, trace } = simulate(judgedByOne(scenario, property), { plan, record: true })
-  const violation = violations.find((one) => one.property === property)
+  const { violations, hash, trace } = simulate(restrictToProperty(scenario, property), { plan, record: true })
+  const violation = violations.find((candidate) => candidate.property === property)
   if (violation === undefined)
     throw new UsageError(
-      `Expected a plan that violates '${property}', but in its run it holds; has the code changed since?`,
+      `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
     )
-  const trail = savedTrail(trace!.events)
-  return { format: failureFormat, ...names, property, plan, hash, message: violation.message, trail }
+  const trail = createSavedTrail(trace!.events)
+  return { format: failureFormat, ...source, property, plan, hash, message: violation.message, trail }
 }
 
-/** A failure that was explained as a record, with the shrunk plan. */
-export function explainedFailureOf(
+/** Creates a failure record from an explanation, with the shrunk plan. */
+export function recordFromExplanation(
   { violation, plan, hash, trail }: Explanation,
-  names: FailureNames,
+  source: FailureSource,
 ): FailureRecord {
   const { property, message } = violation
-  return { format: failureFormat, ...names, property, plan, hash, message, trail }
+  return { format: failureFormat, ...source, property, plan, hash, message, trail }
 }

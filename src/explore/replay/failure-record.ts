@@ -4,39 +4,46 @@ import { formatTime } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Journal, TraceEvent } from '../../trace/journal.ts'
 import { describeEvent } from '../../trace/transcript.ts'
-import { isTrail, type Trail, trailOf } from './trail.ts'
+import { computeTrail, isTrail, type Trail } from './trail.ts'
 
-/** What it takes to see a failure again, as plain JSON: what tokens carry and corpus files hold. */
+/**
+ * Everything needed to reproduce a failure, as plain JSON. Stored in replay tokens and corpus
+ * files.
+ */
 export interface FailureRecord {
   readonly format: typeof failureFormat
-  /** The version of lightcone that saw it. */
+  /** The version of lightcone that found it. */
   readonly engine: string
   /** The scenario's name, as `lightcone list` prints it. */
   readonly scenario: string
   readonly property: string
   readonly plan: Plan
-  /** The hash of the plan's run, judged by this property alone. */
+  /** The trace hash of the plan's run, with only this property checked. */
   readonly hash: string
-  /** How the property did not hold; for people. */
+  /** The violation message. */
   readonly message?: string
-  /** Where that run went, so that a drift can be told; older records lack it. */
+  /** Prefix hashes of that run, used to locate a divergence. Absent in older records. */
   readonly trail?: Trail
 }
 
 export const failureFormat = 'lightcone-failure/1'
 
-/** Runs of so many events are kept in words as well; longer ones are not shrunk, and their records stay small. */
-const toldEvents = 500
+/**
+ * Runs up to this length also store their event descriptions. Longer ones do not, to keep records
+ * small.
+ */
+const storedEventsMax = 500
 
-/** The trail of a failure's recorded run as records keep it. */
-export function savedTrail(events: Journal): Trail {
-  const trail = trailOf(events)
-  return events.length > toldEvents ? trail : { ...trail, told: [...events].map(eventInShort) }
+/** Computes the prefix hashes to store in a failure record. */
+export function createSavedTrail(events: Journal): Trail {
+  const trail = computeTrail(events)
+  return events.length > storedEventsMax ? trail : { ...trail, told: [...events].map(formatEventLine) }
 }
 
 /**
- * A record from JSON text.
- * @throws UsageError naming `where` it came from, when it is broken, of a newer format, or no record at all.
+ * Parses a failure record from JSON.
+ * @throws UsageError naming `where`, if the text is malformed, has a newer format or is not a
+ *   failure record.
  */
 export function parseFailure(text: string, where: string): FailureRecord {
   let value: unknown
@@ -73,39 +80,42 @@ export function parseFailure(text: string, where: string): FailureRecord {
   return record as FailureRecord
 }
 
-/** Whether it has the shape of a plan; what its faults and pins name, the scenario must say. */
+/**
+ * Checks only the plan's shape. Node names in faults and pins are checked later, against the
+ * scenario.
+ */
 function validatePlan(plan: unknown, where: string): void {
   const { seed, faults, conditions, operations, nodes, network, pins, timers, chances } = (plan ??
     {}) as Record<string, unknown>
-  const complain = (field: string, expected: string, got: unknown): never => {
+  const fail = (field: string, expected: string, got: unknown): never => {
     throw new UsageError(`Expected plan.${field} in ${where} to be ${expected}, got ${JSON.stringify(got)}.`)
   }
-  if (typeof seed !== 'string' || seed === '') complain('seed', 'a non-empty string', seed)
-  if (!Array.isArray(faults)) complain('faults', 'a list of { at, fault }', faults)
+  if (typeof seed !== 'string' || seed === '') fail('seed', 'a non-empty string', seed)
+  if (!Array.isArray(faults)) fail('faults', 'a list of { at, fault }', faults)
   for (const timed of faults as { at?: unknown; fault?: unknown }[])
     if (!Number.isSafeInteger(timed?.at) || typeof timed.fault !== 'object')
-      complain('faults', 'a list of { at, fault } with times in whole µs', timed)
+      fail('faults', 'a list of { at, fault } with times in whole µs', timed)
   if (!Array.isArray(conditions) || !conditions.every(Number.isSafeInteger))
-    complain('conditions', 'a list of indexes', conditions)
+    fail('conditions', 'a list of indexes', conditions)
   if (
     typeof operations !== 'object' ||
     operations === null ||
     !Object.values(operations).every(Array.isArray)
   )
-    complain('operations', 'lists by the names of nodes', operations)
+    fail('operations', 'lists by the names of nodes', operations)
   if (nodes !== undefined && !(Array.isArray(nodes) && nodes.every((node) => typeof node === 'string')))
-    complain('nodes', 'a list of names', nodes)
+    fail('nodes', 'a list of names', nodes)
   if (network !== undefined && !Array.isArray((network as { pins?: unknown } | null)?.pins))
-    complain('network', '{ latency, pins }', network)
-  if (timers !== undefined && !Array.isArray(timers)) complain('timers', 'a list of pins', timers)
-  if (chances !== undefined && !Array.isArray(chances)) complain('chances', 'a list of { at, seed }', chances)
-  if (pins !== undefined && !Array.isArray(pins)) complain('pins', 'a list of pinned messages', pins)
+    fail('network', '{ latency, pins }', network)
+  if (timers !== undefined && !Array.isArray(timers)) fail('timers', 'a list of pins', timers)
+  if (chances !== undefined && !Array.isArray(chances)) fail('chances', 'a list of { at, seed }', chances)
+  if (pins !== undefined && !Array.isArray(pins)) fail('pins', 'a list of pinned messages', pins)
 }
 
 /** An event on one line: `12.925 ms server ← c1 acquire`. */
-export function eventInShort(event: TraceEvent): string {
+export function formatEventLine(event: TraceEvent): string {
   const text = `${formatTime(event.at)} ${describeEvent(event)}`.replace(/\s+/g, ' ')
-  return text.length > longest ? `${text.slice(0, longest - 1)}…` : text
+  return text.length > lineLengthMax ? `${text.slice(0, lineLengthMax - 1)}…` : text
 }
 
-const longest = 160
+const lineLengthMax = 160

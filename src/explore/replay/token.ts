@@ -3,36 +3,39 @@ import { UsageError } from '../../kernel/errors.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import { base64url } from './base64url.ts'
 import { type FailureRecord, failureFormat, parseFailure } from './failure-record.ts'
-import { coarser, type Trail } from './trail.ts'
+import { downsampleTrail, type Trail } from './trail.ts'
 
 const prefix = 'lc1_'
 
-/** Whether a text is meant as a token. */
+/** Whether the text has the prefix of a replay token. */
 export function isToken(text: string): boolean {
   return text.startsWith(prefix)
 }
 
-/** So many hashes of its trail go with a token. */
-const trailHashes = 32
+/** Maximum number of prefix hashes in a token. */
+const trailHashesMax = 32
 
-/** A failure as one word of letters, digits, - and _, with a check sum, to be sent in a message. */
-export function tokenOf({ engine, scenario, property, plan, hash, trail }: FailureRecord): string {
-  const way = trail === undefined ? [] : wayOf(coarser(trail, trailHashes))
-  const fields = [engine, scenario, property, hash, plan, ...way]
+/** Encodes a failure as a replay token: one URL-safe word with a checksum. */
+export function encodeToken({ engine, scenario, property, plan, hash, trail }: FailureRecord): string {
+  const trailFields = trail === undefined ? [] : toTrailFields(downsampleTrail(trail, trailHashesMax))
+  const fields = [engine, scenario, property, hash, plan, ...trailFields]
   const body = encode(serialize(fields))
-  return `${prefix}${body}${checkSum(body)}`
+  return `${prefix}${body}${computeChecksum(body)}`
 }
 
-function wayOf({ events, every, hashes }: Trail): unknown[] {
+function toTrailFields({ events, every, hashes }: Trail): unknown[] {
   return [events, every, hashes]
 }
 
-/** The failure that a token carries. @throws UsageError when it is cut off, mistyped or of another version. */
+/**
+ * Decodes a replay token.
+ * @throws UsageError if it is truncated, mistyped or from another version.
+ */
 export function parseToken(token: string): FailureRecord {
   const body = token.slice(prefix.length, -6)
-  if (!isToken(token) || checkSum(body) !== token.slice(-6))
+  if (!isToken(token) || computeChecksum(body) !== token.slice(-6))
     throw new UsageError(
-      `Expected a whole token (${prefix}…), but the check sum of ${short(token)} does not fit; was it cut off when it was copied?`,
+      `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not fit; was it cut off when it was copied?`,
     )
   const [engine, scenario, property, hash, plan, ...trail] = deserialize(decode(body)) as unknown[]
   const [events, every, hashes] = trail
@@ -48,7 +51,7 @@ export function parseToken(token: string): FailureRecord {
   return parseFailure(serialize(record), 'the token')
 }
 
-function checkSum(body: string): string {
+function computeChecksum(body: string): string {
   let hash = hashText(body) >>> 0
   let text = ''
   for (let digit = 0; digit < 6; digit++) {
@@ -58,43 +61,43 @@ function checkSum(body: string): string {
   return text
 }
 
-/** Base 64 for URLs (RFC 4648, §5, without padding) of the UTF-8 text. */
+/** Encodes text as UTF-8 in unpadded base64url (RFC 4648, §5). */
 function encode(text: string): string {
-  const bytes = utf8(text)
+  const bytes = encodeUtf8(text)
   let encoded = ''
-  for (let at = 0; at < bytes.length; at += 3) {
-    const three = (bytes[at]! << 16) | ((bytes[at + 1] ?? 0) << 8) | (bytes[at + 2] ?? 0)
-    const digits = Math.min(4, bytes.length - at + 1)
-    for (let digit = 0; digit < digits; digit++) encoded += base64url[(three >> (18 - 6 * digit)) & 63]
+  for (let offset = 0; offset < bytes.length; offset += 3) {
+    const group = (bytes[offset]! << 16) | ((bytes[offset + 1] ?? 0) << 8) | (bytes[offset + 2] ?? 0)
+    const digits = Math.min(4, bytes.length - offset + 1)
+    for (let digit = 0; digit < digits; digit++) encoded += base64url[(group >> (18 - 6 * digit)) & 63]
   }
   return encoded
 }
 
 function decode(encoded: string): string {
   const bytes: number[] = []
-  for (let at = 0; at < encoded.length; at += 4) {
-    let four = 0
+  for (let offset = 0; offset < encoded.length; offset += 4) {
+    let group = 0
     for (let digit = 0; digit < 4; digit++)
-      four = (four << 6) | Math.max(0, base64url.indexOf(encoded[at + digit] ?? 'A'))
-    const count = Math.min(3, Math.floor(((encoded.length - at) * 3) / 4))
-    for (let byte = 0; byte < count; byte++) bytes.push((four >> (16 - 8 * byte)) & 255)
+      group = (group << 6) | Math.max(0, base64url.indexOf(encoded[offset + digit] ?? 'A'))
+    const count = Math.min(3, Math.floor(((encoded.length - offset) * 3) / 4))
+    for (let byte = 0; byte < count; byte++) bytes.push((group >> (16 - 8 * byte)) & 255)
   }
   return decodeURIComponent(bytes.map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join(''))
 }
 
-function utf8(text: string): number[] {
+function encodeUtf8(text: string): number[] {
   const bytes: number[] = []
   const escaped = encodeURIComponent(text)
-  for (let at = 0; at < escaped.length; at++) {
-    if (escaped[at] !== '%') bytes.push(escaped.charCodeAt(at))
+  for (let offset = 0; offset < escaped.length; offset++) {
+    if (escaped[offset] !== '%') bytes.push(escaped.charCodeAt(offset))
     else {
-      bytes.push(Number.parseInt(escaped.slice(at + 1, at + 3), 16))
-      at += 2
+      bytes.push(Number.parseInt(escaped.slice(offset + 1, offset + 3), 16))
+      offset += 2
     }
   }
   return bytes
 }
 
-function short(text: string): string {
+function abbreviate(text: string): string {
   return text.length > 24 ? `${text.slice(0, 20)}…` : `'${text}'`
 }

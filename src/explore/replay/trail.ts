@@ -5,55 +5,57 @@ import type { TraceEvent } from '../../trace/journal.ts'
 import { base64url } from './base64url.ts'
 
 /**
- * Where a run went, in little space: a hash of all events up to each k-th. Two runs share their way up to the first
- * hash that differs.
+ * Prefix hashes of a run: after every k-th event, a hash of all events so far. Two runs agree up to
+ * the first hash that differs.
  */
 export interface Trail {
-  /** How many events the run had, as its journal counts them. */
+  /** Number of events in the run's journal. */
   readonly events: number
-  /** After every how many events there is a hash. */
+  /** Number of events between hashes. */
   readonly every: number
-  /** The hashes, of 18 bits: three letters each. */
+  /** The concatenated 18-bit hashes, three base64url characters each. */
   readonly hashes: string
-  /** The run's events in words, if they are few. */
+  /** Descriptions of the events; present only for short runs. */
   readonly told?: readonly string[]
 }
 
-/** Where two runs part, as well as a trail can tell: after `shared` events, and among the `within` that follow. */
-export interface Parting {
-  readonly shared: number
-  readonly within: number
+/** Two runs agree on the first `sharedEvents` events, and diverge within the next `rangeLength`. */
+export interface DivergenceRange {
+  readonly sharedEvents: number
+  readonly rangeLength: number
 }
 
-const lettersPerHash = 3
+const charsPerHash = 3
 
-/** The trail of a recorded run, with at most `most` hashes. */
-export function trailOf(events: Iterable<TraceEvent> & { readonly length: number }, most = 1_024): Trail {
-  const every = Math.max(1, Math.ceil(events.length / most))
-  return { events: events.length, every, hashes: hashesOf(events, every).join('') }
+/** Computes at most `hashesMax` prefix hashes of a recorded run. */
+export function computeTrail(
+  events: Iterable<TraceEvent> & { readonly length: number },
+  hashesMax = 1_024,
+): Trail {
+  const every = Math.max(1, Math.ceil(events.length / hashesMax))
+  return { events: events.length, every, hashes: computePrefixHashes(events, every).join('') }
 }
 
-/** The same trail with at most `most` hashes, and without words. */
-export function coarser({ events, every, hashes }: Trail, most: number): Trail {
-  const factor = Math.max(1, Math.ceil(hashes.length / lettersPerHash / most))
-  const kept = split(hashes).filter((_, index) => (index + 1) % factor === 0)
+/** Reduces a trail to at most `hashesMax` hashes, and drops its event descriptions. */
+export function downsampleTrail({ events, every, hashes }: Trail, hashesMax: number): Trail {
+  const factor = Math.max(1, Math.ceil(hashes.length / charsPerHash / hashesMax))
+  const kept = splitHashes(hashes).filter((_, index) => (index + 1) % factor === 0)
   return { events, every: every * factor, hashes: kept.join('') }
 }
 
-/** Where a run left a trail; `null` when it followed it to the end. */
-export function partingFrom(
+/** Finds where a run diverges from saved prefix hashes; `null` if it matches to the end. */
+export function findDivergence(
   trail: Trail,
   events: Iterable<TraceEvent> & { readonly length: number },
-): Parting | null {
-  const hashes = hashesOf(events, trail.every)
-  const saved = split(trail.hashes)
-  const same = saved.findIndex((hash, index) => hash !== hashes[index])
-  if (same < 0 && trail.events === events.length) return null
-  const shared = (same < 0 ? saved.length : same) * trail.every
-  return { shared, within: trail.every }
+): DivergenceRange | null {
+  const hashes = computePrefixHashes(events, trail.every)
+  const saved = splitHashes(trail.hashes)
+  const firstMismatch = saved.findIndex((hash, index) => hash !== hashes[index])
+  if (firstMismatch < 0 && trail.events === events.length) return null
+  const sharedEvents = (firstMismatch < 0 ? saved.length : firstMismatch) * trail.every
+  return { sharedEvents, rangeLength: trail.every }
 }
 
-/** Whether it has the shape of a trail. */
 export function isTrail(value: unknown): value is Trail {
   const { events, every, hashes, told } = (value ?? {}) as Record<string, unknown>
   return (
@@ -62,27 +64,27 @@ export function isTrail(value: unknown): value is Trail {
     (every as number) >= 1 &&
     typeof hashes === 'string' &&
     /^[\w-]*$/.test(hashes) &&
-    hashes.length === Math.floor((events as number) / (every as number)) * lettersPerHash &&
+    hashes.length === Math.floor((events as number) / (every as number)) * charsPerHash &&
     (told === undefined || (Array.isArray(told) && told.every((text) => typeof text === 'string')))
   )
 }
 
 /** The hash of the first `every` events, of the first `2 · every`, … */
-function hashesOf(events: Iterable<TraceEvent>, every: number): string[] {
+function computePrefixHashes(events: Iterable<TraceEvent>, every: number): string[] {
   const hash = new TraceHash()
   const hashes: string[] = []
   for (const { index, at, kind, node, peer, detail } of events) {
     hash.add(at, hashText(`${kind} ${node} ${peer}`), hashText(lossyJson(detail)), 0)
-    if ((index + 1) % every === 0) hashes.push(letters(hash.digest()))
+    if ((index + 1) % every === 0) hashes.push(encodeHash(hash.digest()))
   }
   return hashes
 }
 
-function letters(digest: string): string {
+function encodeHash(digest: string): string {
   const bits = Number.parseInt(digest.slice(-8), 16)
   return [0, 6, 12].map((shift) => base64url[(bits >>> shift) & 63]).join('')
 }
 
-function split(hashes: string): string[] {
+function splitHashes(hashes: string): string[] {
   return hashes.match(/.{3}/g) ?? []
 }

@@ -2,100 +2,108 @@ import type { NodeView } from '../../checkers/property.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import type { NodeKind } from '../../node/context.ts'
 
-/** Numbers from here on are times or sizes, whose order among nodes says little. */
-const countersBelow = 10_000
-/** How deep records within records are looked into. */
+/** Larger numbers are assumed to be times or sizes, and are not ranked as counters. */
+const counterLimit = 10_000
+/** Maximum nesting depth that is inspected. */
 const depthMax = 2
-/** From here on lengths are alike. */
+/** Array lengths are capped at this value. */
 const lengthMax = 3
-/** From here on counters are far behind, and alike. */
+/** Counter ranks are capped at this value. */
 const rankMax = 2
 
 /**
- * The states of a run's nodes with all that grows taken out. Of a state it keeps booleans, what is null, words from
- * small vocabularies, names of nodes (as oneself or another), how many entries lists have (none, one, two, more), and
- * of a list's last entry the same. Of counters, such as terms or indexes, it keeps how many different higher values
- * there are among all nodes' counters of a like name: names that end in the same word, as `currentTerm` and `term` do.
+ * Maps unbounded node states to a small set of abstract states, represented as hashes. The
+ * abstraction keeps booleans, nulls, short words, node ids (as self or other), capped array
+ * lengths, and the same for an array's last element. A counter, such as a term or an index, is
+ * replaced by its rank: the number of distinct higher values among all nodes' counters whose names
+ * end in the same word, as `currentTerm` and `term` do. The small integer literals below are
+ * arbitrary hash tags.
  */
-export class Abstraction {
+export class StateAbstraction {
   private readonly nodes: readonly (NodeView & NodeKind<unknown>)[]
-  private readonly names: ReadonlySet<string>
-  /** By node: what its state is like, counters left out. */
-  private readonly forms: Int32Array
-  /** By node: its form and the ranks of its counters. */
+  private readonly nodeIds: ReadonlySet<string>
+  /** Per node: the hash of its state without counters. */
+  private readonly shapes: Int32Array
+  /** Per node: the hash of its shape and its counter ranks. */
   private readonly states: Int32Array
-  /** By node: its counters, each as what it counts, the name it is compared by, and its value. */
+  /** Per node: its counters, as flat triples of path hash, name suffix hash and value. */
   private readonly counters: number[][]
-  /** Where counters are written down now. */
-  private counted: number[] = []
-  private self = ''
+  /** The counter list of the node being updated. */
+  private currentCounters: number[] = []
+  private currentNodeId = ''
 
   constructor(nodes: readonly (NodeView & NodeKind<unknown>)[]) {
     this.nodes = nodes
-    this.names = new Set(nodes.map(({ id }) => id))
-    this.forms = new Int32Array(nodes.length)
+    this.nodeIds = new Set(nodes.map(({ id }) => id))
+    this.shapes = new Int32Array(nodes.length)
     this.states = new Int32Array(nodes.length)
     this.counters = nodes.map(() => [])
   }
 
-  /** A number that stands for the node's abstract state, as last looked at. */
-  stateOf(index: number): number {
+  /** Returns the hash of a node's abstract state as of its last update. */
+  getAbstractState(index: number): number {
     return this.states[index]!
   }
 
-  /** Looks at a node that has changed. */
-  look(index: number): void {
+  /** Recomputes the abstract state of a node that has changed. */
+  update(index: number): void {
     const { kind, id, state, up } = this.nodes[index]!
-    this.self = id
-    this.counted = this.counters[index]!
-    this.counted.length = 0
-    const form = mix(this.formOfRecord(state as object, hashOfWord(kind), 0), up ? 1 : 2)
-    this.forms[index] = form
-    let whole = form
-    for (let at = 0; at < this.counted.length; at += 3)
-      whole = (whole + mix(this.counted[at]!, this.rank(this.counted[at + 1]!, this.counted[at + 2]!))) | 0
-    this.states[index] = whole
+    this.currentNodeId = id
+    this.currentCounters = this.counters[index]!
+    this.currentCounters.length = 0
+    const shape = mix(this.hashRecordShape(state as object, hashWord(kind), 0), up ? 1 : 2)
+    this.shapes[index] = shape
+    let combined = shape
+    for (let offset = 0; offset < this.currentCounters.length; offset += 3)
+      combined =
+        (combined +
+          mix(
+            this.currentCounters[offset]!,
+            this.rank(this.currentCounters[offset + 1]!, this.currentCounters[offset + 2]!),
+          )) |
+        0
+    this.states[index] = combined
   }
 
-  /** A number that stands for the nodes' forms together, whoever of them has which. */
-  together(): number {
+  /** Returns an order-independent hash of all nodes' shapes. */
+  getClusterShape(): number {
     let sum = 0
-    for (const form of this.forms) sum = (sum + mix(form, 7)) | 0
+    for (const shape of this.shapes) sum = (sum + mix(shape, 7)) | 0
     return sum
   }
 
-  private rank(name: number, value: number): number {
+  private rank(suffixHash: number, value: number): number {
     if (value === 0) return -1
     let first = -1
     for (const counters of this.counters)
-      for (let at = 1; at < counters.length; at += 3) {
-        const other = counters[at + 1]!
-        if (counters[at] !== name || other <= value || other === first) continue
+      for (let offset = 1; offset < counters.length; offset += 3) {
+        const other = counters[offset + 1]!
+        if (counters[offset] !== suffixHash || other <= value || other === first) continue
         if (first >= 0) return rankMax
         first = other
       }
     return first < 0 ? 0 : 1
   }
 
-  private formOf(value: unknown, path: number, name: number, depth: number): number {
+  private hashShape(value: unknown, path: number, suffixHash: number, depth: number): number {
     switch (typeof value) {
       case 'boolean':
         return value ? 11 : 12
       case 'string':
-        if (this.names.has(value)) return value === this.self ? 13 : 14
-        return isWord(value) ? hashOfWord(value) : value === '' ? 15 : 16
+        if (this.nodeIds.has(value)) return value === this.currentNodeId ? 13 : 14
+        return isWord(value) ? hashWord(value) : value === '' ? 15 : 16
       case 'number':
-        if (value >= 0 && value < countersBelow) this.counted.push(path, name, value)
+        if (value >= 0 && value < counterLimit) this.currentCounters.push(path, suffixHash, value)
         return 17
       case 'object': {
         if (value === null) return 18
         if (depth === depthMax) return 19
-        if (!Array.isArray(value)) return this.formOfRecord(value, path, depth)
+        if (!Array.isArray(value)) return this.hashRecordShape(value, path, depth)
         const { length } = value
         if (depth > 1 || length === 0) return 20 + Math.min(length, lengthMax)
         return mix(
           20 + Math.min(length, lengthMax),
-          this.formOf(value[length - 1], mix(path, 5), 0, depth + 1),
+          this.hashShape(value[length - 1], mix(path, 5), 0, depth + 1),
         )
       }
       default:
@@ -103,69 +111,78 @@ export class Abstraction {
     }
   }
 
-  private formOfRecord(record: object, path: number, depth: number): number {
-    let form = 25
+  private hashRecordShape(record: object, path: number, depth: number): number {
+    let shape = 25
     for (const field in record) {
-      const { hash, name, isField } = nextField(field)
-      // What stands under the name of a node, or of anything else that comes and goes, is a collection.
-      if (!isField || this.names.has(field)) return 26
+      const { hash, suffixHash, isField } = nextField(field)
+      // A record keyed by node ids or other dynamic keys is a collection, and is not inspected.
+      if (!isField || this.nodeIds.has(field)) return 26
       const inner = mix(path, hash)
-      form =
-        (form + mix(inner, this.formOf((record as Record<string, unknown>)[field], inner, name, depth + 1))) |
+      shape =
+        (shape +
+          mix(
+            inner,
+            this.hashShape((record as Record<string, unknown>)[field], inner, suffixHash, depth + 1),
+          )) |
         0
     }
-    return form
+    return shape
   }
 }
 
-/** A field's name, and what is known of it. */
-interface Field {
+/** Cached hashes of a field name. */
+interface FieldInfo {
   readonly text: string
   readonly hash: number
-  /** Of its last word: that of `currentTerm` is `term`. */
-  readonly name: number
+  /** Hash of the name's last word: `term` for `currentTerm`. */
+  readonly suffixHash: number
   readonly isField: boolean
-  /** The field that came after it last: states are gone through in the same order again and again. */
-  next: Field | null
+  /**
+   * The field that followed this one last time. States are traversed in the same order, so this
+   * predicts the next lookup.
+   */
+  next: FieldInfo | null
 }
 
-const fields = new Map<string, Field>()
+const fieldCache = new Map<string, FieldInfo>()
 
-/** The field that was met last. */
-let latest: Field = fieldNamed('')
+let lastField: FieldInfo = getFieldInfo('')
 
-function fieldNamed(text: string): Field {
-  let field = fields.get(text)
+function getFieldInfo(text: string): FieldInfo {
+  let field = fieldCache.get(text)
   if (field === undefined) {
-    const name = hashText((/[A-Z]?[a-z]*$/.exec(text)?.[0] ?? text).toLowerCase())
-    field = { text, hash: hashText(text), name, isField: isWord(text), next: null }
-    if (field.isField) fields.set(text, field)
+    const suffixHash = hashText((/[A-Z]?[a-z]*$/.exec(text)?.[0] ?? text).toLowerCase())
+    field = { text, hash: hashText(text), suffixHash, isField: isWord(text), next: null }
+    if (field.isField) fieldCache.set(text, field)
   }
   return field
 }
 
-/** The same, sooner where it is the one that is expected. */
-function nextField(text: string): Field {
-  const expected = latest.next
-  const field = expected !== null && expected.text === text ? expected : fieldNamed(text)
-  latest.next = field
-  latest = field
+/** Like `getFieldInfo`, but skips the map lookup if the field is the predicted one. */
+function nextField(text: string): FieldInfo {
+  const expected = lastField.next
+  const field = expected !== null && expected.text === text ? expected : getFieldInfo(text)
+  lastField.next = field
+  lastField = field
   return field
 }
 
-/** The hashes of words that states have held, as these are few. */
-const words = new Map<string, number>()
+/** Cache of word hashes. It stays small because states contain few distinct words. */
+const wordHashes = new Map<string, number>()
 
-function hashOfWord(text: string): number {
-  let hash = words.get(text)
+function hashWord(text: string): number {
+  let hash = wordHashes.get(text)
   if (hash === undefined) {
     hash = hashText(text)
-    words.set(text, hash)
+    wordHashes.set(text, hash)
   }
   return hash
 }
 
-/** A name out of a program's text, rather than a value that users give or that grows. */
+/**
+ * Whether a string looks like a source-code constant (up to 24 letters or hyphens) rather than user
+ * data.
+ */
 function isWord(text: string): boolean {
   if (text.length === 0 || text.length > 24) return false
   for (let index = 0; index < text.length; index++) {

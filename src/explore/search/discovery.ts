@@ -1,6 +1,7 @@
-/** What one run came upon; plain data. */
-export interface Discovery {
+/** The abstract states that one run reached, as plain data. */
+export interface RunCoverage {
+  /** The run's number within its campaign. */
   readonly number: number
-  /** Each situation once, as a number that stands for it, in the order in which the run reached them. */
+  /** Hashes of the distinct abstract states, in the order reached. */
   readonly situations: readonly number[]
 }

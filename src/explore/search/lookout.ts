@@ -1,48 +1,56 @@
 import type { NodeView, WatchedNodes } from '../../checkers/property.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import { Abstraction } from './abstraction.ts'
+import { StateAbstraction } from './abstraction.ts'
 
-/** Tells when a run comes into another situation: a node's abstract state is another, or what the scenario tells apart. */
-export class Lookout {
-  private readonly abstraction: Abstraction
-  /** Of each node, by its index in the run: its index in the abstraction. */
-  private readonly places: readonly number[]
+/**
+ * Detects changes of abstract state, as defined by the scenario's `abstract` function or else by
+ * `StateAbstraction`.
+ */
+export class ChangeDetector {
+  private readonly abstraction: StateAbstraction
+  /** Maps a node's index in the run to its index in the abstraction. */
+  private readonly abstractionIndexes: readonly number[]
   private readonly describe: (() => string) | null
-  private description = 0
+  private descriptionHash = 0
 
-  /** @param kinds of the nodes that are looked at */
+  /** @param kinds The node kinds to observe. */
   constructor(nodes: WatchedNodes, kinds: readonly string[], abstract: Scenario['abstract']) {
     const watched = nodes.filter(({ kind }) => kinds.includes(kind))
-    this.abstraction = new Abstraction(watched)
-    this.places = nodes.map((node) => watched.indexOf(node))
+    this.abstraction = new StateAbstraction(watched)
+    this.abstractionIndexes = nodes.map((node) => watched.indexOf(node))
     const states = {}
     for (const node of nodes)
       Object.defineProperty(states, node.id, { enumerable: true, get: () => node.state })
     this.describe = abstract === null ? null : () => abstract(states)
   }
 
-  /** Whether a node that has changed has brought another situation. */
-  isNews({ index }: NodeView): boolean {
+  /**
+   * Updates the abstraction after a node's event, and returns whether the abstract state changed.
+   */
+  detectChange({ index }: NodeView): boolean {
     if (this.describe !== null) {
-      const before = this.description
-      this.description = hashText(this.describe())
-      return this.description !== before
+      const before = this.descriptionHash
+      this.descriptionHash = hashText(this.describe())
+      return this.descriptionHash !== before
     }
-    const place = this.places[index]!
-    const before = this.abstraction.stateOf(place)
-    this.abstraction.look(place)
-    return this.abstraction.stateOf(place) !== before
+    const abstractionIndex = this.abstractionIndexes[index]!
+    const before = this.abstraction.getAbstractState(abstractionIndex)
+    this.abstraction.update(abstractionIndex)
+    return this.abstraction.getAbstractState(abstractionIndex) !== before
   }
 
-  /** What the situation is that a node has brought last: numbers that stand for it alone, and for all of them together. */
-  situations({ index }: NodeView): readonly number[] {
-    if (this.describe !== null) return [this.description]
-    return [this.abstraction.stateOf(this.places[index]!), this.abstraction.together()]
+  /** Returns the hashes of the current abstract state of the node and of the whole cluster. */
+  getAbstractStates({ index }: NodeView): readonly number[] {
+    if (this.describe !== null) return [this.descriptionHash]
+    return [
+      this.abstraction.getAbstractState(this.abstractionIndexes[index]!),
+      this.abstraction.getClusterShape(),
+    ]
   }
 }
 
-/** The kinds of a scenario's nodes that are under test: all but its clients. */
+/** Returns the scenario's node kinds, excluding clients. */
 export function kindsUnderTest({ nodes }: Scenario): string[] {
   const specs = Object.values(nodes)
   return [...new Set(specs.filter(({ definition }) => !definition.client).map(({ kind }) => kind))]

@@ -1,50 +1,50 @@
-import type { Discovery } from './discovery.ts'
+import type { RunCoverage } from './discovery.ts'
 
 /**
- * How likely a further run is to reach something new: by Good and Turing, as many runs as have something of their own
- * still, that no other run has reached (Good, "The population frequencies of species and the estimation of population
- * parameters", 1953; for tests: Böhme, "STADS: Software testing as species discovery", TOSEM 2018). It holds for seeds
- * drawn alike.
+ * Estimates the probability that another run reaches a new abstract state. The Good-Turing estimate
+ * is the fraction of runs that reached a state no other run has (Good, "The population frequencies
+ * of species and the estimation of population parameters", 1953; for testing: Böhme, "STADS:
+ * Software testing as species discovery", TOSEM 2018). It assumes identically distributed seeds.
  */
-export class Novelty {
+export class NoveltyEstimator {
   runs = 0
-  /** By situation, the only run that has reached it so far; −1 for those that several have. */
-  private readonly onlyRun = new Map<number, number>()
-  /** How many situations each run alone has reached; those with none are left out. */
-  private readonly own = new Map<number, number>()
+  /** For each state, the only run that has reached it; −1 if several have. */
+  private readonly soleRunByState = new Map<number, number>()
+  /** For each run, the number of states that only it has reached. Zero counts are omitted. */
+  private readonly uniqueCountByRun = new Map<number, number>()
 
-  add({ number, situations }: Discovery): void {
+  add({ number, situations }: RunCoverage): void {
     this.runs++
-    let own = 0
-    for (const situation of situations) {
-      const only = this.onlyRun.get(situation)
-      if (only === undefined) {
-        own++
-        this.onlyRun.set(situation, number)
-      } else if (only !== -1) {
-        this.onlyRun.set(situation, -1)
-        const left = this.own.get(only)! - 1
-        if (left === 0) this.own.delete(only)
-        else this.own.set(only, left)
+    let uniqueCount = 0
+    for (const state of situations) {
+      const soleRun = this.soleRunByState.get(state)
+      if (soleRun === undefined) {
+        uniqueCount++
+        this.soleRunByState.set(state, number)
+      } else if (soleRun !== -1) {
+        this.soleRunByState.set(state, -1)
+        const remaining = this.uniqueCountByRun.get(soleRun)! - 1
+        if (remaining === 0) this.uniqueCountByRun.delete(soleRun)
+        else this.uniqueCountByRun.set(soleRun, remaining)
       }
     }
-    if (own > 0) this.own.set(number, own)
+    if (uniqueCount > 0) this.uniqueCountByRun.set(number, uniqueCount)
   }
 
-  /** How many different situations were reached. */
-  get situations(): number {
-    return this.onlyRun.size
+  /** Number of distinct abstract states reached. */
+  get stateCount(): number {
+    return this.soleRunByState.size
   }
 
-  /** The probability that one more run reaches something new, from 0 to 1; never 0, however many runs did not (Laplace). */
-  get ofNext(): number {
-    return (this.own.size + 1) / (this.runs + 2)
+  /** The probability that the next run reaches a new state. Laplace smoothing keeps it above 0. */
+  get nextRunProbability(): number {
+    return (this.uniqueCountByRun.size + 1) / (this.runs + 2)
   }
 
-  /** The probability that any of `count` more runs does, if they go on as the next one: not more than that. */
-  ofAny(count: number): number {
-    let none = 1
-    for (let run = 0; run < count; run++) none *= 1 - this.ofNext
-    return 1 - none
+  /** An upper bound on the probability that any of the next `count` runs reaches a new state. */
+  probabilityWithin(count: number): number {
+    let noneProbability = 1
+    for (let run = 0; run < count; run++) noneProbability *= 1 - this.nextRunProbability
+    return 1 - noneProbability
   }
 }

@@ -1,14 +1,14 @@
 /**
- * What sort of thing an operation is, by the fields that clients use for it: `f` or `type`, of the operation or of what
- * it asks for (`input`, `request`); the empty text when it has none of these.
+ * Returns an operation's kind from the conventional `f` or `type` field of the operation, its
+ * `input` or its `request`; an empty string if there is none.
  */
-export function kindOfOperation(operation: unknown): string {
-  const { f, type, input, request } = fieldsOf(operation)
-  for (const name of [f, type, fieldsOf(input).f, fieldsOf(input).type, fieldsOf(request).type])
+export function getOperationKind(operation: unknown): string {
+  const { f, type, input, request } = asRecord(operation)
+  for (const name of [f, type, asRecord(input).f, asRecord(input).type, asRecord(request).type])
     if (typeof name === 'string') return name
   return ''
 }
 
-function fieldsOf(value: unknown): Record<string, unknown> {
+function asRecord(value: unknown): Record<string, unknown> {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
 }

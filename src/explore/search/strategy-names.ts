@@ -1,18 +1,18 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 
-/** How runs are chosen: by seeds alone, or with an adversary that plays further ones. */
+/** Search strategies: `random` runs only seeds, and `adversary` adds guided runs. */
 export const strategyNames = ['adversary', 'random'] as const
 
 export type StrategyName = (typeof strategyNames)[number]
 
-/** What searched for more than seeds find before there was an adversary. */
-const formerNames = ['swarm', 'priorities', 'coverage']
+/** Removed strategies, accepted as aliases of `adversary`. */
+const legacyNames = ['swarm', 'priorities', 'coverage']
 
-/** @throws UsageError for a name that no strategy has. */
+/** @throws UsageError for an unknown strategy. */
 export function parseStrategy(name: string): StrategyName {
-  if (formerNames.includes(name)) return 'adversary'
-  const strategy = strategyNames.find((one) => one === name)
+  if (legacyNames.includes(name)) return 'adversary'
+  const strategy = strategyNames.find((candidate) => candidate === name)
   if (strategy !== undefined) return strategy
   throw new UsageError(
     `Expected a strategy: ${strategyNames.join(', ')}, got '${name}'.${didYouMean(name, strategyNames)}`,

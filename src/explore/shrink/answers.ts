@@ -1,24 +1,22 @@
 /**
- * What trials have answered, in order: whoever asks the same again from the beginning is told the same at no cost, and so
- * comes to where he was interrupted.
+ * Logs trial results in order. The shrinker is deterministic, so restarting it against this log
+ * fast-forwards to where it was interrupted without rerunning any trial.
  */
-export class Answers {
-  private readonly given: unknown[] = []
+export class TrialLog {
+  private readonly results: unknown[] = []
   private next = 0
 
-  /** Whether the next answer is known. */
-  get areLeft(): boolean {
-    return this.next < this.given.length
+  get hasCachedResult(): boolean {
+    return this.next < this.results.length
   }
 
-  /** Begins again with the first. */
   rewind(): void {
     this.next = 0
   }
 
-  /** The answer to the next question, which is asked if it never was. */
-  to<Answer>(question: () => Answer): Answer {
-    if (!this.areLeft) this.given.push(question())
-    return this.given[this.next++] as Answer
+  /** Returns the next logged result, or computes and logs it. */
+  replayOrCompute<Result>(compute: () => Result): Result {
+    if (!this.hasCachedResult) this.results.push(compute())
+    return this.results[this.next++] as Result
   }
 }

@@ -1,35 +1,35 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/plan.ts'
-import type { Trials } from './trials.ts'
+import type { TrialRunner } from './trials.ts'
 
 /**
- * Tells whether a smaller plan fails for what goes wrong in it, and not for what was taken away: a client that does less
- * is served less, whatever the protocol does. As in an experiment, each plan has its control: the same one, with nothing
- * going wrong.
+ * Rejects shrunk plans that fail only because of what was removed: for example, a client with fewer
+ * operations completes fewer, whatever the protocol does. As in a controlled experiment, each
+ * candidate is also run without faults, and that run must pass.
  */
-export class Control {
-  private readonly whole: Plan
-  /** What messages take where the plan leaves that to chance, µs. */
+export class ControlCheck {
+  private readonly original: Plan
+  /** The latency in µs to use if the plan does not fix one. */
   private readonly latency: Micros
-  private readonly trials: Trials
+  private readonly trials: TrialRunner
 
-  /** @param whole the plan from which nothing has been taken away */
-  constructor(whole: Plan, latency: Micros, trials: Trials) {
-    this.whole = whole
+  /** @param original The plan before shrinking. */
+  constructor(original: Plan, latency: Micros, trials: TrialRunner) {
+    this.original = original
     this.latency = latency
     this.trials = trials
   }
 
   /**
-   * Whether nothing that was taken away makes the property false by itself.
-   * @param until up to when that is asked, µs; to the end of the scenario unless told
+   * Returns false if the removals alone violate the property.
+   * @param until End time of the control run in µs. Defaults to the scenario's end.
    */
   allows(plan: Plan, until?: Micros): boolean {
     const { seed, parameters } = plan
     const latency = plan.network?.latency ?? this.latency
-    const fails = (what: Pick<Plan, 'operations' | 'nodes' | 'until'>) =>
+    const fails = (overrides: Pick<Plan, 'operations' | 'nodes' | 'until'>) =>
       this.trials.fails({
-        ...what,
+        ...overrides,
         seed,
         ...(parameters && { parameters }),
         faults: [],
@@ -38,8 +38,8 @@ export class Control {
       })
     const { operations, nodes } = plan
     if (!fails({ operations, ...(nodes && { nodes }), ...(until !== undefined && { until }) })) return true
-    // It may be false whatever is there: then nothing has to go wrong.
-    const { whole } = this
-    return fails({ operations: whole.operations, ...(whole.nodes && { nodes: whole.nodes }) })
+    // If the original workload also fails without faults, the removals are not the cause.
+    const { original } = this
+    return fails({ operations: original.operations, ...(original.nodes && { nodes: original.nodes }) })
   }
 }

@@ -1,11 +1,11 @@
 /**
- * A part of `items` that still fails, and of which nothing can be left out by itself: delta debugging
- * (Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", 2002), by complements alone.
- * `fails` is asked of parts in their order, never of the whole; when `stop` says so, the best so far is returned.
+ * Returns a 1-minimal failing subsequence of `items`, by delta debugging on complements only
+ * (Zeller & Hildebrandt, "Simplifying and isolating failure-inducing input", 2002). `fails` is
+ * never called with the full list. If `stop` returns true, the best result so far is returned.
  */
 export function minimise<Item>(
   items: readonly Item[],
-  fails: (part: readonly Item[]) => boolean,
+  fails: (subset: readonly Item[]) => boolean,
   stop: () => boolean,
 ): readonly Item[] {
   if (items.length === 0 || fails([])) return []

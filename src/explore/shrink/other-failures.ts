@@ -3,35 +3,37 @@ import type { Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import { Adversary } from '../adversary/adversary.ts'
 import type { ShrinkOptions } from './shrinking.ts'
-import { judgedByOne } from './trials.ts'
+import { restrictToProperty } from './trials.ts'
 
-/** So many are looked for, */
-const enough = 4
-/** as long as the runs cost no more, in events, of which each run takes some to begin. */
-const mostCost = 1_000_000
-const costOfRun = 1_000
+/** The search stops after finding this many failures. */
+const failuresMax = 4
+/** The search budget and the fixed cost of a run, both in events. */
+const costMax = 1_000_000
+const runOverhead = 1_000
 
 /**
- * Plans that violate the property as well: those of the seeds after a plan's own, or where an adversary has won, of the games
- * after it.
+ * Searches the following seeds for more plans that violate the property. If the plan came from a
+ * guided run, searches the following guided runs instead.
  */
-export function otherFailures(
+export function findOtherFailures(
   scenario: Scenario,
   { seed }: Plan,
   property: string,
   { stop = () => false, vitals }: Pick<ShrinkOptions, 'stop' | 'vitals'> = {},
 ): Plan[] {
-  const judged = judgedByOne(scenario, property)
-  const [, isGame, number] = /^(game )?(\d+)/.exec(seed) ?? []
+  const restricted = restrictToProperty(scenario, property)
+  const [, guidedPrefix, number] = /^(game )?(\d+)/.exec(seed) ?? []
   const options = { ...(vitals && { vitals }) }
-  const adversary = isGame === undefined ? null : new Adversary(judged)
+  const adversary = guidedPrefix === undefined ? null : new Adversary(restricted)
   const found: Plan[] = []
   let next = Number(number ?? 0) + 1
-  for (let cost = 0; cost < mostCost && found.length < enough && !stop(); next++) {
-    const game = adversary?.play(next, options)
+  for (let cost = 0; cost < costMax && found.length < failuresMax && !stop(); next++) {
+    const guided = adversary?.run(next, options)
     const run =
-      game === undefined ? simulate(judged, { seed: next, messages: 'trusted', ...options }) : game.won
-    cost += costOfRun + (game ?? run)!.events
+      guided === undefined
+        ? simulate(restricted, { seed: next, messages: 'trusted', ...options })
+        : guided.failingRun
+    cost += runOverhead + (guided ?? run)!.events
     if (run?.violations.some((violation) => violation.property === property)) found.push(run.plan)
   }
   return found

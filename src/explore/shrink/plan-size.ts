@@ -1,18 +1,18 @@
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 
-/** How much there is in a plan. */
+/** The size of a plan. */
 export interface PlanSize {
-  /** Faults with a time, and armed conditions. */
+  /** Timed faults plus enabled conditional faults. */
   readonly faults: number
   readonly operations: number
   readonly nodes: number
-  /** Messages with a fate of their own; all that were sent, where the network is the scenario's. */
+  /** Pinned messages; if the network is still random, all messages sent. */
   readonly pins: number
 }
 
-/** @param messages how many are sent in its run */
-export function sizeOf(scenario: Scenario, plan: Plan, messages: number): PlanSize {
+/** @param messages Number of messages sent in the plan's run. */
+export function measurePlan(scenario: Scenario, plan: Plan, messages: number): PlanSize {
   return {
     faults: plan.faults.length + plan.conditions.length,
     operations: Object.values(plan.operations).reduce((sum, { length }) => sum + length, 0),

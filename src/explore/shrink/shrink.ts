@@ -1,7 +1,7 @@
 import * as is from '../../options/checks.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import { Shrinking, type ShrinkOptions, type Shrunk } from './shrinking.ts'
+import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrinking.ts'
 
 export const shrinkShape: is.Shape<ShrinkOptions> = {
   stop: is.callback(),
@@ -11,9 +11,13 @@ export const shrinkShape: is.Shape<ShrinkOptions> = {
 }
 
 /**
- * The smallest plan found that still violates the property: faults, operations and nodes are taken away, then the
- * network's chance, until nothing more can go by itself; what is left gets rounder times.
- * @throws UsageError when the plan does not violate the property.
+ * Minimizes a failing plan. Removes faults, operations, nodes and network randomness until no
+ * single removal keeps the property violated, then rounds the remaining times.
+ * @throws UsageError if the plan does not violate the property.
+ * @example
+ * const run = simulate(lock, { seed: 7 })
+ * const { plan, after } = shrink(lock, run.plan, run.violations[0].property)
+ * console.log(`${after.faults} faults remain`, plan.faults)
  */
 export function shrink(
   scenario: Scenario,
@@ -23,28 +27,29 @@ export function shrink(
 ): Shrunk {
   is.options<ShrinkOptions>(shrinkShape)(options, 'shrink()')
   const { others = () => [], stop = () => false } = options
-  const begun = (one: Plan) => new Shrinking(scenario, one, property, options)
-  const own = begun(plan)
-  own.goOn(firstRound)
-  const all = own.length <= fewLines ? [own] : [own, ...others(stop).map(begun)]
-  const shrunk = bestOf(all).outcome()
-  return { ...shrunk, trials: all.reduce((sum, { count }) => sum + count, 0) }
+  const createSession = (candidate: Plan) => new ShrinkSession(scenario, candidate, property, options)
+  const primary = createSession(plan)
+  primary.resume(firstRoundBudget)
+  const sessions =
+    primary.scriptLength <= shortScriptLines ? [primary] : [primary, ...others(stop).map(createSession)]
+  const shrunk = selectBest(sessions).getResult()
+  return { ...shrunk, trials: sessions.reduce((sum, { trialCount }) => sum + trialCount, 0) }
 }
 
-/** So short a script needs no shorter one. */
-const fewLines = 3
+/** If the script shrinks to this many lines, no other plans are tried. */
+const shortScriptLines = 3
 
-/** What the shrinking of each plan may cost before the better half of them go on, in events. */
-const firstRound = 200_000
+/** Each plan's shrinking budget in the first round, in events. */
+const firstRoundBudget = 200_000
 
-/** The shrinking that leaves least: after each round, which is twice as long as the one before, half of them are given up. */
-function bestOf(all: readonly Shrinking[]): Shrinking {
-  let left = all
-  for (let most = firstRound; left.length > 1; most *= 2) {
-    for (const one of left) one.goOn(most)
-    left = [...left].sort((a, b) => a.length - b.length).slice(0, left.length >> 1)
+/** Successive halving: each round doubles the budget and drops the worse half of the sessions. */
+function selectBest(sessions: readonly ShrinkSession[]): ShrinkSession {
+  let remaining = sessions
+  for (let budget = firstRoundBudget; remaining.length > 1; budget *= 2) {
+    for (const candidate of remaining) candidate.resume(budget)
+    remaining = [...remaining].sort((a, b) => a.scriptLength - b.scriptLength).slice(0, remaining.length >> 1)
   }
-  const [best] = left as [Shrinking]
-  best.goOn()
+  const [best] = remaining as [ShrinkSession]
+  best.resume()
   return best
 }

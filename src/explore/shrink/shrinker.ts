@@ -1,151 +1,176 @@
+// Greedy plan shrinker. It repeats a series of passes until the plan stops changing: shorten the
+// run, remove faults, operations, nodes and pins by delta debugging, and round the remaining times.
+// It then tries further removals under other seeds, and starts over if one succeeds. Invariants:
+// `plan` always violates the property, and a candidate is accepted only if it passes the
+// `ControlCheck`. The passes are deterministic, so an interrupted search can resume from its
+// `TrialLog`.
+
 import { serialize } from '../../data/serialize.ts'
-import { endOf, isEnding, outlastsItsEnd } from '../../faults/ending.ts'
+import { extendsAnyFault, getEndTime, isRecovery } from '../../faults/ending.ts'
 import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { type Pin, pinOf, type SentMessage } from '../../simulation/pinned-network.ts'
+import { type Pin, type SentMessage, toPin } from '../../simulation/pinned-network.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import type { TimerPin } from '../../simulation/timer-pins.ts'
-import { whereabouts } from '../../simulation/whereabouts.ts'
-import type { Answers } from './answers.ts'
-import type { Control } from './control.ts'
+import { getNodeLocations } from '../../simulation/whereabouts.ts'
+import type { TrialLog } from './answers.ts'
+import type { ControlCheck } from './control.ts'
 import { minimise } from './minimise.ts'
 import { simplerFaults, simplerOperations, simplerPins, simplerTimers, simplerTimes } from './simpler.ts'
-import { judgedByOne, type Trials } from './trials.ts'
+import { restrictToProperty, type TrialRunner } from './trials.ts'
 
-/** One shrinking under way: `plan` is the best so far. */
+/** One shrinking attempt. `plan` is the best result so far. */
 export class Shrinker {
   plan: Plan
-  /** It was told to stop, and has given up the rest. */
+  /** Whether the attempt was stopped before it finished. */
   isStopped = false
   private readonly scenario: Scenario
-  private readonly trials: Trials
-  private readonly control: Control
-  private readonly answers: Answers
-  private readonly isToStop: () => boolean
-  private readonly improved: (plan: Plan) => void
-  private readonly ownSeed: string
-  private readonly calm: readonly Micros[]
-  /** What is violated had to come to hold some time. */
+  private readonly trials: TrialRunner
+  private readonly control: ControlCheck
+  private readonly trialLog: TrialLog
+  private readonly shouldStop: () => boolean
+  private readonly onImproved: (plan: Plan) => void
+  private readonly originalSeed: string
+  private readonly fixedLatencies: readonly Micros[]
+  /** Whether the violated property is a liveness property. */
   private readonly isLiveness: boolean
-  /** And nothing heals the scenario, so that a fault that ends must go on to end. */
-  private readonly mustEnd: boolean
+  /**
+   * For liveness without `healAt`, shrinking must not extend a fault, or the failure would be
+   * trivial.
+   */
+  private readonly faultsMustEnd: boolean
 
   constructor(
     scenario: Scenario,
     plan: Plan,
-    calm: readonly Micros[],
-    trials: Trials,
-    control: Control,
-    answers: Answers,
-    isToStop: () => boolean,
-    improved: (plan: Plan) => void,
+    fixedLatencies: readonly Micros[],
+    trials: TrialRunner,
+    control: ControlCheck,
+    trialLog: TrialLog,
+    shouldStop: () => boolean,
+    onImproved: (plan: Plan) => void,
   ) {
-    this.scenario = judgedByOne(scenario, trials.property)
+    this.scenario = restrictToProperty(scenario, trials.property)
     this.plan = plan
     this.trials = trials
     this.control = control
-    this.answers = answers
-    this.isToStop = isToStop
-    this.improved = improved
-    this.ownSeed = plan.seed
-    this.calm = calm
+    this.trialLog = trialLog
+    this.shouldStop = shouldStop
+    this.onImproved = onImproved
+    this.originalSeed = plan.seed
+    this.fixedLatencies = fixedLatencies
     this.isLiveness = this.scenario.holds.some(({ type }) => type === 'eventually')
-    this.mustEnd = this.isLiveness && scenario.healAt === null
+    this.faultsMustEnd = this.isLiveness && scenario.healAt === null
   }
 
   shrink(): void {
-    this.shorterRun()
-    this.calmNetwork()
-    do this.shrinkWithItsSeed()
-    while (this.otherSeed())
+    this.shortenRun()
+    this.tryFixedLatency()
+    do this.shrinkToFixpoint()
+    while (this.tryOtherSeeds())
   }
 
-  /** A violation that ends the run needs no word about the end. */
-  untoldEnd(): void {
+  /** Removes `until` from the plan if the violation occurs at the same time without it. */
+  dropRedundantEndTime(): void {
     const { until, ...rest } = this.plan
     const at = (plan: Plan) => this.trials.run(plan)?.violations[0]?.at
     if (until !== undefined && at(rest) === at(this.plan)) this.plan = rest
   }
 
-  private shrinkWithItsSeed(): void {
+  private shrinkToFixpoint(): void {
     for (;;) {
       const before = serialize(this.plan)
-      this.shorterRun()
-      this.fewerFaults()
-      this.soonerFaults()
-      this.fewerOperations()
-      this.fewerNodes()
+      this.shortenRun()
+      this.removeFaults()
+      this.moveFaultsEarlier()
+      this.removeOperations()
+      this.removeNodes()
       if (!this.plan.network) this.pinNetwork()
-      this.fewerPins()
-      this.fewerTimers()
-      this.simplerParts()
+      this.removePins()
+      this.removeTimerPins()
+      this.simplifyValues()
       if (this.stop() || serialize(this.plan) === before) return
     }
   }
 
-  /** Asked before each trial, but for those whose answers are known. */
+  /** Checked before each trial, except while replaying the trial log. */
   private readonly stop = (): boolean => {
-    if (!this.answers.areLeft) this.isStopped ||= this.isToStop()
+    if (!this.trialLog.hasCachedResult) this.isStopped ||= this.shouldStop()
     return this.isStopped
   }
 
-  /** Takes the plan if it still fails, and not for what was taken away from it. */
+  /** Adopts the plan if it still fails and passes the control check. */
   private accept(plan: Plan): boolean {
-    if (this.stop() || !this.answers.to(() => this.isBetter(plan))) return false
+    if (this.stop() || !this.trialLog.replayOrCompute(() => this.isBetter(plan))) return false
     this.plan = plan
     return true
   }
 
   private isBetter(plan: Plan): boolean {
-    if (this.mustEnd && outlastsItsEnd(this.strikes(this.plan), this.strikes(plan))) return false
+    if (this.faultsMustEnd && extendsAnyFault(this.worstCaseFaults(this.plan), this.worstCaseFaults(plan)))
+      return false
     const at = this.trials.failsAt(plan)
     if (at === null) return false
-    // What has to come to hold is asked at the end; of all else, nobody asks whether it would have been false later.
+    // Liveness is evaluated at the end of the run. For other properties, the control need only pass
+    // up to the violation.
     if (!this.control.allows(plan, this.isLiveness ? plan.until : at)) return false
-    this.improved(plan)
+    this.onImproved(plan)
     return true
   }
 
-  /** All that strikes, with what waits for a condition at its worst: faults at once, their ends never. */
-  private strikes({ faults, conditions }: Plan): TimedFault[] {
+  /**
+   * Lists all faults, assuming the worst for conditional ones: they start at time 0 and their
+   * recoveries never fire.
+   */
+  private worstCaseFaults({ faults, conditions }: Plan): TimedFault[] {
     const armed = conditions.map((index) => (this.scenario.faults[index] as ConditionalFault).fault)
-    const worst = armed.map((fault) => ({ at: isEnding(fault) ? Number.POSITIVE_INFINITY : 0, fault }))
+    const worst = armed.map((fault) => ({ at: isRecovery(fault) ? Number.POSITIVE_INFINITY : 0, fault }))
     return [...faults, ...worst]
   }
 
   /**
-   * What the nodes draw is left to chance still: with other draws, a failure may do with less, or come sooner. Each
-   * part is left out under some other seeds; those of the network first, as they are many.
+   * Tries each removal under other seeds. Nodes still draw random numbers, and with different draws
+   * the failure may need fewer entries or occur earlier. Removing all pins is tried first, because
+   * they are the most numerous.
    */
-  private otherSeed(): boolean {
+  private tryOtherSeeds(): boolean {
     const { plan } = this
     const { network } = plan
-    // Made when they are tried: there may be thousands of pins.
-    const fewer: (() => Plan)[] = []
-    if (network && network.pins.length > 0) fewer.push(() => ({ ...plan, network: { ...network, pins: [] } }))
+    // Candidates are built lazily, because there may be thousands of pins.
+    const candidates: (() => Plan)[] = []
+    if (network && network.pins.length > 0)
+      candidates.push(() => ({ ...plan, network: { ...network, pins: [] } }))
     for (const [index] of plan.faults.entries())
-      fewer.push(() => ({ ...plan, faults: plan.faults.toSpliced(index, 1) }))
+      candidates.push(() => ({ ...plan, faults: plan.faults.toSpliced(index, 1) }))
     for (const [index] of (network?.pins ?? []).entries())
-      fewer.push(() => ({ ...plan, network: { ...network!, pins: network!.pins.toSpliced(index, 1) } }))
-    for (const candidate of sooner(plan, 2)) fewer.push(() => candidate)
-    if (fewer.length === 0) return false
-    const attempts = Math.ceil(otherSeeds / fewer.length)
+      candidates.push(() => ({ ...plan, network: { ...network!, pins: network!.pins.toSpliced(index, 1) } }))
+    for (const candidate of listEarlierVariants(plan, 2)) candidates.push(() => candidate)
+    if (candidates.length === 0) return false
+    const attempts = Math.ceil(seedAttemptsMax / candidates.length)
     for (let attempt = 1; attempt <= attempts; attempt++)
-      for (const candidate of fewer) {
+      for (const candidate of candidates) {
         if (this.isStopped) return false
-        if (this.accept({ ...candidate(), seed: `${this.ownSeed}~${attempt}` })) return true
+        if (this.accept({ ...candidate(), seed: `${this.originalSeed}~${attempt}` })) return true
       }
     return false
   }
 
-  /** Often the network's chance has no part in a failure. */
-  private calmNetwork(): boolean {
-    return this.calm.some((latency) => this.accept({ ...this.plan, network: { latency, pins: [] } }))
+  /**
+   * Tries a network with constant latency, since failures often do not depend on network
+   * randomness.
+   */
+  private tryFixedLatency(): boolean {
+    return this.fixedLatencies.some((latency) =>
+      this.accept({ ...this.plan, network: { latency, pins: [] } }),
+    )
   }
 
-  /** What is judged by the whole run, as histories are, is judged sooner in a shorter one. */
-  private shorterRun(): void {
+  /**
+   * Ends the run earlier, which helps for properties checked at the end, such as history
+   * properties.
+   */
+  private shortenRun(): void {
     for (;;) {
       const { plan, scenario } = this
       const simpler = simplerTimes(plan.until ?? scenario.until).filter((time) => time > 0)
@@ -153,7 +178,7 @@ export class Shrinker {
     }
   }
 
-  private fewerFaults(): void {
+  private removeFaults(): void {
     const { plan } = this
     const timed = plan.faults.map((fault) => ({ fault }))
     const armed = plan.conditions.map((condition) => ({ condition }))
@@ -162,15 +187,18 @@ export class Shrinker {
       faults: parts.flatMap((part) => ('fault' in part ? [part.fault] : [])),
       conditions: parts.flatMap((part) => ('condition' in part ? [part.condition] : [])),
     })
-    this.accept(withParts(this.minimal([...timed, ...armed], withParts)))
+    this.accept(withParts(this.minimiseParts([...timed, ...armed], withParts)))
   }
 
-  /** What goes wrong early needs less of a story before it. */
-  private soonerFaults(): void {
-    while (firstFault(this.plan) >= lateFault && sooner(this.plan, 16).some((plan) => this.accept(plan)));
+  /** Earlier faults give shorter traces. */
+  private moveFaultsEarlier(): void {
+    while (
+      firstFaultTime(this.plan) >= lateFaultThreshold &&
+      listEarlierVariants(this.plan, 16).some((plan) => this.accept(plan))
+    );
   }
 
-  private fewerOperations(): void {
+  private removeOperations(): void {
     const { plan } = this
     const all = Object.entries(plan.operations).flatMap(([node, operations]) =>
       operations.map((operation) => ({ node, operation })),
@@ -181,68 +209,71 @@ export class Shrinker {
       for (const { node, operation } of parts) operations[node]!.push(operation)
       return { ...plan, operations }
     }
-    this.accept(withParts(this.minimal(all, withParts)))
+    this.accept(withParts(this.minimiseParts(all, withParts)))
   }
 
-  private fewerNodes(): void {
+  private removeNodes(): void {
     const { plan } = this
     const nodes = plan.nodes ?? Object.keys(this.scenario.nodes)
-    // Without its servers nothing comes to hold, whatever the protocol does.
+    // Keep servers for liveness failures, since any protocol fails without them.
     const isNeeded = (id: string) => this.isLiveness && !this.scenario.nodes[id]!.definition.client
     const withNodes = (part: readonly string[]) => {
       const kept = new Set(part)
       return { ...plan, nodes: nodes.filter((id) => isNeeded(id) || kept.has(id)) }
     }
     const others = nodes.filter((id) => !isNeeded(id))
-    if (others.length > 0) this.accept(withNodes(this.minimal(others, withNodes)))
+    if (others.length > 0) this.accept(withNodes(this.minimiseParts(others, withNodes)))
   }
 
-  /** The same run over a network without chance: then the chance that matters can be told from the rest. */
+  /**
+   * Replaces network randomness with one pin per message, so that irrelevant pins can then be
+   * removed.
+   */
   private pinNetwork(): void {
-    if (this.calmNetwork() || this.isStopped) return
-    const sent = this.answers.to(() => this.trials.run(this.plan, { recordSent: true })?.sent)
+    if (this.tryFixedLatency() || this.isStopped) return
+    const sent = this.trialLog.replayOrCompute(() => this.trials.run(this.plan, { recordSent: true })?.sent)
     if (sent === undefined) return
-    this.accept({ ...this.plan, network: { latency: usualLatency(sent), pins: sent.map(pinOf) } })
+    this.accept({ ...this.plan, network: { latency: medianLatency(sent), pins: sent.map(toPin) } })
   }
 
-  private fewerPins(): void {
+  private removePins(): void {
     const { plan } = this
     const { network } = plan
     if (!network) return
     const withParts = (pins: readonly Pin[]) => ({ ...plan, network: { ...network, pins } })
-    this.accept(withParts(this.minimal(network.pins, withParts)))
+    this.accept(withParts(this.minimiseParts(network.pins, withParts)))
   }
 
-  private fewerTimers(): void {
+  private removeTimerPins(): void {
     const { plan } = this
     if (plan.timers === undefined) return
     const withParts = (timers: readonly TimerPin[]) => ({ ...plan, timers })
-    const kept = this.minimal(plan.timers, withParts)
+    const kept = this.minimiseParts(plan.timers, withParts)
     const { timers, ...untimed } = this.plan
     this.accept(kept.length === 0 ? untimed : withParts(kept))
   }
 
-  private minimal<Part>(
+  private minimiseParts<Part>(
     parts: readonly Part[],
     withParts: (parts: readonly Part[]) => Plan,
   ): readonly Part[] {
-    return minimise(parts, (some) => this.accept(withParts(some)), this.stop)
+    return minimise(parts, (subset) => this.accept(withParts(subset)), this.stop)
   }
 
-  /** Where something had to come to hold, what keeps it from happening does not end later than it did. */
-  private simplerFaults(timed: TimedFault): TimedFault[] {
-    const end = endOf(timed)
-    const places = whereabouts(this.scenario)
-    return simplerFaults(timed, this.plan.nodes, places).filter(
-      (variant) => !this.mustEnd || endOf(variant) <= end,
+  /** Excludes variants that end later than the original if `faultsMustEnd` is set. */
+  private listSimplerFaults(timed: TimedFault): TimedFault[] {
+    const end = getEndTime(timed)
+    const locations = getNodeLocations(this.scenario)
+    return simplerFaults(timed, this.plan.nodes, locations).filter(
+      (variant) => !this.faultsMustEnd || getEndTime(variant) <= end,
     )
   }
 
-  /** Rounder times, shorter faults, milder fates. */
-  private simplerParts(): void {
+  /** Rounds times, shortens faults and simplifies pins. */
+  private simplifyValues(): void {
     for (const [index] of this.plan.faults.entries())
       this.simplify(
-        () => this.simplerFaults(this.plan.faults[index]!),
+        () => this.listSimplerFaults(this.plan.faults[index]!),
         (fault) => ({ ...this.plan, faults: this.plan.faults.with(index, fault) }),
       )
     for (const [node, operations] of Object.entries(this.plan.operations))
@@ -277,47 +308,50 @@ export class Shrinker {
   }
 }
 
-/** From when on it pays to look closely for a sooner place, µs. */
-const lateFault = ms(100)
+/** Faults are moved earlier only if the first occurs at or after this time. */
+const lateFaultThreshold = ms(100)
 
-/** µs; −1 without any. */
-function firstFault({ faults }: Plan): Micros {
+/** Returns the time of the earliest fault in µs, or −1 if there is none. */
+function firstFaultTime({ faults }: Plan): Micros {
   return faults.length === 0 ? -1 : Math.min(...faults.map(({ at }) => at))
 }
 
-/** The plan with all its faults moved forward together, to so many places, the soonest first. */
-function sooner(plan: Plan, places: number): Plan[] {
-  const first = firstFault(plan)
+/**
+ * Returns up to `count` variants with all faults shifted earlier by the same amount, earliest
+ * first.
+ */
+function listEarlierVariants(plan: Plan, count: number): Plan[] {
+  const first = firstFaultTime(plan)
   if (first < ms(20)) return []
-  const begins = Array.from({ length: places }, (_, place) =>
-    Math.max(ms(10), Math.floor((first * place) / places / ms(10)) * ms(10)),
+  const startTimes = Array.from({ length: count }, (_, index) =>
+    Math.max(ms(10), Math.floor((first * index) / count / ms(10)) * ms(10)),
   )
-  return [...new Set(begins)].map((begin) => {
-    const faults = plan.faults.map(({ at, fault }) => ({ at: at - first + begin, fault }))
+  return [...new Set(startTimes)].map((start) => {
+    const faults = plan.faults.map(({ at, fault }) => ({ at: at - first + start, fault }))
     return { ...plan, faults }
   })
 }
 
-/** How many plans with other seeds are tried in a row, in all. */
-const otherSeeds = 500
+/** Approximate number of trials in one call of `tryOtherSeeds`. */
+const seedAttemptsMax = 500
 
 /**
- * What a message may take on a calm network, µs: round times within the range of those that were seen. A slower network
- * than the scenario's could fail what holds in the scenario.
+ * Returns candidate constant latencies in µs: round values within the observed range. A slower
+ * network could violate properties that hold in the scenario.
  */
-export function calmLatencies(sent: readonly SentMessage[]): readonly Micros[] {
+export function listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
   const seen = sent.flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals)).sort((a, b) => a - b)
-  const [least = 0, most = ms(1)] = [seen[0], seen.at(-1)]
+  const [min = 0, max = ms(1)] = [seen[0], seen.at(-1)]
   const round = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
-    (latency) => latency >= Math.floor(least / ms(1)) * ms(1) && latency <= most,
+    (latency) => latency >= Math.floor(min / ms(1)) * ms(1) && latency <= max,
   )
   if (round.length > 0) return round
   const median = seen[seen.length >> 1]!
   return [Math.floor(median / ms(1)) * ms(1) || median]
 }
 
-/** The median of all arrivals, in whole milliseconds, 1 at least. */
-function usualLatency(fates: readonly Pin[]): Micros {
-  const arrivals = fates.flatMap(({ arrivals }) => arrivals).sort((a, b) => a - b)
+/** Returns the median delay in µs, rounded to whole milliseconds and at least 1 ms. */
+function medianLatency(pins: readonly Pin[]): Micros {
+  const arrivals = pins.flatMap(({ arrivals }) => arrivals).sort((a, b) => a - b)
   return Math.max(1, Math.round((arrivals[arrivals.length >> 1] ?? 0) / ms(1))) * ms(1)
 }

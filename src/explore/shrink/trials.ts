@@ -8,81 +8,88 @@ import { simulate } from '../../simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
 import type { Violation } from '../../simulation/violation.ts'
 
-/** In events. */
-const costOfRun = 1_000
+/** The fixed cost of a run, in events. */
+const runOverhead = 1_000
 
-/** Runs plan after plan, and tells whether the property still fails: always the same one. */
-export class Trials {
+/** Runs candidate plans and reports whether one given property still fails. */
+export class TrialRunner {
   /** How many plans were run. */
   count = 0
-  /** What they have cost, in events, of which each run takes some to begin. */
+  /** Total cost in events, including each run's overhead. */
   cost = 0
   readonly property: string
   private readonly scenario: Scenario
-  /** When the property fails in each plan that was tried, µs; `null` where it holds. */
-  private readonly known = new Map<string, Micros | null>()
-  /** The most events of a run: a plan may turn a short failure into endless work. */
-  private events = Number.POSITIVE_INFINITY
+  /** Violation time in µs by plan hash; `null` if the property holds. */
+  private readonly cache = new Map<string, Micros | null>()
+  /** Limits each run, because a candidate may turn a short failure into a livelock. */
+  private eventLimit = Number.POSITIVE_INFINITY
 
   private readonly vitals: Pick<SimulationOptions, 'vitals'>
   private readonly isBounded: boolean
 
-  /** @param isBounded whether a run may have only some times as many events as the latest that failed */
+  /**
+   * @param isBounded Whether to limit each run to a multiple of the event count of the last failing
+   *   run.
+   */
   constructor(scenario: Scenario, property: string, vitals?: Int32Array, isBounded = true) {
     this.isBounded = isBounded
     this.vitals = vitals ? { vitals } : {}
     this.property = property
-    this.scenario = judgedByOne(scenario, property)
+    this.scenario = restrictToProperty(scenario, property)
   }
 
   fails(plan: Plan): boolean {
     return this.failsAt(plan) !== null
   }
 
-  /** When the property fails, µs; `null` when it holds. */
+  /** Returns the time of the violation in µs, or `null` if the property holds. */
   failsAt(plan: Plan): Micros | null {
     const hash = new TraceHash()
     hash.addText(serialize(plan))
     const key = hash.digest()
-    const known = this.known.get(key)
-    if (known !== undefined) return known
+    const cached = this.cache.get(key)
+    if (cached !== undefined) return cached
     const run = this.run(plan)
     const at = run?.violations.find(({ property }) => property === this.property)?.at ?? null
-    this.known.set(key, at)
+    this.cache.set(key, at)
     // A failure that comes much later than the best so far is no simpler.
-    if (run !== null && this.isBounded) this.events = 4 * run.events + 1_000
+    if (run !== null && this.isBounded) this.eventLimit = 4 * run.events + 1_000
     return at
   }
 
   /** The run of a plan, if the property fails in it. */
   run(plan: Plan, options: SimulationOptions = {}): Run | null {
     this.count++
-    this.cost += costOfRun
+    this.cost += runOverhead
     try {
-      const bounded = { ...this.scenario, events: Math.min(this.scenario.events, this.events) }
+      const bounded = { ...this.scenario, events: Math.min(this.scenario.events, this.eventLimit) }
       const run = simulate(bounded, { ...this.vitals, ...options, plan })
       this.cost += run.events
       return run.violations.some(
-        (violation) => violation.property === this.property && !this.isOfPlan(violation),
+        (violation) => violation.property === this.property && !this.isCausedByRemovedNode(violation),
       )
         ? run
         : null
     } catch (error) {
-      // A plan that makes no sense (a condition that reads a node which is gone, …) is no smaller failure.
+      // An invalid candidate (such as one whose condition reads a removed node) does not count as a
+      // failure.
       if (error instanceof UsageError || error instanceof TypeError) return null
       throw error
     }
   }
 
-  /** Whether a handler threw only as the plan leaves out whom it writes to: no smaller form of the mistake that it makes. */
-  private isOfPlan({ message }: Violation): boolean {
+  /**
+   * Whether a handler threw only because it sent to a node that the plan removed. That is not the
+   * original bug.
+   */
+  private isCausedByRemovedNode({ message }: Violation): boolean {
     const [, name] = /to name a node \(.*\), got "([^"]+)"/.exec(message) ?? []
     return name !== undefined && name in this.scenario.nodes
   }
 }
 
-/** The scenario with no other property than the one, which ends a run. */
-export function judgedByOne(scenario: Scenario, property: string): Scenario {
+/** Returns the scenario with `property` as its only property, so that violating it ends the run. */
+export function restrictToProperty(scenario: Scenario, property: string): Scenario {
   const all = [...scenario.holds, ...scenario.violates]
   return { ...scenario, holds: all.filter(({ name }) => name === property), violates: [], reaches: [] }
 }

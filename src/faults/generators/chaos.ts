@@ -3,9 +3,9 @@ import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
-import { type Budget, keeping } from '../budget.ts'
+import { type Budget, createBudgetFilter } from '../budget.ts'
 import type { Fault, TimedFault } from '../fault.ts'
-import { type FaultGenerator, possibleOf, type Span, scaled, substream } from '../generator.ts'
+import { drawLogUniform, type FaultGenerator, listPossibleKinds, type Span, substream } from '../generator.ts'
 import { clockSkews } from './clock-skews.ts'
 import { clogs } from './clogs.ts'
 import { crashes } from './crashes.ts'
@@ -14,24 +14,27 @@ import { diskFaults } from './disk-faults.ts'
 import { intrusionKinds, intrusions } from './intrusions.ts'
 import {
   budgetShape,
-  checkPlaceKind,
+  checkLocationKind,
   checkVersions,
-  rhythmShape,
+  type LocationScope,
+  resolveTargets,
   type Targets,
-  targeted,
   targetsShape,
-  type Whole,
+  timingShape,
 } from './options.ts'
-import { betweenPlaces, type PartitionKind, partitionKinds, partitions } from './partitions.ts'
+import { locationPartitionKinds, type PartitionKind, partitionKinds, partitions } from './partitions.ts'
 import { pauses } from './pauses.ts'
 import { slowdowns } from './slowdowns.ts'
-import type { Rhythm } from './strikes.ts'
+import type { FaultTiming } from './strikes.ts'
 import { upgrades } from './upgrades.ts'
 
-/** What an asynchronous network of nodes that crash and recover may do: any protocol must be safe under these. */
-const usualFaults = ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade'] as const
+/** Faults of the asynchronous crash-recovery model, under which every protocol must be safe. */
+const defaultFaults = ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade'] as const
 
-/** What only some protocols are made for: a node that forgets its vote breaks consensus, as it must. */
+/**
+ * Faults that only some protocols tolerate. For example, a node that forgets its vote breaks
+ * consensus.
+ */
 const optionalFaults = [
   'wipe',
   'upgrade',
@@ -42,158 +45,175 @@ const optionalFaults = [
   ...diskFaultKinds,
 ] as const
 
-type UsualFault = (typeof usualFaults)[number]
+type DefaultFault = (typeof defaultFaults)[number]
 type OptionalFault = (typeof optionalFaults)[number]
-type ChaosFault = UsualFault | OptionalFault
+type ChaosFault = DefaultFault | OptionalFault
 
-/** What a mix of faults is made of. */
-export interface ChaosOptions extends Targets, Partial<Budget>, Whole {
+/** Options for {@link chaos}. */
+export interface ChaosOptions extends Targets, Partial<Budget>, LocationScope {
   /**
-   * Faults that the protocol's model must allow for: `wipe`, `upgrade` (with `upgradeTo`), `clockJump`, `clockDrift`,
-   * `silentCorruption`, `replay`, `alter`, `forge`, `torn-write`, `bit-rot`, `fsync-fails`, `fsync-lies`, `full`. None unless told.
+   * Additional faults that the protocol is meant to tolerate: `wipe`, `upgrade` (with `upgradeTo`),
+   * `clockJump`, `clockDrift`, `silentCorruption`, `replay`, `alter`, `forge`, `torn-write`,
+   * `bit-rot`, `fsync-fails`, `fsync-lies`, `full`.
+   * @defaultValue none
    */
   readonly include?: readonly OptionalFault[]
-  /** Faults to leave out of what is drawn anyway: `crash`, `pause`, `slow`, `partition`, `clog`, `degrade`. */
-  readonly exclude?: readonly UsualFault[]
+  /** Default faults to disable: `crash`, `pause`, `slow`, `partition`, `clog`, `degrade`. */
+  readonly exclude?: readonly DefaultFault[]
   /** The version, or versions, to which `upgrade` upgrades. */
   readonly upgradeTo?: string | readonly string[]
-  /** The usual time from one fault to the next of its kind, µs; an eighth of the time there is, 10 s at most, unless told. */
+  /**
+   * Typical interval between faults of one kind, in µs.
+   * @defaultValue an eighth of the fault period, at most 10 s
+   */
   readonly every?: Micros
-  /** How long faults last, µs; from 1 ms to a quarter of the time there is, 10 s at most, unless told. */
+  /**
+   * Range of fault durations in µs.
+   * @defaultValue 1 ms to a quarter of the fault period, at most 10 s
+   */
   readonly lastFor?: Span
 }
 
 const checkOptions = is.options<ChaosOptions>({
   ...targetsShape,
-  ...rhythmShape,
+  ...timingShape,
   ...budgetShape,
-  by: checkPlaceKind,
+  by: checkLocationKind,
   include: is.list(is.oneOf(optionalFaults)),
-  exclude: is.list(is.oneOf(usualFaults)),
+  exclude: is.list(is.oneOf(defaultFaults)),
   upgradeTo: checkVersions,
 })
 
 /**
- * Everything at once, within a budget (a minority of the nodes unless told), but not always everything: each seed
- * tosses a coin for each kind of fault, as swarm testing does (Groce, Zhang, Eide, Chen & Regehr, "Swarm testing",
- * ISSTA 2012), since a fault that is always there keeps others from showing. Each seed also draws a pace for each
- * kind and who its victims are, and brings some faults close to the begin or end of others.
+ * Generates a random mix of faults within a budget (by default, a minority of the nodes down at
+ * once). Each seed enables a random subset of the fault kinds, because an ever-present fault can
+ * mask others (Groce, Zhang, Eide, Chen & Regehr, "Swarm testing", ISSTA 2012). Each seed also
+ * draws the rate of each kind and the target nodes, and moves some faults close to the start or end
+ * of others.
+ * @throws UsageError for an unknown option or an invalid value.
+ * @example
+ * faults: [chaos({ include: ['clockJump'], exclude: ['slow'], atMost: 1 })]
  */
 export function chaos(options: ChaosOptions = {}): FaultGenerator {
   checkOptions(options, 'chaos()')
   validateSelection(options)
   const { include = [], exclude = [] } = options
-  const usual = usualFaults.filter((kind) => !exclude.includes(kind))
-  const kinds: readonly ChaosFault[] = [...new Set([...usual, ...include])]
-  const anything: Mood = {
-    rhythm: { every: 1, lastFor: [1, 1] },
+  const enabled = defaultFaults.filter((kind) => !exclude.includes(kind))
+  const kinds: readonly ChaosFault[] = [...new Set([...enabled, ...include])]
+  const fullProfile: SeedProfile = {
+    timing: { every: 1, lastFor: [1, 1] },
     partitions: partitionKinds,
-    degradations: usualDegradations,
-    victims: {},
+    degradations: defaultDegradations,
+    targetNodes: {},
   }
-  const within = keeping(options)
-  const parts = kinds.map((kind) => generatorOf(kind, options, anything))
+  const applyBudget = createBudgetFilter(options)
+  const generators = kinds.map((kind) => createGenerator(kind, options, fullProfile))
   return {
     name: 'chaos',
-    kinds: [...new Set(parts.flatMap((part) => part.kinds))],
-    possible: (outlook) => [...new Set(parts.flatMap((part) => possibleOf(part, outlook)))],
-    within,
-    generate(random, outlook) {
-      const nodes = targeted('chaos', options, outlook)
+    kinds: [...new Set(generators.flatMap((generator) => generator.kinds))],
+    possible: (context) => [
+      ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
+    ],
+    within: applyBudget,
+    generate(random, context) {
+      const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []
-      const { every, lastFor } = rhythmOf(options, outlook.until)
+      const { every, lastFor } = resolveTiming(options, context.until)
       const swarm = substream(random, 'swarm')
-      const victims = swarm.chance(1, 2) ? nodes : swarm.sample(nodes, swarm.int(1, nodes.length))
-      const shapes = someOf(swarm, partitionKinds)
-      const changes = someOf(swarm, usualDegradations)
-      const kept = new Set(someOf(swarm, kinds))
+      const targetNodes = swarm.chance(1, 2) ? nodes : swarm.sample(nodes, swarm.int(1, nodes.length))
+      const shapes = drawSubset(swarm, partitionKinds)
+      const changes = drawSubset(swarm, defaultDegradations)
+      const selectedKinds = new Set(drawSubset(swarm, kinds))
       const drawn = kinds.flatMap((kind) => {
         const stream = substream(random, kind)
-        if (!kept.has(kind)) return []
-        const pace = scaled(stream, Math.ceil(every / 4), every * 4)
-        const mood: Mood = {
-          rhythm: { every: pace, lastFor },
+        if (!selectedKinds.has(kind)) return []
+        const interval = drawLogUniform(stream, Math.ceil(every / 4), every * 4)
+        const profile: SeedProfile = {
+          timing: { every: interval, lastFor },
           partitions: shapes,
           degradations: changes,
-          victims: { nodes: victims },
+          targetNodes: { nodes: targetNodes },
         }
-        return generatorOf(kind, options, mood).generate(stream, outlook)
+        return createGenerator(kind, options, profile).generate(stream, context)
       })
-      const schedule = broughtTogether(
+      const schedule = clusterInTime(
         substream(random, 'together'),
         drawn,
         Math.ceil(every / 4),
-        outlook.until,
+        context.until,
       )
-      return within(schedule, outlook)
+      return applyBudget(schedule, context)
     },
   }
 }
 
-/** What a seed is inclined to. */
-interface Mood {
-  readonly rhythm: Rhythm
+/** The fault parameters drawn for one seed. */
+interface SeedProfile {
+  readonly timing: FaultTiming
   readonly partitions: readonly PartitionKind[]
   readonly degradations: readonly DegradationKind[]
-  /** The nodes that crash, pause, …; the network fails between any. */
-  readonly victims: Targets
+  /** The targets of node faults. Network faults may affect any link. */
+  readonly targetNodes: Targets
 }
 
-const usualDegradations = degradationKinds.filter((kind) => kind !== 'silentCorruption')
+const defaultDegradations = degradationKinds.filter((kind) => kind !== 'silentCorruption')
 
-function generatorOf(kind: ChaosFault, options: ChaosOptions, mood: Mood): FaultGenerator {
-  const { rhythm, victims } = mood
+function createGenerator(kind: ChaosFault, options: ChaosOptions, profile: SeedProfile): FaultGenerator {
+  const { timing, targetNodes } = profile
   const budget = options.atMost === undefined ? {} : { atMost: options.atMost }
-  const everyone = options.nodes ? { nodes: options.nodes } : {}
-  const { every, lastFor: downFor } = rhythm
-  const whole = options.by === undefined ? {} : { by: options.by }
+  const targets = options.nodes ? { nodes: options.nodes } : {}
+  const { every, lastFor: downFor } = timing
+  const scope = options.by === undefined ? {} : { by: options.by }
   switch (kind) {
     case 'crash':
-      return crashes({ every, downFor, ...victims, ...budget, ...whole })
+      return crashes({ every, downFor, ...targetNodes, ...budget, ...scope })
     case 'wipe':
-      return crashes({ every, downFor, wipe: 1_000_000, ...victims, ...budget, ...whole })
+      return crashes({ every, downFor, wipe: 1_000_000, ...targetNodes, ...budget, ...scope })
     case 'pause':
-      return pauses({ ...rhythm, ...victims, ...budget })
+      return pauses({ ...timing, ...targetNodes, ...budget })
     case 'slow':
-      return slowdowns({ ...rhythm, ...victims })
+      return slowdowns({ ...timing, ...targetNodes })
     case 'upgrade':
-      return upgrades({ every, downFor, to: options.upgradeTo ?? [], ...victims, ...budget })
+      return upgrades({ every, downFor, to: options.upgradeTo ?? [], ...targetNodes, ...budget })
     case 'partition':
-      return partitions({ ...rhythm, shapes: shapesOf(mood, options), ...everyone, ...whole })
+      return partitions({ ...timing, shapes: selectShapes(profile, options), ...targets, ...scope })
     case 'clog':
-      return clogs({ ...rhythm, ...everyone })
+      return clogs({ ...timing, ...targets })
     case 'degrade':
-      return degradations({ ...rhythm, changes: mood.degradations, ...everyone })
+      return degradations({ ...timing, changes: profile.degradations, ...targets })
     case 'silentCorruption':
-      return degradations({ ...rhythm, changes: ['silentCorruption'], ...everyone })
+      return degradations({ ...timing, changes: ['silentCorruption'], ...targets })
     case 'replay':
     case 'alter':
     case 'forge':
-      return intrusions({ every, kinds: [kind], ...everyone })
+      return intrusions({ every, kinds: [kind], ...targets })
     case 'clockJump':
     case 'clockDrift':
-      return clockSkews({ ...rhythm, kinds: [kind], ...victims })
+      return clockSkews({ ...timing, kinds: [kind], ...targetNodes })
     default: {
       const crashFor = options.exclude?.includes('crash') ? {} : { crashFor: downFor }
       return diskFaults({
-        ...rhythm,
+        ...timing,
         kinds: [kind satisfies DiskFaultKind],
         ...crashFor,
-        ...victims,
+        ...targetNodes,
         ...budget,
       })
     }
   }
 }
 
-/** Between places there are fewer; a seed inclined to none of them has them all. */
-function shapesOf({ partitions: shapes }: Mood, { by }: ChaosOptions): readonly PartitionKind[] {
+/**
+ * Only some shapes apply between locations. If the seed selected none of those, all of them are
+ * used.
+ */
+function selectShapes({ partitions: shapes }: SeedProfile, { by }: ChaosOptions): readonly PartitionKind[] {
   if (by === undefined) return shapes
-  const possible = betweenPlaces.filter((shape) => shapes.includes(shape))
-  return possible.length > 0 ? possible : betweenPlaces
+  const possible = locationPartitionKinds.filter((shape) => shapes.includes(shape))
+  return possible.length > 0 ? possible : locationPartitionKinds
 }
 
-function rhythmOf({ every, lastFor }: ChaosOptions, until: Micros): Rhythm {
+function resolveTiming({ every, lastFor }: ChaosOptions, until: Micros): FaultTiming {
   const longest = Math.min(Math.floor(until / 4), seconds(10))
   return {
     every: every ?? Math.max(1, Math.min(Math.floor(until / 8), seconds(10))),
@@ -201,37 +221,42 @@ function rhythmOf({ every, lastFor }: ChaosOptions, until: Micros): Rhythm {
   }
 }
 
-/** Each with a chance of one half, but one at least. */
-function someOf<Item>(random: Random, items: readonly Item[]): Item[] {
-  const one = random.int(0, items.length - 1)
-  const kept = items.map(() => random.chance(1, 2))
-  return items.filter((_, index) => kept[index] || (index === one && !kept.includes(true)))
+/** Selects each item with probability 1/2, but at least one. */
+function drawSubset<Item>(random: Random, items: readonly Item[]): Item[] {
+  const fallbackIndex = random.int(0, items.length - 1)
+  const isSelected = items.map(() => random.chance(1, 2))
+  return items.filter(
+    (_, index) => isSelected[index] || (index === fallbackIndex && !isSelected.includes(true)),
+  )
 }
 
-/** Moves one fault in four to shortly after another one's begin or end: what coincides is what nobody thought of. */
-function broughtTogether(
+/**
+ * Moves a quarter of the faults to just after another fault's start or end, since coinciding faults
+ * expose rare cases.
+ */
+function clusterInTime(
   random: Random,
   schedule: readonly TimedFault[],
-  close: Micros,
+  gapMax: Micros,
   until: Micros,
 ): TimedFault[] {
-  const moments = schedule.flatMap(({ at, fault }) => [at, at + lengthOf(fault)])
+  const boundaries = schedule.flatMap(({ at, fault }) => [at, at + getDuration(fault)])
   return schedule.map(({ at, fault }) => {
-    const moves = random.chance(1, 4) && movable.has(fault.type)
-    const moment = random.pick(moments) + scaled(random, 1, close)
-    return { at: moves && moment + lengthOf(fault) < until ? moment : at, fault }
+    const moves = random.chance(1, 4) && movableTypes.has(fault.type)
+    const newTime = random.pick(boundaries) + drawLogUniform(random, 1, gapMax)
+    return { at: moves && newTime + getDuration(fault) < until ? newTime : at, fault }
   })
 }
 
-/** Faults that stand alone; those of clocks and disks are drawn in sequences that belong together. */
-const movable: ReadonlySet<string> = new Set(['crash', 'wipe', 'outage', 'pause', 'partition', 'clog'])
+/** Faults that can move independently. Clock and disk faults come in related sequences. */
+const movableTypes: ReadonlySet<string> = new Set(['crash', 'wipe', 'outage', 'pause', 'partition', 'clog'])
 
-function lengthOf(fault: Fault): Micros {
+function getDuration(fault: Fault): Micros {
   return ('lasts' in fault ? fault.lasts : undefined) ?? 0
 }
 
 function validateSelection({ include = [], exclude = [], upgradeTo }: ChaosOptions): void {
-  if (usualFaults.every((kind) => exclude.includes(kind)) && include.length === 0)
+  if (defaultFaults.every((kind) => exclude.includes(kind)) && include.length === 0)
     throw invalid('Expected chaos({ exclude }) to leave some kind of fault, got all of them.')
   if (include.includes('upgrade') !== (upgradeTo !== undefined))
     throw invalid(

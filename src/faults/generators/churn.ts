@@ -3,13 +3,16 @@ import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { addNode, removeNode, type TimedFault, at as timed } from '../fault.ts'
 import type { FaultGenerator, FaultOutlook } from '../generator.ts'
-import { checkNodeCount, type Targets, targeted, targetsShape } from './options.ts'
+import { checkNodeCount, resolveTargets, type Targets, targetsShape } from './options.ts'
 
-/** How fast nodes come and go. */
+/** Options for {@link churn}. */
 export interface ChurnOptions extends Targets {
-  /** The usual time from one change to the next, µs. */
+  /** Typical interval between membership changes, in µs. */
   readonly every: Micros
-  /** The fewest nodes that stay; unless told, as many as are there as the run begins. */
+  /**
+   * Minimum cluster size.
+   * @defaultValue the initial size
+   */
   readonly atLeast?: number
 }
 
@@ -19,44 +22,44 @@ const checkOptions = is.options<ChurnOptions>(
 )
 
 /**
- * Nodes that come and go: those declared with `later` come in their order, and any that is there may go, with its disk.
- * Each comes and goes once.
+ * Generates membership changes. Nodes declared with `later` join in order, and any present node may
+ * be removed along with its disk. Each node joins and leaves at most once.
  */
 export function churn(options: ChurnOptions): FaultGenerator {
   checkOptions(options, 'churn()')
-  const begin = (outlook: FaultOutlook) => {
-    const nodes = targeted('churn', options, outlook)
-    const { later = [] } = outlook
-    const coming = nodes.filter((node) => later.includes(node))
-    const there = nodes.filter((node) => !later.includes(node))
-    return { coming, there, atLeast: options.atLeast ?? there.length }
+  const getInitialMembership = (context: FaultOutlook) => {
+    const nodes = resolveTargets('churn', options, context)
+    const { later = [] } = context
+    const pending = nodes.filter((node) => later.includes(node))
+    const present = nodes.filter((node) => !later.includes(node))
+    return { pending, present, atLeast: options.atLeast ?? present.length }
   }
   return {
     name: 'churn',
     kinds: ['add', 'remove'],
-    possible(outlook) {
-      const { coming, there, atLeast } = begin(outlook)
-      const mayGo = there.length + coming.length > atLeast
-      return [...(coming.length > 0 ? ['add'] : []), ...(mayGo ? ['remove'] : [])]
+    possible(context) {
+      const { pending, present, atLeast } = getInitialMembership(context)
+      const canRemove = present.length + pending.length > atLeast
+      return [...(pending.length > 0 ? ['add'] : []), ...(canRemove ? ['remove'] : [])]
     },
-    generate(random, outlook) {
-      const { coming, there, atLeast } = begin(outlook)
-      if (coming.length === 0 && there.length <= atLeast)
+    generate(random, context) {
+      const { pending, present, atLeast } = getInitialMembership(context)
+      if (pending.length === 0 && present.length <= atLeast)
         throw invalid(
-          `Expected churn(…) to find nodes that may come, such as nodes: { …, n4: later(…) }, or that may go, such as churn({ atLeast: ${Math.max(0, there.length - 1)} }), got neither.`,
+          `Expected churn(…) to find nodes that can join, such as nodes: { …, n4: later(…) }, or that can leave, such as churn({ atLeast: ${Math.max(0, present.length - 1)} }), got neither.`,
         )
       const drawn: TimedFault[] = []
       let at = random.int(0, options.every)
-      while (at < outlook.until - 1) {
-        const mayGo = there.length > atLeast
-        if (coming.length === 0 && !mayGo) break
-        const comes = coming.length > 0 && (random.chance(1, 2) || !mayGo)
-        if (comes) {
-          const node = coming.shift()!
-          there.push(node)
+      while (at < context.until - 1) {
+        const canRemove = present.length > atLeast
+        if (pending.length === 0 && !canRemove) break
+        const shouldAdd = pending.length > 0 && (random.chance(1, 2) || !canRemove)
+        if (shouldAdd) {
+          const node = pending.shift()!
+          present.push(node)
           drawn.push(timed(at, addNode(node)))
         } else {
-          const [node] = there.splice(random.int(0, there.length - 1), 1)
+          const [node] = present.splice(random.int(0, present.length - 1), 1)
           drawn.push(timed(at, removeNode(node!)))
         }
         at += random.int(1, options.every * 2)

@@ -2,30 +2,39 @@ import type { Random } from '../../kernel/random.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { clockDrift, clockJump, type TimedFault, at as timed } from '../fault.ts'
-import { type FaultGenerator, inOrder, type Span, scaled, substream } from '../generator.ts'
-import { checkKinds, rhythmShape, type Targets, targeted, targetsShape } from './options.ts'
-import { nodeStrikes } from './strikes.ts'
+import { drawLogUniform, type FaultGenerator, type Span, sortByTime, substream } from '../generator.ts'
+import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import { drawNodeWindows } from './strikes.ts'
 
 const clockFaults = ['clockJump', 'clockDrift'] as const
 
-/** How often clocks go wrong, and how far. */
+/** Options for {@link clockSkews}. */
 export interface ClockSkewOptions extends Targets {
-  /** The usual time from one jump to the next, and from one drift to the next, µs. */
+  /** Typical interval between jumps, and between drifts, in µs. */
   readonly every: Micros
   /** How long a clock drifts, µs. */
   readonly lastFor: Span
-  /** Jumps, drifts, or both, as it is unless told. */
+  /**
+   * The kinds of clock fault.
+   * @defaultValue both
+   */
   readonly kinds?: readonly ('clockJump' | 'clockDrift')[]
-  /** How far jumps may in all put a clock off, either way, µs; 500 ms unless told. */
+  /**
+   * Maximum total offset that jumps may cause in either direction, in µs.
+   * @defaultValue `ms(500)`
+   */
   readonly offset?: Micros
-  /** How much too fast or too slow a clock may run, in millionths; 100,000 (a tenth) unless told. */
+  /**
+   * Maximum drift in parts per million.
+   * @defaultValue 100,000 (10 %)
+   */
   readonly drift?: number
 }
 
 const checkOptions = is.options<ClockSkewOptions>(
   {
     ...targetsShape,
-    ...rhythmShape,
+    ...timingShape,
     kinds: checkKinds(clockFaults),
     offset: is.time(),
     drift: is.satisfying<number>(
@@ -36,7 +45,7 @@ const checkOptions = is.options<ClockSkewOptions>(
   ['every', 'lastFor'],
 )
 
-/** Clocks that jump and drift. Jumps stay within `offset` of the truth, however many there are. */
+/** Generates clock jumps and drift. The accumulated jumps of a clock never exceed `offset`. */
 export function clockSkews(options: ClockSkewOptions): FaultGenerator {
   checkOptions(options, 'clockSkews()')
   const { offset = ms(500), drift = 100_000 } = options
@@ -44,47 +53,49 @@ export function clockSkews(options: ClockSkewOptions): FaultGenerator {
   return {
     name: 'clockSkews',
     kinds,
-    generate(random, outlook) {
-      const nodes = targeted('clockSkews', options, outlook)
-      const jumping = substream(random, 'clockJump')
-      const drifting = substream(random, 'clockDrift')
-      return inOrder([
-        ...(kinds.includes('clockJump') ? jumps(jumping, options, nodes, outlook.until, offset) : []),
-        ...(kinds.includes('clockDrift') ? drifts(drifting, options, nodes, outlook.until, drift) : []),
+    generate(random, context) {
+      const nodes = resolveTargets('clockSkews', options, context)
+      const jumpStream = substream(random, 'clockJump')
+      const driftStream = substream(random, 'clockDrift')
+      return sortByTime([
+        ...(kinds.includes('clockJump') ? drawJumps(jumpStream, options, nodes, context.until, offset) : []),
+        ...(kinds.includes('clockDrift')
+          ? drawDrifts(driftStream, options, nodes, context.until, drift)
+          : []),
       ])
     },
   }
 }
 
-function jumps(
+function drawJumps(
   random: Random,
   { every }: ClockSkewOptions,
   nodes: readonly string[],
   until: Micros,
-  farthest: Micros,
+  offsetMax: Micros,
 ): TimedFault[] {
   const offsets = new Map<string, Micros>()
-  return nodeStrikes(random, { every, lastFor: [1, 1] }, nodes, until).flatMap(({ at, node }) => {
-    const offset = signed(random, farthest)
+  return drawNodeWindows(random, { every, lastFor: [1, 1] }, nodes, until).flatMap(({ at, node }) => {
+    const offset = drawSigned(random, offsetMax)
     const by = offset - (offsets.get(node) ?? 0)
     offsets.set(node, offset)
     return by === 0 ? [] : [timed(at, clockJump(node, by))]
   })
 }
 
-function drifts(
+function drawDrifts(
   random: Random,
-  rhythm: ClockSkewOptions,
+  timing: ClockSkewOptions,
   nodes: readonly string[],
   until: Micros,
-  most: number,
+  max: number,
 ): TimedFault[] {
-  return nodeStrikes(random, rhythm, nodes, until).map(({ at, node, lasts }) =>
-    timed(at, clockDrift(node, signed(random, most), { lasts })),
+  return drawNodeWindows(random, timing, nodes, until).map(({ at, node, lasts }) =>
+    timed(at, clockDrift(node, drawSigned(random, max), { lasts })),
   )
 }
 
-function signed(random: Random, most: number): number {
-  const size = scaled(random, 1, most)
+function drawSigned(random: Random, max: number): number {
+  const size = drawLogUniform(random, 1, max)
   return random.chance(1, 2) ? size : -size
 }

@@ -3,21 +3,23 @@ import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { clog, at as timed } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
-import { rhythmShape, type Targets, targeted, targetsShape } from './options.ts'
-import { strikes } from './strikes.ts'
+import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import { drawWindows } from './strikes.ts'
 
-/** How often links clog, and for how long. */
+/** Options for {@link clogs}. */
 export interface ClogOptions extends Targets {
-  /** The usual time from one clog to the next, µs. */
+  /** Typical interval between clogs, in µs. */
   readonly every: Micros
+  /** Range of clog durations in µs. */
   readonly lastFor: Span
 }
 
-const checkOptions = is.options<ClogOptions>({ ...targetsShape, ...rhythmShape }, ['every', 'lastFor'])
+const checkOptions = is.options<ClogOptions>({ ...targetsShape, ...timingShape }, ['every', 'lastFor'])
 
 /**
- * Clogged links: messages are held, and arrive all at once when the clog ends, when their senders have long gone on.
- * A single link one way, all that a node sends or all it receives, or everything between two groups one way.
+ * Generates clogs, which hold messages and deliver them all at once when the clog ends. A clog
+ * affects one direction of a single link, of all of a node's links, or of all links between two
+ * groups.
  */
 export function clogs(options: ClogOptions): FaultGenerator {
   checkOptions(options, 'clogs()')
@@ -25,18 +27,18 @@ export function clogs(options: ClogOptions): FaultGenerator {
     name: 'clogs',
     kinds: ['clog'],
     possible: ({ nodes }) => ((options.nodes ?? nodes).length < 2 ? [] : ['clog']),
-    generate(random, outlook) {
-      const nodes = targeted('clogs', options, outlook)
+    generate(random, context) {
+      const nodes = resolveTargets('clogs', options, context)
       if (nodes.length < 2) return []
-      return strikes(random, options, outlook.until).map(({ at, lasts }) =>
-        timed(at, clog(...someLinks(random, nodes), { lasts })),
+      return drawWindows(random, options, context.until).map(({ at, lasts }) =>
+        timed(at, clog(...drawLinkSet(random, nodes), { lasts })),
       )
     },
   }
 }
 
-/** From whom to whom: two disjoint groups, one of them often a single node. */
-export function someLinks(
+/** Draws disjoint sets of senders and receivers; often one of them is a single node. */
+export function drawLinkSet(
   random: Random,
   nodes: readonly string[],
 ): [from: readonly string[], to: readonly string[]] {

@@ -1,32 +1,39 @@
-import { mapped } from '../../kernel/mapped.ts'
+import { mapPacked } from '../../kernel/mapped.ts'
 import type { PerMillion } from '../../kernel/probability.ts'
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { keeping } from '../budget.ts'
+import { createBudgetFilter } from '../budget.ts'
 import { crash, type Place, at as timed, wipe } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
 import { outageLabel } from '../label.ts'
 import {
+  checkLocationKind,
   checkNodeCount,
-  checkPlaceKind,
-  placesOf,
-  rhythmShape,
+  type LocationScope,
+  listLocations,
+  resolveTargets,
   type Targets,
-  targeted,
   targetsShape,
-  type Whole,
+  timingShape,
 } from './options.ts'
-import { nodeStrikes } from './strikes.ts'
+import { drawNodeWindows } from './strikes.ts'
 
-/** How often nodes crash, and for how long. */
-export interface CrashOptions extends Targets, Whole {
-  /** The usual time from one crash to the next, µs. */
+/** Options for {@link crashes}. */
+export interface CrashOptions extends Targets, LocationScope {
+  /** Typical interval between crashes, in µs. */
   readonly every: Micros
   /** How long a node stays down, µs. */
   readonly downFor: Span
-  /** The most nodes that may be down at once; a minority unless told, or with `by`, those of a minority of the places. */
+  /**
+   * Maximum number of nodes down at once.
+   * @defaultValue a minority of the nodes or, with `by`, the nodes of a minority of the locations
+   */
   readonly atMost?: number
-  /** Crashes that lose the disk too, in millionths; none unless told, as consensus must not forget its votes. */
+  /**
+   * Probability that a crash also erases the disk, in parts per million. Consensus protocols do not
+   * tolerate this.
+   * @defaultValue 0
+   */
   readonly wipe?: PerMillion
 }
 
@@ -34,37 +41,48 @@ const checkOptions = is.options<CrashOptions>(
   {
     ...targetsShape,
     every: is.time(),
-    downFor: rhythmShape.lastFor,
+    downFor: timingShape.lastFor,
     atMost: checkNodeCount,
-    by: checkPlaceKind,
+    by: checkLocationKind,
     wipe: is.perMillion(),
   },
   ['every', 'downFor'],
 )
 
-/** Crashes and restarts: single ones, several nodes together, and the same node again as soon as it is back. */
+/**
+ * Generates crashes and restarts, including overlapping crashes and repeated crashes right after a
+ * restart.
+ * @example
+ * faults: [crashes({ every: seconds(1), downFor: [ms(10), ms(500)] })]
+ */
 export function crashes(options: CrashOptions): FaultGenerator {
   checkOptions(options, 'crashes()')
-  const rhythm = { every: options.every, lastFor: options.downFor }
-  const wiped = options.wipe ?? 0
-  const within = keeping(options)
+  const timing = { every: options.every, lastFor: options.downFor }
+  const wipeProbability = options.wipe ?? 0
+  const applyBudget = createBudgetFilter(options)
   const { by } = options
-  const kinds = [...(wiped < 1_000_000 ? ['crash' as const] : []), ...(wiped > 0 ? ['wipe' as const] : [])]
+  const kinds = [
+    ...(wipeProbability < 1_000_000 ? ['crash' as const] : []),
+    ...(wipeProbability > 0 ? ['wipe' as const] : []),
+  ]
   return {
     name: 'crashes',
     kinds: by === undefined ? kinds : kinds.map((kind) => outageLabel(by, kind)),
-    within,
-    generate(random, outlook) {
-      const nodes = targeted('crashes', options, outlook)
-      const struck = by === undefined ? nodes : placesOf('crashes', by, nodes, outlook)
-      const drawn = mapped(nodeStrikes(random, rhythm, struck, outlook.until), ({ at, node, lasts }) => {
-        const strike = random.chance(wiped) ? wipe : crash
-        return timed(
-          at,
-          by === undefined ? strike(node, { lasts }) : strike({ [by]: node } as Place, { lasts }),
-        )
-      })
-      return within(drawn, outlook)
+    within: applyBudget,
+    generate(random, context) {
+      const nodes = resolveTargets('crashes', options, context)
+      const targets = by === undefined ? nodes : listLocations('crashes', by, nodes, context)
+      const drawn = mapPacked(
+        drawNodeWindows(random, timing, targets, context.until),
+        ({ at, node, lasts }) => {
+          const createFault = random.chance(wipeProbability) ? wipe : crash
+          return timed(
+            at,
+            by === undefined ? createFault(node, { lasts }) : createFault({ [by]: node } as Place, { lasts }),
+          )
+        },
+      )
+      return applyBudget(drawn, context)
     },
   }
 }

@@ -5,14 +5,14 @@ import { uniform } from '../../network/latency.ts'
 import type { LinkOptions } from '../../network/link-behaviour.ts'
 import * as is from '../../options/checks.ts'
 import { degrade, at as timed } from '../fault.ts'
-import { type FaultGenerator, type Span, scaled } from '../generator.ts'
-import { someLinks } from './clogs.ts'
-import { checkKinds, rhythmShape, type Targets, targeted, targetsShape } from './options.ts'
-import { strikes } from './strikes.ts'
+import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
+import { drawLinkSet } from './clogs.ts'
+import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import { drawWindows } from './strikes.ts'
 
 /**
- * What is wrong with a link: messages are lost, arrive twice, late, out of order (where the link does not keep it),
- * or damaged, which is detected or, in `silentCorruption`, not.
+ * Kinds of link degradation. `reordering` affects only non-FIFO links. Receivers detect
+ * `corruption`, but not `silentCorruption`.
  */
 export const degradationKinds = [
   'loss',
@@ -26,28 +26,37 @@ export const degradationKinds = [
 /** One of {@link degradationKinds}. */
 export type DegradationKind = (typeof degradationKinds)[number]
 
-/** How often links get worse, for how long, and in what. */
+/** Options for {@link degradations}. */
 export interface DegradationOptions extends Targets {
-  /** The usual time from one burst to the next, µs. */
+  /** Typical interval between bursts, in µs. */
   readonly every: Micros
+  /** Range of burst durations in µs. */
   readonly lastFor: Span
-  /** All but `silentCorruption` unless told, as few protocols are meant to live with that. */
+  /**
+   * The kinds of degradation.
+   * @defaultValue all but `silentCorruption`, which few protocols tolerate
+   */
   readonly changes?: readonly DegradationKind[]
-  /** How long delayed messages take, µs; from 5 ms to 500 ms unless told. */
+  /**
+   * Latency range of delayed messages in µs.
+   * @defaultValue `[ms(5), ms(500)]`
+   */
   readonly latency?: Span
 }
 
 const checkOptions = is.options<DegradationOptions>(
   {
     ...targetsShape,
-    ...rhythmShape,
+    ...timingShape,
     changes: checkKinds(degradationKinds),
     latency: is.range('[ms(5), ms(500)]'),
   },
   ['every', 'lastFor'],
 )
 
-/** Bursts in which links lose, double, delay, reorder or damage messages: all links, or some. */
+/**
+ * Generates bursts in which some or all links lose, duplicate, delay, reorder or corrupt messages.
+ */
 export function degradations(options: DegradationOptions): FaultGenerator {
   checkOptions(options, 'degradations()')
   const latency = options.latency ?? [ms(5), ms(500)]
@@ -55,45 +64,48 @@ export function degradations(options: DegradationOptions): FaultGenerator {
   return {
     name: 'degradations',
     kinds: ['degrade'],
-    generate(random, outlook) {
-      const nodes = targeted('degradations', options, outlook)
+    generate(random, context) {
+      const nodes = resolveTargets('degradations', options, context)
       if (nodes.length === 0) return []
-      return strikes(random, options, outlook.until).map(({ at, lasts }) => {
+      return drawWindows(random, options, context.until).map(({ at, lasts }) => {
         const change = drawChange(random, random.pick(kinds), latency)
         const everywhere = options.nodes === undefined && random.chance(1, 2)
-        return timed(at, degrade(change, { ...(everywhere ? {} : drawEnds(random, nodes)), lasts }))
+        return timed(at, degrade(change, { ...(everywhere ? {} : drawEndpoints(random, nodes)), lasts }))
       })
     },
   }
 }
 
-/** Between some of the nodes, one way; of a single one, to or from everybody. */
-function drawEnds(
+/**
+ * Draws the affected links. With a single target node, these are all its outgoing or all its
+ * incoming links.
+ */
+function drawEndpoints(
   random: Random,
   nodes: readonly string[],
 ): { from?: readonly string[]; to?: readonly string[] } {
   if (nodes.length === 1) return random.chance(1, 2) ? { from: nodes } : { to: nodes }
-  const [from, to] = someLinks(random, nodes)
+  const [from, to] = drawLinkSet(random, nodes)
   return { from, to }
 }
 
 function drawChange(random: Random, kind: DegradationKind, latency: Span): Partial<LinkOptions> {
-  // From one in a hundred to four in five, few and many as likely.
-  const share = scaled(random, 10_000, 800_000)
-  const slow = scaled(random, ...latency)
+  // Log-uniform from 1 % to 80 %.
+  const probability = drawLogUniform(random, 10_000, 800_000)
+  const delay = drawLogUniform(random, ...latency)
   switch (kind) {
     case 'loss':
-      return { loss: share }
+      return { loss: probability }
     case 'duplication':
-      return { duplication: share }
+      return { duplication: probability }
     case 'delay':
-      return { latency: uniform(slow, Math.ceil(slow * 1.25)) }
+      return { latency: uniform(delay, Math.ceil(delay * 1.25)) }
     case 'reordering':
-      return { latency: uniform(0, slow) }
+      return { latency: uniform(0, delay) }
     case 'corruption':
-      return { corruption: share, corruptionIs: 'detected' }
+      return { corruption: probability, corruptionIs: 'detected' }
     case 'silentCorruption':
-      return { corruption: share, corruptionIs: 'silent' }
+      return { corruption: probability, corruptionIs: 'silent' }
     default:
       return kind satisfies never
   }

@@ -1,19 +1,25 @@
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { type Ends, type Intrusion, at as timed } from '../fault.ts'
-import { type FaultGenerator, scaled } from '../generator.ts'
-import { checkKinds, type Targets, targeted, targetsShape } from './options.ts'
-import { strikes } from './strikes.ts'
+import { type Endpoints, type Intrusion, at as timed } from '../fault.ts'
+import { drawLogUniform, type FaultGenerator } from '../generator.ts'
+import { checkKinds, resolveTargets, type Targets, targetsShape } from './options.ts'
+import { drawWindows } from './strikes.ts'
 
-/** What somebody in the network does with messages. */
+/** The actions of a man-in-the-middle attacker. */
 export const intrusionKinds = ['replay', 'alter', 'forge'] as const
 
-/** How often somebody in the network meddles, and how: with what `nodes` send or get, or with all messages, clients' too. */
+/**
+ * Options for {@link intrusions}. With `nodes`, only their messages are attacked; otherwise all
+ * are, including clients'.
+ */
 export interface IntrusionOptions extends Targets {
-  /** The usual time from one intrusion to the next, µs. */
+  /** Typical interval between attacks, in µs. */
   readonly every: Micros
-  /** All unless told. */
+  /**
+   * The kinds of attack.
+   * @defaultValue all
+   */
   readonly kinds?: readonly Intrusion['type'][]
 }
 
@@ -23,8 +29,8 @@ const checkOptions = is.options<IntrusionOptions>(
 )
 
 /**
- * Somebody in the network hears every message, clients' included, and knows no keys: old messages arrive again, and others
- * with fields of those that were heard.
+ * Generates man-in-the-middle attacks. The attacker sees every message but knows no keys. It
+ * replays old messages, and alters or forges messages using fields that it has seen.
  */
 export function intrusions(options: IntrusionOptions): FaultGenerator {
   checkOptions(options, 'intrusions()')
@@ -32,34 +38,34 @@ export function intrusions(options: IntrusionOptions): FaultGenerator {
   return {
     name: 'intrusions',
     kinds,
-    generate(random, outlook) {
-      const nodes = targeted('intrusions', options, outlook)
+    generate(random, context) {
+      const nodes = resolveTargets('intrusions', options, context)
       if (nodes.length === 0) return []
-      return strikes(random, { every: options.every, lastFor: [1, 1] }, outlook.until).map(({ at }) => {
-        const ends = options.nodes === undefined ? {} : drawEnd(random, nodes)
-        return timed(at, { ...draw(random, random.pick(kinds)), ...ends })
+      return drawWindows(random, { every: options.every, lastFor: [1, 1] }, context.until).map(({ at }) => {
+        const endpoints = options.nodes === undefined ? {} : drawEndpoint(random, nodes)
+        return timed(at, { ...drawIntrusion(random, random.pick(kinds)), ...endpoints })
       })
     },
   }
 }
 
-function drawEnd(random: Random, nodes: readonly string[]): Ends<string> {
+function drawEndpoint(random: Random, nodes: readonly string[]): Endpoints<string> {
   const node = random.pick(nodes)
   return random.chance(1, 2) ? { from: node } : { to: node }
 }
 
-function draw(random: Random, type: Intrusion['type']): Intrusion {
-  const chance = random.int(0, 999_999)
+function drawIntrusion(random: Random, type: Intrusion['type']): Intrusion {
+  const contentSeed = random.int(0, 999_999)
   switch (type) {
     case 'replay': {
-      // Old messages do more harm than the last one, and nobody knows how old ones.
-      const back = scaled(random, 1, 256) - 1
+      // Older messages tend to do more harm, so sample ages at all scales.
+      const back = drawLogUniform(random, 1, 256) - 1
       return { type, ...(back > 0 && { back }) }
     }
     case 'alter':
-      return { type, change: chance }
+      return { type, change: contentSeed }
     case 'forge':
-      return { type, message: chance }
+      return { type, message: contentSeed }
     default:
       return type satisfies never
   }

@@ -2,11 +2,11 @@ import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import type { Delay } from '../delay.ts'
 import { at as timed } from '../fault.ts'
-import { type FaultGenerator, type Span, scaled } from '../generator.ts'
-import { type Targets, targeted } from './options.ts'
-import { strikes } from './strikes.ts'
+import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
+import { resolveTargets, type Targets } from './options.ts'
+import { drawWindows } from './strikes.ts'
 
-/** How often messages come late, and by how much. */
+/** Options for {@link lateMessages}. */
 export interface LateMessageOptions extends Targets {
   /** The mean time between two faults in µs. @defaultValue `ms(200)` */
   readonly every?: Micros
@@ -36,16 +36,16 @@ export function lateMessages(options: LateMessageOptions = {}): FaultGenerator {
   return {
     name: 'lateMessages',
     kinds: ['delay'],
-    generate(random, outlook) {
-      const nodes = targeted('lateMessages', options, outlook)
+    generate(random, context) {
+      const nodes = resolveTargets('lateMessages', options, context)
       if (nodes.length === 0) return []
       const lastFor: Span = [Math.ceil(every / 4), 2 * every]
-      return strikes(random, { every, lastFor }, outlook.until).map(({ at, lasts }) => {
+      return drawWindows(random, { every, lastFor }, context.until).map(({ at, lasts }) => {
         const node = [random.pick(nodes)]
         const fault: Delay = {
           type: 'delay',
           ...(random.chance(1, 2) ? { from: node } : { to: node }),
-          by: scaled(random, ...by),
+          by: drawLogUniform(random, ...by),
           count: 1,
           ...(random.chance(1, 2) && duplicates && { duplicate: true }),
           lasts,

@@ -2,44 +2,57 @@ import * as is from '../../options/checks.ts'
 import { invalid, invalidValue } from '../../options/messages.ts'
 import type { Budget } from '../budget.ts'
 import type { FaultOutlook } from '../generator.ts'
-import { type PlaceKind, standsAlone } from '../outage.ts'
-import type { Rhythm } from './strikes.ts'
+import { defaultLocation, type LocationKind } from '../outage.ts'
+import type { FaultTiming } from './strikes.ts'
 
-/** Which of the system's nodes a generator strikes; all of them unless told. */
+/** The option that selects a generator's target nodes. */
 export interface Targets {
+  /**
+   * The nodes to inject faults into.
+   * @defaultValue all nodes except clients
+   */
   readonly nodes?: readonly string[]
 }
 
-/** Whether a generator strikes single nodes, or everything that stands on a machine, in a rack or at a site. */
-export interface Whole {
-  /** Single nodes unless told. */
-  readonly by?: PlaceKind
+/** The option that makes a generator target whole machines, racks or sites. */
+export interface LocationScope {
+  /**
+   * The kind of failure domain to target.
+   * @defaultValue individual nodes
+   */
+  readonly by?: LocationKind
 }
 
-/** The names of the places where nodes stand. @throws UsageError when the scenario tells none. */
-export function placesOf(
+/**
+ * Lists the names of the nodes' machines, racks or sites.
+ * @throws UsageError if the scenario declares none.
+ */
+export function listLocations(
   generator: string,
-  by: PlaceKind,
+  by: LocationKind,
   nodes: readonly string[],
-  { locate = standsAlone }: FaultOutlook,
+  { locate = defaultLocation }: FaultOutlook,
 ): string[] {
   const names = new Set(nodes.flatMap((node) => locate(node)[by] ?? []))
   if (names.size === 0 && nodes.length > 0)
     throw invalid(
-      `Expected ${generator}({ by: '${by}' }) in a scenario that tells in which ${by} its nodes stand, such as machines: { m1: { nodes: ['${nodes[0]}'], ${by}: '${by}-1' } }, got one that tells none.`,
+      `Expected ${generator}({ by: '${by}' }) in a scenario that declares in which ${by} its nodes are, such as machines: { m1: { nodes: ['${nodes[0]}'], ${by}: '${by}-1' } }, got one that declares none.`,
     )
   return [...names]
 }
 
 export const targetsShape: is.Shape<Targets> = { nodes: is.list(is.name(), { min: 1 }) }
 
-export const rhythmShape: is.Shape<Rhythm> = { every: is.time(), lastFor: is.range('[ms(10), seconds(2)]') }
+export const timingShape: is.Shape<FaultTiming> = {
+  every: is.time(),
+  lastFor: is.range('[ms(10), seconds(2)]'),
+}
 
 export const checkNodeCount = is.integer(undefined, 0)
 
 export const budgetShape: is.Shape<Budget> = { atMost: checkNodeCount, countPartitions: is.boolean() }
 
-export const checkPlaceKind = is.oneOf<PlaceKind>(['machine', 'rack', 'site'])
+export const checkLocationKind = is.oneOf<LocationKind>(['machine', 'rack', 'site'])
 
 /** One version of the scenario, or several. */
 export const checkVersions = is.either(Array.isArray, is.list(is.name(), { min: 1 }), is.name())
@@ -48,10 +61,14 @@ export const checkVersions = is.either(Array.isArray, is.list(is.name(), { min: 
 export const checkKinds = <const Kind>(kinds: readonly Kind[]) => is.list(is.oneOf(kinds), { min: 1 })
 
 /** The nodes to inject faults into. @throws UsageError for a node that the system does not have. */
-export function targeted(generator: string, { nodes }: Targets, outlook: FaultOutlook): readonly string[] {
-  if (nodes === undefined) return outlook.nodes
+export function resolveTargets(
+  generator: string,
+  { nodes }: Targets,
+  context: FaultOutlook,
+): readonly string[] {
+  if (nodes === undefined) return context.nodes
   for (const node of nodes)
-    if (!outlook.nodes.includes(node))
-      throw invalidValue(`${generator}({ nodes })`, `among ${outlook.nodes.join(', ')}`, node, outlook.nodes)
+    if (!context.nodes.includes(node))
+      throw invalidValue(`${generator}({ nodes })`, `among ${context.nodes.join(', ')}`, node, context.nodes)
   return nodes
 }

@@ -1,4 +1,4 @@
-import { mapped } from '../../kernel/mapped.ts'
+import { mapPacked } from '../../kernel/mapped.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { PartitionShape } from '../../network/partition.ts'
@@ -6,96 +6,105 @@ import * as is from '../../options/checks.ts'
 import { at as timed } from '../fault.ts'
 import type { FaultGenerator, FaultOutlook, Span } from '../generator.ts'
 import { partitionLabel } from '../label.ts'
-import { type PlaceKind, standsAlone } from '../outage.ts'
+import { defaultLocation, type LocationKind } from '../outage.ts'
 import {
   checkKinds,
-  checkPlaceKind,
-  placesOf,
-  rhythmShape,
+  checkLocationKind,
+  type LocationScope,
+  listLocations,
+  resolveTargets,
   type Targets,
-  targeted,
   targetsShape,
-  type Whole,
+  timingShape,
 } from './options.ts'
-import { strikes } from './strikes.ts'
+import { drawWindows } from './strikes.ts'
 
 /**
- * What partitions look like: two halves; a minority and a majority; three parts or more, up to everyone alone; one
- * way only; two sides and a bridge that sees both; a ring of overlapping majorities; one node alone.
+ * Partition shapes: two `halves`; a `minority` and a majority; three or more `pieces`; a `oneWay`
+ * cut; two sides with a `bridge` node; a `ring` of overlapping majorities; `isolate` for a single
+ * node.
  */
 export const partitionKinds = ['halves', 'minority', 'pieces', 'oneWay', 'bridge', 'ring', 'isolate'] as const
 
 /** One of {@link partitionKinds}. */
 export type PartitionKind = (typeof partitionKinds)[number]
 
-/** How often the network falls apart, for how long, and how. */
-export interface PartitionOptions extends Targets, Whole {
-  /** The usual time from one partition to the next, µs. */
+/** Options for {@link partitions}. */
+export interface PartitionOptions extends Targets, LocationScope {
+  /** Typical interval between partitions, in µs. */
   readonly every: Micros
+  /** Range of partition durations in µs. */
   readonly lastFor: Span
   /**
-   * All unless told; those that need more nodes than there are (a bridge 3, a ring 4) are not drawn, nor these two
-   * between whole places.
+   * The shapes to draw from. Shapes that need more nodes than exist (`bridge` 3, `ring` 4) are
+   * skipped, and those two are not available with `by`.
+   * @defaultValue all
    */
   readonly shapes?: readonly PartitionKind[]
 }
 
 const checkOptions = is.options<PartitionOptions>(
-  { ...targetsShape, ...rhythmShape, by: checkPlaceKind, shapes: checkKinds(partitionKinds) },
+  { ...targetsShape, ...timingShape, by: checkLocationKind, shapes: checkKinds(partitionKinds) },
   ['every', 'lastFor'],
 )
 
-/** Partitions of every shape. They may overlap: a link is cut while any of them cuts it. */
+/**
+ * Generates network partitions. They may overlap: a link is cut while any partition cuts it.
+ * @example
+ * faults: [partitions({ every: seconds(2), lastFor: [ms(100), seconds(1)] })]
+ */
 export function partitions(options: PartitionOptions): FaultGenerator {
   checkOptions(options, 'partitions()')
   const { by } = options
-  const shapes = options.shapes ?? (by === undefined ? partitionKinds : betweenPlaces)
-  if (by !== undefined) checkKinds(betweenPlaces)(shapes, 'partitions({ shapes })')
-  const labelsOf = (kinds: readonly PartitionKind[]) => [
+  const shapes = options.shapes ?? (by === undefined ? partitionKinds : locationPartitionKinds)
+  if (by !== undefined) checkKinds(locationPartitionKinds)(shapes, 'partitions({ shapes })')
+  const toLabels = (kinds: readonly PartitionKind[]) => [
     ...new Set(
-      kinds.map((kind) => partitionLabel(shapeOf(by !== undefined && kind === 'isolate' ? 'pieces' : kind))),
+      kinds.map((kind) => partitionLabel(toShape(by !== undefined && kind === 'isolate' ? 'pieces' : kind))),
     ),
   ]
-  const shapesFor = (nodes: readonly string[]) => shapes.filter((shape) => nodes.length >= fewestNodes[shape])
-  const sidesOf = (nodes: readonly string[], outlook: FaultOutlook) =>
-    by === undefined ? nodes : placesOf('partitions', by, nodes, outlook)
+  const listFeasibleShapes = (nodes: readonly string[]) =>
+    shapes.filter((shape) => nodes.length >= nodesMinByShape[shape])
+  const listUnits = (nodes: readonly string[], context: FaultOutlook) =>
+    by === undefined ? nodes : listLocations('partitions', by, nodes, context)
   return {
     name: 'partitions',
-    kinds: labelsOf(shapes),
-    possible: (outlook) => labelsOf(shapesFor(sidesOf(options.nodes ?? outlook.nodes, outlook))),
-    generate(random, outlook) {
-      const nodes = targeted('partitions', options, outlook)
-      const sides = sidesOf(nodes, outlook)
-      const possible = shapesFor(sides)
+    kinds: toLabels(shapes),
+    possible: (context) => toLabels(listFeasibleShapes(listUnits(options.nodes ?? context.nodes, context))),
+    generate(random, context) {
+      const nodes = resolveTargets('partitions', options, context)
+      const units = listUnits(nodes, context)
+      const possible = listFeasibleShapes(units)
       if (possible.length === 0) return []
-      return mapped(strikes(random, options, outlook.until), ({ at, lasts }) => {
-        const drawn = drawCut(random, random.pick(possible), random.shuffle(sides))
-        const cut = by === undefined ? drawn : ofPlaces(drawn, by, nodes, outlook)
+      return mapPacked(drawWindows(random, options, context.until), ({ at, lasts }) => {
+        const drawn = drawCut(random, random.pick(possible), random.shuffle(units))
+        const cut = by === undefined ? drawn : expandToNodes(drawn, by, nodes, context)
         return timed(at, { type: 'partition', cut, lasts })
       })
     },
   }
 }
 
-/** What partitions look like that keep together who stands in one place. */
-export const betweenPlaces = ['halves', 'minority', 'pieces', 'oneWay', 'isolate'] as const
+/** The shapes that can be applied to whole machines, racks or sites. */
+export const locationPartitionKinds = ['halves', 'minority', 'pieces', 'oneWay', 'isolate'] as const
 
-/** A cut between places as one between the nodes that stand there. */
-function ofPlaces(
+/** Converts a partition of locations into a partition of their nodes. */
+function expandToNodes(
   cut: PartitionShape,
-  by: PlaceKind,
+  by: LocationKind,
   nodes: readonly string[],
-  { locate = standsAlone }: FaultOutlook,
+  { locate = defaultLocation }: FaultOutlook,
 ): PartitionShape {
-  const among = (places: readonly string[]) => nodes.filter((node) => places.includes(locate(node)[by] ?? ''))
-  if (cut.shape === 'groups') return { shape: 'groups', groups: cut.groups.map(among) }
-  if (cut.shape === 'oneWay') return { shape: 'oneWay', from: among(cut.from), to: among(cut.to) }
+  const nodesIn = (locations: readonly string[]) =>
+    nodes.filter((node) => locations.includes(locate(node)[by] ?? ''))
+  if (cut.shape === 'groups') return { shape: 'groups', groups: cut.groups.map(nodesIn) }
+  if (cut.shape === 'oneWay') return { shape: 'oneWay', from: nodesIn(cut.from), to: nodesIn(cut.to) }
   if (cut.shape !== 'isolate') return cut
-  const alone = among([cut.node])
-  return { shape: 'groups', groups: [alone, nodes.filter((node) => !alone.includes(node))] }
+  const isolated = nodesIn([cut.node])
+  return { shape: 'groups', groups: [isolated, nodes.filter((node) => !isolated.includes(node))] }
 }
 
-const fewestNodes: Readonly<Record<PartitionKind, number>> = {
+const nodesMinByShape: Readonly<Record<PartitionKind, number>> = {
   halves: 2,
   minority: 3,
   pieces: 3,
@@ -105,7 +114,7 @@ const fewestNodes: Readonly<Record<PartitionKind, number>> = {
   isolate: 2,
 }
 
-/** Nodes come in a random order. */
+/** `nodes` must already be shuffled. */
 function drawCut(random: Random, kind: PartitionKind, nodes: readonly string[]): PartitionShape {
   const [first, ...others] = nodes as [string, ...string[]]
   switch (kind) {
@@ -114,9 +123,9 @@ function drawCut(random: Random, kind: PartitionKind, nodes: readonly string[]):
     case 'minority':
       return { shape: 'groups', groups: splitAt(nodes, [random.int(1, Math.floor((nodes.length - 1) / 2))]) }
     case 'pieces': {
-      const borders = mapped(nodes, (_, index) => index).slice(1)
-      const kept = random.sample(borders, random.int(2, borders.length)).sort((a, b) => a - b)
-      return { shape: 'groups', groups: splitAt(nodes, kept) }
+      const boundaries = mapPacked(nodes, (_, index) => index).slice(1)
+      const chosen = random.sample(boundaries, random.int(2, boundaries.length)).sort((a, b) => a - b)
+      return { shape: 'groups', groups: splitAt(nodes, chosen) }
     }
     case 'oneWay': {
       const [from, to] = splitAt(nodes, [random.int(1, nodes.length - 1)])
@@ -133,10 +142,10 @@ function drawCut(random: Random, kind: PartitionKind, nodes: readonly string[]):
   }
 }
 
-function splitAt(nodes: readonly string[], borders: readonly number[]): string[][] {
-  return mapped([0, ...borders], (from, index) => nodes.slice(from, borders[index] ?? nodes.length))
+function splitAt(nodes: readonly string[], boundaries: readonly number[]): string[][] {
+  return mapPacked([0, ...boundaries], (from, index) => nodes.slice(from, boundaries[index] ?? nodes.length))
 }
 
-function shapeOf(kind: PartitionKind): PartitionShape['shape'] {
+function toShape(kind: PartitionKind): PartitionShape['shape'] {
   return kind === 'halves' || kind === 'minority' || kind === 'pieces' ? 'groups' : kind
 }

@@ -1,39 +1,45 @@
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { keeping } from '../budget.ts'
+import { createBudgetFilter } from '../budget.ts'
 import { pause, at as timed } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
-import { checkNodeCount, rhythmShape, type Targets, targeted, targetsShape } from './options.ts'
-import { nodeStrikes } from './strikes.ts'
+import { checkNodeCount, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import { drawNodeWindows } from './strikes.ts'
 
-/** How often nodes stand still, and for how long. */
+/** Options for {@link pauses}. */
 export interface PauseOptions extends Targets {
-  /** The usual time from one pause to the next, µs. */
+  /** Typical interval between pauses, in µs. */
   readonly every: Micros
+  /** Range of pause durations in µs. */
   readonly lastFor: Span
-  /** The most nodes that may stand still at once; a minority unless told. */
+  /**
+   * Maximum number of nodes paused at once.
+   * @defaultValue a minority
+   */
   readonly atMost?: number
 }
 
-const checkOptions = is.options<PauseOptions>({ ...targetsShape, ...rhythmShape, atMost: checkNodeCount }, [
+const checkOptions = is.options<PauseOptions>({ ...targetsShape, ...timingShape, atMost: checkNodeCount }, [
   'every',
   'lastFor',
 ])
 
-/** Pauses as long garbage collections make them: a node misses what happens and then acts on what it knew. */
+/**
+ * Generates process pauses, like long garbage collections, after which a node acts on stale state.
+ */
 export function pauses(options: PauseOptions): FaultGenerator {
   checkOptions(options, 'pauses()')
-  const within = keeping(options)
+  const applyBudget = createBudgetFilter(options)
   return {
     name: 'pauses',
     kinds: ['pause'],
-    within,
-    generate(random, outlook) {
-      const nodes = targeted('pauses', options, outlook)
-      const drawn = nodeStrikes(random, options, nodes, outlook.until).map(({ at, node, lasts }) =>
+    within: applyBudget,
+    generate(random, context) {
+      const nodes = resolveTargets('pauses', options, context)
+      const drawn = drawNodeWindows(random, options, nodes, context.until).map(({ at, node, lasts }) =>
         timed(at, pause(node, { lasts })),
       )
-      return within(drawn, outlook)
+      return applyBudget(drawn, context)
     },
   }
 }

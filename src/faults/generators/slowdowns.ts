@@ -1,35 +1,39 @@
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { slow, at as timed } from '../fault.ts'
-import { type FaultGenerator, type Span, scaled } from '../generator.ts'
-import { rhythmShape, type Targets, targeted, targetsShape } from './options.ts'
-import { nodeStrikes } from './strikes.ts'
+import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
+import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
+import { drawNodeWindows } from './strikes.ts'
 
-/** How often nodes become slow, and how slow. */
+/** Options for {@link slowdowns}. */
 export interface SlowdownOptions extends Targets {
-  /** The usual time from one slowdown to the next, µs. */
+  /** Typical interval between slowdowns, in µs. */
   readonly every: Micros
+  /** Range of slowdown durations in µs. */
   readonly lastFor: Span
-  /** How many times as long the node takes; 2 to 100 unless told. */
+  /**
+   * Range of the slowdown factor.
+   * @defaultValue `[2, 100]`
+   */
   readonly factor?: readonly [min: number, max: number]
 }
 
 const checkOptions = is.options<SlowdownOptions>(
-  { ...targetsShape, ...rhythmShape, factor: is.range('[2, 100]') },
+  { ...targetsShape, ...timingShape, factor: is.range('[2, 100]') },
   ['every', 'lastFor'],
 )
 
-/** Slow nodes, which are neither up nor down to their peers. */
+/** Generates gray failures: nodes that stay up but respond slowly. */
 export function slowdowns(options: SlowdownOptions): FaultGenerator {
   checkOptions(options, 'slowdowns()')
   const factor: Span = options.factor ?? [2, 100]
   return {
     name: 'slowdowns',
     kinds: ['slow'],
-    generate(random, outlook) {
-      const nodes = targeted('slowdowns', options, outlook)
-      return nodeStrikes(random, options, nodes, outlook.until).map(({ at, node, lasts }) =>
-        timed(at, slow(node, scaled(random, ...factor), { lasts })),
+    generate(random, context) {
+      const nodes = resolveTargets('slowdowns', options, context)
+      return drawNodeWindows(random, options, nodes, context.until).map(({ at, node, lasts }) =>
+        timed(at, slow(node, drawLogUniform(random, ...factor), { lasts })),
       )
     },
   }

@@ -1,73 +1,73 @@
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { type Span, scaled } from '../generator.ts'
+import { drawLogUniform, type Span } from '../generator.ts'
 
-/** When a fault strikes and for how long. */
-export interface Strike {
+/** The start time and duration of a fault, in µs. */
+export interface FaultWindow {
   readonly at: Micros
   readonly lasts: Micros
-  /** The strike follows the one before it closely: while that `during` lasts, or soon `after` it has ended. */
+  /** Set if this fault starts `during` the previous one, or shortly `after` its end. */
   readonly follows: 'during' | 'after' | null
 }
 
-/** A strike at a node. */
-export interface NodeStrike extends Strike {
+/** A fault window with its target node. */
+export interface NodeFaultWindow extends FaultWindow {
   readonly node: string
 }
 
-/** How often, and how long. */
-export interface Rhythm {
-  /** The usual time from one fault to the next, µs. */
+/** How often faults occur, and how long they last. */
+export interface FaultTiming {
+  /** Typical interval between faults, in µs. */
   readonly every: Micros
   readonly lastFor: Span
 }
 
 /**
- * Draws when faults strike: usually at gaps between half and one and a half times `every`, but one in four follows
- * its predecessor closely, while it lasts or just after it has ended; recoveries are where the bugs are. Durations
- * are {@link scaled}. All end before `until`.
+ * Draws fault windows that all end before `until`. Gaps are 0.5 to 1.5 times `every`, but a quarter
+ * of the faults start during or just after the previous one, because bugs cluster around recovery.
+ * Durations are log-uniform.
  */
-export function strikes(random: Random, { every, lastFor }: Rhythm, until: Micros): Strike[] {
-  const drawn: Strike[] = []
+export function drawWindows(random: Random, { every, lastFor }: FaultTiming, until: Micros): FaultWindow[] {
+  const drawn: FaultWindow[] = []
   const [shortest, longest] = lastFor
   let at = random.int(0, every)
-  let follows: Strike['follows'] = null
+  let follows: FaultWindow['follows'] = null
   while (at < until - 1) {
-    const lasts = Math.min(scaled(random, shortest, longest), until - at - 1)
+    const lasts = Math.min(drawLogUniform(random, shortest, longest), until - at - 1)
     drawn.push({ at, lasts, follows })
-    const closely = random.int(0, 7)
-    const soon = scaled(random, 1, Math.max(1, Math.floor(every / 4)))
-    const later = random.int(Math.ceil(every / 2), Math.ceil(every * 1.5))
-    follows = closely === 0 ? 'during' : closely === 1 ? 'after' : null
-    if (follows === null) at += later
-    else at += follows === 'during' ? Math.min(soon, lasts) : lasts + soon
+    const spacing = random.int(0, 7)
+    const shortGap = drawLogUniform(random, 1, Math.max(1, Math.floor(every / 4)))
+    const normalGap = random.int(Math.ceil(every / 2), Math.ceil(every * 1.5))
+    follows = spacing === 0 ? 'during' : spacing === 1 ? 'after' : null
+    if (follows === null) at += normalGap
+    else at += follows === 'during' ? Math.min(shortGap, lasts) : lasts + shortGap
   }
   return drawn
 }
 
 /**
- * Draws strikes at nodes. What follows closely `after` a strike hits the same node again, as it comes back; what
- * follows `during` one hits another; and of the rest, one in three hits the last one's node. No node is struck anew
- * while a strike at it lasts.
+ * Draws fault windows with target nodes. A fault just after another hits the same node as it
+ * recovers, and a fault during another hits a different node. A third of the others repeat the
+ * previous node. Windows of one node never overlap.
  */
-export function nodeStrikes(
+export function drawNodeWindows(
   random: Random,
-  rhythm: Rhythm,
+  timing: FaultTiming,
   nodes: readonly string[],
   until: Micros,
-): NodeStrike[] {
-  const struck: NodeStrike[] = []
+): NodeFaultWindow[] {
+  const windows: NodeFaultWindow[] = []
   const freeAfter = new Map<string, Micros>()
-  for (const { at, lasts, follows } of strikes(random, rhythm, until)) {
+  for (const { at, lasts, follows } of drawWindows(random, timing, until)) {
     const free = nodes.filter((node) => (freeAfter.get(node) ?? -1) < at)
-    const again = random.chance(1, 3)
+    const prefersSameNode = random.chance(1, 3)
     if (free.length === 0) continue
     const drawn = random.pick(free)
-    const last = struck.at(-1)?.node
-    const repeats = follows === 'after' || (follows === null && again)
+    const last = windows.at(-1)?.node
+    const repeats = follows === 'after' || (follows === null && prefersSameNode)
     const node = repeats && last !== undefined && free.includes(last) ? last : drawn
-    struck.push({ at, lasts, follows, node })
+    windows.push({ at, lasts, follows, node })
     freeAfter.set(node, at + lasts)
   }
-  return struck
+  return windows
 }

@@ -1,7 +1,7 @@
 import * as is from '../../options/checks.ts'
-import { admitted } from '../admission.ts'
-import { type Budget, keeping } from '../budget.ts'
-import { type FaultGenerator, possibleOf, substream } from '../generator.ts'
+import { filterByGeneratorBudgets } from '../admission.ts'
+import { type Budget, createBudgetFilter } from '../budget.ts'
+import { type FaultGenerator, listPossibleKinds, substream } from '../generator.ts'
 import { budgetShape } from './options.ts'
 
 const checkGenerator = is.satisfying<FaultGenerator>(
@@ -10,9 +10,10 @@ const checkGenerator = is.satisfying<FaultGenerator>(
 )
 
 /**
- * Several generators under one budget: `together([crashes(…), pauses(…)], { atMost: 1 })` never has one node crashed
- * and another paused. `atMost` is a minority unless told; each generator keeps to its own besides. What a scenario
- * lists beside its generators, such as `at(ms(5), crash('n1'))`, is in nobody's budget.
+ * Combines generators under one shared budget (by default a minority), in addition to their own
+ * budgets. For example, `together([crashes(…), pauses(…)], { atMost: 1 })` never has one node
+ * crashed while another is paused. Explicitly scheduled faults, such as `at(ms(5), crash('n1'))`,
+ * count against no budget.
  */
 export function together(
   generators: readonly FaultGenerator[],
@@ -20,17 +21,20 @@ export function together(
 ): FaultGenerator {
   is.list(checkGenerator)(generators, 'generators of together(…)')
   is.options<Partial<Budget>>(budgetShape)(budget, 'together()')
-  const keepTogether = keeping(budget)
+  const applySharedBudget = createBudgetFilter(budget)
   return {
     name: 'together',
     kinds: [...new Set(generators.flatMap(({ kinds }) => kinds))],
-    possible: (outlook) => [...new Set(generators.flatMap((generator) => possibleOf(generator, outlook)))],
-    within: (schedule, outlook) => keepTogether(admitted(generators, schedule, outlook), outlook),
-    generate(random, outlook) {
+    possible: (context) => [
+      ...new Set(generators.flatMap((generator) => listPossibleKinds(generator, context))),
+    ],
+    within: (schedule, context) =>
+      applySharedBudget(filterByGeneratorBudgets(generators, schedule, context), context),
+    generate(random, context) {
       const drawn = generators.flatMap((generator, index) =>
-        generator.generate(substream(random, `${index}/${generator.name}`), outlook),
+        generator.generate(substream(random, `${index}/${generator.name}`), context),
       )
-      return keepTogether(drawn, outlook)
+      return applySharedBudget(drawn, context)
     },
   }
 }

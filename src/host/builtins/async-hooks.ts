@@ -1,11 +1,11 @@
 import { type AsyncContext, jobs } from '../loop/jobs.ts'
 import type { AnyFunction } from './callbacks.ts'
 
-function within(context: AsyncContext, body: AnyFunction, receiver: unknown, given: unknown[]): unknown {
+function runInContext(context: AsyncContext, body: AnyFunction, receiver: unknown, args: unknown[]): unknown {
   const outer = jobs.context
   jobs.context = context
   try {
-    return Reflect.apply(body, receiver, given)
+    return Reflect.apply(body, receiver, args)
   } finally {
     jobs.context = outer
   }
@@ -18,14 +18,14 @@ export class AsyncResource {
     return new AsyncResource().bind(body)
   }
 
-  runInAsyncScope(body: AnyFunction, receiver?: unknown, ...given: unknown[]): unknown {
-    return within(this.#context, body, receiver, given)
+  runInAsyncScope(body: AnyFunction, receiver?: unknown, ...args: unknown[]): unknown {
+    return runInContext(this.#context, body, receiver, args)
   }
 
   bind(body: AnyFunction, receiver?: unknown): AnyFunction {
     const context = this.#context
-    return function bound(this: unknown, ...given: unknown[]) {
-      return within(context, body, receiver ?? this, given)
+    return function bound(this: unknown, ...args: unknown[]) {
+      return runInContext(context, body, receiver ?? this, args)
     }
   }
 
@@ -38,19 +38,19 @@ export class AsyncLocalStorage {
   static bind = AsyncResource.bind
 
   static snapshot(): AnyFunction {
-    return AsyncResource.bind((body: AnyFunction, ...given: never[]) => body(...given))
+    return AsyncResource.bind((body: AnyFunction, ...args: never[]) => body(...args))
   }
 
   getStore(): unknown {
     return jobs.context?.get(this)
   }
 
-  run(store: unknown, body: AnyFunction, ...given: unknown[]): unknown {
-    return within(new Map(jobs.context).set(this, store), body, undefined, given)
+  run(store: unknown, body: AnyFunction, ...args: unknown[]): unknown {
+    return runInContext(new Map(jobs.context).set(this, store), body, undefined, args)
   }
 
-  exit(body: AnyFunction, ...given: unknown[]): unknown {
-    return this.run(undefined, body, ...given)
+  exit(body: AnyFunction, ...args: unknown[]): unknown {
+    return this.run(undefined, body, ...args)
   }
 
   enterWith(store: unknown): void {

@@ -1,20 +1,22 @@
 import node from 'node:buffer'
-import { refused } from '../guest.ts'
+import { unsupported } from '../guest.ts'
 
-function Zeroed(value: string | number, encoding?: BufferEncoding): Buffer {
+function ZeroFilledBuffer(value: string | number, encoding?: BufferEncoding): Buffer {
   return typeof value === 'number' ? Buffer.alloc(value) : Buffer.from(value, encoding)
 }
-Zeroed.prototype = Buffer.prototype
-Object.setPrototypeOf(Zeroed, Buffer)
+ZeroFilledBuffer.prototype = Buffer.prototype
+Object.setPrototypeOf(ZeroFilledBuffer, Buffer)
 
-/** `node:buffer`, in which no new buffer shows what was in memory before. */
+/**
+ * `node:buffer` with all allocations zero-filled, because uninitialized memory is nondeterministic.
+ */
 export const buffer = {
   ...node,
-  Buffer: Object.assign(Zeroed, Buffer, {
+  Buffer: Object.assign(ZeroFilledBuffer, Buffer, {
     allocUnsafe: (size: number) => Uint8Array.prototype.fill.call(Buffer.allocUnsafe(size), 0),
     allocUnsafeSlow: (size: number) => Buffer.alloc(size),
   }),
-  SlowBuffer: Zeroed,
-  Blob: refused('a Blob', 'use a Buffer'),
-  File: refused('a File', 'use a Buffer'),
+  SlowBuffer: ZeroFilledBuffer,
+  Blob: unsupported('a Blob', 'use a Buffer'),
+  File: unsupported('a File', 'use a Buffer'),
 }

@@ -1,23 +1,23 @@
 import { promisify as nodePromisify } from 'node:util'
-import { guest } from '../guest.ts'
+import { currentProcess } from '../guest.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { Promised } from '../loop/promise.ts'
-import { wrongType } from '../system-error.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { invalidArgTypeError } from '../system-error.ts'
 
-export type AnyFunction = (...given: never[]) => unknown
+export type AnyFunction = (...args: never[]) => unknown
 export type Callback = (error: unknown, ...results: unknown[]) => void
 
-export function requireFunction(callback: unknown): asserts callback is (...given: unknown[]) => unknown {
-  if (typeof callback !== 'function') throw wrongType('callback', 'function', callback)
+export function requireFunction(callback: unknown): asserts callback is (...args: unknown[]) => unknown {
+  if (typeof callback !== 'function') throw invalidArgTypeError('callback', 'function', callback)
 }
 
-export function promisify(original: AnyFunction): (...given: unknown[]) => Promise<unknown> {
+export function promisify(original: AnyFunction): (...args: unknown[]) => Promise<unknown> {
   requireFunction(original)
   return (
     Reflect.get(original, nodePromisify.custom) ??
-    function promisified(this: unknown, ...given: unknown[]) {
-      return new Promised((resolve, reject) => {
-        original.call(this, ...given, (error: unknown, value: unknown) =>
+    function promisified(this: unknown, ...args: unknown[]) {
+      return new ProgramPromise((resolve, reject) => {
+        original.call(this, ...args, (error: unknown, value: unknown) =>
           error ? reject(error) : resolve(value),
         )
       })
@@ -26,18 +26,18 @@ export function promisify(original: AnyFunction): (...given: unknown[]) => Promi
 }
 promisify.custom = nodePromisify.custom
 
-export function callbackify(original: (...given: unknown[]) => Promise<unknown>) {
-  return function callbackified(this: unknown, ...given: unknown[]): void {
-    const callback = (given.pop() as Callback).bind(this)
-    original.apply(this, given).then(
+export function callbackify(original: (...args: unknown[]) => Promise<unknown>) {
+  return function callbackified(this: unknown, ...args: unknown[]): void {
+    const callback = (args.pop() as Callback).bind(this)
+    original.apply(this, args).then(
       (value) => nextTick(callback, null, value),
       (reason) => nextTick(callback, reason || new Error('Promise was rejected with falsy value')),
     )
   }
 }
 
-/** What a callback is told of some work. */
-export function outcomeOf(work: () => unknown): [error: unknown, result?: unknown] {
+/** Runs `work` and returns its result as error-first callback arguments. */
+export function toCallbackArgs(work: () => unknown): [error: unknown, result?: unknown] {
   try {
     const result = work()
     return result === undefined ? [null] : [null, result]
@@ -46,15 +46,18 @@ export function outcomeOf(work: () => unknown): [error: unknown, result?: unknow
   }
 }
 
-/** How long Node's thread pool takes for a computation, µs. */
-const poolLatency = 100
+/** Virtual time that a thread pool task takes, in µs. */
+const THREAD_POOL_LATENCY = 100
 
-/** A synchronous function that also takes a callback, as if the thread pool did the work. */
-export function pooled(work: AnyFunction) {
-  return (...given: unknown[]): unknown => {
-    if (typeof given.at(-1) !== 'function') return work(...(given as never[]))
-    const callback = given.pop() as Callback
-    const outcome = outcomeOf(() => work(...(given as never[])))
-    return guest().request('system', poolLatency, () => callback(...outcome))
+/**
+ * Wraps a synchronous function so that it also accepts a callback, as if it ran on libuv's thread
+ * pool.
+ */
+export function withOptionalCallback(work: AnyFunction) {
+  return (...args: unknown[]): unknown => {
+    if (typeof args.at(-1) !== 'function') return work(...(args as never[]))
+    const callback = args.pop() as Callback
+    const outcome = toCallbackArgs(() => work(...(args as never[])))
+    return currentProcess().scheduleRequest('system', THREAD_POOL_LATENCY, () => callback(...outcome))
   }
 }

@@ -2,20 +2,20 @@ import assert from 'node:assert'
 import { METHODS } from 'node:http'
 import { pathToFileURL } from 'node:url'
 import util from 'node:util'
-import { ownRequire } from '../../compiler/files.ts'
-import { withAmbient } from '../../simulation/ambient-guard.ts'
+import { libraryRequire } from '../../compiler/files.ts'
+import { withoutDeterminismGuard } from '../../simulation/ambient-guard.ts'
 import { fs } from '../files/fs.ts'
 import { fsPromises } from '../files/fs-promises.ts'
-import { guest, perProcess, refused } from '../guest.ts'
-import { Agent, httpOf } from '../http/agent.ts'
+import { currentProcess, perProcess, unsupported } from '../guest.ts'
+import { Agent, getHttpModule } from '../http/agent.ts'
 import { ClientRequest } from '../http/client-request.ts'
 import { IncomingMessage } from '../http/incoming-message.ts'
 import { OutgoingMessage } from '../http/outgoing-message.ts'
 import { HttpServer } from '../http/server.ts'
 import { ServerResponse } from '../http/server-response.ts'
-import { isProvided } from '../loader/image.ts'
-import { Modules } from '../loader/modules.ts'
-import { Promised } from '../loop/promise.ts'
+import { isBuiltinModule } from '../loader/image.ts'
+import { ProgramModules } from '../loader/modules.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import { withUtcDates } from '../realm/locale.ts'
 import { share } from '../realm/patches.ts'
 import { runtime } from '../realm/runtime.ts'
@@ -27,135 +27,144 @@ import { connect, Socket } from '../sockets/socket.ts'
 import { AsyncLocalStorage, AsyncResource } from './async-hooks.ts'
 import { buffer } from './buffer.ts'
 import { type AnyFunction, callbackify, promisify } from './callbacks.ts'
-import { performanceOf } from './clocks.ts'
-import { crypto, pureCrypto } from './crypto.ts'
+import { getPerformance } from './clocks.ts'
+import { crypto, PURE_CRYPTO_EXPORTS } from './crypto.ts'
 import { diagnosticsChannel } from './diagnostics-channel.ts'
 import { EventEmitter } from './events.ts'
-import { newGlobal } from './globals.ts'
-import { os, path, processOf } from './process.ts'
+import { createGlobal } from './globals.ts'
+import { getProcess, os, path } from './process.ts'
 import { Interface } from './readline.ts'
-import { consoleOf } from './standard-streams.ts'
+import { getConsole } from './standard-streams.ts'
 import { consumers, stream, webStreams } from './streams.ts'
 import { timerPromises, timers } from './timers.ts'
-import { zlib } from './zlib.ts'
+import { createZlib } from './zlib.ts'
 
 type Exports = Record<string, unknown>
 
-/** A module of Node as programs get it. Of Node's own it has the constants; other functions refuse to be called. */
-interface Recipe {
-  readonly own?: (node: Exports) => object
-  /** The names of Node's functions that take nothing from the world. */
+/**
+ * Describes an emulated built-in module. It gets the real module's constants, its `overrides` and
+ * its pure functions. All other functions throw.
+ */
+interface BuiltinSpec {
+  readonly overrides?: (node: Exports) => object
+  /** Matches the real functions that are deterministic and can be passed through. */
   readonly pure?: RegExp
-  /** What to do instead of calling the others. */
-  readonly instead?: string
+  /** The advice in the error message of unsupported functions. */
+  readonly advice?: string
 }
 
-/** A class that can be called without `new` too, as those of Node can. */
-function callable<Class extends new (...given: never[]) => object>(made: Class): Class {
-  return new Proxy(share(made), {
-    apply: (_, receiver, given) =>
-      receiver instanceof made
-        ? guest().refuse(`${made.name}.call(this)`, 'extend it with class')
-        : Reflect.construct(made, given),
+/** Makes a class callable without `new`, like Node.js's classes. */
+function callable<Class extends new (...args: never[]) => object>(target: Class): Class {
+  return new Proxy(share(target), {
+    apply: (_, receiver, args) =>
+      receiver instanceof target
+        ? currentProcess().abortUnsupported(`${target.name}.call(this)`, 'extend it with class')
+        : Reflect.construct(target, args),
   })
 }
 
-function maker(made: new (...given: never[]) => object): AnyFunction {
-  return function make(...given) {
-    return new made(...given)
+function createFactory(target: new (...args: never[]) => object): AnyFunction {
+  return function make(...args) {
+    return new target(...args)
   }
 }
 
 const types = {
   ...util.types,
-  isPromise: (value: unknown) => value instanceof Promised,
+  isPromise: (value: unknown) => value instanceof ProgramPromise,
   isAsyncFunction: (value: unknown) =>
     typeof value === 'function' && /^Async/.test(Reflect.get(value, Symbol.toStringTag)),
 }
 const debuglog = () => Object.assign(() => {}, { enabled: false })
-const readline: Recipe = {
-  own: () => ({ Interface, createInterface: maker(Interface) }),
-  instead: 'there is no terminal',
+const readline: BuiltinSpec = {
+  overrides: () => ({ Interface, createInterface: createFactory(Interface) }),
+  advice: 'there is no terminal',
 }
-const asItIs: Recipe = { pure: /./ }
-const asNodes = 'make each process a node of the scenario'
-const inTheClear = 'let it speak plain TCP or HTTP/1.1 in the simulator'
+const PASS_THROUGH: BuiltinSpec = { pure: /./ }
+const USE_NODES_ADVICE = 'make each process a node of the scenario'
+const USE_PLAINTEXT_ADVICE = 'use plain TCP or HTTP/1.1 in the simulator'
 
-/** It may be made, and not used: http2-wrapper, which got imports, makes one as it loads, to look at its handle. */
+/**
+ * Can be constructed but not used. http2-wrapper, which `got` imports, constructs one at load time
+ * to inspect its handle.
+ */
 class TLSSocket extends stream.Duplex {
   readonly _handle = { _parentWrap: this }
-  override readonly _read = refused('tls.TLSSocket', inTheClear)
+  override readonly _read = unsupported('tls.TLSSocket', USE_PLAINTEXT_ADVICE)
   override readonly _write = this._read
 }
 
-const recipes: Record<string, Recipe> = {
-  async_hooks: { own: () => ({ AsyncLocalStorage, AsyncResource }), instead: 'use AsyncLocalStorage' },
-  buffer: { own: () => buffer },
-  child_process: { instead: asNodes },
-  cluster: { own: () => ({ isPrimary: true, isMaster: true, isWorker: false }), instead: asNodes },
-  crypto: {
-    own: () => crypto,
-    pure: pureCrypto,
-    instead: "it draws from OpenSSL's entropy, so give the program fixed keys",
+const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
+  async_hooks: { overrides: () => ({ AsyncLocalStorage, AsyncResource }), advice: 'use AsyncLocalStorage' },
+  buffer: { overrides: () => buffer },
+  child_process: { advice: USE_NODES_ADVICE },
+  cluster: {
+    overrides: () => ({ isPrimary: true, isMaster: true, isWorker: false }),
+    advice: USE_NODES_ADVICE,
   },
-  dgram: { own: () => ({ Socket: DatagramSocket, createSocket: maker(DatagramSocket) }) },
-  diagnostics_channel: { own: () => diagnosticsChannel },
-  dns: { own: () => dns, instead: 'name nodes by their names' },
-  'dns/promises': { own: () => dnsPromises, instead: 'name nodes by their names' },
-  fs: { own: () => fs },
-  'fs/promises': { own: () => fsPromises },
+  crypto: {
+    overrides: () => crypto,
+    pure: PURE_CRYPTO_EXPORTS,
+    advice: "it draws from OpenSSL's entropy, so give the program fixed keys",
+  },
+  dgram: { overrides: () => ({ Socket: DatagramSocket, createSocket: createFactory(DatagramSocket) }) },
+  diagnostics_channel: { overrides: () => diagnosticsChannel },
+  dns: { overrides: () => dns, advice: 'use node IDs as host names' },
+  'dns/promises': { overrides: () => dnsPromises, advice: 'use node IDs as host names' },
+  fs: { overrides: () => fs },
+  'fs/promises': { overrides: () => fsPromises },
   http: {
-    own: () => ({
+    overrides: () => ({
       Agent: callable(Agent),
       Server: callable(HttpServer),
       ClientRequest,
       IncomingMessage: callable(IncomingMessage),
       OutgoingMessage,
       ServerResponse: callable(ServerResponse),
-      createServer: maker(HttpServer),
-      request: maker(ClientRequest),
-      get: (...given: unknown[]) => new ClientRequest(...given).end(),
+      createServer: createFactory(HttpServer),
+      request: createFactory(ClientRequest),
+      get: (...args: unknown[]) => new ClientRequest(...args).end(),
     }),
     pure: /^validate/,
   },
-  http2: { instead: inTheClear },
-  https: { own: () => ({ Agent }), instead: inTheClear },
-  module: { own: () => ({ createRequire }), pure: /^isBuiltin$/ },
+  http2: { advice: USE_PLAINTEXT_ADVICE },
+  https: { overrides: () => ({ Agent }), advice: USE_PLAINTEXT_ADVICE },
+  module: { overrides: () => ({ createRequire }), pure: /^isBuiltin$/ },
   net: {
-    own: () => ({
+    overrides: () => ({
       Socket: callable(Socket),
       Stream: callable(Socket),
       Server: callable(Server),
       connect,
       createConnection: connect,
-      createServer: maker(Server),
+      createServer: createFactory(Server),
     }),
     pure: /^(isIP|BlockList|SocketAddress|getDefault)/,
   },
-  os: { own: () => os },
-  path: { own: () => path },
-  'path/posix': { own: () => path },
-  'path/win32': asItIs,
-  punycode: { own: (node) => node },
-  querystring: asItIs,
+  os: { overrides: () => os },
+  path: { overrides: () => path },
+  'path/posix': { overrides: () => path },
+  'path/win32': PASS_THROUGH,
+  punycode: { overrides: (node) => node },
+  querystring: PASS_THROUGH,
   readline,
   'readline/promises': readline,
-  'stream/consumers': { own: () => consumers },
-  'stream/promises': { own: () => stream.promises },
-  'stream/web': { own: webStreams },
-  string_decoder: asItIs,
-  timers: { own: () => timers },
-  'timers/promises': { own: () => timerPromises },
-  tls: { own: () => ({ TLSSocket }), instead: inTheClear },
-  tty: { own: () => ({ isatty: () => false }), instead: 'there is no terminal' },
+  'stream/consumers': { overrides: () => consumers },
+  'stream/promises': { overrides: () => stream.promises },
+  'stream/web': { overrides: webStreams },
+  string_decoder: PASS_THROUGH,
+  timers: { overrides: () => timers },
+  'timers/promises': { overrides: () => timerPromises },
+  tls: { overrides: () => ({ TLSSocket }), advice: USE_PLAINTEXT_ADVICE },
+  tty: { overrides: () => ({ isatty: () => false }), advice: 'there is no terminal' },
   url: {
-    own: () => ({
+    overrides: () => ({
       pathToFileURL: (file: string) => pathToFileURL(file.startsWith('/') ? file : path.resolve(file)),
     }),
     pure: /./,
   },
   util: {
-    own: () => ({
+    overrides: () => ({
       promisify,
       callbackify,
       types,
@@ -163,57 +172,61 @@ const recipes: Record<string, Recipe> = {
       debug: debuglog,
       deprecate: (old: unknown) => old,
       parseArgs: (config: object) =>
-        util.parseArgs({ args: Reflect.get(processOf(), 'argv').slice(2), ...config }),
+        util.parseArgs({ args: Reflect.get(getProcess(), 'argv').slice(2), ...config }),
     }),
     pure: /^(?!aborted$|log$)/,
   },
-  'util/types': { own: () => types },
-  v8: { own: (node) => ({ deserialize: withUtcDates(node.deserialize as AnyFunction) }), pure: /erialize/ },
-  worker_threads: {
-    own: () => ({ isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
-    instead: 'do the work in the main thread, or in another node',
+  'util/types': { overrides: () => types },
+  v8: {
+    overrides: (node) => ({ deserialize: withUtcDates(node.deserialize as AnyFunction) }),
+    pure: /erialize/,
   },
-  zlib: { own: zlib, pure: /^crc32$/, instead: 'make it by a function such as createGzip' },
+  worker_threads: {
+    overrides: () => ({ isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
+    advice: 'do the work in the main thread, or in another node',
+  },
+  zlib: { overrides: createZlib, pure: /^crc32$/, advice: 'use a factory function such as createGzip' },
 }
 
 const templates = new Map<string, Exports>()
 
-function templateOf(name: string): Exports {
+function createTemplate(name: string): Exports {
   const {
-    own,
+    overrides,
     pure,
-    instead = 'do without it where isSimulated of lightcone/probe is true',
-  } = recipes[name] ?? {}
+    advice = 'skip it when isSimulated from lightcone/probe is true',
+  } = BUILTIN_SPECS[name] ?? {}
   // Loading these changes the real process, or prints warnings.
   const node: Exports = /^(domain|repl|test|wasi|trace_events)$/.test(name)
     ? { create() {}, start() {}, test() {}, WASI() {}, createTracing() {} }
-    : ownRequire(`node:${name}`)
-  const made: Exports = { ...own?.(node) }
+    : libraryRequire(`node:${name}`)
+  const exports: Exports = { ...overrides?.(node) }
   for (const key of Object.keys(node)) {
-    if (key in made || (key.startsWith('_') && !pure?.test(key))) continue
+    if (key in exports || (key.startsWith('_') && !pure?.test(key))) continue
     const value = node[key]
-    if (typeof value === 'function') made[key] = pure?.test(key) ? value : refused(`${name}.${key}`, instead)
+    if (typeof value === 'function')
+      exports[key] = pure?.test(key) ? value : unsupported(`${name}.${key}`, advice)
     else if (typeof value !== 'object' || /^([A-Z_]+|constants|codes|builtinModules)$/.test(key))
-      made[key] = value
+      exports[key] = value
   }
-  return share({ ...made })
+  return share({ ...exports })
 }
 
-/** A copy for one process, as programs replace the functions of modules. */
-function copyOf(name: string, more?: object): Exports {
+/** Returns a per-process copy of a module, because programs monkey-patch module functions. */
+function instantiate(name: string, extraExports?: object): Exports {
   if (!templates.has(name))
     templates.set(
       name,
-      withAmbient(() => templateOf(name)),
+      withoutDeterminismGuard(() => createTemplate(name)),
     )
-  return Object.assign({ ...templates.get(name) }, more)
+  return Object.assign({ ...templates.get(name) }, extraExports)
 }
 
-function assertions(node: typeof assert.strict): object {
-  const awaiting =
+function createAssert(node: typeof assert.strict): object {
+  const makeAsync =
     (check: (body: () => void, ...rest: never[]) => void) =>
     (awaited: unknown, ...rest: never[]) =>
-      new Promised((resolve) => resolve(typeof awaited === 'function' ? awaited() : awaited)).then(
+      new ProgramPromise((resolve) => resolve(typeof awaited === 'function' ? awaited() : awaited)).then(
         () => check(() => {}, ...rest),
         (error) =>
           check(
@@ -223,32 +236,33 @@ function assertions(node: typeof assert.strict): object {
             ...rest,
           ),
       )
-  // Without a message Node would quote the file, at a column that has moved.
+  // Without a message, Node.js would quote the source file at a position that compilation has
+  // shifted.
   const ok = (value: unknown, message = 'The expression evaluated to a falsy value') =>
     assert.ok(value, message)
   return Object.assign(ok, node, {
     ok,
     strict: ok,
-    rejects: awaiting(node.throws),
-    doesNotReject: awaiting(node.doesNotThrow),
+    rejects: makeAsync(node.throws),
+    doesNotReject: makeAsync(node.doesNotThrow),
   })
 }
 
-const withPromises = (name: string) => copyOf(name, { promises: builtin(`${name}/promises`) })
+const withPromises = (name: string) => instantiate(name, { promises: loadBuiltin(`${name}/promises`) })
 
-/** The modules that are more than a copy. */
-const special: Record<string, (name: string) => unknown> = {
+/** Modules that need more than a copy of their template. */
+const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
   assert: () =>
-    Object.assign(assertions(assert as typeof assert.strict), { strict: builtin('assert/strict') }),
-  'assert/strict': () => assertions(assert.strict),
-  console: () => consoleOf(),
+    Object.assign(createAssert(assert as typeof assert.strict), { strict: loadBuiltin('assert/strict') }),
+  'assert/strict': () => createAssert(assert.strict),
+  console: () => getConsole(),
   dns: withPromises,
   events: () => EventEmitter,
   fs: withPromises,
-  http: (name) => Object.assign(httpOf(), copyOf(name, { METHODS: [...METHODS] })),
+  http: (name) => Object.assign(getHttpModule(), instantiate(name, { METHODS: [...METHODS] })),
   'lightcone/probe': () => ({ ...probe }),
-  perf_hooks: (name) => copyOf(name, { performance: performanceOf() }),
-  process: () => processOf(),
+  perf_hooks: (name) => instantiate(name, { performance: getPerformance() }),
+  process: () => getProcess(),
   readline: withPromises,
   stream: () => stream,
   timers: withPromises,
@@ -256,19 +270,19 @@ const special: Record<string, (name: string) => unknown> = {
 
 share([assert, EventEmitter, stream, probe, util.inspect.defaultOptions])
 
-const loaded = perProcess(() => new Map<string, unknown>())
+const getLoadedBuiltins = perProcess(() => new Map<string, unknown>())
 
-function builtin(specifier: string): unknown {
-  if (!isProvided(specifier)) return undefined
+function loadBuiltin(specifier: string): unknown {
+  if (!isBuiltinModule(specifier)) return undefined
   const name = specifier.replace(/^node:/, '')
-  const known = loaded()
-  if (!known.has(name)) known.set(name, (special[name] ?? copyOf)(name))
-  return known.get(name)
+  const cache = getLoadedBuiltins()
+  if (!cache.has(name)) cache.set(name, (CUSTOM_BUILTINS[name] ?? instantiate)(name))
+  return cache.get(name)
 }
 
 function createRequire(file: string | URL): unknown {
-  const { image } = guest().launch
-  return modulesOf().requireOf(image.source(image.realPath(String(file))))
+  const { image } = currentProcess().launch
+  return getModules().createRequire(image.source(image.realPath(String(file))))
 }
 
-export const modulesOf = perProcess(() => new Modules(newGlobal(), builtin, runtime))
+export const getModules = perProcess(() => new ProgramModules(createGlobal(), loadBuiltin, runtime))

@@ -1,32 +1,35 @@
-import { guest, isInGuest, perProcess, refused } from '../guest.ts'
+import { currentProcess, isInProcess, perProcess, unsupported } from '../guest.ts'
 
 const NodeDate = Date
 
-/** When every run begins: 2025-01-01T00:00:00Z, ms. */
+/** The Unix time at which every run starts, in ms: 2025-01-01T00:00:00Z. */
 export const epoch = 1_735_689_600_000
 
-/** The time of day by the node's clock, ms. */
+/** Returns the node's wall-clock time, in Unix ms. */
 export function now(): number {
-  const { host, blocked } = guest().reading()
-  const time = host.world.now + blocked
+  const { host, blockedTime } = currentProcess().countClockRead()
+  const time = host.environment.now + blockedTime
   return epoch + Math.floor((host.clock?.read(time) ?? time) / 1_000)
 }
 
-/** For how long the process has run, ms. */
+/** Returns the time since the process started, in ms. */
 export function uptime(): number {
-  const { steadyNow, startedAt } = guest().reading()
+  const { steadyNow, startedAt } = currentProcess().countClockRead()
   return (steadyNow - startedAt) / 1_000
 }
 
 export function hrtime([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] {
-  const micros = guest().reading().steadyNow - seconds * 1e6 - nanos / 1_000
+  const micros = currentProcess().countClockRead().steadyNow - seconds * 1e6 - nanos / 1_000
   return [Math.floor(micros / 1e6), (micros % 1e6) * 1_000]
 }
-hrtime.bigint = (): bigint => BigInt(guest().reading().steadyNow) * 1_000n
+hrtime.bigint = (): bigint => BigInt(currentProcess().countClockRead().steadyNow) * 1_000n
 
-/** A text with a time of day and no zone would be read in the zone of this machine. */
-function parse(given: unknown): number {
-  const text = String(given).trim()
+/**
+ * `Date.parse`, except that a time without a zone is read as UTC instead of in the real machine's
+ * zone.
+ */
+function parse(value: unknown): number {
+  const text = String(value).trim()
   if (
     /^[+-]?\d{4,6}(-\d\d){0,2}$|(\dZ|:\d\d(\.\d+)? ?[+-]\d\d:?\d\d)$|\b(GMT|UTC?|[ECMP][SD]T)\b/i.test(text)
   )
@@ -34,7 +37,7 @@ function parse(given: unknown): number {
   return NodeDate.parse(/\dT\d/.test(text) ? `${text}Z` : `${text} UTC`)
 }
 
-/** Dates of a machine that stands in UTC and speaks American English. */
+/** A `Date` whose local time zone is UTC and whose default locale is en-US. */
 class UtcDate extends NodeDate {
   override getTimezoneOffset(): number {
     return 0
@@ -69,58 +72,63 @@ for (const name of Object.getOwnPropertyNames(NodeDate.prototype)) {
     })
 }
 
-function timeOf(given: unknown[]): unknown {
-  if (given.length === 0) return now()
-  if (given.length > 1) return Reflect.apply(NodeDate.UTC, null, given)
-  return typeof given[0] === 'string' ? parse(given[0]) : given[0]
+function parseDateArgs(args: unknown[]): unknown {
+  if (args.length === 0) return now()
+  if (args.length > 1) return Reflect.apply(NodeDate.UTC, null, args)
+  return typeof args[0] === 'string' ? parse(args[0]) : args[0]
 }
 
-export function dateAt(time: number): Date {
+export function createDate(time: number): Date {
   return new UtcDate(time)
 }
 
-/** The `Date` of a process, which may replace its `now`. */
-export const dateOf = perProcess(() => {
-  function GuestDate(...given: unknown[]): unknown {
-    if (new.target === undefined) return dateAt(now()).toString()
-    return Reflect.construct(NodeDate, [timeOf(given)], new.target === GuestDate ? UtcDate : new.target)
+/** Each process has its own `Date`, because programs may replace `Date.now`. */
+export const getDateClass = perProcess(() => {
+  function ProcessDate(...args: unknown[]): unknown {
+    if (new.target === undefined) return createDate(now()).toString()
+    return Reflect.construct(
+      NodeDate,
+      [parseDateArgs(args)],
+      new.target === ProcessDate ? UtcDate : new.target,
+    )
   }
-  GuestDate.prototype = UtcDate.prototype
-  return Object.defineProperties(Object.assign(GuestDate, { now, parse, UTC: NodeDate.UTC }), {
+  ProcessDate.prototype = UtcDate.prototype
+  return Object.defineProperties(Object.assign(ProcessDate, { now, parse, UTC: NodeDate.UTC }), {
     name: { value: 'Date' },
-    // structuredClone makes dates of Node's own.
+    // `structuredClone` creates native dates, which must also pass `instanceof`.
     [Symbol.hasInstance]: {
       value(this: { prototype: object }, value: object) {
-        return Object.prototype.isPrototypeOf.call((this === GuestDate ? NodeDate : this).prototype, value)
+        return Object.prototype.isPrototypeOf.call((this === ProcessDate ? NodeDate : this).prototype, value)
       },
     },
   })
 })
 
-// Libraries that copy values tell dates by `value.constructor === Date`.
+// Cloning libraries detect dates with `value.constructor === Date`.
 Object.defineProperty(UtcDate.prototype, 'constructor', {
-  get: () => dateOf(),
+  get: () => getDateClass(),
   set(value) {
     Object.defineProperty(this, 'constructor', { value, writable: true, configurable: true })
   },
 })
 
-// Node stamps events by the real clock, also those that it makes itself. A program finds when it first looked.
+// Node.js timestamps events with the real clock. A program instead sees the virtual time of its
+// first read.
 const realStamp = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')?.get
 const stamps = new WeakMap<Event, number>()
 if (realStamp !== undefined)
   Object.defineProperty(Event.prototype, 'timeStamp', {
     get(this: Event) {
-      if (isInGuest() && !stamps.has(this)) stamps.set(this, uptime())
+      if (isInProcess() && !stamps.has(this)) stamps.set(this, uptime())
       return stamps.get(this) ?? realStamp.call(this)
     },
   })
 
-export const performanceOf = perProcess(() => ({
+export const getPerformance = perProcess(() => ({
   now: uptime,
   timeOrigin: now() - uptime(),
   mark: (name: string) => ({ name, entryType: 'mark', startTime: uptime(), duration: 0 }),
   clearMarks() {},
-  measure: refused('performance.measure', 'subtract two values of performance.now()'),
+  measure: unsupported('performance.measure', 'subtract two values of performance.now()'),
   eventLoopUtilization: () => ({ idle: uptime(), active: 0, utilization: 0 }),
 }))

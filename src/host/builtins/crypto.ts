@@ -1,8 +1,8 @@
 import node from 'node:crypto'
-import { guest, refused } from '../guest.ts'
-import { bufferOf } from '../sockets/packets.ts'
-import { coded } from '../system-error.ts'
-import { type AnyFunction, pooled } from './callbacks.ts'
+import { currentProcess, unsupported } from '../guest.ts'
+import { toBuffer } from '../sockets/packets.ts'
+import { createCodedError } from '../system-error.ts'
+import { type AnyFunction, withOptionalCallback } from './callbacks.ts'
 import { stream } from './streams.ts'
 
 function randomFillSync<Target extends ArrayBufferView | ArrayBuffer>(
@@ -10,11 +10,11 @@ function randomFillSync<Target extends ArrayBufferView | ArrayBuffer>(
   offset = 0,
   size?: number,
 ): Target {
-  const { random } = guest().host.ctx
-  const bytes = ArrayBuffer.isView(target) ? bufferOf(target) : Buffer.from(target)
+  const { random } = currentProcess().host.ctx
+  const bytes = ArrayBuffer.isView(target) ? toBuffer(target) : Buffer.from(target)
   const width = (target as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1
   const end = size === undefined ? bytes.length : (offset + size) * width
-  for (let at = offset * width; at < end; at++) bytes[at] = random.word() >>> 24
+  for (let index = offset * width; index < end; index++) bytes[index] = random.word() >>> 24
   return target
 }
 
@@ -30,26 +30,32 @@ function randomUUID(): string {
 function randomInt(first: number, second?: number): number {
   const [min, max] = second === undefined ? [0, first] : [first, second]
   if (Number.isSafeInteger(min) && Number.isSafeInteger(max) && min < max)
-    return guest().host.ctx.random.int(min, max - 1)
-  throw coded(
+    return currentProcess().host.ctx.random.int(min, max - 1)
+  throw createCodedError(
     'ERR_OUT_OF_RANGE',
     `Expected whole numbers with min below max, got ${min} and ${max}.`,
     RangeError,
   )
 }
 
-/** Ed25519, Ed448 and RSA with its usual padding sign without chance. */
-function requirePureKey(key: node.SignKeyObjectInput | node.KeyObject): void {
+/** Only Ed25519, Ed448 and RSA with its default padding produce deterministic signatures. */
+function requireDeterministicKey(key: node.SignKeyObjectInput | node.KeyObject): void {
   const inner = Object(key).key instanceof node.KeyObject ? Object(key).key : key
   const { asymmetricKeyType: type } = inner instanceof node.KeyObject ? inner : node.createPrivateKey(inner)
   if (!/^(ed\d+|rsa)$/.test(`${type}`) || Object(key).padding === node.constants.RSA_PKCS1_PSS_PADDING)
-    guest().refuse(`a signature that draws from OpenSSL's entropy (${type})`, 'sign with Ed25519 or an HMAC')
+    currentProcess().abortUnsupported(
+      `a signature that draws from OpenSSL's entropy (${type})`,
+      'sign with Ed25519 or an HMAC',
+    )
 }
 
-/** Hashes and ciphers are streams of Node's own, which it would iterate by its own promises. */
-function iterable(make: AnyFunction): AnyFunction {
+/**
+ * Hashes and ciphers are native streams. Give them the emulated async iterator, since theirs uses
+ * native promises.
+ */
+function withAsyncIterator(make: AnyFunction): AnyFunction {
   const { [Symbol.asyncIterator]: iterate } = stream.Readable.prototype
-  return (...given) => Object.assign(make(...given) as object, { [Symbol.asyncIterator]: iterate })
+  return (...args) => Object.assign(make(...args) as object, { [Symbol.asyncIterator]: iterate })
 }
 
 export const webcrypto = {
@@ -57,33 +63,36 @@ export const webcrypto = {
   randomUUID,
   subtle: new Proxy(
     {},
-    { get: (_, name) => refused(`crypto.subtle.${String(name)}`, 'use the functions of node:crypto') },
+    { get: (_, name) => unsupported(`crypto.subtle.${String(name)}`, 'use the functions of node:crypto') },
   ),
 }
 
-/** Those of its exports that give the same for the same. */
-export const pureCrypto =
+/** Matches the deterministic exports of `node:crypto`, which are passed through. */
+export const PURE_CRYPTO_EXPORTS =
   /^(create(Verify|\w+Key)|hash|(pbkdf2|scrypt|hkdf)Sync|timingSafeEqual|get[CHF]\w+|Hash|Hmac|KeyObject|X509Certificate|privateDecrypt|publicDecrypt|diffieHellman)$/
 
-/** What of `node:crypto` draws from the seed, or would use the thread pool. */
+/**
+ * Replacements for the `node:crypto` functions that need randomness, which comes from the seed, or
+ * the thread pool.
+ */
 export const crypto = {
   ...webcrypto,
   webcrypto,
-  createHash: iterable(node.createHash),
-  createHmac: iterable(node.createHmac),
-  createCipheriv: iterable(node.createCipheriv),
-  createDecipheriv: iterable(node.createDecipheriv),
+  createHash: withAsyncIterator(node.createHash),
+  createHmac: withAsyncIterator(node.createHmac),
+  createCipheriv: withAsyncIterator(node.createCipheriv),
+  createDecipheriv: withAsyncIterator(node.createDecipheriv),
   randomFillSync,
-  randomFill: pooled(randomFillSync),
-  randomBytes: pooled(randomBytes),
-  pseudoRandomBytes: pooled(randomBytes),
-  randomInt: pooled(randomInt),
-  pbkdf2: pooled(node.pbkdf2Sync),
-  scrypt: pooled(node.scryptSync),
-  hkdf: pooled(node.hkdfSync),
-  verify: pooled(node.verify),
-  sign: pooled((algorithm: string, data: Buffer, key: node.KeyObject) => {
-    requirePureKey(key)
+  randomFill: withOptionalCallback(randomFillSync),
+  randomBytes: withOptionalCallback(randomBytes),
+  pseudoRandomBytes: withOptionalCallback(randomBytes),
+  randomInt: withOptionalCallback(randomInt),
+  pbkdf2: withOptionalCallback(node.pbkdf2Sync),
+  scrypt: withOptionalCallback(node.scryptSync),
+  hkdf: withOptionalCallback(node.hkdfSync),
+  verify: withOptionalCallback(node.verify),
+  sign: withOptionalCallback((algorithm: string, data: Buffer, key: node.KeyObject) => {
+    requireDeterministicKey(key)
     return node.sign(algorithm, data, key)
   }),
   createSign(algorithm: string) {
@@ -91,7 +100,7 @@ export const crypto = {
     const { sign } = signer
     return Object.assign(signer, {
       sign(key: node.KeyObject, encoding: node.BinaryToTextEncoding) {
-        requirePureKey(key)
+        requireDeterministicKey(key)
         return sign.call(signer, key, encoding)
       },
     })

@@ -1,6 +1,6 @@
 import { perProcess } from '../guest.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { Promised } from '../loop/promise.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import type { AsyncLocalStorage } from './async-hooks.ts'
 import type { AnyFunction, Callback } from './callbacks.ts'
 
@@ -25,9 +25,9 @@ class Channel {
   }
 
   unsubscribe(subscriber: Subscriber): boolean {
-    const at = this.#subscribers.indexOf(subscriber)
-    if (at >= 0) this.#subscribers = this.#subscribers.toSpliced(at, 1)
-    return at >= 0
+    const index = this.#subscribers.indexOf(subscriber)
+    if (index >= 0) this.#subscribers = this.#subscribers.toSpliced(index, 1)
+    return index >= 0
   }
 
   publish(message: unknown): void {
@@ -49,10 +49,10 @@ class Channel {
     return this.#stores.delete(store)
   }
 
-  runStores(message: unknown, body: AnyFunction, receiver?: unknown, ...given: unknown[]): unknown {
+  runStores(message: unknown, body: AnyFunction, receiver?: unknown, ...args: unknown[]): unknown {
     const innermost = (): unknown => {
       this.publish(message)
-      return Reflect.apply(body, receiver, given)
+      return Reflect.apply(body, receiver, args)
     }
     return [...this.#stores].reduce(
       (inner, [store, transform]) =>
@@ -63,73 +63,78 @@ class Channel {
   }
 }
 
-const channelsOf = perProcess(() => new Map<Name, Channel>())
+const getChannels = perProcess(() => new Map<Name, Channel>())
 
 function channel(name: Name): Channel {
-  const all = channelsOf()
-  if (!all.has(name)) all.set(name, new Channel(name))
-  return all.get(name)!
+  const channels = getChannels()
+  if (!channels.has(name)) channels.set(name, new Channel(name))
+  return channels.get(name)!
 }
 
 const phases = ['start', 'end', 'asyncStart', 'asyncEnd', 'error'] as const
 type Phases<Value> = Record<(typeof phases)[number], Value>
 
-function tracingChannel(named: string | Phases<Channel>): object {
-  const all =
-    typeof named === 'string'
+function tracingChannel(nameOrChannels: string | Phases<Channel>): object {
+  const channels =
+    typeof nameOrChannels === 'string'
       ? (Object.fromEntries(
-          phases.map((phase) => [phase, channel(`tracing:${named}:${phase}`)]),
+          phases.map((phase) => [phase, channel(`tracing:${nameOrChannels}:${phase}`)]),
         ) as Phases<Channel>)
-      : named
-  const failed = (trace: object, error: unknown): never => {
-    all.error.publish(Object.assign(trace, { error }))
+      : nameOrChannels
+  const publishError = (trace: object, error: unknown): never => {
+    channels.error.publish(Object.assign(trace, { error }))
     throw error
   }
-  const returned = (trace: object, result: unknown) => Object.assign(trace, { result }).result
-  const between = (first: Channel, last: Channel, trace: object, body: () => unknown) =>
+  const recordResult = (trace: object, result: unknown) => Object.assign(trace, { result }).result
+  const runTraced = (first: Channel, last: Channel, trace: object, body: () => unknown) =>
     first.runStores(trace, () => {
       try {
         return body()
       } catch (error) {
-        return failed(trace, error)
+        return publishError(trace, error)
       } finally {
         last.publish(trace)
       }
     })
-  const each = (verb: 'subscribe' | 'unsubscribe') => (subscribers: Partial<Phases<Subscriber>>) =>
-    !phases.map((phase) => subscribers[phase] && all[phase][verb](subscribers[phase])).includes(false)
+  const forAllPhases = (method: 'subscribe' | 'unsubscribe') => (subscribers: Partial<Phases<Subscriber>>) =>
+    !phases.map((phase) => subscribers[phase] && channels[phase][method](subscribers[phase])).includes(false)
   return {
-    ...all,
+    ...channels,
     get hasSubscribers() {
-      return phases.some((phase) => all[phase].hasSubscribers)
+      return phases.some((phase) => channels[phase].hasSubscribers)
     },
-    subscribe: each('subscribe'),
-    unsubscribe: each('unsubscribe'),
-    traceSync: (body: AnyFunction, trace = {}, receiver?: unknown, ...given: never[]) =>
-      between(all.start, all.end, trace, () => returned(trace, body.apply(receiver, given))),
-    tracePromise: (body: AnyFunction, trace = {}, receiver?: unknown, ...given: never[]) =>
-      between(all.start, all.end, trace, () =>
-        Promised.resolve(body.apply(receiver, given))
+    subscribe: forAllPhases('subscribe'),
+    unsubscribe: forAllPhases('unsubscribe'),
+    traceSync: (body: AnyFunction, trace = {}, receiver?: unknown, ...args: never[]) =>
+      runTraced(channels.start, channels.end, trace, () => recordResult(trace, body.apply(receiver, args))),
+    tracePromise: (body: AnyFunction, trace = {}, receiver?: unknown, ...args: never[]) =>
+      runTraced(channels.start, channels.end, trace, () =>
+        ProgramPromise.resolve(body.apply(receiver, args))
           .then(
-            (result) => returned(trace, result),
-            (error) => failed(trace, error),
+            (result) => recordResult(trace, result),
+            (error) => publishError(trace, error),
           )
-          .finally(() => between(all.asyncStart, all.asyncEnd, trace, () => {})),
+          .finally(() => runTraced(channels.asyncStart, channels.asyncEnd, trace, () => {})),
       ),
-    traceCallback(body: AnyFunction, place = -1, trace = {}, receiver?: unknown, ...given: unknown[]) {
+    traceCallback(body: AnyFunction, position = -1, trace = {}, receiver?: unknown, ...args: unknown[]) {
       const callback: Callback = (error, ...results) => {
-        if (error) all.error.publish(Object.assign(trace, { error }))
-        else returned(trace, results[0])
-        between(all.asyncStart, all.asyncEnd, trace, () => (given.at(place) as Callback)(error, ...results))
+        if (error) channels.error.publish(Object.assign(trace, { error }))
+        else recordResult(trace, results[0])
+        runTraced(channels.asyncStart, channels.asyncEnd, trace, () =>
+          (args.at(position) as Callback)(error, ...results),
+        )
       }
-      return between(all.start, all.end, trace, () =>
-        Reflect.apply(body, receiver, given.with(place, callback)),
+      return runTraced(channels.start, channels.end, trace, () =>
+        Reflect.apply(body, receiver, args.with(position, callback)),
       )
     },
   }
 }
 
-/** `node:diagnostics_channel`. With Node's own, a process would hear all others, and those of later runs. */
+/**
+ * `node:diagnostics_channel`. The native module is global, so a process would receive messages from
+ * other processes and runs.
+ */
 export const diagnosticsChannel = {
   Channel,
   channel,

@@ -1,49 +1,49 @@
 import NodeEmitter from 'node:events'
-import { refused } from '../guest.ts'
-import { type Coroutine, GuestGenerator, Yielded } from '../loop/coroutines.ts'
+import { unsupported } from '../guest.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
 import { jobs } from '../loop/jobs.ts'
-import { Promised } from '../loop/promise.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import { abortError } from '../system-error.ts'
 
-type Emitting = NodeEmitter | EventTarget
-type Listener = (...given: unknown[]) => void
+type EventSource = NodeEmitter | EventTarget
+type Listener = (...args: unknown[]) => void
 
 interface Options {
   readonly signal?: AbortSignal | undefined
   readonly close?: readonly string[]
 }
 
-/** Listens for an event, for errors and for the signal; the result stops that. */
+/** Subscribes to an event, errors and the abort signal. Returns a function that unsubscribes. */
 function listen(
-  source: Emitting,
+  source: EventSource,
   name: string,
   { signal, close = [] }: Options,
-  heard: Listener,
-  failed: Listener,
-  closed = heard,
+  onEvent: Listener,
+  onError: Listener,
+  onClose = onEvent,
 ): () => void {
   if (signal?.aborted) throw abortError(signal)
-  const all: [Emitting, string, Listener][] = [[source, name, heard]]
-  if (name !== 'error' && 'on' in source) all.push([source, 'error', failed])
-  if (signal) all.push([signal, 'abort', () => failed(abortError(signal))])
-  for (const each of close) all.push([source, each, closed])
-  for (const [from, event, listener] of all)
+  const subscriptions: [EventSource, string, Listener][] = [[source, name, onEvent]]
+  if (name !== 'error' && 'on' in source) subscriptions.push([source, 'error', onError])
+  if (signal) subscriptions.push([signal, 'abort', () => onError(abortError(signal))])
+  for (const eventName of close) subscriptions.push([source, eventName, onClose])
+  for (const [from, event, listener] of subscriptions)
     if ('on' in from) from.on(event, listener)
     else from.addEventListener(event, listener)
   return () => {
-    for (const [from, event, listener] of all)
+    for (const [from, event, listener] of subscriptions)
       if ('on' in from) from.removeListener(event, listener)
       else from.removeEventListener(event, listener)
   }
 }
 
-function once(source: Emitting, name: string, options: Options = {}): Promise<unknown[]> {
-  return new Promised((resolve, reject) => {
-    const heard: Listener = (...given) => {
+function once(source: EventSource, name: string, options: Options = {}): Promise<unknown[]> {
+  return new ProgramPromise((resolve, reject) => {
+    const onEvent: Listener = (...args) => {
       stop()
-      resolve(given)
+      resolve(args)
     }
-    const stop = listen(source, name, options, heard, (error) => {
+    const stop = listen(source, name, options, onEvent, (error) => {
       stop()
       reject(error)
     })
@@ -51,16 +51,16 @@ function once(source: Emitting, name: string, options: Options = {}): Promise<un
 }
 
 export function on(
-  source: Emitting,
+  source: EventSource,
   name: string,
   options: Options = {},
-  shown = (given: unknown[]): unknown => given,
-): GuestGenerator {
-  const heard: unknown[] = []
-  let ending: { readonly errors: unknown[] } | null = null
+  mapEvent = (args: unknown[]): unknown => args,
+): EmulatedAsyncGenerator {
+  const queue: unknown[] = []
+  let termination: { readonly errors: unknown[] } | null = null
   let wake: Listener = () => {}
   const end: Listener = (...errors) => {
-    ending = { errors }
+    termination = { errors }
     stop()
     wake()
   }
@@ -68,37 +68,46 @@ export function on(
     source,
     name,
     options,
-    (...given) => wake(heard.push(shown(given))),
+    (...args) => wake(queue.push(mapEvent(args))),
     end,
     () => end(),
   )
   function* events(): Coroutine<void> {
     try {
-      while (heard.length > 0 || ending === null) {
-        if (heard.length === 0) yield new Promised((resolve) => (wake = resolve))
-        for (const event of heard.splice(0)) yield new Yielded(event)
+      while (queue.length > 0 || termination === null) {
+        if (queue.length === 0) yield new ProgramPromise((resolve) => (wake = resolve))
+        for (const event of queue.splice(0)) yield new Yielded(event)
       }
-      if (ending.errors.length > 0) throw ending.errors[0]
+      if (termination.errors.length > 0) throw termination.errors[0]
     } finally {
       stop()
     }
   }
-  return new GuestGenerator(events())
+  return new EmulatedAsyncGenerator(events())
 }
 
-/** For a signal that is aborted, Node's own would call the listener after the run. */
+/**
+ * For an already aborted signal, the native version would call the listener after the simulation
+ * has ended.
+ */
 function addAbortListener(signal: AbortSignal, listener: () => void): object {
   if (!signal.aborted) return NodeEmitter.addAbortListener(signal, listener)
   jobs.microtasks.push(listener, undefined)
   return { [Symbol.dispose]() {} }
 }
 
-/** Listeners by their events. Node's own objects without a prototype are hash tables, which are slow to make. */
+/**
+ * An emitter's listener table. Node.js uses `Object.create(null)`, which V8 allocates as a slow
+ * dictionary.
+ */
 class Listeners {}
 Object.setPrototypeOf(Listeners.prototype, null)
 Reflect.deleteProperty(Listeners.prototype, 'constructor')
 
-/** Node's emitter, with statics that make the promises of programs; old code calls it without `new`. */
+/**
+ * An `EventEmitter` whose static helpers return emulated promises. It is a function because legacy
+ * code calls it without `new`.
+ */
 function Emitter(
   this: { _events?: object; _eventsCount: number },
   options?: { captureRejections?: boolean },
@@ -111,7 +120,7 @@ function Emitter(
     this._eventsCount = 0
   }
 }
-// Node would warn of many listeners on the terminal, in every run.
+// No listener limit: Node.js would print its leak warning to the real terminal in every run.
 Emitter.prototype = Object.create(NodeEmitter.prototype, {
   ...Object.getOwnPropertyDescriptors(NodeEmitter.prototype),
   constructor: { value: Emitter, writable: true, configurable: true },
@@ -122,7 +131,7 @@ Object.defineProperty(Emitter, 'name', { value: 'EventEmitter' })
 /** `node:events`. */
 export const EventEmitter = Object.assign(Emitter, NodeEmitter, {
   EventEmitter: Emitter,
-  EventEmitterAsyncResource: refused('events.EventEmitterAsyncResource', 'use an EventEmitter'),
+  EventEmitterAsyncResource: unsupported('events.EventEmitterAsyncResource', 'use an EventEmitter'),
   addAbortListener,
   once,
   on,

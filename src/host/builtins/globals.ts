@@ -1,29 +1,30 @@
-import { withAmbient } from '../../simulation/ambient-guard.ts'
-import { guest, refused } from '../guest.ts'
+import { withoutDeterminismGuard } from '../../simulation/ambient-guard.ts'
+import { currentProcess, unsupported } from '../guest.ts'
 import { fetch } from '../http/fetch.ts'
-import { nodeHeaders, Request, Response } from '../http/fetch-messages.ts'
-import { pureGlobals } from '../loader/lowering.ts'
-import { Promised } from '../loop/promise.ts'
+import { getNativeHeaders, Request, Response } from '../http/fetch-messages.ts'
+import { PURE_GLOBALS } from '../loader/lowering.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import { intl, withUtcDates } from '../realm/locale.ts'
 import { portableMath } from '../realm/math.ts'
 import { share } from '../realm/patches.ts'
 import { buffer } from './buffer.ts'
-import { pooled, promisify } from './callbacks.ts'
-import { dateAt, dateOf, performanceOf } from './clocks.ts'
+import { promisify, withOptionalCallback } from './callbacks.ts'
+import { createDate, getDateClass, getPerformance } from './clocks.ts'
 import { webcrypto } from './crypto.ts'
-import { processOf } from './process.ts'
-import { consoleOf } from './standard-streams.ts'
+import { getProcess } from './process.ts'
+import { getConsole } from './standard-streams.ts'
 import { webStreams } from './streams.ts'
 import { queueMicrotask, Timeout, timers } from './timers.ts'
 
-/** An object that is another but for some properties. */
-function altered(original: object, changes: object): object {
-  return Object.create(original, Object.getOwnPropertyDescriptors(changes))
+/** Returns an object that inherits from `original` and overrides some properties. */
+function withOverrides(original: object, overrides: object): object {
+  return Object.create(original, Object.getOwnPropertyDescriptors(overrides))
 }
 
-const math = altered(Math, {
+const math = withOverrides(Math, {
   ...portableMath,
-  random: () => guest().host.ctx.random.int(0, Number.MAX_SAFE_INTEGER - 1) / (Number.MAX_SAFE_INTEGER + 1),
+  random: () =>
+    currentProcess().host.ctx.random.int(0, Number.MAX_SAFE_INTEGER - 1) / (Number.MAX_SAFE_INTEGER + 1),
 })
 
 function timeout(delay: number): AbortSignal {
@@ -35,16 +36,16 @@ function timeout(delay: number): AbortSignal {
   return controller.signal
 }
 
-/** With one thread, it is a sleep that holds the node up. */
-function wait(cells: Int32Array, index: number, value: number, delay = Number.POSITIVE_INFINITY): string {
-  if (Atomics.load(cells, index) !== value) return 'not-equal'
+/** `Atomics.wait`. There is only one thread, so it is a blocking sleep. */
+function wait(array: Int32Array, index: number, value: number, delay = Number.POSITIVE_INFINITY): string {
+  if (Atomics.load(array, index) !== value) return 'not-equal'
   if (!Number.isFinite(delay))
-    guest().refuse('Atomics.wait without an end', 'no other thread is there to wake it')
-  guest().block(Math.max(0, Math.ceil(delay * 1_000)))
+    currentProcess().abortUnsupported('Atomics.wait without an end', 'no other thread is there to wake it')
+  currentProcess().block(Math.max(0, Math.ceil(delay * 1_000)))
   return 'timed-out'
 }
 
-/** Nothing is collected as far as a program can tell. */
+/** A `WeakRef` that is never cleared, because garbage collection is nondeterministic. */
 class StrongRef {
   readonly #target: object
 
@@ -57,17 +58,17 @@ class StrongRef {
   }
 }
 
-class IdleRegistry {
+class NoopFinalizationRegistry {
   register(): void {}
   unregister(): void {}
 }
 
-const ofNode = (name: string) => withAmbient(() => Reflect.get(globalThis, name))
-const pureOfNode =
+const getNativeGlobal = (name: string) => withoutDeterminismGuard(() => Reflect.get(globalThis, name))
+const PURE_NODE_GLOBALS =
   'AbortController CustomEvent DOMException Event EventTarget Iterator SuppressedError TextDecoder TextEncoder URL URLSearchParams atob btoa'.split(
     ' ',
   )
-const ofWebStreams = [
+const WEB_STREAM_GLOBALS = [
   'ReadableStream',
   'WritableStream',
   'TransformStream',
@@ -75,27 +76,29 @@ const ofWebStreams = [
   'CountQueuingStrategy',
 ] as const
 
-const wasm = ofNode('WebAssembly') ?? {}
-const compile = promisify(pooled((bytes: unknown) => new wasm.Module(bytes)))
+const wasm = getNativeGlobal('WebAssembly') ?? {}
+const compile = promisify(withOptionalCallback((bytes: unknown) => new wasm.Module(bytes)))
 const instantiate = promisify(
-  pooled((source: unknown, imports?: object) => {
+  withOptionalCallback((source: unknown, imports?: object) => {
     if (source instanceof wasm.Module) return new wasm.Instance(source, imports)
     const module = new wasm.Module(source)
     return { module, instance: new wasm.Instance(module, imports) }
   }),
 )
 
-function refusals(owner: string, names: string, instead: string): object {
-  return Object.fromEntries(names.split(' ').map((name) => [name, refused(owner + name, instead)]))
+function createUnsupportedStubs(prefix: string, names: string, advice: string): object {
+  return Object.fromEntries(names.split(' ').map((name) => [name, unsupported(prefix + name, advice)]))
 }
 
-const shared = {
+const sharedGlobals = {
   ...Object.fromEntries(
-    [...pureGlobals, ...pureOfNode].filter((name) => name in globalThis).map((name) => [name, ofNode(name)]),
+    [...PURE_GLOBALS, ...PURE_NODE_GLOBALS]
+      .filter((name) => name in globalThis)
+      .map((name) => [name, getNativeGlobal(name)]),
   ),
   ...timers,
-  ...refusals('', 'MessageChannel MessagePort BroadcastChannel', 'use an EventEmitter'),
-  ...refusals(
+  ...createUnsupportedStubs('', 'MessageChannel MessagePort BroadcastChannel', 'use an EventEmitter'),
+  ...createUnsupportedStubs(
     '',
     'FormData CompressionStream DecompressionStream TextDecoderStream TextEncoderStream',
     'work on buffers',
@@ -104,39 +107,39 @@ const shared = {
   fetch,
   Request,
   Response,
-  Promise: Promised,
+  Promise: ProgramPromise,
   Buffer: buffer.Buffer,
   Blob: buffer.Blob,
   File: buffer.File,
   WeakRef: StrongRef,
-  FinalizationRegistry: IdleRegistry,
+  FinalizationRegistry: NoopFinalizationRegistry,
   AbortSignal: new Proxy(AbortSignal, {
-    get: (own, name) => (name === 'timeout' ? timeout : Reflect.get(own, name)),
+    get: (target, name) => (name === 'timeout' ? timeout : Reflect.get(target, name)),
   }),
   Intl: intl,
   structuredClone: withUtcDates(structuredClone),
-  Atomics: altered(Atomics, { wait, waitAsync: refused('Atomics.waitAsync', 'wait with a timer') }),
-  WebAssembly: altered(wasm, {
+  Atomics: withOverrides(Atomics, { wait, waitAsync: unsupported('Atomics.waitAsync', 'wait with a timer') }),
+  WebAssembly: withOverrides(wasm, {
     compile,
     instantiate,
-    ...refusals('WebAssembly.', 'compileStreaming instantiateStreaming', 'compile a buffer'),
+    ...createUnsupportedStubs('WebAssembly.', 'compileStreaming instantiateStreaming', 'compile a buffer'),
   }),
 }
 
-/** Made when a process first looks at them. */
-const lazy: Record<string, () => unknown> = {
-  ...Object.fromEntries(ofWebStreams.map((name) => [name, () => webStreams()[name]])),
-  process: processOf,
-  console: consoleOf,
-  performance: performanceOf,
-  Date: dateOf,
+/** Globals that are created on a process's first access. */
+const lazyGlobals: Record<string, () => unknown> = {
+  ...Object.fromEntries(WEB_STREAM_GLOBALS.map((name) => [name, () => webStreams()[name]])),
+  process: getProcess,
+  console: getConsole,
+  performance: getPerformance,
+  Date: getDateClass,
   Math: () => Object.create(math),
   crypto: () => ({ ...webcrypto }),
-  Headers: nodeHeaders,
+  Headers: getNativeHeaders,
 }
 
-for (const [name, make] of Object.entries(lazy))
-  Object.defineProperty(shared, name, {
+for (const [name, make] of Object.entries(lazyGlobals))
+  Object.defineProperty(sharedGlobals, name, {
     get() {
       this[name] = make()
       return this[name]
@@ -146,13 +149,13 @@ for (const [name, make] of Object.entries(lazy))
     },
   })
 
-// With the prototypes that no global leads to.
+// Also register the intrinsic prototypes that are not reachable from any global.
 share([
-  shared,
+  sharedGlobals,
   math,
   webcrypto,
   Timeout,
-  dateAt(0),
+  createDate(0),
   [].keys(),
   new Map().keys(),
   new Set().keys(),
@@ -162,9 +165,9 @@ share([
   async function* () {},
 ])
 
-/** The `globalThis` of a new process. */
-export function newGlobal(): object {
-  const global = Object.create(shared)
+/** Creates the `globalThis` of a new process. */
+export function createGlobal(): object {
+  const global = Object.create(sharedGlobals)
   global.global = global
   global.globalThis = global
   return global

@@ -1,20 +1,20 @@
 import { constants } from 'node:os'
 import { posix } from 'node:path'
-import { filesOf } from '../files/open-files.ts'
+import { getOpenFiles } from '../files/open-files.ts'
 import { home } from '../files/volume.ts'
-import { type Guest, guest, perProcess, refused } from '../guest.ts'
+import { currentProcess, type EmulatedProcess, perProcess, unsupported } from '../guest.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { share } from '../realm/patches.ts'
-import { addressOf, loopback } from '../sockets/addresses.ts'
+import { getNodeAddress, loopback } from '../sockets/addresses.ts'
 import { socketError } from '../system-error.ts'
 import { hrtime, uptime } from './clocks.ts'
 import { EventEmitter } from './events.ts'
-import { outputOf, stderrOf, stdinOf, stdoutOf } from './standard-streams.ts'
+import { getOutput, getStderr, getStdin, getStdout } from './standard-streams.ts'
 
 const gibibyte = 1_073_741_824
-const user = 1_000
+const UID = 1_000
 const execPath = '/usr/bin/node'
-/** Programs choose their ways by it, and so it is the same whichever Node simulates them. */
+/** Programs branch on the Node.js version, so it is fixed regardless of the real one. */
 const version = '20.19.0'
 
 const memory = {
@@ -25,8 +25,8 @@ const memory = {
   arrayBuffers: 0,
 }
 
-/** What all processes have alike. */
-const alike = {
+/** The members of `process` that are the same for all processes. */
+const processPrototype = {
   __proto__: EventEmitter.prototype,
   [Symbol.toStringTag]: 'process',
   title: 'node',
@@ -43,72 +43,77 @@ const alike = {
   nextTick,
   hrtime,
   get stdin() {
-    return stdinOf()
+    return getStdin()
   },
   get stdout() {
-    return stdoutOf()
+    return getStdout()
   },
   get stderr() {
-    return stderrOf()
+    return getStderr()
   },
   uptime: () => uptime() / 1_000,
-  cwd: () => filesOf().cwd,
-  chdir: (path: string) => filesOf().enter(path),
+  cwd: () => getOpenFiles().cwd,
+  chdir: (path: string) => getOpenFiles().chdir(path),
   umask: () => 0o22,
-  getuid: () => user,
-  geteuid: () => user,
-  getgid: () => user,
-  getegid: () => user,
+  getuid: () => UID,
+  geteuid: () => UID,
+  getgid: () => UID,
+  getegid: () => UID,
   memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
-  cpuUsage: () => ({ user: 0, system: 0 }),
-  exit: (code?: number) => guest().exit(Number(code ?? guest().emitter!.exitCode ?? 0)),
-  reallyExit: (code = 0) => guest().exit(code),
-  abort: () => guest().exit(134),
+  cpuUsage: () => ({ UID: 0, system: 0 }),
+  exit: (code?: number) => currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),
+  reallyExit: (code = 0) => currentProcess().exit(code),
+  abort: () => currentProcess().exit(134),
   emitWarning(
-    given: unknown,
+    warningOrMessage: unknown,
     type?: string | { type?: string; code?: string },
     code = Object(type).code,
   ): void {
     const name = typeof type === 'string' ? type : (type?.type ?? 'Warning')
-    const warning = given instanceof Error ? given : Object.assign(new Error(`${given}`), { name, code })
-    outputOf().write(2, `${warning}\n`)
-    nextTick(() => guest().emitter!.emit('warning', warning))
+    const warning =
+      warningOrMessage instanceof Error
+        ? warningOrMessage
+        : Object.assign(new Error(`${warningOrMessage}`), { name, code })
+    getOutput().write(2, `${warning}\n`)
+    nextTick(() => currentProcess().emitter!.emit('warning', warning))
   },
-  loadEnvFile: refused('process.loadEnvFile', 'give the program the option env'),
-  binding: refused('process.binding', 'use the modules that Node documents'),
-  dlopen: refused('a native addon', 'use a package without one'),
-  kill(pid: number, given: string | number = 'SIGTERM'): boolean {
-    const owner = guest()
+  loadEnvFile: unsupported('process.loadEnvFile', 'give the program the option env'),
+  binding: unsupported('process.binding', 'use the modules that Node documents'),
+  dlopen: unsupported('a native addon', 'use a package without one'),
+  kill(pid: number, signalOrNumber: string | number = 'SIGTERM'): boolean {
+    const owner = currentProcess()
     if (pid !== owner.pid) throw socketError('ESRCH', 'kill')
-    if (given === 0) return true
-    const signal = Object.entries(constants.signals).find(([, number]) => number === given)?.[0] ?? `${given}`
+    if (signalOrNumber === 0) return true
+    const signal =
+      Object.entries(constants.signals).find(([, number]) => number === signalOrNumber)?.[0] ??
+      `${signalOrNumber}`
     if (owner.emitter!.listenerCount(signal) > 0) owner.schedule('system', 1, () => owner.signal(signal))
     else owner.signal(signal)
     return true
   },
 }
 
-share(alike)
+share(processPrototype)
 
-export const processOf = perProcess((owner): NonNullable<Guest['emitter']> => {
+export const getProcess = perProcess((owner): NonNullable<EmulatedProcess['emitter']> => {
   const { args = [], env = {}, entry } = owner.launch
   const { id } = owner.host
-  const made = Object.create(alike)
-  Reflect.apply(EventEmitter, made, [])
-  made.pid = owner.pid
-  made.argv = [execPath, entry.visible, ...(typeof args === 'function' ? args(id) : args)]
-  made.execArgv = []
-  made.env = new Proxy(
+  const processObject = Object.create(processPrototype)
+  Reflect.apply(EventEmitter, processObject, [])
+  processObject.pid = owner.pid
+  processObject.argv = [execPath, entry.virtualPath, ...(typeof args === 'function' ? args(id) : args)]
+  processObject.execArgv = []
+  processObject.env = new Proxy(
     { HOSTNAME: id, HOME: home, ...(typeof env === 'function' ? env(id) : env) },
-    { set: (all, name, value) => Reflect.set(all, name, String(value)) },
+    { set: (target, name, value) => Reflect.set(target, name, String(value)) },
   )
-  owner.emitter = made
-  return made
+  owner.emitter = processObject
+  return processObject
 })
 
-const resolve = (...parts: string[]) => posix.resolve(filesOf().cwd, ...parts)
+const resolve = (...parts: string[]) => posix.resolve(getOpenFiles().cwd, ...parts)
 
-/** `node:path`, from where the process stands. */
+/** `node:path`, resolving against the emulated working directory. */
 export const path = {
   ...posix,
   resolve,
@@ -116,7 +121,7 @@ export const path = {
 }
 path.posix = path
 
-function card(address: string, netmask: string, bits: number): object[] {
+function describeInterface(address: string, netmask: string, bits: number): object[] {
   return [
     {
       address,
@@ -132,7 +137,7 @@ function card(address: string, netmask: string, bits: number): object[] {
 /** `node:os`: a Linux machine with one core. */
 export const os = {
   EOL: '\n',
-  hostname: () => guest().host.id,
+  hostname: () => currentProcess().host.id,
   platform: () => 'linux',
   type: () => 'Linux',
   release: () => '6.1.0',
@@ -142,15 +147,15 @@ export const os = {
   endianness: () => 'LE',
   homedir: () => home,
   tmpdir: () => '/tmp',
-  uptime: () => guest().steadyNow / 1e6,
+  uptime: () => currentProcess().steadyNow / 1e6,
   loadavg: () => [0, 0, 0],
   totalmem: () => 8 * gibibyte,
   freemem: () => 4 * gibibyte,
   availableParallelism: () => 1,
-  cpus: () => [{ model: 'simulated', speed: 3_000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
-  userInfo: () => ({ uid: user, gid: user, username: 'node', homedir: home, shell: null }),
+  cpus: () => [{ model: 'simulated', speed: 3_000, times: { UID: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+  userInfo: () => ({ uid: UID, gid: UID, username: 'node', homedir: home, shell: null }),
   networkInterfaces: () => ({
-    lo: card(loopback, '255.0.0.0', 8),
-    eth0: card(addressOf(guest().host.id), '255.255.0.0', 16),
+    lo: describeInterface(loopback, '255.0.0.0', 8),
+    eth0: describeInterface(getNodeAddress(currentProcess().host.id), '255.255.0.0', 16),
   }),
 }

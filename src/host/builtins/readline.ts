@@ -1,5 +1,5 @@
 import { StringDecoder } from 'node:string_decoder'
-import { Promised } from '../loop/promise.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import { EventEmitter, on } from './events.ts'
 
 interface Options {
@@ -55,10 +55,10 @@ export class Interface extends EventEmitter {
     }
   }
 
-  /** With a callback, or with a promise as in `readline/promises`. */
+  /** Supports both the callback form and the promise form of `readline/promises`. */
   question(query: string, ...rest: unknown[]): Promise<string> {
     this.output?.write(query)
-    return new Promised((resolve) => {
+    return new ProgramPromise((resolve) => {
       this.#answer = (rest.find((each) => typeof each === 'function') as typeof resolve) ?? resolve
     })
   }

@@ -1,80 +1,85 @@
 import { Console } from 'node:console'
 import { StringDecoder } from 'node:string_decoder'
 import { format } from 'node:util'
-import { type Guest, guest, Hold, perProcess } from '../guest.ts'
+import { currentProcess, type EmulatedProcess, HandleRef, perProcess } from '../guest.ts'
 import { share } from '../realm/patches.ts'
 import { stream } from './streams.ts'
 
 export type Descriptor = 1 | 2
 
-/** What a process prints, line by line. */
+/** Buffers a process's standard output and error, and emits them line by line. */
 class Output {
-  /** How the latest that it wrote to standard error began. */
-  complaint = ''
-  private readonly begun = { 1: '', 2: '' }
-  private readonly owner: Guest
+  /** The first line of the latest write to standard error. */
+  lastErrorLine = ''
+  private readonly partialLines = { 1: '', 2: '' }
+  private readonly owner: EmulatedProcess
 
-  constructor(owner: Guest) {
+  constructor(owner: EmulatedProcess) {
     this.owner = owner
   }
 
   write(descriptor: Descriptor, text: string): void {
     const lines = text.split('\n')
-    lines[0] = this.begun[descriptor] + lines[0]
-    if (descriptor === 2) this.complaint = lines[0]
-    this.begun[descriptor] = lines.pop()!
-    const { host, launch, isOver } = this.owner
+    lines[0] = this.partialLines[descriptor] + lines[0]
+    if (descriptor === 2) this.lastErrorLine = lines[0]
+    this.partialLines[descriptor] = lines.pop()!
+    const { host, launch, hasExited } = this.owner
     for (const line of lines)
-      if (descriptor === 1 && launch.onLine && !isOver) launch.onLine(line)
-      else host.world.print?.(host, `${descriptor === 1 ? 'stdout' : 'stderr'}: ${line}`)
+      if (descriptor === 1 && launch.onLine && !hasExited) launch.onLine(line)
+      else host.environment.print?.(host, `${descriptor === 1 ? 'stdout' : 'stderr'}: ${line}`)
   }
 
   close(): void {
-    for (const descriptor of [1, 2] as const) if (this.begun[descriptor] !== '') this.write(descriptor, '\n')
+    for (const descriptor of [1, 2] as const)
+      if (this.partialLines[descriptor] !== '') this.write(descriptor, '\n')
   }
 }
 
-export const outputOf = perProcess((owner) => new Output(owner))
+export const getOutput = perProcess((owner) => new Output(owner))
 
-function outputStream(fd: Descriptor): NodeJS.WritableStream {
+function createOutputStream(fd: Descriptor): NodeJS.WritableStream {
   const decoder = new StringDecoder()
-  const made = new stream.Writable({
+  const stdioStream = new stream.Writable({
     write(chunk, _encoding, done) {
-      outputOf().write(fd, decoder.write(chunk))
+      getOutput().write(fd, decoder.write(chunk))
       done()
     },
   })
-  // What is piped into it must not end it.
+  // Piping into standard output must not end it.
   const end = (chunk?: unknown) => {
-    if (chunk && typeof chunk !== 'function') made.write(chunk)
-    made.emit('finish')
-    made.emit('close')
-    return made
+    if (chunk && typeof chunk !== 'function') stdioStream.write(chunk)
+    stdioStream.emit('finish')
+    stdioStream.emit('close')
+    return stdioStream
   }
-  return Object.assign(made, { fd, end })
+  return Object.assign(stdioStream, { fd, end })
 }
 
-export const stdoutOf = perProcess(() => outputStream(1))
-export const stderrOf = perProcess(() => outputStream(2))
+export const getStdout = perProcess(() => createOutputStream(1))
+export const getStderr = perProcess(() => createOutputStream(2))
 
-export const stdinOf = perProcess((owner) => {
+export const getStdin = perProcess((owner) => {
   const { stdin = '', onLine } = owner.launch
-  const hold = new Hold()
-  const made = new stream.Readable({
+  const handleRef = new HandleRef()
+  const stdioStream = new stream.Readable({
     read() {
-      if (onLine) hold.activate(true)
+      if (onLine) handleRef.setActive(true)
       else
-        owner.request('system', 1, () => {
-          made._read = () => {}
-          made.push(stdin)
-          made.push(null)
+        owner.scheduleRequest('system', 1, () => {
+          stdioStream._read = () => {}
+          stdioStream.push(stdin)
+          stdioStream.push(null)
         })
     },
   })
-  return Object.assign(made, { fd: 0, ref: () => hold.want(true), unref: () => hold.want(false) })
+  return Object.assign(stdioStream, {
+    fd: 0,
+    ref: () => handleRef.setRef(true),
+    unref: () => handleRef.setRef(false),
+  })
 })
 
-const rare = [
+const DELEGATED_METHODS = [
   'assert',
   'count',
   'countReset',
@@ -87,32 +92,38 @@ const rare = [
   'clear',
 ] as const
 
-/** Node's console takes longer to make than many programs to start. */
-const wholeConsole = perProcess(
-  () => new Console({ stdout: stdoutOf(), stderr: stderrOf(), colorMode: false, ignoreErrors: false }),
+/**
+ * Created lazily, because a native `Console` takes longer to construct than many programs take to
+ * start.
+ */
+const getNativeConsole = perProcess(
+  () => new Console({ stdout: getStdout(), stderr: getStderr(), colorMode: false, ignoreErrors: false }),
 )
-const stopwatches = perProcess(() => new Map<string, number>())
+const getConsoleTimers = perProcess(() => new Map<string, number>())
 
-const printer =
+const createPrinter =
   (descriptor: Descriptor) =>
-  (...given: unknown[]) =>
-    outputOf().write(descriptor, `${format(...given)}\n`)
-const log = printer(1)
+  (...args: unknown[]) =>
+    getOutput().write(descriptor, `${format(...args)}\n`)
+const log = createPrinter(1)
 const timeLog = (label = 'default') =>
-  log(`${label}: ${(guest().steadyNow - stopwatches().get(label)!) / 1_000}ms`)
+  log(`${label}: ${(currentProcess().steadyNow - getConsoleTimers().get(label)!) / 1_000}ms`)
 
 const methods = {
   ...Object.fromEntries(
-    rare.map((name) => [name, (...given: unknown[]) => Reflect.apply(wholeConsole()[name], null, given)]),
+    DELEGATED_METHODS.map((name) => [
+      name,
+      (...args: unknown[]) => Reflect.apply(getNativeConsole()[name], null, args),
+    ]),
   ),
   Console,
   log,
   info: log,
   debug: log,
-  warn: printer(2),
-  error: printer(2),
+  warn: createPrinter(2),
+  error: createPrinter(2),
   time(label = 'default'): void {
-    stopwatches().set(label, guest().steadyNow)
+    getConsoleTimers().set(label, currentProcess().steadyNow)
   },
   timeLog,
   timeEnd: timeLog,
@@ -120,4 +131,4 @@ const methods = {
 
 share(methods)
 
-export const consoleOf = perProcess(() => ({ ...methods }))
+export const getConsole = perProcess(() => ({ ...methods }))

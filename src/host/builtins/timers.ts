@@ -1,18 +1,21 @@
 import { promisify } from 'node:util'
-import { type Guest, guest, Hold, perProcess } from '../guest.ts'
+import { currentProcess, type EmulatedProcess, HandleRef, perProcess } from '../guest.ts'
 import type { Task } from '../loop/agenda.ts'
-import { type Coroutine, GuestGenerator, Yielded } from '../loop/coroutines.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
 import { jobs } from '../loop/jobs.ts'
-import { Promised } from '../loop/promise.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import { abortError } from '../system-error.ts'
 import { requireFunction } from './callbacks.ts'
 
-/** How long a round of the event loop takes, µs: time must pass for a program that polls by `setImmediate`. */
-const round = 20
+/**
+ * Virtual time per event loop iteration, in µs. Time must advance for a program that polls with
+ * `setImmediate`.
+ */
+const EVENT_LOOP_ITERATION_TIME = 20
 
-abstract class Scheduled {
-  // Private, as programs print and copy what holds a timer.
-  readonly #hold = new Hold()
+abstract class TimerHandle {
+  // Private, because programs log and clone objects that contain timers.
+  readonly #handleRef = new HandleRef()
 
   abstract close(): void
 
@@ -21,114 +24,114 @@ abstract class Scheduled {
   }
 
   ref(): this {
-    this.#hold.want(true)
+    this.#handleRef.setRef(true)
     return this
   }
 
   unref(): this {
-    this.#hold.want(false)
+    this.#handleRef.setRef(false)
     return this
   }
 
   hasRef(): boolean {
-    return this.#hold.isWanted
+    return this.#handleRef.hasRef
   }
 
-  protected activate(isActive: boolean): void {
-    this.#hold.activate(isActive)
+  protected setActive(isActive: boolean): void {
+    this.#handleRef.setActive(isActive)
   }
 }
 
-/** The timers that a program has made numbers of. */
-const numbered = perProcess(() => [] as Timeout[])
+/** The timers that the program has converted to numeric IDs. */
+const getNumberedTimers = perProcess(() => [] as Timeout[])
 
-export class Timeout extends Scheduled {
-  #callback: ((...given: unknown[]) => unknown) | null
-  readonly #given: unknown[]
+export class Timeout extends TimerHandle {
+  #callback: ((...args: unknown[]) => unknown) | null
+  readonly #args: unknown[]
   readonly #delay: number
   readonly #repeats: boolean
   #task: Task | null = null
-  #number = 0
+  #id = 0
 
-  constructor(callback: unknown, delay: unknown, given: unknown[] = [], repeats = false) {
+  constructor(callback: unknown, delay: unknown, args: unknown[] = [], repeats = false) {
     super()
     requireFunction(callback)
-    const asked = Number(delay)
+    const requested = Number(delay)
     this.#callback = callback
-    this.#given = given
-    this.#delay = (asked >= 1 && asked <= 0x7fff_ffff ? Math.trunc(asked) : 1) * 1_000
+    this.#args = args
+    this.#delay = (requested >= 1 && requested <= 0x7fff_ffff ? Math.trunc(requested) : 1) * 1_000
     this.#repeats = repeats
     this.refresh()
     if (repeats) this.#task!.period = this.#delay
   }
 
   get _destroyed(): boolean {
-    return this.#callback === null || (!this.#repeats && this.#task!.place < 0)
+    return this.#callback === null || (!this.#repeats && this.#task!.heapIndex < 0)
   }
 
   refresh(): this {
     if (this.#callback === null) return this
-    const owner = guest()
+    const owner = currentProcess()
     if (this.#task === null) this.#task = owner.schedule('timer', this.#delay, () => this.#fire())
-    else owner.agenda.set(this.#task, owner.steadyNow + this.#delay)
-    this.activate(true)
+    else owner.tasks.set(this.#task, owner.steadyNow + this.#delay)
+    this.setActive(true)
     return this
   }
 
   close(): this {
     this.#callback = null
-    guest().agenda.cancel(this.#task)
-    this.activate(false)
+    currentProcess().tasks.cancel(this.#task)
+    this.setActive(false)
     return this
   }
 
   [Symbol.toPrimitive](): number {
-    this.#number ||= numbered().push(this)
-    return this.#number
+    this.#id ||= getNumberedTimers().push(this)
+    return this.#id
   }
 
   #fire(): void {
-    this.activate(false)
+    this.setActive(false)
     try {
-      this.#callback!(...this.#given)
+      this.#callback!(...this.#args)
     } finally {
       if (this.#repeats) this.refresh()
     }
   }
 }
 
-class Immediate extends Scheduled {
+class Immediate extends TimerHandle {
   #run: (() => void) | null
   readonly #context = jobs.context
 
-  constructor(callback: unknown, given: unknown[]) {
+  constructor(callback: unknown, args: unknown[]) {
     super()
     requireFunction(callback)
-    this.#run = () => Reflect.apply(callback, this, given)
-    this.activate(true)
-    immediatesOf().waiting.push(this)
+    this.#run = () => Reflect.apply(callback, this, args)
+    this.setActive(true)
+    getImmediates().queue.push(this)
   }
 
   close(): void {
     this.#run = null
-    this.activate(false)
+    this.setActive(false)
   }
 
   fire(): void {
-    this.activate(false)
+    this.setActive(false)
     if (this.#run !== null) jobs.run(this.#run, this.#context)
   }
 }
 
-export const immediatesOf = perProcess((owner: Guest) => ({
-  waiting: [] as Immediate[],
-  next: null as Task | null,
-  /** Runs those that wait; what they set waits for the next round. */
+export const getImmediates = perProcess((owner: EmulatedProcess) => ({
+  queue: [] as Immediate[],
+  wakeUpTask: null as Task | null,
+  /** Runs the queued immediates. Any that they schedule wait for the next iteration. */
   run(): void {
-    if (this.waiting.length === 0 || owner.holds === 0) return
-    for (const immediate of this.waiting.splice(0)) immediate.fire()
-    if (this.waiting.length > 0 && (this.next === null || this.next.place < 0))
-      this.next = owner.schedule('immediate', round, () => {})
+    if (this.queue.length === 0 || owner.refCount === 0) return
+    for (const immediate of this.queue.splice(0)) immediate.fire()
+    if (this.queue.length > 0 && (this.wakeUpTask === null || this.wakeUpTask.heapIndex < 0))
+      this.wakeUpTask = owner.schedule('immediate', EVENT_LOOP_ITERATION_TIME, () => {})
   },
 }))
 
@@ -142,7 +145,7 @@ function wait(
   value: unknown,
   { signal, ref = true }: WaitOptions = {},
 ): Promise<unknown> {
-  return new Promised((resolve, reject) => {
+  return new ProgramPromise((resolve, reject) => {
     if (signal?.aborted) throw abortError(signal)
     const abort = () => {
       timer.close()
@@ -159,42 +162,44 @@ function wait(
 
 const sleep = (delay: number, value?: unknown, options?: WaitOptions) =>
   wait((done) => new Timeout(done, delay), value, options)
-const breathe = (value?: unknown, options?: WaitOptions) =>
+const nextImmediate = (value?: unknown, options?: WaitOptions) =>
   wait((done) => new Immediate(done, []), value, options)
 
-function* beats(delay = 1, value?: unknown, options?: WaitOptions): Coroutine {
-  for (let due = guest().steadyNow; ; ) {
+function* intervalTicks(delay = 1, value?: unknown, options?: WaitOptions): Coroutine {
+  for (let due = currentProcess().steadyNow; ; ) {
     due += Math.max(1, delay) * 1_000
-    yield new Yielded(yield sleep(Math.ceil((due - guest().steadyNow) / 1_000), value, options))
+    yield new Yielded(yield sleep(Math.ceil((due - currentProcess().steadyNow) / 1_000), value, options))
   }
 }
 
 /** `node:timers/promises`. */
 export const timerPromises = {
   setTimeout: sleep,
-  setImmediate: breathe,
-  setInterval: (...given: Parameters<typeof beats>) => new GuestGenerator(beats(...given)),
+  setImmediate: nextImmediate,
+  setInterval: (...args: Parameters<typeof intervalTicks>) =>
+    new EmulatedAsyncGenerator(intervalTicks(...args)),
   scheduler: {
     wait: (delay: number, options?: WaitOptions) => sleep(delay, undefined, options),
-    yield: () => breathe(),
+    yield: () => nextImmediate(),
   },
 }
 
 function clear(timer: unknown): void {
   if (timer instanceof Timeout) timer.close()
-  else if (typeof timer === 'number' || typeof timer === 'string') numbered()[Number(timer) - 1]?.close()
+  else if (typeof timer === 'number' || typeof timer === 'string')
+    getNumberedTimers()[Number(timer) - 1]?.close()
 }
 
 /** `node:timers`. */
 export const timers = {
   setTimeout: Object.assign(
-    (callback: unknown, delay?: unknown, ...given: unknown[]) => new Timeout(callback, delay, given),
+    (callback: unknown, delay?: unknown, ...args: unknown[]) => new Timeout(callback, delay, args),
     { [promisify.custom]: sleep },
   ),
-  setInterval: (callback: unknown, delay?: unknown, ...given: unknown[]) =>
-    new Timeout(callback, delay, given, true),
-  setImmediate: Object.assign((callback: unknown, ...given: unknown[]) => new Immediate(callback, given), {
-    [promisify.custom]: breathe,
+  setInterval: (callback: unknown, delay?: unknown, ...args: unknown[]) =>
+    new Timeout(callback, delay, args, true),
+  setImmediate: Object.assign((callback: unknown, ...args: unknown[]) => new Immediate(callback, args), {
+    [promisify.custom]: nextImmediate,
   }),
   clearTimeout: clear,
   clearInterval: clear,

@@ -1,36 +1,43 @@
-import { guest, refused } from '../guest.ts'
-import { type AnyFunction, outcomeOf, pooled } from './callbacks.ts'
+import { currentProcess, unsupported } from '../guest.ts'
+import { type AnyFunction, toCallbackArgs, withOptionalCallback } from './callbacks.ts'
 import { stream } from './streams.ts'
 
-type Whole = (bytes: Buffer, options?: object) => Buffer
+type SyncCodec = (bytes: Buffer, options?: object) => Buffer
 
-/** Node's own streams work on its thread pool. This one gives all at the end of its input. */
-function streamOf(whole: Whole, options?: object): object {
+/**
+ * Native zlib streams use the real thread pool. This one buffers its input and emits all output at
+ * the end.
+ */
+function createCodecStream(codec: SyncCodec, options?: object): object {
   const chunks: Buffer[] = []
-  const made = new stream.Transform({
+  const transform = new stream.Transform({
     transform(chunk, _encoding, done) {
       chunks.push(chunk)
       done()
     },
-    flush: (done) => done(...(outcomeOf(() => whole(Buffer.concat(chunks), options)) as [Error | null])),
+    flush: (done) => done(...(toCallbackArgs(() => codec(Buffer.concat(chunks), options)) as [Error | null])),
   })
-  return Object.assign(made, {
-    close: () => made.destroy(),
-    flush: refused('flush() of a stream of zlib', 'compress each message by itself, or turn compression off'),
+  return Object.assign(transform, {
+    close: () => transform.destroy(),
+    flush: unsupported(
+      'flush() of a stream of zlib',
+      'compress each message by itself, or turn compression off',
+    ),
   })
 }
 
-/** Each format of `node:zlib` at once, with a callback, and as a stream. */
-export function zlib(node: Record<string, unknown>): object {
-  const made: Record<string, AnyFunction> = {}
-  for (const name of Object.keys(node).filter((each) => `${each}Sync` in node)) {
-    const whole: Whole = (bytes, options) => {
-      if (/^(gzip|deflate)|Compress/.test(name)) guest().dependsOn('compressed bytes')
-      return (node[`${name}Sync`] as Whole)(bytes, options)
+/** Builds the synchronous, callback and stream forms of each `node:zlib` codec. */
+export function createZlib(node: Record<string, unknown>): object {
+  const exports: Record<string, AnyFunction> = {}
+  for (const name of Object.keys(node).filter((key) => `${key}Sync` in node)) {
+    const codec: SyncCodec = (bytes, options) => {
+      if (/^(gzip|deflate)|Compress/.test(name)) currentProcess().warnVersionDependent('compressed bytes')
+      return (node[`${name}Sync`] as SyncCodec)(bytes, options)
     }
-    made[`${name}Sync`] = whole
-    made[name] = pooled(whole)
-    made[`create${name[0]!.toUpperCase()}${name.slice(1)}`] = (options?: object) => streamOf(whole, options)
+    exports[`${name}Sync`] = codec
+    exports[name] = withOptionalCallback(codec)
+    exports[`create${name[0]!.toUpperCase()}${name.slice(1)}`] = (options?: object) =>
+      createCodecStream(codec, options)
   }
-  return made
+  return exports
 }

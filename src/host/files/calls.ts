@@ -1,42 +1,50 @@
 import type { Micros } from '../../kernel/time.ts'
-import { type AnyFunction, type Callback, outcomeOf } from '../builtins/callbacks.ts'
-import { guest } from '../guest.ts'
-import { Promised } from '../loop/promise.ts'
-import { contentCalls, type Steps } from './content-calls.ts'
-import { changingCalls, lookingCalls } from './name-calls.ts'
+import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/callbacks.ts'
+import { currentProcess } from '../guest.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { contentOperations, type IoSteps } from './content-calls.ts'
+import { metadataReads, metadataWrites } from './name-calls.ts'
 
-type Call = (...given: unknown[]) => Steps
+type FsOperation = (...args: unknown[]) => IoSteps
 
-function inOneStep(wait: 'read' | 'write', all: Record<string, AnyFunction>): Record<string, Call> {
-  const stepped = (call: AnyFunction): Call =>
-    function* (...given) {
-      yield wait
-      return call(...(given as never[]))
+function asSingleStep(
+  ioKind: 'read' | 'write',
+  functions: Record<string, AnyFunction>,
+): Record<string, FsOperation> {
+  const wrap = (call: AnyFunction): FsOperation =>
+    function* (...args) {
+      yield ioKind
+      return call(...(args as never[]))
     }
-  return Object.fromEntries(Object.entries(all).map(([name, call]) => [name, stepped(call)]))
+  return Object.fromEntries(Object.entries(functions).map(([name, call]) => [name, wrap(call)]))
 }
 
-/** Each call of `fs` once, for its three forms: at once, with a callback, and with a promise. */
-export const calls = {
-  ...inOneStep('read', lookingCalls),
-  ...inOneStep('write', changingCalls),
-  ...contentCalls,
-} as unknown as Record<string, Call>
+/**
+ * Each `fs` function is implemented once, as a generator. Its synchronous, callback and promise
+ * forms drive that generator.
+ */
+export const fsOperations = {
+  ...asSingleStep('read', metadataReads),
+  ...asSingleStep('write', metadataWrites),
+  ...contentOperations,
+} as unknown as Record<string, FsOperation>
 
-function latencyOf(wait: 'read' | 'write' | 'fsync'): Micros {
-  const { host, launch } = guest()
-  return host.world.storage[wait] || host.disk.draws.int(...launch.diskLatency)
+function sampleLatency(ioKind: 'read' | 'write' | 'fsync'): Micros {
+  const { host, launch } = currentProcess()
+  return host.environment.storage[ioKind] || host.disk.random.int(...launch.diskLatency)
 }
 
-export function callAtOnce(name: string, given: unknown[]): unknown {
-  const steps = calls[name]!(...given)
+export function callSync(name: string, args: unknown[]): unknown {
+  const steps = fsOperations[name]!(...args)
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done) return step.value
-    guest().block(step.value === 'fsync' ? latencyOf('fsync') : guest().host.world.storage[step.value])
+    currentProcess().block(
+      step.value === 'fsync' ? sampleLatency('fsync') : currentProcess().host.environment.storage[step.value],
+    )
   }
 }
 
-/** What these calls name their result and the buffer that they give back. */
+/** The field names of the byte count and the buffer in these functions' promise results. */
 const resultNames: Record<string, readonly [string, string]> = {
   read: ['bytesRead', 'buffer'],
   readv: ['bytesRead', 'buffers'],
@@ -44,28 +52,28 @@ const resultNames: Record<string, readonly [string, string]> = {
   writev: ['bytesWritten', 'buffers'],
 }
 
-export function callLater(name: string, given: unknown[], callback: Callback): void {
-  if (name === 'read' && !ArrayBuffer.isView(given[1]))
-    given.splice(1, 0, Object(given[1]).buffer ?? Buffer.alloc(16_384))
-  const steps = calls[name]!(...given)
+export function callWithCallback(name: string, args: unknown[], callback: Callback): void {
+  if (name === 'read' && !ArrayBuffer.isView(args[1]))
+    args.splice(1, 0, Object(args[1]).buffer ?? Buffer.alloc(16_384))
+  const steps = fsOperations[name]!(...args)
   const advance = (isFirst = false): void => {
-    const [error, step] = outcomeOf(() => steps.next()) as [unknown, ReturnType<Steps['next']>?]
+    const [error, step] = toCallbackArgs(() => steps.next()) as [unknown, ReturnType<IoSteps['next']>?]
     if (step !== undefined && !step.done) {
-      guest().request('disk', latencyOf(step.value), advance)
+      currentProcess().scheduleRequest('disk', sampleLatency(step.value), advance)
       return
     }
     const results =
-      step?.value === undefined ? [] : name in resultNames ? [step.value, given[1]] : [step.value]
-    if (isFirst) guest().request('disk', 1, () => callback(error, ...results))
+      step?.value === undefined ? [] : name in resultNames ? [step.value, args[1]] : [step.value]
+    if (isFirst) currentProcess().scheduleRequest('disk', 1, () => callback(error, ...results))
     else callback(error, ...results)
   }
   advance(true)
 }
 
-export function callPromised(name: string, given: unknown[]): Promise<unknown> {
+export function callWithPromise(name: string, args: unknown[]): Promise<unknown> {
   const names = resultNames[name]
-  return new Promised((resolve, reject) =>
-    callLater(name, given, (error, result, buffer) =>
+  return new ProgramPromise((resolve, reject) =>
+    callWithCallback(name, args, (error, result, buffer) =>
       error ? reject(error) : resolve(names ? { [names[0]]: result, [names[1]]: buffer } : result),
     ),
   )

@@ -1,12 +1,15 @@
 import { constants } from 'node:fs'
-import { outputOf } from '../builtins/standard-streams.ts'
-import { bufferOf } from '../sockets/packets.ts'
-import { abortError, wrongType } from '../system-error.ts'
-import { changingCalls } from './name-calls.ts'
-import { filesOf, type Path } from './open-files.ts'
+import { getOutput } from '../builtins/standard-streams.ts'
+import { toBuffer } from '../sockets/packets.ts'
+import { abortError, invalidArgTypeError } from '../system-error.ts'
+import { metadataWrites } from './name-calls.ts'
+import { getOpenFiles, type Path } from './open-files.ts'
 
-/** A call of `fs` in steps: it yields what it waits for, and then other things may happen. */
-export type Steps<Result = unknown> = Generator<'read' | 'write' | 'fsync', Result, void>
+/**
+ * An `fs` operation in progress. It yields each kind of I/O that it waits for; other events may run
+ * in between.
+ */
+export type IoSteps<Result = unknown> = Generator<'read' | 'write' | 'fsync', Result, void>
 
 type Data = string | ArrayBufferView
 type File = Path | number | { readonly fd: number }
@@ -19,112 +22,119 @@ interface FileOptions {
   readonly signal?: AbortSignal
 }
 
-export function optionsOf<Options>(given: Options | BufferEncoding | undefined): Options {
-  return (typeof given === 'string' ? { encoding: given } : (given ?? {})) as Options
+export function normalizeOptions<Options>(options: Options | BufferEncoding | undefined): Options {
+  return (typeof options === 'string' ? { encoding: options } : (options ?? {})) as Options
 }
 
-const positionOf = (given: unknown) =>
-  typeof given === 'number' || typeof given === 'bigint' ? Number(given) : -1
+const parsePosition = (value: unknown) =>
+  typeof value === 'number' || typeof value === 'bigint' ? Number(value) : -1
 
-/** The part of a buffer and the position that `read` and `write` are told, one by one or in an object. */
-function extentOf(view: ArrayBufferView, given: unknown[]): [Buffer, number] {
-  const [first, second, third] = given
+/**
+ * Parses the offset, length and position arguments of `read` and `write`, given positionally or as
+ * an object.
+ */
+function parseBufferArgs(view: ArrayBufferView, args: unknown[]): [Buffer, number] {
+  const [first, second, third] = args
   const { offset, length, position } = Object(
     first && typeof first === 'object' ? first : { offset: first, length: second, position: third },
   )
   return [
-    bufferOf(view)
+    toBuffer(view)
       .subarray(offset ?? 0)
       .subarray(0, length ?? undefined),
-    positionOf(position),
+    parsePosition(position),
   ]
 }
 
-function* fsync(fd: number): Steps<void> {
-  const { inode } = filesOf().at(fd, 'fsync')
-  const { volume } = filesOf()
-  const begunAt = volume.time
+function* fsync(fd: number): IoSteps<void> {
+  const { inode } = getOpenFiles().getOpenFile(fd, 'fsync')
+  const { volume } = getOpenFiles()
+  const startedAt = volume.time
   yield 'fsync'
-  volume.sync(inode, begunAt)
+  volume.sync(inode, startedAt)
 }
 
-function* write(fd: number, data: Data, ...given: unknown[]): Steps<number> {
+function* write(fd: number, data: Data, ...args: unknown[]): IoSteps<number> {
   const [bytes, position] =
     typeof data === 'string'
-      ? [bufferOf(data, given[1] as BufferEncoding), positionOf(given[0])]
-      : extentOf(data, given)
-  if (fd === 1 || fd === 2) outputOf().write(fd, bytes.toString())
+      ? [toBuffer(data, args[1] as BufferEncoding), parsePosition(args[0])]
+      : parseBufferArgs(data, args)
+  if (fd === 1 || fd === 2) getOutput().write(fd, bytes.toString())
   else {
     yield 'write'
-    if (filesOf().write(fd, bytes, position)) yield* fsync(fd)
+    if (getOpenFiles().write(fd, bytes, position)) yield* fsync(fd)
   }
   return bytes.length
 }
 
-function* read(fd: number, view: ArrayBufferView, ...given: unknown[]): Steps<number> {
-  const [target, position] = extentOf(view, given)
+function* read(fd: number, view: ArrayBufferView, ...args: unknown[]): IoSteps<number> {
+  const [target, position] = parseBufferArgs(view, args)
   yield 'read'
-  return filesOf().read(fd, target.length, position).copy(target)
+  return getOpenFiles().read(fd, target.length, position).copy(target)
 }
 
-/** Does something with a file, which it opens and closes unless it is open. */
-function* opened<Result>(
+/**
+ * Runs `use` with a descriptor for `file`. If `file` is a path, opens it first and closes it
+ * afterwards.
+ */
+function* withOpenFile<Result>(
   file: File,
-  usualFlag: string,
+  defaultFlag: string,
   { flag, mode, signal }: FileOptions,
-  use: (fd: number) => Steps<Result>,
-): Steps<Result> {
+  use: (fd: number) => IoSteps<Result>,
+): IoSteps<Result> {
   if (signal?.aborted) throw abortError(signal)
-  const given: unknown = Object(file).fd ?? file
-  if (typeof given === 'number') return yield* use(given)
+  const fdOrPath: unknown = Object(file).fd ?? file
+  if (typeof fdOrPath === 'number') return yield* use(fdOrPath)
   yield 'read'
-  const fd = changingCalls.open(file as Path, flag ?? usualFlag, mode)
+  const fd = metadataWrites.open(file as Path, flag ?? defaultFlag, mode)
   try {
     if (signal?.aborted) throw abortError(signal)
     return yield* use(fd)
   } finally {
-    filesOf().close(fd)
+    getOpenFiles().close(fd)
   }
 }
 
-function readFile(file: File, given?: FileOptions): Steps<Data> {
-  const options = optionsOf(given)
-  return opened(file, 'r', options, function* (fd) {
+function readFile(file: File, rawOptions?: FileOptions): IoSteps<Data> {
+  const options = normalizeOptions(rawOptions)
+  return withOpenFile(file, 'r', options, function* (fd) {
     yield 'read'
-    const bytes = filesOf().read(fd, Number.POSITIVE_INFINITY, -1)
+    const bytes = getOpenFiles().read(fd, Number.POSITIVE_INFINITY, -1)
     return options.encoding ? bytes.toString(options.encoding) : Buffer.from(bytes)
   })
 }
 
-function writer(flag: string) {
-  return (file: File, data: Data, given?: FileOptions): Steps<void> => {
-    if (typeof data !== 'string' && !ArrayBuffer.isView(data)) throw wrongType('data', 'string', data)
-    const options = optionsOf(given)
-    return opened(file, flag, options, function* (fd) {
-      yield* write(fd, bufferOf(data, options.encoding))
+function createFileWriter(flag: string) {
+  return (file: File, data: Data, rawOptions?: FileOptions): IoSteps<void> => {
+    if (typeof data !== 'string' && !ArrayBuffer.isView(data))
+      throw invalidArgTypeError('data', 'string', data)
+    const options = normalizeOptions(rawOptions)
+    return withOpenFile(file, flag, options, function* (fd) {
+      yield* write(fd, toBuffer(data, options.encoding))
       if (options.flush) yield* fsync(fd)
     })
   }
 }
 
-/** The calls of `fs` that read and write what is in files. */
-export const contentCalls = {
+/** The `fs` operations that read and write file contents. */
+export const contentOperations = {
   read,
   write,
   fsync,
   fdatasync: fsync,
   readFile,
-  writeFile: writer('w'),
-  appendFile: writer('a'),
+  writeFile: createFileWriter('w'),
+  appendFile: createFileWriter('a'),
   writev: (fd: number, views: ArrayBufferView[], position?: number) =>
-    write(fd, Buffer.concat(views.map((view) => bufferOf(view))), { position }),
-  *readv(fd: number, views: ArrayBufferView[], position?: number): Steps<number> {
+    write(fd, Buffer.concat(views.map((view) => toBuffer(view))), { position }),
+  *readv(fd: number, views: ArrayBufferView[], position?: number): IoSteps<number> {
     let count = 0
     for (const view of views)
       count += yield* read(fd, view, { position: typeof position === 'number' ? position + count : null })
     return count
   },
-  *copyFile(from: Path, to: Path, mode = 0): Steps<void> {
-    yield* writer(mode & constants.COPYFILE_EXCL ? 'wx' : 'w')(to, yield* readFile(from))
+  *copyFile(from: Path, to: Path, mode = 0): IoSteps<void> {
+    yield* createFileWriter(mode & constants.COPYFILE_EXCL ? 'wx' : 'w')(to, yield* readFile(from))
   },
 }

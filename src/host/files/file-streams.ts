@@ -3,8 +3,8 @@ import { inherits } from 'node:util'
 import type { Callback } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { callLater } from './calls.ts'
-import { optionsOf } from './content-calls.ts'
+import { callWithCallback } from './calls.ts'
+import { normalizeOptions } from './content-calls.ts'
 import type { Path } from './open-files.ts'
 
 interface Options {
@@ -28,16 +28,16 @@ interface FileStream extends Duplex {
   bytesWritten: number
 }
 
-function begin(
-  made: FileStream,
+function initializeStream(
+  fileStream: FileStream,
   Class: unknown,
   path: Path,
   flags: string,
   options: Options,
-  more: object,
+  defaults: object,
 ): Duplex {
   const { fd = null, autoClose = true } = options
-  Object.assign(made, {
+  Object.assign(fileStream, {
     path,
     options,
     flags: options.flags ?? flags,
@@ -46,32 +46,35 @@ function begin(
     bytesRead: 0,
     bytesWritten: 0,
   })
-  Reflect.apply(Class as () => void, made, [{ ...more, ...options, autoDestroy: autoClose }])
-  return made
+  Reflect.apply(Class as () => void, fileStream, [{ ...defaults, ...options, autoDestroy: autoClose }])
+  return fileStream
 }
 
-// No classes, as graceful-fs, which half of npm uses, calls them on objects of its own.
-export function ReadStream(this: FileStream, path: Path, given?: Options): Duplex {
-  if (!(this instanceof stream.Readable)) return createReadStream(path, given)
-  return begin(this, stream.Readable, path, 'r', optionsOf(given), { highWaterMark: 65_536 })
+// These are functions, not classes, because the widely used graceful-fs calls them on its own
+// objects.
+export function ReadStream(this: FileStream, path: Path, rawOptions?: Options): Duplex {
+  if (!(this instanceof stream.Readable)) return createReadStream(path, rawOptions)
+  return initializeStream(this, stream.Readable, path, 'r', normalizeOptions(rawOptions), {
+    highWaterMark: 65_536,
+  })
 }
 
-export function WriteStream(this: FileStream, path: Path, given?: Options): Duplex {
-  if (!(this instanceof stream.Writable)) return createWriteStream(path, given)
-  const options = optionsOf(given)
-  return begin(this, stream.Writable, path, 'w', options, { defaultEncoding: options.encoding })
+export function WriteStream(this: FileStream, path: Path, rawOptions?: Options): Duplex {
+  if (!(this instanceof stream.Writable)) return createWriteStream(path, rawOptions)
+  const options = normalizeOptions(rawOptions)
+  return initializeStream(this, stream.Writable, path, 'w', options, { defaultEncoding: options.encoding })
 }
 
 inherits(ReadStream, stream.Readable)
 inherits(WriteStream, stream.Writable)
 
-const ofBoth = {
+const commonMethods = {
   _construct(this: FileStream, done: Callback): void {
     if (this.fd !== null) done(null)
     else
-      callLater('open', [this.path, this.flags, this.options.mode], (error, fd) => {
+      callWithCallback('open', [this.path, this.flags, this.options.mode], (error, fd) => {
         this.fd = error ? null : (fd as number)
-        // What listeners of `open` write comes behind what waits.
+        // Writes from `open` listeners must follow the writes that are already queued.
         nextTick(done, error)
         if (error) return
         this.pending = false
@@ -84,7 +87,7 @@ const ofBoth = {
     this.fd = null
     if (fd === null) done(error)
     else if (options.fd && typeof options.fd === 'object') options.fd.close().then(() => done(error), done)
-    else callLater('close', [fd], (another) => done(error ?? another))
+    else callWithCallback('close', [fd], (closeError) => done(error ?? closeError))
   },
   close(this: FileStream, callback: () => void = () => {}): void {
     stream.finished(this, () => callback())
@@ -93,12 +96,12 @@ const ofBoth = {
   },
 }
 
-Object.assign(ReadStream.prototype, ofBoth, {
+Object.assign(ReadStream.prototype, commonMethods, {
   _read(this: FileStream, size: number): void {
     const { start, end = Number.POSITIVE_INFINITY } = this.options
     const position = (start ?? 0) + this.bytesRead
     const buffer = Buffer.alloc(Math.max(0, Math.min(size, end + 1 - position)))
-    callLater('read', [this.fd, buffer, start === undefined ? {} : { position }], (error, count) => {
+    callWithCallback('read', [this.fd, buffer, start === undefined ? {} : { position }], (error, count) => {
       if (error) this.destroy(error as Error)
       else {
         this.bytesRead += count as number
@@ -108,10 +111,10 @@ Object.assign(ReadStream.prototype, ofBoth, {
   },
 })
 
-Object.assign(WriteStream.prototype, ofBoth, {
+Object.assign(WriteStream.prototype, commonMethods, {
   _writev(this: FileStream, chunks: { chunk: Buffer }[], done: Callback): void {
     const { start } = this.options
-    callLater(
+    callWithCallback(
       'writev',
       [this.fd, chunks.map(({ chunk }) => chunk), start === undefined ? null : start + this.bytesWritten],
       (error, count = 0) => {
@@ -121,10 +124,10 @@ Object.assign(WriteStream.prototype, ofBoth, {
     )
   },
   _final(this: FileStream, done: Callback): void {
-    if (this.options.flush) callLater('fsync', [this.fd], done)
+    if (this.options.flush) callWithCallback('fsync', [this.fd], done)
     else done(null)
   },
 })
 
-export const createReadStream = (...given: unknown[]): Duplex => Reflect.construct(ReadStream, given)
-export const createWriteStream = (...given: unknown[]): Duplex => Reflect.construct(WriteStream, given)
+export const createReadStream = (...args: unknown[]): Duplex => Reflect.construct(ReadStream, args)
+export const createWriteStream = (...args: unknown[]): Duplex => Reflect.construct(WriteStream, args)

@@ -1,30 +1,30 @@
 import { EventEmitter } from '../builtins/events.ts'
 import { Interface } from '../builtins/readline.ts'
 import { consumers } from '../builtins/streams.ts'
-import { Promised } from '../loop/promise.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'
-import { callPromised, calls } from './calls.ts'
+import { callWithPromise, fsOperations } from './calls.ts'
 import { createReadStream, createWriteStream } from './file-streams.ts'
 
-/** A call whose data may come in pieces. */
-function whole(name: string, [file, data, ...rest]: unknown[]): Promise<unknown> {
-  const call = (all: unknown) => callPromised(name, [file, all, ...rest])
-  const isInPieces =
+/** Calls an `fs` operation, first buffering its data if that is a stream or iterable. */
+function callWithBufferedData(name: string, [file, data, ...rest]: unknown[]): Promise<unknown> {
+  const call = (bufferedData: unknown) => callWithPromise(name, [file, bufferedData, ...rest])
+  const isIterable =
     /^(write|append)File$/.test(name) && typeof data === 'object' && !ArrayBuffer.isView(data)
-  return isInPieces ? consumers.buffer(data).then(call) : call(data)
+  return isIterable ? consumers.buffer(data).then(call) : call(data)
 }
 
 class FileHandle extends EventEmitter {
   fd: number
-  readonly #underWay = new Set<Promise<unknown>>()
+  readonly #inFlight = new Set<Promise<unknown>>()
 
   static {
-    const same = ['read', 'readv', 'write', 'writev', 'readFile', 'writeFile', 'appendFile']
-    for (const name of [...same, 'stat', 'sync', 'datasync', 'truncate', 'chmod', 'chown', 'utimes'])
-      Reflect.set(FileHandle.prototype, name, function (this: FileHandle, ...given: unknown[]) {
-        const call = whole(same.includes(name) ? name : `f${name}`, [this.fd, ...given])
-        this.#underWay.add(call)
-        return call.finally(() => this.#underWay.delete(call))
+    const unprefixed = ['read', 'readv', 'write', 'writev', 'readFile', 'writeFile', 'appendFile']
+    for (const name of [...unprefixed, 'stat', 'sync', 'datasync', 'truncate', 'chmod', 'chown', 'utimes'])
+      Reflect.set(FileHandle.prototype, name, function (this: FileHandle, ...args: unknown[]) {
+        const call = callWithBufferedData(unprefixed.includes(name) ? name : `f${name}`, [this.fd, ...args])
+        this.#inFlight.add(call)
+        return call.finally(() => this.#inFlight.delete(call))
       })
   }
 
@@ -33,12 +33,14 @@ class FileHandle extends EventEmitter {
     this.fd = fd
   }
 
-  /** Waits for what is under way. */
+  /** Waits for pending operations before closing. */
   close(): Promise<unknown> {
     const { fd } = this
     this.fd = -1
     if (fd >= 0) this.emit('close')
-    return Promised.allSettled(this.#underWay).then(() => (fd < 0 ? undefined : callPromised('close', [fd])))
+    return ProgramPromise.allSettled(this.#inFlight).then(() =>
+      fd < 0 ? undefined : callWithPromise('close', [fd]),
+    )
   }
 
   createReadStream(options?: object): NodeJS.ReadableStream {
@@ -60,11 +62,13 @@ class FileHandle extends EventEmitter {
 
 share(FileHandle)
 
-const byPath = Object.keys(calls).filter((name) => !/^(f.*|readv?|writev?|close)$/.test(name))
+const byPath = Object.keys(fsOperations).filter((name) => !/^(f.*|readv?|writev?|close)$/.test(name))
 
 /** `node:fs/promises`. */
 export const fsPromises = {
-  ...Object.fromEntries(byPath.map((name) => [name, (...given: unknown[]) => whole(name, given)])),
-  open: (...given: unknown[]): Promise<unknown> =>
-    callPromised('open', given).then((fd) => new FileHandle(fd as number)),
+  ...Object.fromEntries(
+    byPath.map((name) => [name, (...args: unknown[]) => callWithBufferedData(name, args)]),
+  ),
+  open: (...args: unknown[]): Promise<unknown> =>
+    callWithPromise('open', args).then((fd) => new FileHandle(fd as number)),
 }

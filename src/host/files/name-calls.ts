@@ -1,8 +1,8 @@
 import { posix } from 'node:path'
-import { guest } from '../guest.ts'
-import { coded, fileError } from '../system-error.ts'
+import { currentProcess } from '../guest.ts'
+import { createCodedError, fileError } from '../system-error.ts'
 import type { Inode } from './inode.ts'
-import { filesOf, type Path, textOf } from './open-files.ts'
+import { getOpenFiles, type Path, pathToString } from './open-files.ts'
 import { Dirent, Stats } from './stats.ts'
 
 type Options =
@@ -11,141 +11,155 @@ type Options =
 type Mode = number | string
 type Time = number | Date
 
-export const modeOf = (mode: Mode): number =>
+export const parseMode = (mode: Mode): number =>
   (typeof mode === 'string' ? Number.parseInt(mode, 8) : mode) & 0o7777
 
-function statistics(syscall: 'stat' | 'lstat') {
+function createStat(syscall: 'stat' | 'lstat') {
   return (path: Path, options: Options) =>
-    options?.throwIfNoEntry === false && !filesOf().peek(path, syscall === 'stat')
+    options?.throwIfNoEntry === false && !getOpenFiles().peek(path, syscall === 'stat')
       ? undefined
-      : new Stats(filesOf().existing(path, syscall, syscall === 'stat').inode, options?.bigint)
+      : new Stats(getOpenFiles().resolveExisting(path, syscall, syscall === 'stat').inode, options?.bigint)
 }
 
 function readdir(path: Path, options?: Options): (string | Dirent)[] {
-  const { entries } = filesOf().directory(path, 'scandir').inode
+  const { entries } = getOpenFiles().resolveDirectory(path, 'scandir').inode
   return [...entries.keys()].sort().flatMap((name) => {
     const inode = entries.get(name)!
-    const below =
-      options?.recursive && inode.kind === 'directory' ? readdir(posix.join(textOf(path), name), options) : []
+    const descendants =
+      options?.recursive && inode.kind === 'directory'
+        ? readdir(posix.join(pathToString(path), name), options)
+        : []
     return options?.withFileTypes
-      ? [new Dirent(inode, name, textOf(path)), ...below]
-      : [name, ...below.map((each) => `${name}/${each}`)]
+      ? [new Dirent(inode, name, pathToString(path)), ...descendants]
+      : [name, ...descendants.map((child) => `${name}/${child}`)]
   })
 }
 
-function encoded(name: string | Dirent, options: unknown): unknown {
+function encodeName(name: string | Dirent, options: unknown): unknown {
   const encoding = typeof options === 'string' ? options : Object(options).encoding
   if (!encoding || typeof name !== 'string') return name
   return encoding === 'buffer' ? Buffer.from(name) : Buffer.from(name).toString(encoding)
 }
 
-/** The calls of `fs` that look at names and attributes. */
-export const lookingCalls = {
+/** The `fs` operations that read directories and attributes. */
+export const metadataReads = {
   access(path: Path): void {
-    filesOf().existing(path, 'access')
+    getOpenFiles().resolveExisting(path, 'access')
   },
-  stat: statistics('stat'),
-  lstat: statistics('lstat'),
-  fstat: (fd: number, options: Options) => new Stats(filesOf().at(fd, 'fstat').inode, options?.bigint),
-  readdir: (path: Path, options: Options) => readdir(path, options).map((each) => encoded(each, options)),
-  realpath: (path: Path, options: Options) => encoded(filesOf().existing(path, 'realpath').path, options),
+  stat: createStat('stat'),
+  lstat: createStat('lstat'),
+  fstat: (fd: number, options: Options) =>
+    new Stats(getOpenFiles().getOpenFile(fd, 'fstat').inode, options?.bigint),
+  readdir: (path: Path, options: Options) =>
+    readdir(path, options).map((child) => encodeName(child, options)),
+  realpath: (path: Path, options: Options) =>
+    encodeName(getOpenFiles().resolveExisting(path, 'realpath').path, options),
   readlink(path: Path): string {
-    const { kind, target } = filesOf().existing(path, 'readlink', false).inode
-    if (kind !== 'link') throw fileError('EINVAL', 'readlink', textOf(path))
+    const { kind, target } = getOpenFiles().resolveExisting(path, 'readlink', false).inode
+    if (kind !== 'link') throw fileError('EINVAL', 'readlink', pathToString(path))
     return target
   },
-  close: (fd: number) => filesOf().close(fd),
+  close: (fd: number) => getOpenFiles().close(fd),
 }
 
 function mkdir(path: Path, options?: Options): string | undefined {
-  const files = filesOf()
+  const files = getOpenFiles()
   if (options?.recursive && files.peek(path)?.kind === 'directory') return undefined
-  const above = posix.dirname(posix.resolve(files.cwd, textOf(path)))
-  const first = options?.recursive && !files.peek(above) ? mkdir(above, options) : undefined
-  const entry = files.vacant(path, 'mkdir')
+  const parent = posix.dirname(posix.resolve(files.cwd, pathToString(path)))
+  const first = options?.recursive && !files.peek(parent) ? mkdir(parent, options) : undefined
+  const entry = files.resolveNew(path, 'mkdir')
   const mode = typeof options === 'object' ? Object(options).mode : options
-  files.volume.create(entry, 'directory', 'mkdir').mode &= modeOf(mode ?? 0o777)
+  files.volume.create(entry, 'directory', 'mkdir').mode &= parseMode(mode ?? 0o777)
   return options?.recursive ? (first ?? entry.path) : undefined
 }
 
 function rm(path: Path, options: Options): void {
-  const files = filesOf()
+  const files = getOpenFiles()
   if (options?.force && !files.peek(path, false)) return
-  const entry = files.existing(path, 'lstat', false)
+  const entry = files.resolveExisting(path, 'lstat', false)
   if (entry.inode.kind === 'directory' && !options?.recursive)
-    throw coded('ERR_FS_EISDIR', `Path is a directory: rm returned EISDIR (is a directory) ${path}`)
+    throw createCodedError(
+      'ERR_FS_EISDIR',
+      `Path is a directory: rm returned EISDIR (is a directory) ${path}`,
+    )
   for (const name of [...entry.inode.entries.keys()]) rm(`${entry.path}/${name}`, options)
-  files.volume.name({ ...entry, inode: undefined })
+  files.volume.updateEntries({ ...entry, inode: undefined })
 }
 
 function rename(oldPath: Path, newPath: Path): void {
-  const files = filesOf()
-  const from = files.existing(oldPath, 'rename', false)
-  const to = files.entry(newPath, 'rename')
+  const files = getOpenFiles()
+  const from = files.resolveExisting(oldPath, 'rename', false)
+  const to = files.resolveEntry(newPath, 'rename')
   if (from.inode === to.inode) return
   const isDirectory = from.inode.kind === 'directory'
-  if (to.path.startsWith(`${from.path}/`)) throw fileError('EINVAL', 'rename', textOf(oldPath))
+  if (to.path.startsWith(`${from.path}/`)) throw fileError('EINVAL', 'rename', pathToString(oldPath))
   if (to.inode && isDirectory !== (to.inode.kind === 'directory'))
-    throw fileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', textOf(oldPath))
-  if (to.inode?.entries.size) throw fileError('ENOTEMPTY', 'rename', textOf(oldPath))
-  files.volume.name({ ...from, inode: undefined }, { ...to, inode: from.inode })
+    throw fileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', pathToString(oldPath))
+  if (to.inode?.entries.size) throw fileError('ENOTEMPTY', 'rename', pathToString(oldPath))
+  files.volume.updateEntries({ ...from, inode: undefined }, { ...to, inode: from.inode })
 }
 
-/** A change of attributes by path, by descriptor, and of a link itself. */
-function attribute<Given extends unknown[]>(name: string, change: (inode: Inode, ...given: Given) => void) {
+/** Creates the three variants of an attribute setter, such as `chmod`, `fchmod` and `lchmod`. */
+function createAttributeSetters<Args extends unknown[]>(
+  name: string,
+  change: (inode: Inode, ...args: Args) => void,
+) {
   return {
-    [name]: (path: Path, ...given: Given) => change(filesOf().existing(path, name).inode, ...given),
-    [`f${name}`]: (fd: number, ...given: Given) => change(filesOf().at(fd, `f${name}`).inode, ...given),
-    [`l${name}`]: (path: Path, ...given: Given) =>
-      change(filesOf().existing(path, `l${name}`, false).inode, ...given),
+    [name]: (path: Path, ...args: Args) => change(getOpenFiles().resolveExisting(path, name).inode, ...args),
+    [`f${name}`]: (fd: number, ...args: Args) =>
+      change(getOpenFiles().getOpenFile(fd, `f${name}`).inode, ...args),
+    [`l${name}`]: (path: Path, ...args: Args) =>
+      change(getOpenFiles().resolveExisting(path, `l${name}`, false).inode, ...args),
   }
 }
 
-const millisOf = (time: Time) => (typeof time === 'object' ? time.getTime() : time * 1_000)
+const toMillis = (time: Time) => (typeof time === 'object' ? time.getTime() : time * 1_000)
 
-/** Those that change them. */
-export const changingCalls = {
-  ...attribute('chown', () => {}),
-  ...attribute('chmod', (inode, mode: Mode) => {
-    inode.mode = modeOf(mode)
+/** The `fs` operations that change directories and attributes. */
+export const metadataWrites = {
+  ...createAttributeSetters('chown', () => {}),
+  ...createAttributeSetters('chmod', (inode, mode: Mode) => {
+    inode.mode = parseMode(mode)
   }),
-  ...attribute('utimes', (inode, accessed: Time, modified: Time) => {
-    inode.accessed = millisOf(accessed)
-    inode.modified = millisOf(modified)
+  ...createAttributeSetters('utimes', (inode, accessed: Time, modified: Time) => {
+    inode.accessedAt = toMillis(accessed)
+    inode.modifiedAt = toMillis(modified)
   }),
   mkdir,
   rm,
   rename,
   open: (path: Path, flags?: string | number, mode?: Mode) =>
-    filesOf().open(path, flags ?? 'r', modeOf(mode ?? 0o666)),
+    getOpenFiles().open(path, flags ?? 'r', parseMode(mode ?? 0o666)),
   mkdtemp(prefix: Path): string {
-    const path = textOf(prefix) + guest().host.ctx.random.int(0, 2e9).toString(36).padStart(6, '0')
+    const path =
+      pathToString(prefix) + currentProcess().host.ctx.random.int(0, 2e9).toString(36).padStart(6, '0')
     mkdir(path)
     return path
   },
   rmdir(path: Path, options: Options): void {
-    if (filesOf().directory(path, 'rmdir', false).inode.entries.size > 0 && !options?.recursive)
-      throw fileError('ENOTEMPTY', 'rmdir', textOf(path))
+    if (getOpenFiles().resolveDirectory(path, 'rmdir', false).inode.entries.size > 0 && !options?.recursive)
+      throw fileError('ENOTEMPTY', 'rmdir', pathToString(path))
     rm(path, { recursive: true })
   },
   unlink(path: Path): void {
-    if (filesOf().existing(path, 'unlink', false).inode.kind === 'directory')
-      throw fileError('EISDIR', 'unlink', textOf(path))
+    if (getOpenFiles().resolveExisting(path, 'unlink', false).inode.kind === 'directory')
+      throw fileError('EISDIR', 'unlink', pathToString(path))
     rm(path, {})
   },
   link(existing: Path, path: Path): void {
-    const { inode } = filesOf().existing(existing, 'link', false)
-    if (inode.kind === 'directory') throw fileError('EPERM', 'link', textOf(existing))
-    filesOf().volume.name({ ...filesOf().vacant(path, 'link'), inode })
+    const { inode } = getOpenFiles().resolveExisting(existing, 'link', false)
+    if (inode.kind === 'directory') throw fileError('EPERM', 'link', pathToString(existing))
+    getOpenFiles().volume.updateEntries({ ...getOpenFiles().resolveNew(path, 'link'), inode })
   },
   symlink(target: Path, path: Path): void {
-    filesOf().volume.create(filesOf().vacant(path, 'symlink'), 'link', 'symlink').target = textOf(target)
+    getOpenFiles().volume.create(getOpenFiles().resolveNew(path, 'symlink'), 'link', 'symlink').target =
+      pathToString(target)
   },
   truncate(path: Path, size = 0): void {
-    const { inode } = filesOf().existing(path, 'open')
-    if (inode.kind === 'directory') throw fileError('EISDIR', 'open', textOf(path))
-    filesOf().volume.truncate(inode, Math.max(0, size))
+    const { inode } = getOpenFiles().resolveExisting(path, 'open')
+    if (inode.kind === 'directory') throw fileError('EISDIR', 'open', pathToString(path))
+    getOpenFiles().volume.truncate(inode, Math.max(0, size))
   },
   ftruncate: (fd: number, size = 0) =>
-    filesOf().volume.truncate(filesOf().at(fd, 'ftruncate').inode, Math.max(0, size)),
+    getOpenFiles().volume.truncate(getOpenFiles().getOpenFile(fd, 'ftruncate').inode, Math.max(0, size)),
 }

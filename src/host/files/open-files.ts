@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
 import { posix } from 'node:path'
-import { type Guest, perProcess } from '../guest.ts'
-import { coded, fileError, wrongType } from '../system-error.ts'
+import { type EmulatedProcess, perProcess } from '../guest.ts'
+import { createCodedError, fileError, invalidArgTypeError } from '../system-error.ts'
 import { Inode } from './inode.ts'
 import { type Entry, home, type Volume } from './volume.ts'
 
@@ -15,7 +15,7 @@ interface OpenFile {
   position: number
 }
 
-const letters: Record<string, number> = {
+const FLAG_LETTERS: Record<string, number> = {
   r: 0,
   w: O_CREAT | O_TRUNC | O_WRONLY,
   a: O_CREAT | O_APPEND | O_WRONLY,
@@ -24,108 +24,115 @@ const letters: Record<string, number> = {
   '+': O_RDWR,
 }
 
-/** By their descriptors. */
+/** Indexed by file descriptor. */
 const devices = ['/dev/stdin', '/dev/stdout', '/dev/stderr']
 
-function numberOf(flags: string | number): number {
+function parseFlags(flags: string | number): number {
   if (typeof flags === 'number') return flags
   if (!/^(rs?|wx?|a[sx]?)\+?$/.test(flags))
-    throw coded('ERR_INVALID_ARG_VALUE', `The argument 'flags' is invalid. Received '${flags}'`, TypeError)
-  const all = [...flags].reduce((sum, letter) => sum | letters[letter]!, 0)
-  return all & O_RDWR ? all & ~O_WRONLY : all
+    throw createCodedError(
+      'ERR_INVALID_ARG_VALUE',
+      `The argument 'flags' is invalid. Received '${flags}'`,
+      TypeError,
+    )
+  const bits = [...flags].reduce((sum, letter) => sum | FLAG_LETTERS[letter]!, 0)
+  return bits & O_RDWR ? bits & ~O_WRONLY : bits
 }
 
-export function textOf(path: Path): string {
+export function pathToString(path: Path): string {
   if (path instanceof URL) return decodeURIComponent(path.pathname)
-  if (typeof path !== 'string' && !Buffer.isBuffer(path)) throw wrongType('path', 'string', path)
+  if (typeof path !== 'string' && !Buffer.isBuffer(path)) throw invalidArgTypeError('path', 'string', path)
   return String(path)
 }
 
-/** Where a process stands, and its file descriptors. */
+/** A process's working directory and file descriptor table. */
 class OpenFiles {
   cwd = home
   readonly volume: Volume
-  private readonly all: (OpenFile | undefined)[]
+  private readonly descriptors: (OpenFile | undefined)[]
 
-  constructor({ host, launch }: Guest) {
+  constructor({ host, launch }: EmulatedProcess) {
     this.volume = host.disk.mounted as Volume
-    this.all = [0, O_WRONLY, O_WRONLY].map((flags) => ({
+    this.descriptors = [0, O_WRONLY, O_WRONLY].map((flags) => ({
       inode: new Inode('file', 0, 0),
       flags,
       position: 0,
     }))
-    this.all[0]!.inode.contents.write(0, Buffer.from(launch.stdin ?? ''))
+    this.descriptors[0]!.inode.contents.write(0, Buffer.from(launch.stdin ?? ''))
   }
 
-  /** What is at a path, if anything. */
-  peek(path: Path, follows = true): Inode | undefined {
-    return Object(this.locate(path, follows)).inode
+  /** Returns the inode at a path, if any. */
+  peek(path: Path, followsLink = true): Inode | undefined {
+    return Object(this.locate(path, followsLink)).inode
   }
 
-  /** A name in a directory that exists. */
-  entry(path: Path, syscall: string, follows = false): Entry {
-    const entry = this.locate(path, follows)
-    if (typeof entry === 'string') throw fileError(entry, syscall, textOf(path))
+  /** Resolves a path whose parent directory must exist. */
+  resolveEntry(path: Path, syscall: string, followsLink = false): Entry {
+    const entry = this.locate(path, followsLink)
+    if (typeof entry === 'string') throw fileError(entry, syscall, pathToString(path))
     return entry
   }
 
-  existing(path: Path, syscall: string, follows = true): Entry & { readonly inode: Inode } {
-    const entry = this.entry(path, syscall, follows)
-    if (entry.inode === undefined) throw fileError('ENOENT', syscall, textOf(path))
+  resolveExisting(path: Path, syscall: string, followsLink = true): Entry & { readonly inode: Inode } {
+    const entry = this.resolveEntry(path, syscall, followsLink)
+    if (entry.inode === undefined) throw fileError('ENOENT', syscall, pathToString(path))
     return { ...entry, inode: entry.inode }
   }
 
-  vacant(path: Path, syscall: string): Entry {
-    const entry = this.entry(path, syscall)
-    if (entry.inode !== undefined) throw fileError('EEXIST', syscall, textOf(path))
+  resolveNew(path: Path, syscall: string): Entry {
+    const entry = this.resolveEntry(path, syscall)
+    if (entry.inode !== undefined) throw fileError('EEXIST', syscall, pathToString(path))
     return entry
   }
 
-  directory(path: Path, syscall: string, follows = true): Entry & { readonly inode: Inode } {
-    const entry = this.existing(path, syscall, follows)
-    if (entry.inode.kind !== 'directory') throw fileError('ENOTDIR', syscall, textOf(path))
+  resolveDirectory(path: Path, syscall: string, followsLink = true): Entry & { readonly inode: Inode } {
+    const entry = this.resolveExisting(path, syscall, followsLink)
+    if (entry.inode.kind !== 'directory') throw fileError('ENOTDIR', syscall, pathToString(path))
     return entry
   }
 
-  enter(path: Path): void {
-    this.cwd = this.directory(path, 'chdir').path
+  chdir(path: Path): void {
+    this.cwd = this.resolveDirectory(path, 'chdir').path
   }
 
-  open(path: Path, given: string | number, mode: number): number {
-    const flags = numberOf(given)
-    const device = devices.indexOf(textOf(path))
+  open(path: Path, rawFlags: string | number, mode: number): number {
+    const flags = parseFlags(rawFlags)
+    const device = devices.indexOf(pathToString(path))
     if (device >= 0) return device
     const entry = !(flags & O_CREAT)
-      ? this.existing(path, 'open')
+      ? this.resolveExisting(path, 'open')
       : flags & O_EXCL
-        ? this.vacant(path, 'open')
-        : this.entry(path, 'open', true)
+        ? this.resolveNew(path, 'open')
+        : this.resolveEntry(path, 'open', true)
     const inode =
       entry.inode ?? Object.assign(this.volume.create(entry, 'file', 'open'), { mode: mode & 0o755 })
     if (inode.kind === 'directory' && flags & (O_WRONLY | O_RDWR))
-      throw fileError('EISDIR', 'open', textOf(path))
+      throw fileError('EISDIR', 'open', pathToString(path))
     if (flags & O_TRUNC && entry.inode) this.volume.truncate(inode, 0)
-    const free = this.all.indexOf(undefined, 3)
-    const fd = free < 0 ? this.all.length : free
-    this.all[fd] = { inode, flags, position: 0 }
+    const free = this.descriptors.indexOf(undefined, 3)
+    const fd = free < 0 ? this.descriptors.length : free
+    this.descriptors[fd] = { inode, flags, position: 0 }
     return fd
   }
 
   close(fd: number): void {
-    this.at(fd, 'close')
-    if (fd >= devices.length) this.all[fd] = undefined
+    this.getOpenFile(fd, 'close')
+    if (fd >= devices.length) this.descriptors[fd] = undefined
   }
 
-  at(fd: number, syscall: string): OpenFile {
-    if (typeof fd !== 'number') throw wrongType('fd', 'number', fd)
-    const file = this.all[fd]
+  getOpenFile(fd: number, syscall: string): OpenFile {
+    if (typeof fd !== 'number') throw invalidArgTypeError('fd', 'number', fd)
+    const file = this.descriptors[fd]
     if (file === undefined) throw fileError('EBADF', syscall)
     return file
   }
 
-  /** A view of the bytes at a position, or of the next ones for a negative. */
+  /**
+   * Returns a view of the bytes at `position`. A negative position reads from, and advances, the
+   * file offset.
+   */
   read(fd: number, length: number, position: number): Buffer {
-    const file = this.at(fd, 'read')
+    const file = this.getOpenFile(fd, 'read')
     if (file.flags & O_WRONLY) throw fileError('EBADF', 'read')
     if (file.inode.kind === 'directory') throw fileError('EISDIR', 'read')
     const bytes = this.volume.read(file.inode, position < 0 ? file.position : position, length)
@@ -133,9 +140,9 @@ class OpenFiles {
     return bytes
   }
 
-  /** Whether the file was opened to sync each write. */
+  /** Returns true if the file was opened with O_SYNC or O_DSYNC, so the caller must fsync. */
   write(fd: number, bytes: Uint8Array, position: number): boolean {
-    const file = this.at(fd, 'write')
+    const file = this.getOpenFile(fd, 'write')
     const { inode, flags } = file
     if (!(flags & (O_WRONLY | O_RDWR))) throw fileError('EBADF', 'write')
     const offset = flags & O_APPEND ? inode.contents.size : position < 0 ? file.position : position
@@ -144,9 +151,11 @@ class OpenFiles {
     return (flags & (O_SYNC | O_DSYNC)) !== 0
   }
 
-  private locate(path: Path, follows: boolean): ReturnType<Volume['locate']> {
-    return path === '' ? 'ENOENT' : this.volume.locate(posix.resolve(this.cwd, textOf(path)), follows)
+  private locate(path: Path, followsLink: boolean): ReturnType<Volume['locate']> {
+    return path === ''
+      ? 'ENOENT'
+      : this.volume.locate(posix.resolve(this.cwd, pathToString(path)), followsLink)
   }
 }
 
-export const filesOf = perProcess((owner) => new OpenFiles(owner))
+export const getOpenFiles = perProcess((owner) => new OpenFiles(owner))

@@ -1,7 +1,7 @@
-import { dateAt } from '../builtins/clocks.ts'
+import { createDate } from '../builtins/clocks.ts'
 import type { Inode } from './inode.ts'
 
-class Kinded {
+class FileTypeChecks {
   readonly #kind: Inode['kind']
 
   constructor({ kind }: Inode) {
@@ -21,28 +21,28 @@ class Kinded {
   }
 }
 for (const other of ['BlockDevice', 'CharacterDevice', 'FIFO', 'Socket'])
-  Object.defineProperty(Kinded.prototype, `is${other}`, { value: () => false })
+  Object.defineProperty(FileTypeChecks.prototype, `is${other}`, { value: () => false })
 
-export class Dirent extends Kinded {
+export class Dirent extends FileTypeChecks {
   constructor(inode: Inode, name: string, parentPath: string) {
     super(inode)
     Object.assign(this, { name, parentPath, path: parentPath })
   }
 }
 
-const formats = { file: 0o100000, directory: 0o040000, link: 0o120000 }
+const FILE_TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 }
 
-export class Stats extends Kinded {
-  constructor(inode: Inode, isBig = false) {
+export class Stats extends FileTypeChecks {
+  constructor(inode: Inode, useBigInt = false) {
     super(inode)
-    const { kind, mode, links, number, accessed, modified, born } = inode
+    const { kind, mode, links, number, accessedAt, modifiedAt, createdAt } = inode
     const size = { file: inode.contents.size, directory: 4_096, link: inode.target.length }[kind]
     const put = (name: string, value: number) =>
-      Reflect.set(this, name, isBig ? BigInt(Math.floor(value)) : value)
+      Reflect.set(this, name, useBigInt ? BigInt(Math.floor(value)) : value)
     const numbers = {
       dev: 1,
       ino: number,
-      mode: formats[kind] | mode,
+      mode: FILE_TYPE_BITS[kind] | mode,
       nlink: links,
       uid: 1_000,
       gid: 1_000,
@@ -53,14 +53,14 @@ export class Stats extends Kinded {
     }
     for (const [name, value] of Object.entries(numbers)) put(name, value)
     for (const [name, time] of Object.entries({
-      atime: accessed,
-      mtime: modified,
-      ctime: modified,
-      birthtime: born,
+      atime: accessedAt,
+      mtime: modifiedAt,
+      ctime: modifiedAt,
+      birthtime: createdAt,
     })) {
       put(`${name}Ms`, time)
-      if (isBig) Reflect.set(this, `${name}Ns`, BigInt(Math.floor(time)) * 1_000_000n)
-      Reflect.set(this, name, dateAt(time))
+      if (useBigInt) Reflect.set(this, `${name}Ns`, BigInt(Math.floor(time)) * 1_000_000n)
+      Reflect.set(this, name, createDate(time))
     }
   }
 }

@@ -11,25 +11,29 @@ interface AgentOptions extends SocketOptions {
   readonly scheduling?: 'fifo' | 'lifo'
 }
 
-/** Where a request goes. */
-export interface Origin extends SocketOptions {
+export interface Destination extends SocketOptions {
   readonly socketPath?: string | undefined
 }
 
-interface Asking {
+interface AgentRequest {
   reusedSocket: boolean
   onSocket(socket: Socket | undefined, error?: Error | null): void
 }
 
-export type Created = (error: Error | null, socket?: Socket) => void
+export type SocketCallback = (error: Error | null, socket?: Socket) => void
 
-/** Calls what gives a socket either at once or to a callback. */
-export function create(make: (created: Created) => Socket | undefined, created: Created): void {
+/**
+ * Calls a factory that either returns a socket or passes it to a callback. Invokes `callback` once.
+ */
+export function obtainSocket(
+  make: (callback: SocketCallback) => Socket | undefined,
+  callback: SocketCallback,
+): void {
   let isDone = false
-  const once: Created = (error, socket) => {
+  const once: SocketCallback = (error, socket) => {
     if (isDone) return
     isDone = true
-    created(error, socket)
+    callback(error, socket)
   }
   const socket = make(once)
   if (socket) once(null, socket)
@@ -37,13 +41,13 @@ export function create(make: (created: Created) => Socket | undefined, created: 
 
 /** The connections to one origin, and the requests that wait for one. */
 interface Pool {
-  readonly options: Origin
+  readonly options: Destination
   readonly sockets: Socket[]
   readonly freeSockets: Socket[]
-  readonly requests: Asking[]
+  readonly requests: AgentRequest[]
 }
 
-/** `http.Agent`: connections by where they go, in use or kept for the next request. */
+/** `http.Agent`: a pool of active and idle keep-alive connections per destination. */
 export class Agent extends EventEmitter {
   options: AgentOptions
   keepAlive: boolean
@@ -80,16 +84,16 @@ export class Agent extends EventEmitter {
     return this.#lists('requests')
   }
 
-  getName({ host, port, localAddress, socketPath }: Origin = {}): string {
+  getName({ host, port, localAddress, socketPath }: Destination = {}): string {
     return `${host || 'localhost'}:${port || ''}:${localAddress || ''}${socketPath ? `:${socketPath}` : ''}`
   }
 
-  createConnection(options: SocketOptions, _created?: Created): Socket | undefined {
+  createConnection(options: SocketOptions, _created?: SocketCallback): Socket | undefined {
     return connect(options)
   }
 
-  addRequest(request: Asking, options: Origin): void {
-    const pool = this.#poolOf(options)
+  addRequest(request: AgentRequest, options: Destination): void {
+    const pool = this.#getPool(options)
     let free: Socket | undefined
     do free = this.scheduling === 'fifo' ? pool.freeSockets.shift() : pool.freeSockets.pop()
     while (free?.writable === false)
@@ -97,13 +101,13 @@ export class Agent extends EventEmitter {
       pool.sockets.push(free)
       this.reuseSocket(free, request)
       request.onSocket(free)
-    } else if (this.#hasRoom(pool)) this.#open(request, options)
+    } else if (this.#hasCapacity(pool)) this.#open(request, options)
     else pool.requests.push(request)
   }
 
-  createSocket(_request: Asking, options: Origin, created: Created): void {
-    const pool = this.#poolOf(options)
-    const whole = {
+  createSocket(_request: AgentRequest, options: Destination, callback: SocketCallback): void {
+    const pool = this.#getPool(options)
+    const connectOptions = {
       ...options,
       ...this.options,
       path: options.socketPath,
@@ -111,24 +115,27 @@ export class Agent extends EventEmitter {
       keepAlive: this.keepAlive,
       keepAliveInitialDelay: this.keepAliveMsecs,
     }
-    create(
-      (made) => this.createConnection(whole, made),
+    obtainSocket(
+      (onCreated) => this.createConnection(connectOptions, onCreated),
       (error, socket) => {
         if (socket) this.#adopt(socket, pool)
-        created(error, socket)
+        callback(error, socket)
       },
     )
   }
 
-  /** Whether to keep a socket. It is given up a second before the server has said that it would. */
+  /**
+   * Returns whether to keep a socket. It times out one second before the server's advertised
+   * keep-alive timeout.
+   */
   keepSocketAlive(socket: Socket): boolean {
-    const timeout = Math.min(this.options.timeout ?? 0, socket._keptFor - 1_000)
+    const timeout = Math.min(this.options.timeout ?? 0, socket._keepAliveMs - 1_000)
     socket.unref()
     if (timeout >= 0 && timeout !== socket.timeout) socket.setTimeout(timeout)
-    return socket._keptFor > 1_000
+    return socket._keepAliveMs > 1_000
   }
 
-  reuseSocket(socket: Socket, request: Asking): void {
+  reuseSocket(socket: Socket, request: AgentRequest): void {
     request.reusedSocket = true
     socket.ref()
   }
@@ -144,7 +151,7 @@ export class Agent extends EventEmitter {
     return lists
   }
 
-  #poolOf(options: Origin): Pool {
+  #getPool(options: Destination): Pool {
     const name = this.getName(options)
     let pool = this.#pools.get(name)
     if (pool === undefined) {
@@ -154,11 +161,11 @@ export class Agent extends EventEmitter {
     return pool
   }
 
-  #hasRoom({ sockets }: Pool): boolean {
+  #hasCapacity({ sockets }: Pool): boolean {
     return sockets.length < this.maxSockets && this.totalSocketCount < this.maxTotalSockets
   }
 
-  #open(request: Asking, options: Origin): void {
+  #open(request: AgentRequest, options: Destination): void {
     this.createSocket(request, options, (error, socket) => request.onSocket(socket, error))
   }
 
@@ -169,7 +176,7 @@ export class Agent extends EventEmitter {
       remove(pool.freeSockets, socket)
       this.totalSocketCount--
       const waiting = [pool, ...this.#pools.values()].find(
-        (each) => each.requests.length > 0 && this.#hasRoom(each),
+        (candidate) => candidate.requests.length > 0 && this.#hasCapacity(candidate),
       )
       if (waiting) this.#open(waiting.requests.shift()!, waiting.options)
     }
@@ -186,19 +193,19 @@ export class Agent extends EventEmitter {
       timeout: dropIfFree,
     })
     for (const [name, listener] of listeners) socket.on(name, listener)
-    socket._keptFor = Number.POSITIVE_INFINITY
+    socket._keepAliveMs = Number.POSITIVE_INFINITY
     pool.sockets.push(socket)
     this.totalSocketCount++
   }
 
   #free(socket: Socket, { sockets, freeSockets, requests }: Pool): void {
-    const isAwaitedElsewhere =
+    const isNeededByOtherPool =
       this.totalSocketCount >= this.maxTotalSockets && Object.keys(this.requests).length > 0
     if (!socket.writable) socket.destroy()
     else if (requests.length > 0) requests.shift()!.onSocket(socket)
     else if (
       this.keepAlive &&
-      !isAwaitedElsewhere &&
+      !isNeededByOtherPool &&
       freeSockets.length < this.maxFreeSockets &&
       this.keepSocketAlive(socket)
     ) {
@@ -208,14 +215,16 @@ export class Agent extends EventEmitter {
   }
 }
 
-/** Whether it was there. */
+/** Returns true if the socket was in the list. */
 function remove(sockets: Socket[], socket: Socket): boolean {
-  const at = sockets.indexOf(socket)
-  if (at < 0) return false
-  if (at === sockets.length - 1) sockets.pop()
-  else sockets.splice(at, 1)
+  const index = sockets.indexOf(socket)
+  if (index < 0) return false
+  if (index === sockets.length - 1) sockets.pop()
+  else sockets.splice(index, 1)
   return true
 }
 
-/** What has the `globalAgent` of a process, which programs replace: its `http`. */
-export const httpOf = perProcess(() => ({ globalAgent: new Agent({ keepAlive: true, timeout: 5_000 }) }))
+/** The per-process `http` object. It holds `globalAgent`, which programs may replace. */
+export const getHttpModule = perProcess(() => ({
+  globalAgent: new Agent({ keepAlive: true, timeout: 5_000 }),
+}))

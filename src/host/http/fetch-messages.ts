@@ -1,71 +1,80 @@
 import type { ReadableStream } from 'node:stream/web'
-import { withAmbient } from '../../simulation/ambient-guard.ts'
+import { withoutDeterminismGuard } from '../../simulation/ambient-guard.ts'
 import { consumers, toWeb } from '../builtins/streams.ts'
-import { guest } from '../guest.ts'
-import { Promised } from '../loop/promise.ts'
+import { currentProcess } from '../guest.ts'
+import { ProgramPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'
-import { bufferOf } from '../sockets/packets.ts'
+import { toBuffer } from '../sockets/packets.ts'
 
-let loaded: typeof Headers | undefined
+let cachedHeadersClass: typeof Headers | undefined
 
-/** Node's own, which is pure, and slow to load. */
-export function nodeHeaders(): typeof Headers {
-  loaded ??= withAmbient(() => share(Headers))
-  return loaded
+/** Returns the native `Headers` class, which is deterministic but slow to load. */
+export function getNativeHeaders(): typeof Headers {
+  cachedHeadersClass ??= withoutDeterminismGuard(() => share(Headers))
+  return cachedHeadersClass
 }
 
-export type Pair = [name: string, value: string]
+export type HeaderPair = [name: string, value: string]
 export type Content = string | Buffer | AsyncIterable<unknown> | null
-type GivenHeaders = ConstructorParameters<typeof Headers>[0]
+type HeadersInit = ConstructorParameters<typeof Headers>[0]
 
-export const isWhole = (content: Content) => typeof content === 'string' || Buffer.isBuffer(content)
+export const isBuffered = (content: Content) => typeof content === 'string' || Buffer.isBuffer(content)
 
-export let pairsOf: (body: Body) => Iterable<Pair>
-export let partsOf: (request: Request) => { readonly url: URL; readonly signal: AbortSignal | undefined }
+export let getHeaderPairs: (body: Body) => Iterable<HeaderPair>
+export let getRequestInternals: (request: Request) => {
+  readonly url: URL
+  readonly signal: AbortSignal | undefined
+}
 
-/** Takes the content of a body, which is used from then on. */
-export let contentOf: (body: Body) => Content
+/** Returns a body's content and marks the body as used. */
+export let takeContent: (body: Body) => Content
 
-/** What requests and responses of `fetch` share. Node's own classes make Node's own promises. */
+/**
+ * The base of `Request` and `Response`. The native classes cannot be used, because they return
+ * native promises.
+ */
 class Body {
-  /** Node's `Headers` and `AbortSignal` take longer to make than a request to simulate, so each waits until it is asked for. */
-  #headers: Headers | Pair[]
+  /**
+   * A native `Headers` or `AbortSignal` costs more to create than a request does to simulate, so
+   * both are created lazily.
+   */
+  #headers: Headers | HeaderPair[]
   #content: Content
   #stream: ReadableStream | null = null
   #isUsed = false
 
   static {
-    pairsOf = (body) => body.#headers
-    contentOf = (body) => {
+    getHeaderPairs = (body) => body.#headers
+    takeContent = (body) => {
       if (body.bodyUsed) throw new TypeError('Body is unusable: Body has already been read')
       body.#isUsed = body.#content !== null
       return body.#stream ?? body.#content
     }
   }
 
-  constructor(given: unknown, headers: GivenHeaders) {
+  constructor(source: unknown, headers: HeadersInit) {
     const pairs = (
       !headers
         ? []
         : Symbol.iterator in headers
           ? [...headers]
           : Object.entries(headers).map(([name, value]) => [name, `${value}`])
-    ) as Pair[]
+    ) as HeaderPair[]
     this.#headers = pairs
-    if (given === undefined || given === null) this.#content = null
-    else if (given instanceof ArrayBuffer) this.#content = Buffer.from(given.slice(0))
-    else if (ArrayBuffer.isView(given)) this.#content = Buffer.from(bufferOf(given))
-    else if (typeof given === 'object' && Symbol.asyncIterator in given) this.#content = given as Content
+    if (source === undefined || source === null) this.#content = null
+    else if (source instanceof ArrayBuffer) this.#content = Buffer.from(source.slice(0))
+    else if (ArrayBuffer.isView(source)) this.#content = Buffer.from(toBuffer(source))
+    else if (typeof source === 'object' && Symbol.asyncIterator in source) this.#content = source as Content
     else {
-      this.#content = String(given)
-      const type = given instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain'
+      this.#content = String(source)
+      const type = source instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain'
       if (!pairs.some(([name]) => name.toLowerCase() === 'content-type'))
         pairs.push(['content-type', `${type};charset=UTF-8`])
     }
   }
 
   get headers(): Headers {
-    if (Array.isArray(this.#headers)) this.#headers = new (nodeHeaders())(this.#headers)
+    if (Array.isArray(this.#headers)) this.#headers = new (getNativeHeaders())(this.#headers)
     return this.#headers
   }
 
@@ -75,12 +84,12 @@ class Body {
 
   get body(): ReadableStream | null {
     const content = this.#content
-    if (content !== null) this.#stream ??= toWeb(isWhole(content) ? [bufferOf(content)] : content)
+    if (content !== null) this.#stream ??= toWeb(isBuffered(content) ? [toBuffer(content)] : content)
     return this.#stream
   }
 
   bytes(): Promise<Uint8Array> {
-    return this.#whole((bytes) => new Uint8Array(bytes))
+    return this.#readAll((bytes) => new Uint8Array(bytes))
   }
 
   arrayBuffer(): Promise<ArrayBufferLike> {
@@ -88,40 +97,40 @@ class Body {
   }
 
   text(): Promise<string> {
-    return this.#whole((bytes) => bytes.toString())
+    return this.#readAll((bytes) => bytes.toString())
   }
 
   json(): Promise<unknown> {
-    return this.#whole((bytes) => JSON.parse(bytes.toString()))
+    return this.#readAll((bytes) => JSON.parse(bytes.toString()))
   }
 
   blob(): never {
-    return guest().refuse('a Blob', 'use arrayBuffer()')
+    return currentProcess().abortUnsupported('a Blob', 'use arrayBuffer()')
   }
 
   formData(): never {
-    return guest().refuse('FormData', 'use text()')
+    return currentProcess().abortUnsupported('FormData', 'use text()')
   }
 
-  protected copiedContent(): Content {
+  protected cloneContent(): Content {
     if (this.bodyUsed) throw new TypeError('Body has already been consumed.')
-    if (this.#content === null || isWhole(this.#content)) return this.#content
-    const [kept, copy] = this.body!.tee()
-    this.#stream = kept
+    if (this.#content === null || isBuffered(this.#content)) return this.#content
+    const [retained, copy] = this.body!.tee()
+    this.#stream = retained
     return copy
   }
 
-  #whole<Value>(read: (bytes: Buffer) => Value): Promise<Value> {
-    return new Promised((resolve) => {
-      const content = contentOf(this) ?? Buffer.alloc(0)
-      resolve(isWhole(content) ? read(bufferOf(content)) : consumers.buffer(content).then(read))
+  #readAll<Value>(read: (bytes: Buffer) => Value): Promise<Value> {
+    return new ProgramPromise((resolve) => {
+      const content = takeContent(this) ?? Buffer.alloc(0)
+      resolve(isBuffered(content) ? read(toBuffer(content)) : consumers.buffer(content).then(read))
     })
   }
 }
 
 export interface RequestOptions {
   readonly method?: string
-  readonly headers?: GivenHeaders
+  readonly headers?: HeadersInit
   readonly body?: unknown
   readonly signal?: AbortSignal | undefined
   readonly redirect?: string
@@ -135,21 +144,21 @@ export class Request extends Body {
   #signal: AbortSignal | undefined
 
   static {
-    partsOf = (request) => ({ url: request.#url, signal: request.#signal })
+    getRequestInternals = (request) => ({ url: request.#url, signal: request.#signal })
   }
 
   constructor(input: string | URL | Request, options: RequestOptions = {}) {
-    const model = input instanceof Request ? input : undefined
-    super(options.body ?? (model && contentOf(model)), options.headers ?? model?.headers)
+    const template = input instanceof Request ? input : undefined
+    super(options.body ?? (template && takeContent(template)), options.headers ?? template?.headers)
     try {
-      this.#url = new URL(model?.url ?? String(input))
+      this.#url = new URL(template?.url ?? String(input))
     } catch (cause) {
       throw new TypeError(`Failed to parse URL from ${input}`, { cause })
     }
     this.url = this.#url.href
-    this.method = (options.method ?? model?.method ?? 'GET').toUpperCase()
-    this.redirect = options.redirect ?? model?.redirect ?? 'follow'
-    this.#signal = options.signal ?? model?.signal
+    this.method = (options.method ?? template?.method ?? 'GET').toUpperCase()
+    this.redirect = options.redirect ?? template?.redirect ?? 'follow'
+    this.#signal = options.signal ?? template?.signal
     if (options.body && /^(GET|HEAD)$/.test(this.method))
       throw new TypeError('Request with GET/HEAD method cannot have body.')
   }
@@ -160,14 +169,14 @@ export class Request extends Body {
   }
 
   clone(): Request {
-    return new Request(this, { body: this.copiedContent() })
+    return new Request(this, { body: this.cloneContent() })
   }
 }
 
 interface ResponseOptions {
   readonly status?: number
   readonly statusText?: string
-  readonly headers?: GivenHeaders
+  readonly headers?: HeadersInit
 }
 
 export class Response extends Body {
@@ -195,6 +204,6 @@ export class Response extends Body {
   }
 
   clone(): Response {
-    return Object.assign(new Response(this.copiedContent(), this), this)
+    return Object.assign(new Response(this.cloneContent(), this), this)
   }
 }

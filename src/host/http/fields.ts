@@ -1,63 +1,68 @@
 export type HeadersByName = Record<string, string | string[] | undefined>
 
-/** The header lines of a message, and what they say of its body and its connection. Never changed. */
-export interface Fields {
+/**
+ * A message's parsed header lines, and the framing and connection options that they specify.
+ * Immutable.
+ */
+export interface HeaderFields {
   readonly raw: readonly string[]
   readonly headers: Readonly<HeadersByName>
   readonly length: number | null
   readonly coding: 'none' | 'chunked' | 'other'
   readonly connection: 'close' | 'keep-alive' | null
-  /** For how long the sender keeps an idle connection, ms. */
-  readonly keptFor: number
+  /** The sender's keep-alive timeout for idle connections. */
+  readonly keepAliveMs: number
   readonly upgrades: boolean
 }
 
 export const token = /^[\w!#$%&'*+.^`|~-]+$/
 
-/** Node keeps only the first of these. */
-const single =
+/** Node.js keeps only the first occurrence of these headers. */
+const SINGLE_VALUE_HEADERS =
   /^(age|authorization|content-type|etag|expires|from|host|if-(un)?modified-since|last-modified|location|max-forwards|proxy-authorization|referer|retry-after|server|user-agent)$/
 
-export function distinctOf(raw: readonly string[]): Record<string, string[]> {
-  const all: Record<string, string[]> = Object.create(null)
+export function toDistinctHeaders(raw: readonly string[]): Record<string, string[]> {
+  const headers: Record<string, string[]> = Object.create(null)
   for (let index = 0; index < raw.length; index += 2) {
     const name = raw[index]!.toLowerCase()
-    all[name] ??= []
-    all[name].push(raw[index + 1]!)
+    headers[name] ??= []
+    headers[name].push(raw[index + 1]!)
   }
-  return all
+  return headers
 }
 
-export function headersOf(raw: readonly string[]): HeadersByName {
+export function toHeaders(raw: readonly string[]): HeadersByName {
   const headers: HeadersByName = {}
   for (let index = 0; index < raw.length; index += 2) {
     const name = raw[index]!.toLowerCase()
     const value = raw[index + 1]!
     if (name === 'set-cookie') headers[name] = [...(headers[name] ?? []), value]
     else if (!Object.hasOwn(headers, name)) headers[name] = value
-    else if (!single.test(name)) headers[name] += `${name === 'cookie' ? ';' : ','} ${value}`
+    else if (!SINGLE_VALUE_HEADERS.test(name)) headers[name] += `${name === 'cookie' ? ';' : ','} ${value}`
   }
   return headers
 }
 
-const mostRemembered = 1_000
+const MAX_CACHE_ENTRIES = 1_000
 
-/** Programs send the same lines again and again, and in every run. */
-export function remembering<Result>(read: (text: string) => Result): (text: string) => Result {
-  const known = new Map<string, Result>()
+/**
+ * Caches a parser's results across runs, because programs send the same header lines repeatedly.
+ */
+export function memoize<Result>(read: (text: string) => Result): (text: string) => Result {
+  const cache = new Map<string, Result>()
   return (text) => {
-    let result = known.get(text)
+    let result = cache.get(text)
     if (result === undefined) {
-      if (known.size === mostRemembered) known.clear()
+      if (cache.size === MAX_CACHE_ENTRIES) cache.clear()
       result = read(text)
-      known.set(text, result)
+      cache.set(text, result)
     }
     return result
   }
 }
 
-/** What lines say, or the code of what is wrong with them. */
-export const fieldsOf = remembering((lines): Fields | string => {
+/** Parses header lines. Returns an llhttp error code if they are invalid. */
+export const parseHeaderFields = memoize((lines): HeaderFields | string => {
   const raw: string[] = []
   for (const line of lines === '' ? [] : lines.split('\r\n')) {
     const name = line.slice(0, Math.max(0, line.indexOf(':')))
@@ -65,11 +70,11 @@ export const fieldsOf = remembering((lines): Fields | string => {
     if (!token.test(name) || /[^\t -~\x80-\xff]/.test(line)) return 'INVALID_HEADER_TOKEN'
     raw.push(name, line.slice(name.length + 1).replace(/^[ \t]+|[ \t]+$/g, ''))
   }
-  const headers = headersOf(raw)
+  const headers = toHeaders(raw)
   const {
     'content-length': length,
     'transfer-encoding': coding,
-    'keep-alive': kept = '',
+    'keep-alive': keepAlive = '',
     connection = '',
   } = headers as Record<string, string>
   if (length !== undefined && coding !== undefined) return 'INVALID_TRANSFER_ENCODING'
@@ -85,7 +90,7 @@ export const fieldsOf = remembering((lines): Fields | string => {
       : /keep-alive/i.test(connection)
         ? 'keep-alive'
         : null,
-    keptFor: Number(/^timeout=(\d+)/.exec(kept)?.[1] ?? Number.POSITIVE_INFINITY) * 1_000,
+    keepAliveMs: Number(/^timeout=(\d+)/.exec(keepAlive)?.[1] ?? Number.POSITIVE_INFINITY) * 1_000,
     upgrades: headers.upgrade !== undefined && /upgrade/i.test(connection),
   }
 })

@@ -1,8 +1,8 @@
 import { stream } from '../builtins/streams.ts'
 import { jobs, nextTick } from '../loop/jobs.ts'
 import type { Socket } from '../sockets/socket.ts'
-import { distinctOf, type HeadersByName, headersOf } from './fields.ts'
-import type { Head } from './parser.ts'
+import { type HeadersByName, toDistinctHeaders, toHeaders } from './fields.ts'
+import type { MessageHead } from './parser.ts'
 
 /** `http.IncomingMessage`. */
 export class IncomingMessage extends stream.Readable {
@@ -20,18 +20,19 @@ export class IncomingMessage extends stream.Readable {
   upgrade = false
   complete = false
   aborted = false
-  /** Of a response. */
+  /** The request, if this message is a response. */
   declare req: object
   declare _eventsCount: number
-  // Streams know a server's request by these two, and leave its socket open for the answer when they give it up.
+  // The stream library recognizes a server request by these two fields, and keeps its socket open
+  // for the response when destroying it.
   _consuming = false
   _dumped = false
 
   constructor(socket: Socket) {
     super()
     this.socket = socket
-    // As in Node, the stream does not read ahead until somebody has asked it to.
-    stateOf(this).readingMore = true
+    // As in Node.js, the stream does not read ahead until it is consumed.
+    getReadableState(this).readingMore = true
   }
 
   get connection(): Socket {
@@ -43,18 +44,18 @@ export class IncomingMessage extends stream.Readable {
   }
 
   get trailers(): HeadersByName {
-    return headersOf(this.rawTrailers)
+    return toHeaders(this.rawTrailers)
   }
 
   get headersDistinct(): HeadersByName {
-    return distinctOf(this.rawHeaders)
+    return toDistinctHeaders(this.rawHeaders)
   }
 
   get trailersDistinct(): HeadersByName {
-    return distinctOf(this.rawTrailers)
+    return toDistinctHeaders(this.rawTrailers)
   }
 
-  /** Drops its body, unless somebody has begun to read that. */
+  /** Discards the body, unless it is being read. */
   _dump(): void {
     if (this._consuming || this.readableDidRead) return
     this._dumped = true
@@ -62,9 +63,9 @@ export class IncomingMessage extends stream.Readable {
     else this.resume()
   }
 
-  /** Ends it in one step, where the stream would take five to tell nobody. */
+  /** Ends a message that has no listeners in one tick instead of the stream's five. */
   static #drop(message: IncomingMessage): void {
-    const state = stateOf(message)
+    const state = getReadableState(message)
     if (message.#isIgnored) state.endEmitted = state.destroyed = state.closed = state.closeEmitted = true
     else message.resume()
   }
@@ -80,7 +81,7 @@ export class IncomingMessage extends stream.Readable {
   }
 
   override _read(): void {
-    if (!this._consuming) stateOf(this).readingMore = false
+    if (!this._consuming) getReadableState(this).readingMore = false
     this._consuming = true
     if (!this.complete) this.socket?.resume()
   }
@@ -95,15 +96,15 @@ export class IncomingMessage extends stream.Readable {
   }
 }
 
-function stateOf(message: IncomingMessage): Record<string, boolean> {
+function getReadableState(message: IncomingMessage): Record<string, boolean> {
   return (message as unknown as { _readableState: Record<string, boolean> })._readableState
 }
 
-export function withHead(
+export function applyHead(
   message: IncomingMessage,
-  { fields, method, url, status, reason, version }: Head,
+  { fields, method, url, status, reason, version }: MessageHead,
 ): IncomingMessage {
-  message.headers = fields.headers['set-cookie'] === undefined ? { ...fields.headers } : headersOf(fields.raw)
+  message.headers = fields.headers['set-cookie'] === undefined ? { ...fields.headers } : toHeaders(fields.raw)
   message.rawHeaders = fields.raw.slice()
   message.method = method
   message.url = url

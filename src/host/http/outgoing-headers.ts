@@ -1,10 +1,10 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http'
 import { stream } from '../builtins/streams.ts'
-import { coded } from '../system-error.ts'
-import { remembering } from './fields.ts'
+import { createCodedError } from '../system-error.ts'
+import { memoize } from './fields.ts'
 
 export type HeaderValue = string | number | readonly string[]
-export type GivenHeaders = Readonly<Record<string, HeaderValue>> | readonly (string | readonly string[])[]
+export type HeadersInput = Readonly<Record<string, HeaderValue>> | readonly (string | readonly string[])[]
 
 interface Header {
   /** The name in lower case. */
@@ -13,12 +13,15 @@ interface Header {
   value: HeaderValue
 }
 
-const validKey = remembering((name) => {
+const normalizeHeaderName = memoize((name) => {
   validateHeaderName(name)
   return name.toLowerCase()
 })
 
-/** The headers of `http.OutgoingMessage`. Names with `_` keep clear of those that frameworks add. */
+/**
+ * The header methods of `http.OutgoingMessage`. Internal names start with `_` to avoid clashes with
+ * those that frameworks add.
+ */
 export class OutgoingHeaders extends stream.Stream {
   _header: string | null = null
   readonly #headers: Header[] = []
@@ -30,11 +33,11 @@ export class OutgoingHeaders extends stream.Stream {
 
   setHeader(name: string, value: HeaderValue): this {
     this._requireUnsent('set')
-    const key = validKey(name)
+    const key = normalizeHeaderName(name)
     validateHeaderValue(name, value as string)
-    const known = this._find(key)
-    if (known === undefined) this.#headers.push({ key, name, value })
-    else Object.assign(known, { name, value })
+    const existing = this._find(key)
+    if (existing === undefined) this.#headers.push({ key, name, value })
+    else Object.assign(existing, { name, value })
     return this
   }
 
@@ -48,16 +51,16 @@ export class OutgoingHeaders extends stream.Stream {
   }
 
   appendHeader(name: string, value: HeaderValue): this {
-    const known = this._find(validKey(name))
-    return known
-      ? this.setHeader(known.name, [known.value, value].flat().map(String))
+    const existing = this._find(normalizeHeaderName(name))
+    return existing
+      ? this.setHeader(existing.name, [existing.value, value].flat().map(String))
       : this.setHeader(name, value)
   }
 
   removeHeader(name: string): void {
     this._requireUnsent('remove')
-    const known = this._find(name.toLowerCase())
-    if (known) this.#headers.splice(this.#headers.indexOf(known), 1)
+    const existing = this._find(name.toLowerCase())
+    if (existing) this.#headers.splice(this.#headers.indexOf(existing), 1)
     this.#removed = (this.#removed ?? new Set()).add(name.toLowerCase())
   }
 
@@ -78,9 +81,9 @@ export class OutgoingHeaders extends stream.Stream {
   }
 
   getHeaders(): Record<string, HeaderValue> {
-    const all = Object.create(null)
-    for (const { key, value } of this.#headers) all[key] = value
-    return all
+    const headers = Object.create(null)
+    for (const { key, value } of this.#headers) headers[key] = value
+    return headers
   }
 
   protected _find(key: string): Header | undefined {
@@ -88,34 +91,39 @@ export class OutgoingHeaders extends stream.Stream {
     return undefined
   }
 
-  /** Whether a header is Node's to add: the program has neither set nor removed it. */
-  protected _lacks(key: string): boolean {
+  /** Returns true if the program has neither set nor removed a header, so its default applies. */
+  protected _needsDefault(key: string): boolean {
     return this._find(key) === undefined && !this.#removed?.has(key)
   }
 
-  protected _lines(): string {
+  protected _formatHeaders(): string {
     let lines = ''
     for (const { key, name, value } of this.#headers)
-      lines += linesOf(name, key === 'cookie' && Array.isArray(value) ? value.join('; ') : value)
+      lines += formatHeaderLines(name, key === 'cookie' && Array.isArray(value) ? value.join('; ') : value)
     return lines
   }
 
   protected _requireUnsent(verb: string): void {
     if (this._header !== null)
-      throw coded('ERR_HTTP_HEADERS_SENT', `Cannot ${verb} headers after they are sent to the client`)
+      throw createCodedError(
+        'ERR_HTTP_HEADERS_SENT',
+        `Cannot ${verb} headers after they are sent to the client`,
+      )
   }
 
-  protected _takeHeaders(given: GivenHeaders): void {
-    if (!Array.isArray(given)) {
-      for (const name of Object.keys(given)) this.setHeader(name, Reflect.get(given, name))
+  protected _applyHeaders(headers: HeadersInput): void {
+    if (!Array.isArray(headers)) {
+      for (const name of Object.keys(headers)) this.setHeader(name, Reflect.get(headers, name))
       return
     }
-    const flat = Array.isArray(given[0]) ? given.flat() : given
+    const flat = Array.isArray(headers[0]) ? headers.flat() : headers
     for (let index = 0; index < flat.length; index += 2) this.removeHeader(flat[index])
     for (let index = 0; index < flat.length; index += 2) this.appendHeader(flat[index], flat[index + 1])
   }
 }
 
-export function linesOf(name: string, value: HeaderValue): string {
-  return Array.isArray(value) ? value.map((each) => linesOf(name, each)).join('') : `${name}: ${value}\r\n`
+export function formatHeaderLines(name: string, value: HeaderValue): string {
+  return Array.isArray(value)
+    ? value.map((item) => formatHeaderLines(name, item)).join('')
+    : `${name}: ${value}\r\n`
 }

@@ -1,8 +1,8 @@
 import { nextTick } from '../loop/jobs.ts'
-import { latin1Of } from '../sockets/packets.ts'
+import { toLatin1 } from '../sockets/packets.ts'
 import { Socket } from '../sockets/socket.ts'
-import { coded, wrongType } from '../system-error.ts'
-import { type HeaderValue, linesOf, OutgoingHeaders } from './outgoing-headers.ts'
+import { createCodedError, invalidArgTypeError } from '../system-error.ts'
+import { formatHeaderLines, type HeaderValue, OutgoingHeaders } from './outgoing-headers.ts'
 
 type Done = (error?: Error | null) => void
 
@@ -21,16 +21,16 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   chunkedEncoding = false
   strictContentLength = false
   errored: Error | null = null
-  /** Told of its end before any listener. */
+  /** Called when the message finishes, before any `finish` listener. */
   _finished: (() => void) | null = null
   protected _hasBody = true
-  /** What waits for a socket. */
+  /** Writes queued until a socket is assigned. */
   #waiting: { readonly bytes: string; readonly done: Done | undefined }[] | null = null
   #written = 0
   #waitingBytes = 0
   #isHeadSent = false
   #trailers = ''
-  /** Of a body that is given whole, before the head is made. */
+  /** The body length, if the whole body was passed to `end()` before the head was built. */
   #length: number | null = null
 
   abstract _implicitHeader(): void
@@ -57,7 +57,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
 
   addTrailers(trailers: Record<string, HeaderValue> | [string, HeaderValue][]): void {
     this.#trailers = (Array.isArray(trailers) ? trailers : Object.entries(trailers))
-      .map(([name, value]) => linesOf(name, value))
+      .map(([name, value]) => formatHeaderLines(name, value))
       .join('')
   }
 
@@ -70,19 +70,19 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     this.#send('', false)
   }
 
-  // What is written in one event leaves together anyway.
+  // Writes within one event are already sent together.
   cork(): void {}
   uncork(): void {}
 
   write(chunk: unknown, encoding?: unknown, callback?: unknown): boolean {
     if (chunk === null)
-      throw coded('ERR_STREAM_NULL_VALUES', 'May not write null values to stream', TypeError)
+      throw createCodedError('ERR_STREAM_NULL_VALUES', 'May not write null values to stream', TypeError)
     const bytes = bytesIn(chunk, encoding)
     const done = asCallback(encoding) ?? asCallback(callback)
     if (!this.finished && !this.destroyed) return this.#send(bytes, false, done)
     const error = this.finished
-      ? coded('ERR_STREAM_WRITE_AFTER_END', 'write after end')
-      : coded('ERR_STREAM_DESTROYED', 'Cannot call write after a stream was destroyed')
+      ? createCodedError('ERR_STREAM_WRITE_AFTER_END', 'write after end')
+      : createCodedError('ERR_STREAM_DESTROYED', 'Cannot call write after a stream was destroyed')
     if (done) nextTick(done, error)
     if (!this.destroyed) nextTick(() => this.emit('error', error))
     return false
@@ -93,7 +93,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     const bytes = chunk && chunk !== done ? bytesIn(chunk, encoding) : ''
     if (this.finished && bytes !== '') this.write(chunk, done)
     else if (this.writableFinished)
-      done?.(coded('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'))
+      done?.(createCodedError('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'))
     else if (done) this.once('finish', done)
     if (this.finished) return this
     this.#length = bytes.length
@@ -138,16 +138,17 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   }
 
   /**
-   * @param frames whether it tells where its body ends, if no header does
-   * @param keepAlive the lines that keep the connection
+   * @param needsFraming whether to add Content-Length or Transfer-Encoding if neither is set
+   * @param keepAlive the header lines to add for a persistent connection
    */
   protected _makeHead(firstLine: string, frames: boolean, date: string, keepAlive: string): void {
-    let head = firstLine + this._lines() + date
+    let head = firstLine + this._formatHeaders() + date
     const connection = this._find('connection')
     const coding = this._find('transfer-encoding')
     this.chunkedEncoding = coding !== undefined && /chunked/i.test(`${coding.value}`)
     if (connection !== undefined) this.shouldKeepAlive = !/close/i.test(`${connection.value}`)
-    else if (this._lacks('connection')) head += this.shouldKeepAlive ? keepAlive : 'Connection: close\r\n'
+    else if (this._needsDefault('connection'))
+      head += this.shouldKeepAlive ? keepAlive : 'Connection: close\r\n'
     if (frames && coding === undefined && this._find('content-length') === undefined) head += this.#framing()
     this._header = `${head}\r\n`
   }
@@ -162,9 +163,9 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   }
 
   #framing(): string {
-    if (this.#length !== null && this._lacks('content-length') && this._find('trailer') === undefined)
+    if (this.#length !== null && this._needsDefault('content-length') && this._find('trailer') === undefined)
       return `Content-Length: ${this.#length}\r\n`
-    this.chunkedEncoding = this._lacks('transfer-encoding')
+    this.chunkedEncoding = this._needsDefault('transfer-encoding')
     this.shouldKeepAlive &&= this.chunkedEncoding
     return this.chunkedEncoding ? 'Transfer-Encoding: chunked\r\n' : ''
   }
@@ -172,7 +173,7 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
   #requireLength(length: number, isLast: boolean): void {
     const said = Number(this.getHeader('content-length') ?? length)
     if (length > said || (isLast && length < said))
-      throw coded(
+      throw createCodedError(
         'ERR_HTTP_CONTENT_LENGTH_MISMATCH',
         `Expected a body of ${said} bytes, as its header says, got ${length}.`,
       )
@@ -205,6 +206,7 @@ function asCallback(given: unknown): Done | undefined {
 }
 
 function bytesIn(chunk: unknown, encoding: unknown): string {
-  if (typeof chunk !== 'string' && !(chunk instanceof Uint8Array)) throw wrongType('chunk', 'string', chunk)
-  return latin1Of(chunk, typeof encoding === 'string' ? (encoding as BufferEncoding) : 'utf8')
+  if (typeof chunk !== 'string' && !(chunk instanceof Uint8Array))
+    throw invalidArgTypeError('chunk', 'string', chunk)
+  return toLatin1(chunk, typeof encoding === 'string' ? (encoding as BufferEncoding) : 'utf8')
 }

@@ -1,39 +1,42 @@
 import { METHODS } from 'node:http'
-import { bytesOf } from '../sockets/packets.ts'
-import { stackless } from '../system-error.ts'
-import { type Fields, fieldsOf, remembering } from './fields.ts'
+import { fromLatin1 } from '../sockets/packets.ts'
+import { createStacklessError } from '../system-error.ts'
+import { type HeaderFields, memoize, parseHeaderFields } from './fields.ts'
 
-/** The first line and the headers of a request or a response. Never changed. */
-export interface Head {
-  readonly is: 'head'
+/** The start line and headers of a request or response. Immutable. */
+export interface MessageHead {
+  readonly kind: 'head'
   readonly version: string
   readonly method: string | null
   readonly url: string
   readonly status: number | null
   readonly reason: string | null
-  readonly fields: Fields
+  readonly fields: HeaderFields
 }
 
-export type Parsed =
-  | Head
-  | { readonly is: 'body'; readonly bytes: Buffer }
-  | { readonly is: 'end'; readonly rawTrailers: string[] }
-  | { readonly is: 'error'; readonly error: Error }
+export type ParserEvent =
+  | MessageHead
+  | { readonly kind: 'body'; readonly bytes: Buffer }
+  | { readonly kind: 'end'; readonly rawTrailers: string[] }
+  | { readonly kind: 'error'; readonly error: Error }
 
 const requestLine = new RegExp(`^(${METHODS.join('|')}) +([^\\0- ]+) HTTP/(\\d\\.\\d)$`)
 const statusLine = /^HTTP\/(\d\.\d) (\d{3}) ?(.*)$/
 
-/** A head, or the code of what is wrong with it; `null` for what is no HTTP at all. */
-const headOf = remembering((text): Head | string | null => {
+/**
+ * Parses a message head. Returns an llhttp error code if it is invalid, or `null` if it is not
+ * HTTP.
+ */
+const parseHead = memoize((text): MessageHead | string | null => {
   const end = text.includes('\r\n') ? text.indexOf('\r\n') : text.length
   const isResponse = text.startsWith('HTTP/')
   const line = (isResponse ? statusLine : requestLine).exec(text.slice(0, end))
   if (line === null) return null
-  const fields = fieldsOf(text.slice(end + 2))
+  const fields = parseHeaderFields(text.slice(end + 2))
   if (typeof fields === 'string') return fields
   if (isResponse)
     return {
-      is: 'head',
+      kind: 'head',
       version: line[1]!,
       method: null,
       url: '',
@@ -43,7 +46,7 @@ const headOf = remembering((text): Head | string | null => {
     }
   if (fields.coding === 'other') return 'INVALID_TRANSFER_ENCODING'
   return {
-    is: 'head',
+    kind: 'head',
     version: line[3]!,
     method: line[1]!,
     url: line[2]!,
@@ -53,7 +56,7 @@ const headOf = remembering((text): Head | string | null => {
   }
 })
 
-export function keepsAlive({ version, fields }: Head): boolean {
+export function keepsAlive({ version, fields }: MessageHead): boolean {
   return version === '1.1' ? fields.connection !== 'close' : fields.connection === 'keep-alive'
 }
 
@@ -61,115 +64,125 @@ export function hasNoBody(status: number): boolean {
   return status < 200 || status === 204 || status === 304
 }
 
-/** Reads HTTP/1.1 (RFC 9112) piece by piece. It is asked for each piece, so that its user may stop between any two. */
-export class Parser {
-  private unread = ''
-  private expects: 'head' | 'body' | 'chunk size' | 'chunk' | 'trailers' | 'nothing' = 'head'
-  /** How many bytes of the body or the chunk are to come. */
-  private left = 0
-  private readonly asked: string | null
-  private readonly longestHead: number
+/**
+ * An incremental HTTP/1.1 parser (RFC 9112). The caller pulls one event at a time, so it can stop
+ * between any two.
+ */
+export class HttpParser {
+  private buffered = ''
+  private state: 'head' | 'body' | 'chunk size' | 'chunk' | 'trailers' | 'nothing' = 'head'
+  /** Bytes remaining in the body or the current chunk. */
+  private remainingBytes = 0
+  private readonly requestMethod: string | null
+  private readonly maxHeadSize: number
 
-  /** @param asked the method whose response it reads; `null` to read requests */
-  constructor(asked: string | null, longestHead = 16_384) {
-    this.asked = asked
-    this.longestHead = longestHead
+  /**
+   * @param requestMethod the method of the request whose response is parsed; `null` to parse
+   *   requests
+   */
+  constructor(requestMethod: string | null, maxHeadSize = 16_384) {
+    this.requestMethod = requestMethod
+    this.maxHeadSize = maxHeadSize
   }
 
   get isWithinMessage(): boolean {
-    return this.expects === 'head' ? this.unread !== '' : this.expects !== 'nothing'
+    return this.state === 'head' ? this.buffered !== '' : this.state !== 'nothing'
   }
 
-  /** @param bytes in Latin-1; `null` when no more come */
+  /** @param bytes Latin-1 data, or `null` at end of stream */
   feed(bytes: string | null): void {
-    if (bytes !== null) this.unread += bytes
-    else if (this.left === Number.POSITIVE_INFINITY) this.left = this.unread.length
+    if (bytes !== null) this.buffered += bytes
+    else if (this.remainingBytes === Number.POSITIVE_INFINITY) this.remainingBytes = this.buffered.length
   }
 
-  /** Gives up what it has not read, as another protocol follows. */
-  rest(): Buffer {
-    this.expects = 'nothing'
-    return Buffer.from(this.unread, 'latin1')
+  /** Stops parsing and returns the unparsed bytes, for a protocol upgrade. */
+  takeRemaining(): Buffer {
+    this.state = 'nothing'
+    return Buffer.from(this.buffered, 'latin1')
   }
 
-  /** `null` when more has to come. */
-  next(): Parsed | null {
-    const { expects, left } = this
-    if (expects === 'nothing') return null
-    if (expects === 'head') return this.unread === '' ? null : this.head()
-    if (expects === 'chunk size') return this.chunkSize()
-    if (expects === 'trailers') return this.trailers()
-    if (left > 0) {
-      const bytes = bytesOf(this.unread.slice(0, left))
-      this.unread = this.unread.slice(bytes.length)
-      this.left -= bytes.length
-      return bytes.length === 0 ? null : { is: 'body', bytes }
+  /** Returns the next event, or `null` if more input is needed. */
+  next(): ParserEvent | null {
+    const { state, remainingBytes } = this
+    if (state === 'nothing') return null
+    if (state === 'head') return this.buffered === '' ? null : this.readHead()
+    if (state === 'chunk size') return this.readChunkSize()
+    if (state === 'trailers') return this.readTrailers()
+    if (remainingBytes > 0) {
+      const bytes = fromLatin1(this.buffered.slice(0, remainingBytes))
+      this.buffered = this.buffered.slice(bytes.length)
+      this.remainingBytes -= bytes.length
+      return bytes.length === 0 ? null : { kind: 'body', bytes }
     }
-    if (expects === 'body') return this.end([])
-    if (this.unread.length < 2) return null
-    if (this.upTo('\r\n') !== '') return this.fail('STRICT')
-    this.expects = 'chunk size'
+    if (state === 'body') return this.end([])
+    if (this.buffered.length < 2) return null
+    if (this.readUntil('\r\n') !== '') return this.fail('STRICT')
+    this.state = 'chunk size'
     return this.next()
   }
 
-  private head(): Parsed | null {
-    const { asked } = this
-    if (this.unread.charCodeAt(0) < 32) this.unread = this.unread.replace(/^[\r\n]+/, '')
-    const text = this.upTo('\r\n\r\n')
-    if ((text ?? this.unread).length > this.longestHead) return this.fail('HEADER_OVERFLOW')
+  private readHead(): ParserEvent | null {
+    const { requestMethod } = this
+    if (this.buffered.charCodeAt(0) < 32) this.buffered = this.buffered.replace(/^[\r\n]+/, '')
+    const text = this.readUntil('\r\n\r\n')
+    if ((text ?? this.buffered).length > this.maxHeadSize) return this.fail('HEADER_OVERFLOW')
     if (text === null && this.mayBeginHead()) return null
-    const head = text === null ? null : headOf(text)
+    const head = text === null ? null : parseHead(text)
     if (typeof head === 'string') return this.fail(head)
-    if (head === null || (head.status === null) !== (asked === null))
-      return this.fail(asked === null ? 'INVALID_METHOD' : 'INVALID_CONSTANT')
+    if (head === null || (head.status === null) !== (requestMethod === null))
+      return this.fail(requestMethod === null ? 'INVALID_METHOD' : 'INVALID_CONSTANT')
     const { status, fields } = head
-    const isEmpty = status !== null && (asked === 'HEAD' || hasNoBody(status))
+    const isEmpty = status !== null && (requestMethod === 'HEAD' || hasNoBody(status))
     const isChunked = !isEmpty && fields.coding === 'chunked'
-    this.expects = isChunked ? 'chunk size' : 'body'
-    this.left = isEmpty || isChunked ? 0 : (fields.length ?? (status === null ? 0 : Number.POSITIVE_INFINITY))
+    this.state = isChunked ? 'chunk size' : 'body'
+    this.remainingBytes =
+      isEmpty || isChunked ? 0 : (fields.length ?? (status === null ? 0 : Number.POSITIVE_INFINITY))
     return head
   }
 
-  /** Who speaks another protocol is told so at once. */
+  /**
+   * Checks the incomplete head, so that a peer that speaks another protocol is rejected
+   * immediately.
+   */
   private mayBeginHead(): boolean {
-    const words = this.asked === null ? METHODS : ['HTTP/']
-    return words.some((word) => word.startsWith(this.unread.slice(0, word.length)))
+    const prefixes = this.requestMethod === null ? METHODS : ['HTTP/']
+    return prefixes.some((prefix) => prefix.startsWith(this.buffered.slice(0, prefix.length)))
   }
 
-  private trailers(): Parsed | null {
-    const lines = this.upTo(this.unread.startsWith('\r\n') ? '\r\n' : '\r\n\r\n')
+  private readTrailers(): ParserEvent | null {
+    const lines = this.readUntil(this.buffered.startsWith('\r\n') ? '\r\n' : '\r\n\r\n')
     if (lines === null) return null
-    const fields = fieldsOf(lines)
+    const fields = parseHeaderFields(lines)
     return typeof fields === 'string' ? this.fail(fields) : this.end([...fields.raw])
   }
 
-  private chunkSize(): Parsed | null {
-    const line = this.upTo('\r\n')
+  private readChunkSize(): ParserEvent | null {
+    const line = this.readUntil('\r\n')
     if (line === null) return null
     if (!/^[\da-f]+(;.*)?$/i.test(line)) return this.fail('INVALID_CHUNK_SIZE')
-    this.left = Number.parseInt(line, 16)
-    this.expects = this.left === 0 ? 'trailers' : 'chunk'
+    this.remainingBytes = Number.parseInt(line, 16)
+    this.state = this.remainingBytes === 0 ? 'trailers' : 'chunk'
     return this.next()
   }
 
-  private upTo(mark: string): string | null {
-    const { unread } = this
-    const at = unread.indexOf(mark)
-    if (at < 0) return null
-    this.unread = unread.slice(at + mark.length)
-    return unread.slice(0, at)
+  private readUntil(delimiter: string): string | null {
+    const { buffered } = this
+    const index = buffered.indexOf(delimiter)
+    if (index < 0) return null
+    this.buffered = buffered.slice(index + delimiter.length)
+    return buffered.slice(0, index)
   }
 
-  private end(rawTrailers: string[]): Parsed {
-    this.expects = 'head'
-    return { is: 'end', rawTrailers }
+  private end(rawTrailers: string[]): ParserEvent {
+    this.state = 'head'
+    return { kind: 'end', rawTrailers }
   }
 
-  private fail(why: string): Parsed {
-    this.expects = 'nothing'
+  private fail(code: string): ParserEvent {
+    this.state = 'nothing'
     return {
-      is: 'error',
-      error: stackless(`HPE_${why}`, `Parse Error: ${why.toLowerCase().replaceAll('_', ' ')}`),
+      kind: 'error',
+      error: createStacklessError(`HPE_${code}`, `Parse Error: ${code.toLowerCase().replaceAll('_', ' ')}`),
     }
   }
 }

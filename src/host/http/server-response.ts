@@ -1,18 +1,19 @@
 import { STATUS_CODES } from 'node:http'
-import { dateAt, now } from '../builtins/clocks.ts'
+import { createDate, now } from '../builtins/clocks.ts'
 import type { Socket } from '../sockets/socket.ts'
-import { coded } from '../system-error.ts'
+import { createCodedError } from '../system-error.ts'
 import type { IncomingMessage } from './incoming-message.ts'
-import { type GivenHeaders, type HeaderValue, linesOf } from './outgoing-headers.ts'
+import { formatHeaderLines, type HeadersInput, type HeaderValue } from './outgoing-headers.ts'
 import { OutgoingMessage } from './outgoing-message.ts'
 import { hasNoBody } from './parser.ts'
 
-let latest = { second: 0, line: '' }
+let cachedDate = { second: 0, line: '' }
 
 function dateLine(): string {
   const second = Math.floor(now() / 1_000)
-  if (second !== latest.second) latest = { second, line: `Date: ${dateAt(second * 1_000).toUTCString()}\r\n` }
-  return latest.line
+  if (second !== cachedDate.second)
+    cachedDate = { second, line: `Date: ${createDate(second * 1_000).toUTCString()}\r\n` }
+  return cachedDate.line
 }
 
 /** `http.ServerResponse`. */
@@ -34,26 +35,28 @@ export class ServerResponse extends OutgoingMessage {
     this.writeHead(this.statusCode)
   }
 
-  writeHead(given: number, reason?: string | GivenHeaders, headers?: GivenHeaders): this {
+  writeHead(statusCode: number, reason?: string | HeadersInput, headers?: HeadersInput): this {
     this._requireUnsent('write')
-    const status = given | 0
+    const status = statusCode | 0
     if (status < 100 || status > 999)
-      throw coded('ERR_HTTP_INVALID_STATUS_CODE', `Invalid status code: ${given}`, RangeError)
+      throw createCodedError('ERR_HTTP_INVALID_STATUS_CODE', `Invalid status code: ${statusCode}`, RangeError)
     this.statusCode = status
     this.statusMessage =
       typeof reason === 'string' ? reason : this.statusMessage || STATUS_CODES[status] || 'unknown'
     if (this.statusMessage !== STATUS_CODES[status] && /[^\t -~\x80-\xff]/.test(this.statusMessage))
-      throw coded('ERR_INVALID_CHAR', 'Invalid character in statusMessage', TypeError)
-    const more = headers ?? reason
-    if (more && typeof more === 'object') this._takeHeaders(more)
+      throw createCodedError('ERR_INVALID_CHAR', 'Invalid character in statusMessage', TypeError)
+    const extraHeaders = headers ?? reason
+    if (extraHeaders && typeof extraHeaders === 'object') this._applyHeaders(extraHeaders)
     this._hasBody = this.req.method !== 'HEAD' && !hasNoBody(status)
-    const isOld = this.req.httpVersionMinor === 0
-    if (isOld ? !this.hasHeader('content-length') : hasNoBody(status) && this.hasHeader('transfer-encoding'))
+    const isHttp10 = this.req.httpVersionMinor === 0
+    if (
+      isHttp10 ? !this.hasHeader('content-length') : hasNoBody(status) && this.hasHeader('transfer-encoding')
+    )
       this.shouldKeepAlive = false
     this._makeHead(
       `HTTP/1.1 ${status} ${this.statusMessage}\r\n`,
-      this._hasBody && !isOld,
-      this.sendDate && this._lacks('date') ? dateLine() : '',
+      this._hasBody && !isHttp10,
+      this.sendDate && this._needsDefault('date') ? dateLine() : '',
       this.#keepAlive(),
     )
     return this
@@ -74,13 +77,13 @@ export class ServerResponse extends OutgoingMessage {
 
   writeEarlyHints({ link = [], ...others }: Record<string, HeaderValue>, done?: () => void): void {
     const Link = [link].flat().join(', ')
-    const lines = Object.entries({ Link, ...others }).map(([name, value]) => linesOf(name, value))
+    const lines = Object.entries({ Link, ...others }).map(([name, value]) => formatHeaderLines(name, value))
     if (Link !== '') this._writeRaw(`HTTP/1.1 103 Early Hints\r\n${lines.join('')}\r\n`, done)
   }
 
   #keepAlive(): string {
     if (this.maxRequestsOnConnectionReached) return 'Connection: close\r\n'
-    if (!this._keepAliveTimeout || !this._lacks('keep-alive')) return 'Connection: keep-alive\r\n'
+    if (!this._keepAliveTimeout || !this._needsDefault('keep-alive')) return 'Connection: keep-alive\r\n'
     const end = this._maxRequestsPerSocket > 0 ? `, max=${this._maxRequestsPerSocket}\r\n` : '\r\n'
     return `Connection: keep-alive\r\nKeep-Alive: timeout=${Math.floor(this._keepAliveTimeout / 1_000)}${end}`
   }

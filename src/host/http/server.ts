@@ -1,14 +1,14 @@
 import { STATUS_CODES } from 'node:http'
 import type { Micros } from '../../kernel/time.ts'
-import { guest } from '../guest.ts'
+import { currentProcess } from '../guest.ts'
 import type { Task } from '../loop/agenda.ts'
 import { jobs } from '../loop/jobs.ts'
 import { Server } from '../sockets/server.ts'
 import type { Socket } from '../sockets/socket.ts'
-import { stackless } from '../system-error.ts'
-import { completeMessage, IncomingMessage, withHead } from './incoming-message.ts'
+import { createStacklessError } from '../system-error.ts'
+import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import { closeMessage } from './outgoing-message.ts'
-import { type Head, keepsAlive, Parser } from './parser.ts'
+import { HttpParser, keepsAlive, type MessageHead } from './parser.ts'
 import { ServerResponse } from './server-response.ts'
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void
@@ -33,8 +33,8 @@ export class HttpServer extends Server {
   headersTimeout: number
   requestTimeout: number
   readonly _options: ServerOptions
-  readonly #served = new Set<Served>()
-  readonly #madeAt = guest().steadyNow
+  readonly #served = new Set<ServerConnection>()
+  readonly #madeAt = currentProcess().steadyNow
 
   constructor(given?: ServerOptions | Listener, listener?: Listener) {
     super({ ...given, allowHalfOpen: true })
@@ -43,8 +43,8 @@ export class HttpServer extends Server {
     this.keepAliveTimeout = options.keepAliveTimeout ?? 5_000
     this.requestTimeout = options.requestTimeout ?? 300_000
     this.headersTimeout = options.headersTimeout ?? Math.min(60_000, this.requestTimeout)
-    for (const each of [given, listener]) if (typeof each === 'function') this.on('request', each)
-    this.on('connection', (socket) => this.#served.add(new Served(this, socket, this.#served)))
+    for (const target of [given, listener]) if (typeof target === 'function') this.on('request', target)
+    this.on('connection', (socket) => this.#served.add(new ServerConnection(this, socket, this.#served)))
   }
 
   setTimeout(delay: number, callback?: () => void): this {
@@ -65,31 +65,33 @@ export class HttpServer extends Server {
     return super.close(callback)
   }
 
-  /** Node looks for requests that have taken too long only now and then. */
+  /**
+   * Node.js checks for request timeouts only periodically. Returns the first check after `time`.
+   */
   _checkAfter(time: Micros): Micros {
     const interval = (this._options.connectionsCheckingInterval || 30_000) * 1_000
     return time + interval - ((time - this.#madeAt) % interval)
   }
 }
 
-const statuses: Record<string, number> = { HPE_HEADER_OVERFLOW: 431, ERR_HTTP_REQUEST_TIMEOUT: 408 }
+const ERROR_STATUSES: Record<string, number> = { HPE_HEADER_OVERFLOW: 431, ERR_HTTP_REQUEST_TIMEOUT: 408 }
 
-/** A connection over which requests come. */
-export class Served {
+/** The server side of one HTTP connection. */
+export class ServerConnection {
   readonly socket: Socket
-  /** Those that are not finished, in order; the first has the socket. */
+  /** Unfinished responses, in order. The first one owns the socket. */
   private readonly responses: ServerResponse[] = []
-  private readonly owner = guest()
+  private readonly owner = currentProcess()
   private readonly server: HttpServer
-  private readonly all: Set<Served>
-  private readonly parser: Parser
+  private readonly connections: Set<ServerConnection>
+  private readonly parser: HttpParser
   private request: IncomingMessage | null = null
-  private requests = 0
-  /** The latest error, which the socket may be destroyed by, and so tell again. */
-  private told: Error | null = null
+  private requestCount = 0
+  /** Destroying the socket with an error emits that error again, so repeats are ignored. */
+  private lastError: Error | null = null
   private isKeptAlive = false
-  /** When the request began that has not come whole. */
-  private begunAt: Micros | null = null
+  /** Start time of the request that is still being received. */
+  private requestStartedAt: Micros | null = null
   private deadline: Task | null = null
   private readonly listeners = Object.entries({
     data: (bytes: Buffer) => this.read(bytes.toString('latin1')),
@@ -98,65 +100,65 @@ export class Served {
     error: (error: Error) => this.fail(error),
     close: () => this.abort(),
     timeout: () => {
-      const told = [this.request?.complete === false ? this.request : null, this.responses[0], this.server]
-      if (!told.map((each) => each?.emit('timeout', this.socket)).includes(true)) this.socket.destroy()
+      const targets = [this.request?.complete === false ? this.request : null, this.responses[0], this.server]
+      if (!targets.map((target) => target?.emit('timeout', this.socket)).includes(true)) this.socket.destroy()
     },
   })
 
-  constructor(server: HttpServer, socket: Socket, all: Set<Served>) {
+  constructor(server: HttpServer, socket: Socket, connections: Set<ServerConnection>) {
     this.server = server
     this.socket = socket
-    this.all = all
-    this.parser = new Parser(null, server._options.maxHeaderSize)
+    this.connections = connections
+    this.parser = new HttpParser(null, server._options.maxHeaderSize)
     for (const [name, listener] of this.listeners) socket.on(name, listener)
     socket._parse = (bytes) => this.read(bytes)
     if (server.timeout) socket.setTimeout?.(server.timeout)
-    this.awaitRest()
+    this.armRequestTimeout()
   }
 
   get isIdle(): boolean {
-    return this.begunAt === null && this.responses.every(({ finished }) => finished)
+    return this.requestStartedAt === null && this.responses.every(({ finished }) => finished)
   }
 
   private read(bytes: string): void {
     const { parser, socket } = this
     parser.feed(bytes)
-    for (let piece = parser.next(); piece !== null; piece = parser.next())
-      if (piece.is === 'head') this.begin(piece)
-      else if (piece.is === 'error')
-        this.fail(Object.assign(piece.error, { rawPacket: Buffer.from(bytes, 'latin1') }))
-      else if (piece.is === 'end') {
-        this.awaitNothing()
-        completeMessage(this.request!, piece.rawTrailers)
-      } else if (!this.request!.push(piece.bytes)) socket.pause()
-    if (parser.isWithinMessage) this.awaitRest()
+    for (let event = parser.next(); event !== null; event = parser.next())
+      if (event.kind === 'head') this.onRequestHead(event)
+      else if (event.kind === 'error')
+        this.fail(Object.assign(event.error, { rawPacket: Buffer.from(bytes, 'latin1') }))
+      else if (event.kind === 'end') {
+        this.clearRequestTimeout()
+        completeMessage(this.request!, event.rawTrailers)
+      } else if (!this.request!.push(event.bytes)) socket.pause()
+    if (parser.isWithinMessage) this.armRequestTimeout()
   }
 
-  private awaitRest(): void {
+  private armRequestTimeout(): void {
     const { owner, server } = this
     const limit = (this.request?.complete !== false && server.headersTimeout) || server.requestTimeout
-    this.begunAt ??= owner.steadyNow
-    owner.agenda.cancel(this.deadline)
+    this.requestStartedAt ??= owner.steadyNow
+    owner.tasks.cancel(this.deadline)
     if (limit > 0)
       this.deadline = owner.schedule(
         'timer',
-        server._checkAfter(this.begunAt + limit * 1_000) - owner.steadyNow,
+        server._checkAfter(this.requestStartedAt + limit * 1_000) - owner.steadyNow,
         () => {
-          if (server.listening) this.fail(stackless('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'))
+          if (server.listening) this.fail(createStacklessError('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'))
         },
       )
   }
 
-  private awaitNothing(): void {
-    this.begunAt = null
-    this.owner.agenda.cancel(this.deadline)
+  private clearRequestTimeout(): void {
+    this.requestStartedAt = null
+    this.owner.tasks.cancel(this.deadline)
   }
 
-  private begin(head: Head): void {
+  private onRequestHead(head: MessageHead): void {
     const { server, socket } = this
     if (this.isKeptAlive) socket.setTimeout?.(server.timeout)
     this.isKeptAlive = false
-    const request = withHead(new (server._options.IncomingMessage ?? IncomingMessage)(socket), head)
+    const request = applyHead(new (server._options.IncomingMessage ?? IncomingMessage)(socket), head)
     this.request = request
     if (head.method === 'CONNECT') this.handOver('connect', request)
     else if (head.fields.upgrades && server.listenerCount('upgrade') > 0) this.handOver('upgrade', request)
@@ -166,20 +168,24 @@ export class Served {
       response._keepAliveTimeout = server.keepAliveTimeout
       response._maxRequestsPerSocket = server.maxRequestsPerSocket
       response.maxRequestsOnConnectionReached =
-        ++this.requests >= (server.maxRequestsPerSocket || Number.POSITIVE_INFINITY)
+        ++this.requestCount >= (server.maxRequestsPerSocket || Number.POSITIVE_INFINITY)
       response._finished = this.finish
       if (this.responses.push(response) === 1) response.assignSocket(socket)
-      if (head.version !== '1.1' || this.admits(request, response)) server.emit('request', request, response)
+      if (head.version !== '1.1' || this.shouldEmitRequest(request, response))
+        server.emit('request', request, response)
     }
   }
 
-  /** Answers what is not for the listeners of `request`. */
-  private admits(request: IncomingMessage, response: ServerResponse): boolean {
+  /**
+   * Handles a missing Host header, the request limit and `Expect`. Returns true if the `request`
+   * event should follow.
+   */
+  private shouldEmitRequest(request: IncomingMessage, response: ServerResponse): boolean {
     const { server } = this
     const { host, expect } = request.headers
     if (host === undefined && server._options.requireHostHeader !== false)
       response.writeHead(400, { Connection: 'close' }).end()
-    else if (response.maxRequestsOnConnectionReached && this.requests > server.maxRequestsPerSocket) {
+    else if (response.maxRequestsOnConnectionReached && this.requestCount > server.maxRequestsPerSocket) {
       server.emit('dropRequest', request, this.socket)
       response.writeHead(503).end()
     } else if (expect === undefined) return true
@@ -194,12 +200,12 @@ export class Served {
 
   private handOver(event: string, request: IncomingMessage): void {
     const { socket } = this
-    this.all.delete(this)
-    this.awaitNothing()
+    this.connections.delete(this)
+    this.clearRequestTimeout()
     for (const [name, listener] of this.listeners) socket.off(name, listener)
     Object.assign(socket, { _parse: null, readableFlowing: null })
     Object.assign(request, { upgrade: true, complete: true }).push(null)
-    if (!this.server.emit(event, request, socket, this.parser.rest())) socket.destroy()
+    if (!this.server.emit(event, request, socket, this.parser.takeRemaining())) socket.destroy()
   }
 
   private readonly finish = (): void => {
@@ -212,7 +218,7 @@ export class Served {
     if (!response.shouldKeepAlive) socket.end(() => socket.destroy())
     else if (responses.length > 0) responses[0]!.assignSocket(socket)
     else if (server.keepAliveTimeout > 0) {
-      // Node waits a second longer than it says.
+      // Node.js waits one second longer than the timeout that it advertises.
       socket.setTimeout?.(server.keepAliveTimeout + 1_000)
       this.isKeptAlive = true
     }
@@ -220,28 +226,28 @@ export class Served {
 
   private end(): void {
     const last = this.responses.at(-1)
-    if (this.parser.isWithinMessage) this.fail(stackless('HPE_INVALID_EOF_STATE', 'Parse Error'))
+    if (this.parser.isWithinMessage) this.fail(createStacklessError('HPE_INVALID_EOF_STATE', 'Parse Error'))
     else if (last && this.server.httpAllowHalfOpen) last.shouldKeepAlive = false
     else this.socket.end()
   }
 
   private fail(error: NodeJS.ErrnoException): void {
     const { socket } = this
-    this.awaitNothing()
-    if (error === this.told) return
-    this.told = error
+    this.clearRequestTimeout()
+    if (error === this.lastError) return
+    this.lastError = error
     if (this.server.emit('clientError', error, socket)) return
-    const status = statuses[`${error.code}`] ?? 400
+    const status = ERROR_STATUSES[`${error.code}`] ?? 400
     if (socket.writable && !this.responses[0]?.headersSent)
       socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`)
     socket.destroy(error)
   }
 
   private abort(): void {
-    this.all.delete(this)
-    this.awaitNothing()
+    this.connections.delete(this)
+    this.clearRequestTimeout()
     for (const response of this.responses.splice(0)) {
-      response.req.destroy(stackless('ECONNRESET', 'aborted'))
+      response.req.destroy(createStacklessError('ECONNRESET', 'aborted'))
       closeMessage(response)
     }
   }

@@ -1,5 +1,6 @@
-// Turns a file of a real program into a function. TypeScript and ES modules go through the compiler
-// first; then all code is lowered, so that it uses the globals and the event loop of its process.
+// Turns a file of a Node.js program into a function. TypeScript and ES modules go through the
+// compiler first. All code is then lowered, so that it uses the globals and the event loop of its
+// emulated process.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runInThisContext } from 'node:vm'
@@ -9,45 +10,45 @@ import {
   findFolderWith,
   hashText,
   type InputHashes,
-  type Inputs,
+  type InputTracker,
   isInstalled,
   isTypeScript,
-  ownRequire,
+  libraryRequire,
 } from '../../compiler/files.ts'
 import { findPosition, type Position, PositionMap } from '../../compiler/source-map.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { withAmbient } from '../../simulation/ambient-guard.ts'
+import { withoutDeterminismGuard } from '../../simulation/ambient-guard.ts'
 import { type Lowered, lower, moduleParameters } from './lowering.ts'
 import { undoShift } from './shifts.ts'
-import type { Syntax } from './syntax.ts'
+import type { SyntaxNode } from './syntax.ts'
 
 /** Plain data, for the cache. */
 interface Translated extends Lowered, Partial<Omit<CompiledFile, 'code'>> {}
 
 /** A file that is ready to be run by any number of processes. */
 export interface Compiled extends Translated {
-  /** The files that it was made from. */
+  /** Hashes of the files that it was compiled from. */
   readonly inputs: InputHashes
-  /** Of an ES module it is a generator function, which yields what it imports and awaits. */
+  /** For an ES module, a generator function that yields its imports and awaited values. */
   readonly run: (...parameters: unknown[]) => unknown
   /** Maps a position in `run` to the source. */
   readonly findSource: (position: Position) => Position
 }
 
 /** Identifies the lowering code in cache keys. A built module has its hash in its name. */
-const edition = isSource
+const loweringVersion = isSource
   ? readdirSync(new URL('.', import.meta.url))
       .map((file) => hashText(readFileSync(new URL(file, import.meta.url), 'utf8')))
       .join()
   : import.meta.url
 
 /**
- * @param forcesModule whether a file that would be compiled to CommonJS is an ES module instead
- * @throws UsageError for a mistake in the syntax of the file, or in its tsconfig.json.
+ * @param forcesModule compile as an ES module even if the configuration says CommonJS
+ * @throws UsageError for a syntax error in the file or its tsconfig.json.
  */
 export function compileProgramFile(path: string, forcesModule = false): Compiled {
   try {
-    const { value, inputs } = withCache(`${edition}\n${path}\n${forcesModule}`, (read) =>
+    const { value, inputs } = withCache(`${loweringVersion}\n${path}\n${forcesModule}`, (read) =>
       translate(path, read, forcesModule),
     )
     const map = value.mappings === undefined ? null : new PositionMap(path, value.mappings)
@@ -65,26 +66,31 @@ export function compileProgramFile(path: string, forcesModule = false): Compiled
   }
 }
 
-const functions = new Map<string, Compiled['run']>()
-const mostFunctions = 10_000
+const functionCache = new Map<string, Compiled['run']>()
+const MAX_CACHED_FUNCTIONS = 10_000
 
-/** Compiles `new Function(...texts)` for any process. @throws SyntaxError as that does. */
+/**
+ * Compiles `new Function(...texts)` for use by any process.
+ * @throws SyntaxError if `new Function` would.
+ */
 export function compileFunction(texts: readonly string[]): Compiled['run'] {
   const key = JSON.stringify(texts)
-  if (!functions.has(key)) {
-    if (functions.size === mostFunctions) functions.clear()
+  if (!functionCache.has(key)) {
+    if (functionCache.size === MAX_CACHED_FUNCTIONS) functionCache.clear()
     const source = `return ${new Function(...texts)}`
-    const { code } = withAmbient(() => lower(source, parse(source, 'commonjs').program, { isStrict: false }))
-    functions.set(key, new Function('$lc', '$global', '$declared', code) as Compiled['run'])
+    const { code } = withoutDeterminismGuard(() =>
+      lower(source, parse(source, 'commonjs').program, { isStrict: false }),
+    )
+    functionCache.set(key, new Function('$lc', '$global', '$declared', code) as Compiled['run'])
   }
-  return functions.get(key)!
+  return functionCache.get(key)!
 }
 
-function translate(path: string, inputs: Inputs, forcesModule: boolean): Translated {
+function translate(path: string, inputs: InputTracker, forcesModule: boolean): Translated {
   const source = readSource(path, inputs).replace(/^#!/, '//')
   if (path.endsWith('.json')) {
     const { code } = compile(path, source, 'await', inputs)
-    return { code, needs: [], hasComputedNeeds: false, shifts: [] }
+    return { code, dependencies: [], hasComputedDependencies: false, shifts: [] }
   }
   if (mayBeScript(path, inputs)) {
     const script = parse(source, 'commonjs')
@@ -104,17 +110,19 @@ function translate(path: string, inputs: Inputs, forcesModule: boolean): Transla
 }
 
 /** Whether neither its extension nor its package makes it TypeScript or an ES module. */
-function mayBeScript(path: string, inputs: Inputs): boolean {
+function mayBeScript(path: string, inputs: InputTracker): boolean {
   if (!path.endsWith('.js')) return !isTypeScript(path) && !path.endsWith('.mjs')
   if (!isInstalled(path)) return inputs.readNearestField('package.json', path, 'type') !== 'module'
   // Not an input of the cache entry: a large package would have it read for each of its files.
   const folder = findFolderWith('package.json', path)
-  return folder === null || !isInstalled(folder) || ownRequire(join(folder, 'package.json')).type !== 'module'
+  return (
+    folder === null || !isInstalled(folder) || libraryRequire(join(folder, 'package.json')).type !== 'module'
+  )
 }
 
 function parse(source: string, sourceType: 'module' | 'commonjs') {
-  const { parseSync } = ownRequire('rolldown/utils') as typeof import('rolldown/utils')
+  const { parseSync } = libraryRequire('rolldown/utils') as typeof import('rolldown/utils')
   const result = parseSync('file.js', source, { sourceType, showSemanticErrors: true, preserveParens: true })
-  const program = result.program as unknown as Syntax
+  const program = result.program as unknown as SyntaxNode
   return { program, error: result.errors[0], hasModuleSyntax: result.module.hasModuleSyntax }
 }

@@ -3,76 +3,76 @@ import Module from 'node:module'
 import { dirname, join, posix, relative } from 'node:path'
 import { areUnchanged, findFolderWith, isInstalled } from '../../compiler/files.ts'
 import { type ImportKind, resolveModule } from '../../compiler/resolve.ts'
-import { withAmbient } from '../../simulation/ambient-guard.ts'
+import { withoutDeterminismGuard } from '../../simulation/ambient-guard.ts'
 import { type Compiled, compileProgramFile } from './compiler.ts'
 import { watchFile } from './watch-mode.ts'
 
-/** Where programs find their project, wherever it is on this machine. */
+/** The virtual path at which programs see their project. */
 export const imageFolder = '/app'
 
 /** A file of a program, compiled once for all runs. */
-export class Source {
+export class SourceFile {
   readonly path: string
-  /** The path that the program knows it by, and the folder of that. */
-  readonly visible: string
+  /** The path as the program sees it. `folder` is its directory. */
+  readonly virtualPath: string
   readonly folder: string
-  private readonly image: Image
-  private readonly found = {
-    require: new Map<string, Source | null>(),
-    import: new Map<string, Source | null>(),
+  private readonly image: ProjectImage
+  private readonly resolvedImports = {
+    require: new Map<string, SourceFile | null>(),
+    import: new Map<string, SourceFile | null>(),
   }
-  private made: Compiled | null = null
+  private cachedCompiled: Compiled | null = null
   /** The size and time of the file when it was compiled. */
   private stamp = ''
 
-  constructor(image: Image, path: string) {
+  constructor(image: ProjectImage, path: string) {
     const within = relative(image.root, path).replaceAll('\\', '/')
     this.image = image
     this.path = path
-    this.visible = posix.join(imageFolder, within.replace(/^\.\.\/.*?(?=node_modules\/)/, ''))
-    this.folder = posix.dirname(this.visible)
+    this.virtualPath = posix.join(imageFolder, within.replace(/^\.\.\/.*?(?=node_modules\/)/, ''))
+    this.folder = posix.dirname(this.virtualPath)
   }
 
   get compiled(): Compiled {
     watchFile(this.path)
-    this.made ??= withAmbient(() => {
+    this.cachedCompiled ??= withoutDeterminismGuard(() => {
       this.stamp = readStamp(this.path)
       return compileProgramFile(this.path)
     })
-    return this.made
+    return this.cachedCompiled
   }
 
-  /** Makes it an ES module, whatever its configuration says. */
+  /** Recompiles the file as an ES module, regardless of its configuration. */
   compileAsModule(): void {
-    this.made = withAmbient(() => compileProgramFile(this.path, true))
+    this.cachedCompiled = withoutDeterminismGuard(() => compileProgramFile(this.path, true))
   }
 
   /** Whether the file, its configuration or the targets of its imports have changed. */
   get isStale(): boolean {
     // Packages have thousands of files, and are seldom edited: they are not read again.
-    if (isInstalled(this.path)) return this.made !== null && this.stamp !== readStamp(this.path)
-    if (this.made !== null && !areUnchanged(this.made.inputs)) return true
-    return (['require', 'import'] as const).some((how) =>
-      [...this.found[how]].some(
-        ([specifier, source]) => this.findPath(specifier, how) !== (source?.path ?? null),
+    if (isInstalled(this.path)) return this.cachedCompiled !== null && this.stamp !== readStamp(this.path)
+    if (this.cachedCompiled !== null && !areUnchanged(this.cachedCompiled.inputs)) return true
+    return (['require', 'import'] as const).some((kind) =>
+      [...this.resolvedImports[kind]].some(
+        ([specifier, source]) => this.findPath(specifier, kind) !== (source?.path ?? null),
       ),
     )
   }
 
-  /** The file that it means by a specifier; `null` when there is none. */
-  resolve(specifier: string, how: ImportKind): Source | null {
-    let source = this.found[how].get(specifier)
+  /** Resolves a specifier imported by this file; `null` if it cannot be resolved. */
+  resolve(specifier: string, kind: ImportKind): SourceFile | null {
+    let source = this.resolvedImports[kind].get(specifier)
     if (source === undefined) {
-      const path = withAmbient(() => this.findPath(specifier, how))
+      const path = withoutDeterminismGuard(() => this.findPath(specifier, kind))
       source = path === null ? null : this.image.source(path)
-      this.found[how].set(specifier, source)
+      this.resolvedImports[kind].set(specifier, source)
     }
     return source
   }
 
-  private findPath(specifier: string, how: ImportKind): string | null {
-    const importer = { path: this.path, aliases: this.made?.aliases ?? null }
-    return resolveModule(this.image.realPath(specifier), importer, how)
+  private findPath(specifier: string, kind: ImportKind): string | null {
+    const importer = { path: this.path, aliases: this.cachedCompiled?.aliases ?? null }
+    return resolveModule(this.image.realPath(specifier), importer, kind)
   }
 }
 
@@ -81,24 +81,24 @@ function readStamp(path: string): string {
   return `${stats?.size} ${stats?.ctimeMs}`
 }
 
-const images = new Map<string, Image>()
+const images = new Map<string, ProjectImage>()
 
-/** The files of a project as they are installed. */
-export class Image {
+/** A project's installed files, mapped under `/app` like a container image. */
+export class ProjectImage {
   readonly root: string
-  private readonly sources = new Map<string, Source>()
-  /** The real folders of those that programs have seen files in. */
+  private readonly sources = new Map<string, SourceFile>()
+  /** Maps each virtual folder that programs have loaded files from to its real folder. */
   private readonly folders = new Map<string, string>()
 
   /**
-   * The image of the package that a file belongs to. Once a file has changed there is a new one, as
-   * a thread may outlive many saves; scenarios that exist keep theirs.
+   * Returns the image of the package that contains `file`. If any file has changed, creates a new
+   * image, because a thread may outlive many saves. Existing scenarios keep their old image.
    */
-  static around(file: string): Image {
+  static forFile(file: string): ProjectImage {
     const root = findFolderWith('package.json', file) ?? dirname(file)
     const sources = images.get(root)?.sources.values()
-    if (sources === undefined || withAmbient(() => [...sources].some(({ isStale }) => isStale)))
-      images.set(root, new Image(root))
+    if (sources === undefined || withoutDeterminismGuard(() => [...sources].some(({ isStale }) => isStale)))
+      images.set(root, new ProjectImage(root))
     return images.get(root)!
   }
 
@@ -107,10 +107,10 @@ export class Image {
     this.folders.set(imageFolder, root)
   }
 
-  source(path: string): Source {
+  source(path: string): SourceFile {
     let source = this.sources.get(path)
     if (source === undefined) {
-      source = new Source(this, path)
+      source = new SourceFile(this, path)
       this.sources.set(path, source)
       this.folders.set(source.folder, dirname(path))
     }
@@ -118,11 +118,11 @@ export class Image {
   }
 
   /** The file at a real path, if a program has loaded it. */
-  find(path: string): Source | undefined {
+  find(path: string): SourceFile | undefined {
     return this.sources.get(path)
   }
 
-  /** Where on this machine a path or a file URL of the program is; other specifiers stay what they are. */
+  /** Maps a virtual path or file URL to the real path. Other specifiers are returned unchanged. */
   realPath(specifier: string): string {
     const path = specifier.startsWith('file:') ? decodeURIComponent(new URL(specifier).pathname) : specifier
     if (!path.startsWith('/')) return path
@@ -134,49 +134,50 @@ export class Image {
   }
 }
 
-/** Whether a module is one that the simulator gives. */
-export function isProvided(specifier: string): boolean {
+/** Returns true for a module that the runtime provides. */
+export function isBuiltinModule(specifier: string): boolean {
   return Module.isBuiltin(specifier) || specifier === 'lightcone/probe'
 }
 
 /**
- * Compiles a file and all that it is seen to import, so that mistakes are found before any run.
- * @returns the files that compile
- * @throws UsageError for wrong syntax outside of packages, which may never load the file.
+ * Compiles a file and its statically known imports, so that errors are found before any run.
+ * @returns the files that compiled
+ * @throws UsageError for a syntax error outside installed packages, whose broken files may never be
+ *   loaded.
  */
-export function prepare(entry: Source): Source[] {
+export function precompile(entry: SourceFile): SourceFile[] {
   const sources = new Set([entry])
-  const compiled: Source[] = []
+  const compiled: SourceFile[] = []
   for (const source of sources)
     try {
-      const { needs, inputs } = source.compiled
+      const { dependencies, inputs } = source.compiled
       compiled.push(source)
       for (const path in inputs) if (inputs[path] !== null) watchFile(path)
-      for (const [specifier, how] of needs) {
-        const needed = isProvided(specifier) ? null : source.resolve(specifier, how)
-        if (needed !== null && !needed.path.endsWith('.node')) sources.add(needed)
+      for (const [specifier, kind] of dependencies) {
+        const dependency = isBuiltinModule(specifier) ? null : source.resolve(specifier, kind)
+        if (dependency !== null && !dependency.path.endsWith('.node')) sources.add(dependency)
       }
     } catch (error) {
-      if (!source.visible.includes('/node_modules/')) throw error
+      if (!source.virtualPath.includes('/node_modules/')) throw error
     }
   const blocked = findAwaiting(compiled).filter((source) => !source.compiled.isModule)
   if (blocked.length === 0) return compiled
   // CommonJS cannot wait for an import. Node, given the sources, runs these as ES modules too.
   for (const source of blocked) source.compileAsModule()
-  return prepare(entry)
+  return precompile(entry)
 }
 
 /** The files that have a top-level await, or reach one through static imports. */
-function findAwaiting(sources: readonly Source[]): Source[] {
+function findAwaiting(sources: readonly SourceFile[]): SourceFile[] {
   const awaiting = new Set(sources.filter(({ compiled }) => compiled.hasTopLevelAwait))
   for (const target of awaiting)
     for (const source of sources) {
-      const { needs, staticImports } = source.compiled
-      const importsTarget = needs.some(
-        ([specifier, how]) =>
+      const { dependencies, staticImports } = source.compiled
+      const importsTarget = dependencies.some(
+        ([specifier, kind]) =>
           staticImports?.includes(specifier) &&
-          !isProvided(specifier) &&
-          source.resolve(specifier, how) === target,
+          !isBuiltinModule(specifier) &&
+          source.resolve(specifier, kind) === target,
       )
       if (importsTarget) awaiting.add(source)
     }

@@ -1,77 +1,86 @@
-import type { Syntax } from './syntax.ts'
+import type { SyntaxNode } from './syntax.ts'
 
-/** A part of the source of a node, lowered. */
-type Part = (from: number, to: number) => string
+/** Returns the lowered code for a range of the source. */
+type LowerRange = (from: number, to: number) => string
 
-const changesObjects =
+const MUTATING_REFLECTION_METHODS =
   /^(assign|set|definePropert(y|ies)|deleteProperty|setPrototypeOf|freeze|seal|preventExtensions)$/
-const takesLocale = /^(localeCompare|toLocale(Date|Time)?String|toLocale(Upper|Lower)Case)$/
+const LOCALE_METHODS = /^(localeCompare|toLocale(Date|Time)?String|toLocale(Upper|Lower)Case)$/
 
-/** Packages keep the two under names such as `$Object`. */
-const reflects = (node: Syntax | null) => /(Object|Reflect)$/.test(node?.name ?? '')
+/** Matches by suffix, because packages alias the two under names such as `$Object`. */
+const isObjectOrReflect = (node: SyntaxNode | null) => /(Object|Reflect)$/.test(node?.name ?? '')
 
-/** The name of the property that an expression reads, where it is written out. */
-const nameOf = (node: Syntax): string =>
+/** Returns the property name of a member expression, if it is static. */
+const getPropertyName = (node: SyntaxNode): string =>
   node.type !== 'MemberExpression' ? '' : String(node.computed ? node.property.value : node.property.name)
 
 /**
- * An expression that would reach past its process, as one that goes through `$lc`: it changes an object that may be shared, or
- * depends on the machine's rounding or locale. `null` for any other.
+ * Rewrites an expression to go through a `$lc` helper if it could break isolation or determinism:
+ * it modifies a possibly shared object, or depends on the machine's floating-point library or
+ * locale. Returns `null` for other expressions.
  */
-export function intercepted(node: Syntax, parent: Syntax, part: Part): string | null {
+export function interceptExpression(
+  node: SyntaxNode,
+  parent: SyntaxNode,
+  lowerRange: LowerRange,
+): string | null {
   switch (node.type) {
     case 'MemberExpression':
-      if (isChanged(node, parent))
-        return isOwn(node)
+      if (isWriteTarget(node, parent))
+        return isOwnMember(node)
           ? null
-          : through(parent.operator === '**=' ? 'raising' : 'changing', node.object, node, part)
-      if (node.object.name === 'Array' && nameOf(node) === 'fromAsync')
-        return ` $lc.fromAsync${part(node.start, node.end).replace(/[^\n]/g, '')}`
-      if (/^__define[GS]etter__$/.test(nameOf(node)) && !isOwn(node))
-        return through('changing', node.object, node, part)
-      return reflects(node.object) && changesObjects.test(nameOf(node))
-        ? through('reflecting', node.object, node, part)
+          : wrapInHelper(parent.operator === '**=' ? 'raising' : 'changing', node.object, node, lowerRange)
+      if (node.object.name === 'Array' && getPropertyName(node) === 'fromAsync')
+        return ` $lc.fromAsync${lowerRange(node.start, node.end).replace(/[^\n]/g, '')}`
+      if (/^__define[GS]etter__$/.test(getPropertyName(node)) && !isOwnMember(node))
+        return wrapInHelper('changing', node.object, node, lowerRange)
+      return isObjectOrReflect(node.object) && MUTATING_REFLECTION_METHODS.test(getPropertyName(node))
+        ? wrapInHelper('reflecting', node.object, node, lowerRange)
         : null
     case 'VariableDeclarator':
-      return node.id!.type === 'ObjectPattern' && reflects(node.init)
-        ? through('reflecting', node.init, node, part)
+      return node.id!.type === 'ObjectPattern' && isObjectOrReflect(node.init)
+        ? wrapInHelper('reflecting', node.init, node, lowerRange)
         : null
     case 'BinaryExpression':
     case 'AssignmentExpression':
-      return node.operator!.startsWith('**') ? raised(node, part) : null
+      return node.operator!.startsWith('**') ? lowerExponentiation(node, lowerRange) : null
     case 'CallExpression':
-      return inLocale(node, part)
+      return lowerLocaleCall(node, lowerRange)
     default:
       return null
   }
 }
 
-function through(helper: string, inner: Syntax, node: Syntax, part: Part): string {
-  return `${part(node.start, inner.start)} $lc.${helper}(${part(inner.start, inner.end)})${part(inner.end, node.end)}`
+function wrapInHelper(helper: string, inner: SyntaxNode, node: SyntaxNode, lowerRange: LowerRange): string {
+  return `${lowerRange(node.start, inner.start)} $lc.${helper}(${lowerRange(inner.start, inner.end)})${lowerRange(inner.end, node.end)}`
 }
 
-function isChanged(node: Syntax, { type, left, operator }: Syntax): boolean {
+function isWriteTarget(node: SyntaxNode, { type, left, operator }: SyntaxNode): boolean {
   if (type.startsWith('Assignment')) return left === node
   return type === 'UpdateExpression' || type === 'ArrayPattern' || operator === 'delete'
 }
 
-/** A method of a program has a shared object as `this` where it was put on that, which is watched from then on. */
-function isOwn({ object, property }: Syntax): boolean {
+/**
+ * Writes through `this` need no interception: `this` is a shared object only if the program put the
+ * method on it, and that object is already being tracked.
+ */
+function isOwnMember({ object, property }: SyntaxNode): boolean {
   return object.type === 'ThisExpression' || object.type === 'Super' || property.type === 'PrivateIdentifier'
 }
 
-function raised({ left, right, operator }: Syntax, part: Part): string {
-  const base = part(left.start, left.end)
-  const exponent = part(left.end, right.start).replace(/[^\n]/g, '') + part(right.start, right.end)
+function lowerExponentiation({ left, right, operator }: SyntaxNode, lowerRange: LowerRange): string {
+  const base = lowerRange(left.start, left.end)
+  const exponent =
+    lowerRange(left.end, right.start).replace(/[^\n]/g, '') + lowerRange(right.start, right.end)
   if (operator === '**') return ` $lc.power(${base},${exponent})`
-  return `${base}=${left.type === 'MemberExpression' && !isOwn(left) ? exponent : `$lc.power(${base},${exponent})`}`
+  return `${base}=${left.type === 'MemberExpression' && !isOwnMember(left) ? exponent : `$lc.power(${base},${exponent})`}`
 }
 
-function inLocale(node: Syntax, part: Part): string | null {
-  const isLent = nameOf(node.callee) === 'call'
-  const name = nameOf(isLent ? node.callee.object : node.callee)
-  if (!takesLocale.test(name)) return null
-  const place = Number(isLent) + Number(name === 'localeCompare')
+function lowerLocaleCall(node: SyntaxNode, lowerRange: LowerRange): string | null {
+  const usesCall = getPropertyName(node.callee) === 'call'
+  const name = getPropertyName(usesCall ? node.callee.object : node.callee)
+  if (!LOCALE_METHODS.test(name)) return null
+  const localeIndex = Number(usesCall) + Number(name === 'localeCompare')
   const first = node.arguments[0]?.start ?? node.end - 1
-  return `${part(node.start, first)}...$lc.inLocale(${place},${part(first, node.end)})`
+  return `${lowerRange(node.start, first)}...$lc.inLocale(${localeIndex},${lowerRange(first, node.end)})`
 }

@@ -1,98 +1,116 @@
-import type { ImportKind } from '../../compiler/resolve.ts'
-import { intercepted } from './interceptions.ts'
-import { findShifts, markOffset, removeMarks, type Shift } from './shifts.ts'
-import { childrenOf, freeVariables, isFunction, isVariable, type Syntax, uses } from './syntax.ts'
+// Lowering rewrites a program's code so that it runs on its emulated process. Free variables are
+// read from the process's global object (`$global`, `$declared`). Async functions become generators
+// that the runtime (`$lc`) drives, so `await` uses the emulated microtask queue. Writes to possibly
+// shared objects are intercepted. The rewrite splices source text and never moves code to another
+// line, so stack traces keep their line numbers.
 
-/** The globals of the language that are the same for all processes, and take nothing from the world. */
-export const pureGlobals =
+import type { ImportKind } from '../../compiler/resolve.ts'
+import { interceptExpression } from './interceptions.ts'
+import { type ColumnShift, findShifts, markOffset, removeMarks } from './shifts.ts'
+import {
+  containsNode,
+  findFreeVariables,
+  getChildren,
+  isFunction,
+  isVariable,
+  type SyntaxNode,
+} from './syntax.ts'
+
+/** The deterministic JavaScript built-ins, which all processes share. */
+export const PURE_GLOBALS =
   `undefined NaN Infinity eval isFinite isNaN parseFloat parseInt decodeURI decodeURIComponent
   encodeURI encodeURIComponent escape unescape Object Function Boolean Symbol Number BigInt String RegExp Array Map Set
   WeakMap WeakSet JSON Reflect Proxy Error AggregateError EvalError RangeError ReferenceError SyntaxError TypeError
   URIError ArrayBuffer SharedArrayBuffer DataView Int8Array Uint8Array Uint8ClampedArray Int16Array Uint16Array
   Int32Array Uint32Array Float32Array Float64Array BigInt64Array BigUint64Array`.split(/\s+/)
 
-/** What the function of a module is called with. */
+/** The parameters of a module's wrapper function. */
 export const moduleParameters =
   `exports require module __filename __dirname $lcExports $lcObject $lcLink $lcImport $meta $lc $global
   $declared`.split(/\s+/)
 
-const untouched = new Set([...pureGlobals, ...moduleParameters, 'arguments'])
+const UNREWRITTEN_NAMES = new Set([...PURE_GLOBALS, ...moduleParameters, 'arguments'])
 
-/** Globals that are used all the time, and certainly there: reading them needs no check. */
-const certain =
+/** Frequently used globals that always exist, so reading them needs no existence check. */
+const ALWAYS_DEFINED_GLOBALS =
   /^(Promise|Buffer|Math|Date|process|console|performance|global(This)?|fetch|URL|queueMicrotask|(set|clear)(Timeout|Interval|Immediate))$/
 
-/** A file as the body of a function, and what it names in `require` and `import`. */
+/** A file's code as a function body, and the specifiers that it requires or imports. */
 export interface Lowered {
   readonly code: string
-  readonly needs: readonly (readonly [specifier: string, how: ImportKind])[]
+  readonly dependencies: readonly (readonly [specifier: string, how: ImportKind])[]
   /** Whether it also loads modules by specifiers that are known only at run time. */
-  readonly hasComputedNeeds: boolean
-  readonly shifts: readonly Shift[]
+  readonly hasComputedDependencies: boolean
+  readonly shifts: readonly ColumnShift[]
 }
 
 interface LoweringOptions {
-  /** Whether the code runs in strict mode without saying so itself. */
+  /** Whether the code is in strict mode without a `use strict` directive. */
   readonly isStrict: boolean
   /** Whether to find `shifts`, which only code with a source map needs. */
   readonly tracksShifts?: boolean
 }
 
 /**
- * Rewrites a script so that it has the globals of its process, and awaits by `yield`. All code
- * stays on its line. Compilers that lower `async` lower all newer syntax with it, and reorder
- * microtasks.
+ * Rewrites a script to use its process's globals and to `yield` instead of `await`. Existing
+ * compilers do not fit: they lower all newer syntax along with `async`, and reorder microtasks.
  */
-export function lower(source: string, program: Syntax, options: LoweringOptions): Lowered {
+export function lower(source: string, program: SyntaxNode, options: LoweringOptions): Lowered {
   const lowering = new Lowering(source, program, options)
-  const text = lowering.block(program, 0, source.length)
-  const { needs, hasComputedNeeds } = lowering
-  if (!options.tracksShifts) return { code: text, needs, hasComputedNeeds, shifts: [] }
-  return { code: removeMarks(text), needs, hasComputedNeeds, shifts: findShifts(text, source) }
+  const text = lowering.lowerBlock(program, 0, source.length)
+  const { dependencies, hasComputedDependencies } = lowering
+  if (!options.tracksShifts) return { code: text, dependencies, hasComputedDependencies, shifts: [] }
+  return { code: removeMarks(text), dependencies, hasComputedDependencies, shifts: findShifts(text, source) }
 }
 
 class Lowering {
-  readonly needs: Lowered['needs'][number][] = []
-  hasComputedNeeds = false
+  readonly dependencies: Lowered['dependencies'][number][] = []
+  hasComputedDependencies = false
   private readonly source: string
   private readonly tracksShifts: boolean
   private isStrict: boolean
-  /** Within a sloppy function, whose `this` is the global object in a plain call. */
+  /** True inside a sloppy-mode function, whose `this` is the global object in a plain call. */
   private mayHaveGlobalThis = false
   /** Where the callee of the latest `new` starts. */
   private constructorStart = -1
-  private readonly free: Set<Syntax>
+  private readonly freeIdentifiers: Set<SyntaxNode>
   private isInAsyncGenerator = false
-  /** Within an async arrow function, which has become one with `arguments` of its own. */
+  /**
+   * True inside an async arrow function. Its lowered form has its own `arguments`, which hides the
+   * outer one.
+   */
   private hidesArguments = false
 
-  constructor(source: string, program: Syntax, { isStrict, tracksShifts = false }: LoweringOptions) {
+  constructor(source: string, program: SyntaxNode, { isStrict, tracksShifts = false }: LoweringOptions) {
     this.source = source
     this.tracksShifts = tracksShifts
     this.isStrict = isStrict || hasUseStrict(program)
-    this.free = freeVariables(program)
+    this.freeIdentifiers = findFreeVariables(program)
   }
 
-  /** Statements; async functions that they declare are wrapped before the first, as declarations are hoisted. */
-  block(node: Syntax, from = node.start, to = node.end): string {
-    const children = childrenOf(node)
+  /**
+   * Lowers a statement list. Async function declarations are hoisted, so they are wrapped before
+   * the first statement.
+   */
+  lowerBlock(node: SyntaxNode, from = node.start, to = node.end): string {
+    const children = getChildren(node)
     const wraps = children
       .filter((child) => child.type === 'FunctionDeclaration' && child.async)
       .map(({ id, generator }) => `;${id!.name}=$lc.wrap(${id!.name},${generator});`)
-    if (wraps.length === 0) return this.span(node, from, to, children)
+    if (wraps.length === 0) return this.lowerSpan(node, from, to, children)
     const first = children.findIndex(
       ({ type, directive }) => !directive && /(Statement|Declaration)$/.test(type),
     )
     const { start } = children[first]!
-    const directives = this.span(node, from, start, children.slice(0, first))
-    return directives + wraps.join('') + this.span(node, start, to, children.slice(first))
+    const directives = this.lowerSpan(node, from, start, children.slice(0, first))
+    return directives + wraps.join('') + this.lowerSpan(node, start, to, children.slice(first))
   }
 
-  private text(node: Syntax, parent: Syntax): string {
+  private lowerNode(node: SyntaxNode, parent: SyntaxNode): string {
     if (isFunction(node)) return this.function(node, parent)
     switch (node.type) {
       case 'Identifier':
-        return this.identifier(node, parent)
+        return this.lowerIdentifier(node, parent)
       case 'ThisExpression':
         if (!this.mayHaveGlobalThis) break
         return node.start === this.constructorStart
@@ -101,107 +119,112 @@ class Lowering {
       case 'BlockStatement':
       case 'StaticBlock':
       case 'SwitchCase':
-        return this.block(node)
+        return this.lowerBlock(node)
       case 'AwaitExpression':
-        return ` $lc.same(yield(${this.operand(node)}))`
+        return ` $lc.same(yield(${this.lowerOperand(node)}))`
       case 'YieldExpression':
         if (!this.isInAsyncGenerator) break
-        if (node.delegate) return `yield new $lc.Iteration(${this.operand(node)})`
-        return `yield new $lc.Yielded(yield(${this.operand(node)}))`
+        if (node.delegate) return `yield new $lc.Iteration(${this.lowerOperand(node)})`
+        return `yield new $lc.Yielded(yield(${this.lowerOperand(node)}))`
       case 'ReturnStatement':
-        if (this.isInAsyncGenerator && node.argument) return `return yield(${this.operand(node)});`
+        if (this.isInAsyncGenerator && node.argument) return `return yield(${this.lowerOperand(node)});`
         break
       case 'LabeledStatement':
       case 'ForOfStatement':
-        return this.loop(node)
+        return this.lowerLoop(node)
       case 'ClassBody':
-        return this.within(node, () => this.classBody(node))
+        return this.withFunctionContext(node, () => this.lowerClassBody(node))
       case 'Property':
       case 'MethodDefinition':
-        return this.member(node)
+        return this.lowerMember(node)
       case 'MetaProperty':
         if (node.meta.name === 'import') return '$meta()'
         break
       case 'ImportExpression':
-        this.need(node.source, 'import')
-        return `$lcLink(${this.text(node.source, node)}${this.breaks(node, node.source)})`
+        this.addDependency(node.source, 'import')
+        return `$lcLink(${this.lowerNode(node.source, node)}${this.lineBreaksOutside(node, node.source)})`
       case 'NewExpression':
       case 'CallExpression':
-        if (node.callee.name === 'Function' && this.free.has(node.callee) && node.arguments.length > 0)
-          return this.madeFunction(node)
+        if (
+          node.callee.name === 'Function' &&
+          this.freeIdentifiers.has(node.callee) &&
+          node.arguments.length > 0
+        )
+          return this.lowerFunctionConstructor(node)
         if (node.type === 'NewExpression') this.constructorStart = node.callee.start
-        else this.noteLoading(node, parent)
+        else this.recordModuleLoad(node, parent)
     }
-    const part = (from: number, to: number) =>
-      this.span(
+    const lowerRange = (from: number, to: number) =>
+      this.lowerSpan(
         node,
         from,
         to,
-        childrenOf(node).filter(({ start, end }) => start >= from && end <= to),
+        getChildren(node).filter(({ start, end }) => start >= from && end <= to),
       )
-    return intercepted(node, parent, part) ?? this.span(node)
+    return interceptExpression(node, parent, lowerRange) ?? this.lowerSpan(node)
   }
 
-  private madeFunction(node: Syntax): string {
+  private lowerFunctionConstructor(node: SyntaxNode): string {
     const { start } = node.arguments[0]!
-    return ` $lc.function($global,$declared,${this.lines(node.start, start)}${this.span(node, start, node.end, node.arguments)}`
+    return ` $lc.function($global,$declared,${this.lineBreaksBetween(node.start, start)}${this.lowerSpan(node, start, node.end, node.arguments)}`
   }
 
-  private noteLoading({ callee, arguments: [specifier] }: Syntax, parent: Syntax): void {
-    if (callee.name === 'require') this.need(specifier, 'require')
-    else if (callee.name === '$lcLink' || callee.name === '$lcImport') this.need(specifier, 'import')
+  private recordModuleLoad({ callee, arguments: [specifier] }: SyntaxNode, parent: SyntaxNode): void {
+    if (callee.name === 'require') this.addDependency(specifier, 'require')
+    else if (callee.name === '$lcLink' || callee.name === '$lcImport') this.addDependency(specifier, 'import')
     // Under another name, the calls of `require` are not recognized.
     else if (/createRequire\)?$/.test(this.source.slice(Math.max(callee.start, callee.end - 14), callee.end)))
-      this.hasComputedNeeds ||= parent.id?.name !== 'require'
+      this.hasComputedDependencies ||= parent.id?.name !== 'require'
   }
 
-  private need(specifier: Syntax | undefined, how: ImportKind): void {
+  private addDependency(specifier: SyntaxNode | undefined, kind: ImportKind): void {
     const value: unknown = specifier?.value
-    if (typeof value === 'string') this.needs.push([value, how])
-    else this.hasComputedNeeds = true
+    if (typeof value === 'string') this.dependencies.push([value, kind])
+    else this.hasComputedDependencies = true
   }
 
-  private identifier(node: Syntax, parent: Syntax): string {
+  private lowerIdentifier(node: SyntaxNode, parent: SyntaxNode): string {
     const { name } = node
     if (name === 'arguments' && this.hidesArguments && isVariable(node, parent)) return '$arguments'
-    if (!this.free.has(node) || untouched.has(name)) return name
-    return `${parent.operator === 'typeof' || certain.test(name) ? '$global' : '$declared'}.${name}`
+    if (!this.freeIdentifiers.has(node) || UNREWRITTEN_NAMES.has(name)) return name
+    return `${parent.operator === 'typeof' || ALWAYS_DEFINED_GLOBALS.test(name) ? '$global' : '$declared'}.${name}`
   }
 
-  private function(node: Syntax, parent: Syntax): string {
-    if (!node.async) return this.within(node, () => this.span(node))
+  private function(node: SyntaxNode, parent: SyntaxNode): string {
+    if (!node.async) return this.withFunctionContext(node, () => this.lowerSpan(node))
     const { type, id, generator } = node
     if (type === 'FunctionDeclaration') return `function*${id!.name}${this.signatureAndBody(node)}`
     const name = JSON.stringify((id ?? parent.id ?? parent.key ?? parent.left)?.name ?? '')
     const isArrow = type === 'ArrowFunctionExpression'
-    const hasThis = isArrow && uses(node, (part) => part.type === 'ThisExpression' || part.type === 'Super')
-    const made = ` $lc.wrap(${this.coroutine(node)},${generator},${name}${hasThis ? ',()=>this' : ''})`
-    if (id) return ` $lc.same(${id.name}=>${id.name}=${made})()`
+    const hasThis =
+      isArrow && containsNode(node, (child) => child.type === 'ThisExpression' || child.type === 'Super')
+    const wrapped = ` $lc.wrap(${this.lowerToGenerator(node)},${generator},${name}${hasThis ? ',()=>this' : ''})`
+    if (id) return ` $lc.same(${id.name}=>${id.name}=${wrapped})()`
     const takesArguments =
       isArrow &&
       !this.hidesArguments &&
-      uses(node, (part) => part.name === 'arguments' && this.free.has(part))
-    return takesArguments ? ` $lc.same($arguments=>${made})(arguments)` : made
+      containsNode(node, (child) => child.name === 'arguments' && this.freeIdentifiers.has(child))
+    return takesArguments ? ` $lc.same($arguments=>${wrapped})(arguments)` : wrapped
   }
 
-  /** An async function as an expression that gives a generator function. */
-  private coroutine(node: Syntax): string {
+  /** Lowers an async function to an expression that evaluates to a generator function. */
+  private lowerToGenerator(node: SyntaxNode): string {
     const rest = this.signatureAndBody(node)
     return usesSuper(node) ? `{__proto__:$lc.outer($key=>super[$key]),*body${rest}}.body` : `function*${rest}`
   }
 
-  private signatureAndBody(node: Syntax): string {
+  private signatureAndBody(node: SyntaxNode): string {
     const { params, body } = node
     const from = params[0]?.start ?? body.start
     const to = params.at(-1)?.end ?? body.start
-    return this.within(node, () => {
-      const signature = `(${this.lines(node.start, from)}${this.span(node, from, to, params)}${this.lines(to, body.start)})`
-      const text = this.text(body, node)
+    return this.withFunctionContext(node, () => {
+      const signature = `(${this.lineBreaksBetween(node.start, from)}${this.lowerSpan(node, from, to, params)}${this.lineBreaksBetween(to, body.start)})`
+      const text = this.lowerNode(body, node)
       return signature + (body.type === 'BlockStatement' ? text : `{return(${text})}`)
     })
   }
 
-  private within(node: Syntax, write: () => string): string {
+  private withFunctionContext(node: SyntaxNode, write: () => string): string {
     const { isInAsyncGenerator, hidesArguments, isStrict, mayHaveGlobalThis } = this
     this.isStrict ||= node.type === 'ClassBody' || hasUseStrict(node.body)
     if (node.type !== 'ArrowFunctionExpression') this.mayHaveGlobalThis = !this.isStrict
@@ -212,94 +235,99 @@ class Lowering {
     return text
   }
 
-  private classBody(node: Syntax): string {
-    const wraps = childrenOf(node)
+  private lowerClassBody(node: SyntaxNode): string {
+    const wraps = getChildren(node)
       .filter(isWrappedByClass)
       .map(
-        (each) =>
-          `$lc.method(this${each.static ? '' : '.prototype'},"${each.key.name}",${each.value.generator});`,
+        (method) =>
+          `$lc.method(this${method.static ? '' : '.prototype'},"${method.key.name}",${method.value.generator});`,
       )
     return wraps.length === 0
-      ? this.span(node)
-      : `{static{${[...new Set(wraps)].join('')}}${this.span(node, node.start + 1)}`
+      ? this.lowerSpan(node)
+      : `{static{${[...new Set(wraps)].join('')}}${this.lowerSpan(node, node.start + 1)}`
   }
 
-  private member(node: Syntax): string {
+  private lowerMember(node: SyntaxNode): string {
     const { key, value, type } = node
     if (node.shorthand) {
-      const text = this.span(node)
+      const text = this.lowerSpan(node)
       return removeMarks(text).startsWith('$') ? `${key.name}:${text}` : text
     }
-    if (!value.async || (type === 'Property' && !node.method)) return this.span(node)
-    const name = node.computed ? `[${this.text(key, node)}]` : this.text(key, node)
+    if (!value.async || (type === 'Property' && !node.method)) return this.lowerSpan(node)
+    const name = node.computed ? `[${this.lowerNode(key, node)}]` : this.lowerNode(key, node)
     if (type === 'Property' && !usesSuper(value)) return `${name}:${this.function(value, node)}`
     const before = type === 'Property' ? '' : node.static ? ';static ' : ';'
     if (isWrappedByClass(node)) return `${before}*${name}${this.signatureAndBody(value)}`
-    // Makes a generator function in each call, which is slow; but these methods can't be replaced afterwards.
-    return `${before}${name}(){return $lc.${value.generator ? 'generate' : 'spawn'}(${this.coroutine(value)},this,arguments)}`
+    // This creates a generator function on every call, which is slow, but these methods cannot be
+    // wrapped after their definition.
+    return `${before}${name}(){return $lc.${value.generator ? 'generate' : 'spawn'}(${this.lowerToGenerator(value)},this,arguments)}`
   }
 
-  /** A loop with its labels, which have to stay right before it. */
-  private loop(whole: Syntax): string {
-    let node = whole
+  /** Lowers `for await`. The loop's labels must stay directly before it. */
+  private lowerLoop(labeled: SyntaxNode): string {
+    let node = labeled
     while (node.type === 'LabeledStatement') node = node.body
-    if (!node.await) return this.span(whole)
+    if (!node.await) return this.lowerSpan(labeled)
     const { left, right, body } = node
-    const assigned = `${this.text(left, node)}=$each.value`
+    const assigned = `${this.lowerNode(left, node)}=$each.value`
     return [
-      `{const $each=new $lc.Iteration(${this.text(right, node)});`,
-      `try{${this.source.slice(whole.start, node.start)}while($each.took(yield $each.next())){`,
+      `{const $each=new $lc.Iteration(${this.lowerNode(right, node)});`,
+      `try{${this.source.slice(labeled.start, node.start)}while($each.accept(yield $each.next())){`,
       left.type === 'VariableDeclaration' ? `${assigned};` : `(${assigned});`,
-      this.breaks(node, left, right, body),
-      this.text(body, node),
+      this.lineBreaksOutside(node, left, right, body),
+      this.lowerNode(body, node),
       '}}catch($error){yield*$each.close(true);throw $error}finally{yield*$each.close(false)}}',
     ].join('')
   }
 
-  private operand(node: Syntax): string {
-    return node.argument ? this.breaks(node, node.argument) + this.text(node.argument, node) : 'void 0'
+  private lowerOperand(node: SyntaxNode): string {
+    return node.argument
+      ? this.lineBreaksOutside(node, node.argument) + this.lowerNode(node.argument, node)
+      : 'void 0'
   }
 
-  /** A part of the source, with the nodes in it lowered. */
-  private span(
-    node: Syntax,
+  /** Returns a range of the source with the nodes in it lowered. */
+  private lowerSpan(
+    node: SyntaxNode,
     from = node.start,
     to = node.end,
-    children: readonly Syntax[] = childrenOf(node),
+    children: readonly SyntaxNode[] = getChildren(node),
   ): string {
     let text = ''
     for (const child of children) {
-      const mark = this.tracksShifts && isOnStacks(child) ? markOffset(child.start) : ''
-      text += this.source.slice(from, child.start) + mark + this.text(child, node)
+      const mark = this.tracksShifts && canAppearInStack(child) ? markOffset(child.start) : ''
+      text += this.source.slice(from, child.start) + mark + this.lowerNode(child, node)
       from = child.end
     }
     return text + this.source.slice(from, to)
   }
 
-  /** The line breaks of a node outside those of its parts that are kept. */
-  private breaks(node: Syntax, ...kept: Syntax[]): string {
-    const before = kept.map(({ start }, index) => this.lines(kept[index - 1]?.end ?? node.start, start))
-    return before.join('') + this.lines(kept.at(-1)!.end, node.end)
+  /** Returns the line breaks of a node that lie outside the `kept` children. */
+  private lineBreaksOutside(node: SyntaxNode, ...kept: SyntaxNode[]): string {
+    const before = kept.map(({ start }, index) =>
+      this.lineBreaksBetween(kept[index - 1]?.end ?? node.start, start),
+    )
+    return before.join('') + this.lineBreaksBetween(kept.at(-1)!.end, node.end)
   }
 
-  private lines(from: number, to: number): string {
+  private lineBreaksBetween(from: number, to: number): string {
     return this.source.slice(from, to).replace(/[^\n]/g, '')
   }
 }
 
-/** Whether a frame of a stack trace can point at it. */
-function isOnStacks({ type }: Syntax): boolean {
+/** Returns true if a stack frame can point at the node. */
+function canAppearInStack({ type }: SyntaxNode): boolean {
   return type === 'Identifier' || type === 'NewExpression' || type.endsWith('Statement')
 }
 
-function hasUseStrict(body: Syntax): boolean {
-  return childrenOf(body).some(({ directive }) => directive === 'use strict')
+function hasUseStrict(body: SyntaxNode): boolean {
+  return getChildren(body).some(({ directive }) => directive === 'use strict')
 }
 
-function usesSuper(node: Syntax): boolean {
-  return uses(node, ({ type }) => type === 'Super')
+function usesSuper(node: SyntaxNode): boolean {
+  return containsNode(node, ({ type }) => type === 'Super')
 }
 
-function isWrappedByClass({ type, value, computed, key }: Syntax): boolean {
+function isWrappedByClass({ type, value, computed, key }: SyntaxNode): boolean {
   return type === 'MethodDefinition' && value.async && !computed && key.type === 'Identifier'
 }

@@ -1,49 +1,60 @@
+// The module loader of an emulated process. CommonJS modules run as plain functions. An ES module
+// is a generator that yields a promise for each import and `await`. The loader resumes it
+// synchronously while its imports are already evaluated, and suspends it only for a real top-level
+// await. Modules in a cycle never wait for each other.
+
 import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
 import type { ImportKind } from '../../compiler/resolve.ts'
 import type { Coroutine } from '../loop/coroutines.ts'
-import { GuestPromise, pending, rejectWith, resolveWith, whenSettled } from '../loop/promise.ts'
-import { coded } from '../system-error.ts'
-import type { Source } from './image.ts'
+import {
+  createPendingPromise,
+  EmulatedPromise,
+  rejectWith,
+  resolveWith,
+  whenSettled,
+} from '../loop/promise.ts'
+import { createCodedError } from '../system-error.ts'
+import type { SourceFile } from './image.ts'
 
-interface Instance {
+interface ModuleInstance {
   readonly id: string
   readonly filename: string
-  readonly parent: Instance | null
+  readonly parent: ModuleInstance | null
   exports: unknown
   loaded: boolean
   require?: unknown
-  /** Of an ES module, once an importer has asked for all its exports. */
+  /** An ES module's namespace object, created when an importer needs all its exports. */
   namespace?: Exports
-  /** Of an ES module that has met an `await`: settles when it has run to its end. */
-  ready?: GuestPromise
-  /** The module that it waits for. */
-  awaits?: Instance | undefined
+  /** Set once an ES module has suspended at an `await`. Settles when it finishes. */
+  evaluation?: EmulatedPromise
+  /** The module whose evaluation this one waits for. */
+  waitingFor?: ModuleInstance | undefined
 }
 
-/** What an import came to; a static one goes on with it at once, if it can. */
-interface Imported {
-  readonly promise: GuestPromise
-  readonly instance: Instance | undefined
+/** The result of an import. A static import continues with it synchronously if possible. */
+interface ImportResult {
+  readonly promise: EmulatedPromise
+  readonly instance: ModuleInstance | undefined
   readonly namespace: unknown
 }
 
 /** The modules that one process has loaded. */
-export class Modules {
-  private readonly cache: Record<string, Instance> = Object.create(null)
+export class ProgramModules {
+  private readonly cache: Record<string, ModuleInstance> = Object.create(null)
   private readonly global: object
-  /** The same, but that reading what it lacks is an error. */
-  private readonly declared: object
-  private readonly provided: (specifier: string) => unknown
+  /** A proxy of `global` that throws a ReferenceError for missing properties. */
+  private readonly strictGlobal: object
+  private readonly getBuiltin: (specifier: string) => unknown
   private readonly runtime: object
-  private main: Instance | null = null
-  private latest: Imported | null = null
+  private main: ModuleInstance | null = null
+  private lastImport: ImportResult | null = null
 
-  /** @param provided gives the modules that are no files, and `undefined` for others. */
-  constructor(global: object, provided: (specifier: string) => unknown, runtime: object) {
+  /** @param getBuiltin returns a built-in module, or `undefined` for any other specifier */
+  constructor(global: object, getBuiltin: (specifier: string) => unknown, runtime: object) {
     this.runtime = runtime
     this.global = global
-    this.provided = provided
-    this.declared = new Proxy(global, {
+    this.getBuiltin = getBuiltin
+    this.strictGlobal = new Proxy(global, {
       get(_, name) {
         if (name in global) return Reflect.get(global, name)
         throw new ReferenceError(`${String(name)} is not defined`)
@@ -52,34 +63,34 @@ export class Modules {
     })
   }
 
-  /** Whether the first module still awaits something at its top level. */
-  get isUnsettled(): boolean {
-    return this.main?.ready !== undefined && !this.main.loaded
+  /** True while the entry module is suspended at a top-level await. */
+  get hasUnsettledAwait(): boolean {
+    return this.main?.evaluation !== undefined && !this.main.loaded
   }
 
-  load(source: Source, parent: Instance | null = null): Instance {
-    const { visible, folder } = source
-    const known = this.cache[visible]
-    if (known !== undefined) return known
+  load(source: SourceFile, parent: ModuleInstance | null = null): ModuleInstance {
+    const { virtualPath, folder } = source
+    const cached = this.cache[virtualPath]
+    if (cached !== undefined) return cached
     const { run, isModule } = source.compiled
-    const instance: Instance = {
-      id: parent ? visible : '.',
-      filename: visible,
+    const instance: ModuleInstance = {
+      id: parent ? virtualPath : '.',
+      filename: virtualPath,
       parent,
       exports: {},
       loaded: false,
     }
     this.main ??= instance
-    this.cache[visible] = instance
-    instance.require = this.requireOf(source, instance)
+    this.cache[virtualPath] = instance
+    instance.require = this.createRequire(source, instance)
     const load = (specifier: unknown) => this.import(source, String(specifier), instance)
     // As in Node, the module runs only after the code that called import().
     const loadLater = (specifier: unknown) =>
-      GuestPromise.resolve(String(specifier)).then((text) => load(text).then((namespace) => namespace))
-    const resolve = (specifier: string) => `file://${this.find(source, specifier, 'import').visible}`
+      EmulatedPromise.resolve(String(specifier)).then((text) => load(text).then((namespace) => namespace))
+    const resolve = (specifier: string) => `file://${this.find(source, specifier, 'import').virtualPath}`
     const meta = () => ({
-      url: `file://${visible}`,
-      filename: visible,
+      url: `file://${virtualPath}`,
+      filename: virtualPath,
       dirname: folder,
       main: parent === null,
       resolve,
@@ -91,7 +102,7 @@ export class Modules {
         exports,
         require,
         instance,
-        visible,
+        virtualPath,
         folder,
         exports,
         Object,
@@ -100,114 +111,127 @@ export class Modules {
         meta,
         this.runtime,
         this.global,
-        this.declared,
+        this.strictGlobal,
       )
       if (isModule) this.evaluate(instance, body as Coroutine, 'next', undefined)
       else instance.loaded = true
     } catch (error) {
-      delete this.cache[visible]
+      delete this.cache[virtualPath]
       throw error
     }
     return instance
   }
 
-  requireOf(source: Source, parent = this.main): unknown {
+  createRequire(source: SourceFile, parent = this.main): unknown {
     const require = (specifier: string): unknown => {
-      const provided = this.provided(specifier)
-      if (provided !== undefined) return provided
-      const { exports, ready } = this.load(this.find(source, specifier, 'require'), parent)
-      if (ready === undefined) return exports
-      throw coded(
+      const builtin = this.getBuiltin(specifier)
+      if (builtin !== undefined) return builtin
+      const { exports, evaluation } = this.load(this.find(source, specifier, 'require'), parent)
+      if (evaluation === undefined) return exports
+      throw createCodedError(
         'ERR_REQUIRE_ASYNC_MODULE',
         `Expected import() for '${specifier}', which awaits, got require().`,
       )
     }
     require.resolve = (specifier: string) =>
-      this.provided(specifier) === undefined ? this.find(source, specifier, 'require').visible : specifier
+      this.getBuiltin(specifier) === undefined
+        ? this.find(source, specifier, 'require').virtualPath
+        : specifier
     require.cache = this.cache
     require.main = this.main
     return require
   }
 
-  private find(from: Source, specifier: string, how: ImportKind): Source {
-    const source = from.resolve(specifier, how)
+  private find(from: SourceFile, specifier: string, kind: ImportKind): SourceFile {
+    const source = from.resolve(specifier, kind)
     if (source === null)
-      throw coded(
-        `${how === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`,
-        `Cannot find module '${specifier}' from ${from.visible}`,
+      throw createCodedError(
+        `${kind === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`,
+        `Cannot find module '${specifier}' from ${from.virtualPath}`,
       )
-    // An error that can be caught: many packages fall back on JavaScript.
+    // Throw a catchable error, because many packages fall back to a JavaScript implementation.
     if (source.path.endsWith('.node'))
-      throw coded(
+      throw createCodedError(
         'ERR_DLOPEN_DISABLED',
-        `Expected JavaScript, got the native addon ${source.visible}, which can't be simulated; use a package without one.`,
+        `Expected JavaScript, got the native addon ${source.virtualPath}, which can't be simulated; use a package without one.`,
       )
     return source
   }
 
-  private import(from: Source, specifier: string, parent: Instance): GuestPromise {
-    const promise = pending()
+  private import(from: SourceFile, specifier: string, parent: ModuleInstance): EmulatedPromise {
+    const promise = createPendingPromise()
     try {
-      const provided = this.provided(specifier)
-      const source = provided === undefined ? this.find(from, specifier, 'import') : undefined
+      const builtin = this.getBuiltin(specifier)
+      const source = builtin === undefined ? this.find(from, specifier, 'import') : undefined
       const instance = source && this.load(source, parent)
-      const exports = instance === undefined ? provided : instance.exports
+      const exports = instance === undefined ? builtin : instance.exports
       const { importedNames, honoursEsModule = false } = from.compiled
       const namespace =
         instance !== undefined && source?.compiled.isModule && Object(exports).__esModule
           ? getNamespace(instance, !importedNames?.[specifier])
           : wrapCommonJs(exports, honoursEsModule)
-      resolveWith(promise, instance?.ready?.then(() => namespace) ?? namespace)
-      this.latest = { promise, instance, namespace }
+      resolveWith(promise, instance?.evaluation?.then(() => namespace) ?? namespace)
+      this.lastImport = { promise, instance, namespace }
     } catch (error) {
       rejectWith(promise, error)
     }
     return promise
   }
 
-  /** Runs an ES module until it really has to wait. */
-  private evaluate(instance: Instance, body: Coroutine, verb: 'next' | 'throw', given: unknown): void {
-    let step = body[verb](given)
+  /** Runs an ES module until it finishes or has to suspend. */
+  private evaluate(
+    instance: ModuleInstance,
+    body: Coroutine,
+    method: 'next' | 'throw',
+    input: unknown,
+  ): void {
+    let step = body[method](input)
     for (
       ;
-      !step.done && this.latest !== null && step.value === this.latest.promise;
-      step = body.next(this.latest.namespace)
+      !step.done && this.lastImport !== null && step.value === this.lastImport.promise;
+      step = body.next(this.lastImport.namespace)
     ) {
-      const other = this.latest.instance
-      if (other?.ready === undefined || other.loaded || waitsFor(other, instance)) continue
-      instance.awaits = other
+      const other = this.lastImport.instance
+      if (other?.evaluation === undefined || other.loaded || waitsFor(other, instance)) continue
+      instance.waitingFor = other
       break
     }
     if (step.done) {
       instance.loaded = true
-      if (instance.ready !== undefined) resolveWith(instance.ready, undefined)
+      if (instance.evaluation !== undefined) resolveWith(instance.evaluation, undefined)
       return
     }
-    instance.ready ??= pending()
-    const resume = (next: typeof verb) => (value: unknown) => {
-      instance.awaits = undefined
+    instance.evaluation ??= createPendingPromise()
+    const resume = (next: typeof method) => (value: unknown) => {
+      instance.waitingFor = undefined
       try {
         this.evaluate(instance, body, next, value)
       } catch (error) {
-        rejectWith(instance.ready!, error)
+        rejectWith(instance.evaluation!, error)
       }
     }
     whenSettled(step.value, resume('next'), resume('throw'))
     // The modules of a cycle must not wait for each other.
-    function waitsFor(one: Instance | undefined, other: Instance): boolean {
-      return one !== undefined && (one === other || isLoading(one, other) || waitsFor(one.awaits, other))
+    function waitsFor(importer: ModuleInstance | undefined, other: ModuleInstance): boolean {
+      return (
+        importer !== undefined &&
+        (importer === other || isLoading(importer, other) || waitsFor(importer.waitingFor, other))
+      )
     }
   }
 }
 
-/** Whether a module is in the middle of importing another. */
-function isLoading(one: Instance, { parent }: Instance): boolean {
-  return parent !== null && !parent.loaded && (parent === one || isLoading(one, parent))
+/** Returns true if `importer` is in the middle of loading the other module. */
+function isLoading(importer: ModuleInstance, { parent }: ModuleInstance): boolean {
+  return parent !== null && !parent.loaded && (parent === importer || isLoading(importer, parent))
 }
 
-/** @param isWhole whether the importer can see the keys, and not only read some of them */
-function getNamespace(instance: Instance, isWhole: boolean): unknown {
-  if (!isWhole || !instance.loaded) return instance.exports
+/**
+ * @param needsAllKeys whether the importer may enumerate the exports, rather than only read known
+ *   names
+ */
+function getNamespace(instance: ModuleInstance, needsAllKeys: boolean): unknown {
+  if (!needsAllKeys || !instance.loaded) return instance.exports
   instance.namespace ??= createNamespace(instance.exports as Exports)
   return instance.namespace
 }

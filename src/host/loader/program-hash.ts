@@ -1,18 +1,18 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { hashText, isInstalled } from '../../compiler/files.ts'
-import { prepare, type Source } from './image.ts'
+import { precompile, type SourceFile } from './image.ts'
 
 /**
  * Hashes a program with all that it imports, installed packages included. The hash is the same in
  * any folder and with any line endings.
  */
-export function hashProgram(entry: Source): string {
+export function hashProgram(entry: SourceFile): string {
   const parts: string[] = []
-  for (const source of prepare(entry)) {
-    parts.push(source.visible, source.compiled.code)
-    // Which file a computed specifier names is known only in a run: any nearby one may be meant.
-    if (source.compiled.hasComputedNeeds && !isInstalled(source.path))
+  for (const source of precompile(entry)) {
+    parts.push(source.virtualPath, source.compiled.code)
+    // The target of a computed specifier is known only at run time, so hash all nearby files.
+    if (source.compiled.hasComputedDependencies && !isInstalled(source.path))
       for (const file of listCodeFiles(dirname(source.path)))
         parts.push(relative(source.path, file).replaceAll('\\', '/'), readFileSync(file, 'utf8'))
   }

@@ -1,4 +1,4 @@
-type Part =
+type ChildField =
   | 'argument'
   | 'body'
   | 'callee'
@@ -13,8 +13,10 @@ type Part =
   | 'value'
 type Flag = 'async' | 'await' | 'computed' | 'delegate' | 'generator' | 'method' | 'shorthand' | 'static'
 
-/** A node of an ESTree, with the fields of all its types: which it has, its `type` tells. */
-export interface Syntax extends Readonly<Record<Part, Syntax>>, Readonly<Record<Flag, boolean>> {
+/** An ESTree node, typed with the fields of all node types. `type` determines which are present. */
+export interface SyntaxNode
+  extends Readonly<Record<ChildField, SyntaxNode>>,
+    Readonly<Record<Flag, boolean>> {
   readonly type: string
   readonly start: number
   readonly end: number
@@ -22,39 +24,40 @@ export interface Syntax extends Readonly<Record<Part, Syntax>>, Readonly<Record<
   readonly kind?: string
   readonly operator?: string
   readonly directive?: string
-  readonly id?: Syntax | null
-  readonly label?: Syntax | null
-  readonly param?: Syntax | null
-  readonly params: readonly Syntax[]
-  readonly arguments: readonly Syntax[]
+  readonly id?: SyntaxNode | null
+  readonly label?: SyntaxNode | null
+  readonly param?: SyntaxNode | null
+  readonly params: readonly SyntaxNode[]
+  readonly arguments: readonly SyntaxNode[]
 }
 
-/** The nodes right below one, in the order of the text. */
-export function childrenOf(node: Syntax): Syntax[] {
+/** Returns a node's direct children in source order. */
+export function getChildren(node: SyntaxNode): SyntaxNode[] {
   if (node.shorthand) return [node.value]
-  const children: Syntax[] = []
-  for (const part of Object.values(node))
-    if (Array.isArray(part)) {
-      for (const item of part) if (item !== null) children.push(item)
-    } else if (typeof part?.type === 'string') children.push(part)
-  return children
-    .filter(({ type }) => type !== 'TemplateElement')
-    .sort((one, other) => one.start - other.start)
+  const children: SyntaxNode[] = []
+  for (const child of Object.values(node))
+    if (Array.isArray(child)) {
+      for (const item of child) if (item !== null) children.push(item)
+    } else if (typeof child?.type === 'string') children.push(child)
+  return children.filter(({ type }) => type !== 'TemplateElement').sort((a, b) => a.start - b.start)
 }
 
-export function isFunction({ type }: Syntax): boolean {
+export function isFunction({ type }: SyntaxNode): boolean {
   return type === 'FunctionDeclaration' || type === 'FunctionExpression' || type === 'ArrowFunctionExpression'
 }
 
-/** Whether a function, or an arrow function in it, has such a node. */
-export function uses(node: Syntax, isMeant: (node: Syntax) => boolean): boolean {
-  return childrenOf(node).some(
-    (child) => isMeant(child) || (!child.type.startsWith('Function') && uses(child, isMeant)),
+/**
+ * Returns true if a function contains a matching node. Descends into arrow functions but not other
+ * functions.
+ */
+export function containsNode(node: SyntaxNode, matches: (node: SyntaxNode) => boolean): boolean {
+  return getChildren(node).some(
+    (child) => matches(child) || (!child.type.startsWith('Function') && containsNode(child, matches)),
   )
 }
 
-/** Whether an identifier stands for a variable, and not for a property or a label. */
-export function isVariable(node: Syntax, parent: Syntax): boolean {
+/** Returns true if an identifier refers to a variable rather than a property or label. */
+export function isVariable(node: SyntaxNode, parent: SyntaxNode): boolean {
   if (parent.type === 'MetaProperty' || parent.label === node) return false
   return parent.computed || parent.shorthand || (parent.key !== node && parent.property !== node)
 }
@@ -62,22 +65,24 @@ export function isVariable(node: Syntax, parent: Syntax): boolean {
 interface Scope {
   readonly names: Set<string>
   readonly outer: Scope | null
-  readonly holdsVars: boolean
+  readonly isVarScope: boolean
 }
 
-const scoping = /^(BlockStatement|For(In|Of)?Statement|SwitchStatement|CatchClause|ClassExpression)$/
+const BLOCK_SCOPE_TYPES =
+  /^(BlockStatement|For(In|Of)?Statement|SwitchStatement|CatchClause|ClassExpression)$/
 
-/** The identifiers that stand for variables which the file does not declare. */
-export function freeVariables(program: Syntax): Set<Syntax> {
-  const used: [Syntax, Scope][] = []
-  const visit = (node: Syntax, outer: Scope): void => {
+/** Returns the identifiers that refer to variables that the file does not declare. */
+export function findFreeVariables(program: SyntaxNode): Set<SyntaxNode> {
+  const used: [SyntaxNode, Scope][] = []
+  const visit = (node: SyntaxNode, outer: Scope): void => {
     const { type } = node
-    const holdsVars = isFunction(node) || type === 'StaticBlock'
-    const scope = holdsVars || scoping.test(type) ? { names: new Set<string>(), outer, holdsVars } : outer
-    const children = childrenOf(node)
+    const isVarScope = isFunction(node) || type === 'StaticBlock'
+    const scope =
+      isVarScope || BLOCK_SCOPE_TYPES.test(type) ? { names: new Set<string>(), outer, isVarScope } : outer
+    const children = getChildren(node)
     if (type === 'VariableDeclaration')
-      for (const { id } of children) declare(id, node.kind === 'var' ? scopeOfVars(scope) : scope)
-    else if (type === 'FunctionDeclaration') declare(node.id, scopeOfVars(outer))
+      for (const { id } of children) declare(id, node.kind === 'var' ? findVarScope(scope) : scope)
+    else if (type === 'FunctionDeclaration') declare(node.id, findVarScope(outer))
     else if (type !== 'VariableDeclarator') declare(node.id ?? node.param, scope)
     if (isFunction(node)) for (const param of node.params) declare(param, scope)
     for (const child of children)
@@ -85,22 +90,22 @@ export function freeVariables(program: Syntax): Set<Syntax> {
         if (isVariable(child, node)) used.push([child, scope])
       } else if (type !== 'WithStatement' || child !== node.body) visit(child, scope)
   }
-  visit(program, { names: new Set(), outer: null, holdsVars: true })
+  visit(program, { names: new Set(), outer: null, isVarScope: true })
   return new Set(used.filter(([{ name }, scope]) => !isDeclared(name, scope)).map(([node]) => node))
 }
 
-function scopeOfVars(scope: Scope): Scope {
-  return scope.holdsVars ? scope : scopeOfVars(scope.outer!)
+function findVarScope(scope: Scope): Scope {
+  return scope.isVarScope ? scope : findVarScope(scope.outer!)
 }
 
 function isDeclared(name: string, scope: Scope | null): boolean {
   return scope !== null && (scope.names.has(name) || isDeclared(name, scope.outer))
 }
 
-function declare(pattern: Syntax | null | undefined, scope: Scope): void {
+function declare(pattern: SyntaxNode | null | undefined, scope: Scope): void {
   if (!pattern) return
   if (pattern.type === 'Identifier') scope.names.add(pattern.name)
   else if (pattern.type === 'Property') declare(pattern.value, scope)
   else if (pattern.type === 'AssignmentPattern') declare(pattern.left, scope)
-  else for (const part of childrenOf(pattern)) declare(part, scope)
+  else for (const child of getChildren(pattern)) declare(child, scope)
 }

@@ -1,64 +1,67 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { AsyncContext } from './jobs.ts'
 
-/** What the trace calls the event in which a task is done. */
+/** The node timer names under which tasks appear in the trace. */
 export const taskKinds = ['timer', 'immediate', 'disk', 'system'] as const
 
 export interface Task {
   readonly kind: (typeof taskKinds)[number]
   readonly context: AsyncContext
   readonly run: () => void
-  /** After how long it comes again if it is left out, as an interval does; else 0. */
+  /** For an interval, the delay before it recurs if its event is suppressed; otherwise 0. */
   period: Micros
   at: Micros
-  order: number
-  /** In the heap; −1 unless it waits. */
-  place: number
+  sequence: number
+  /** Position in the heap, or -1 if the task is not scheduled. */
+  heapIndex: number
 }
 
-function isBefore(one: Task, other: Task): boolean {
-  return one.at < other.at || (one.at === other.at && one.order < other.order)
+function isBefore(a: Task, b: Task): boolean {
+  return a.at < b.at || (a.at === b.at && a.sequence < b.sequence)
 }
 
-/** What a process is to do later: a binary heap by (time, sequence), which no change of the node's clock reorders. */
-export class Agenda {
+/**
+ * A process's scheduled tasks, as a binary heap ordered by (time, sequence). Times are monotonic,
+ * so changes to the node's wall clock do not reorder them.
+ */
+export class TaskQueue {
   private readonly heap: Task[] = []
-  private added = 0
+  private nextSequence = 0
 
   get first(): Task | undefined {
     return this.heap[0]
   }
 
-  /** Adds a task, or moves it. */
+  /** Schedules or reschedules a task. */
   set(task: Task, at: Micros): Task {
     task.at = at
-    task.order = this.added++
-    this.settle(task, task.place < 0 ? this.heap.push(task) - 1 : task.place)
+    task.sequence = this.nextSequence++
+    this.sift(task, task.heapIndex < 0 ? this.heap.push(task) - 1 : task.heapIndex)
     return task
   }
 
   cancel(task: Task | null): void {
-    if (task === null || task.place < 0) return
+    if (task === null || task.heapIndex < 0) return
     const last = this.heap.pop()!
-    if (last !== task) this.settle(last, task.place)
-    task.place = -1
+    if (last !== task) this.sift(last, task.heapIndex)
+    task.heapIndex = -1
   }
 
-  private settle(task: Task, place: number): void {
+  private sift(task: Task, heapIndex: number): void {
     const { heap } = this
-    for (; place > 0 && isBefore(task, heap[(place - 1) >> 1]!); place = (place - 1) >> 1)
-      this.put(heap[(place - 1) >> 1]!, place)
-    for (let child = 2 * place + 1; child < heap.length; child = 2 * place + 1) {
+    for (; heapIndex > 0 && isBefore(task, heap[(heapIndex - 1) >> 1]!); heapIndex = (heapIndex - 1) >> 1)
+      this.put(heap[(heapIndex - 1) >> 1]!, heapIndex)
+    for (let child = 2 * heapIndex + 1; child < heap.length; child = 2 * heapIndex + 1) {
       if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++
       if (isBefore(task, heap[child]!)) break
-      this.put(heap[child]!, place)
-      place = child
+      this.put(heap[child]!, heapIndex)
+      heapIndex = child
     }
-    this.put(task, place)
+    this.put(task, heapIndex)
   }
 
-  private put(task: Task, place: number): void {
-    this.heap[place] = task
-    task.place = place
+  private put(task: Task, heapIndex: number): void {
+    this.heap[heapIndex] = task
+    task.heapIndex = heapIndex
   }
 }

@@ -1,22 +1,22 @@
-import { GuestPromise, pending, rejectWith, resolveWith, whenSettled } from './promise.ts'
+import { createPendingPromise, EmulatedPromise, rejectWith, resolveWith, whenSettled } from './promise.ts'
 
-/** The body of an async function, which yields where that awaits. */
+/** The lowered body of an async function: a generator that yields each awaited value. */
 export type Coroutine<Result = unknown> = Generator<unknown, Result, unknown>
-type Body = (...given: never[]) => Coroutine
-type Verb = 'next' | 'throw' | 'return'
+type Body = (...args: never[]) => Coroutine
+type IteratorMethod = 'next' | 'throw' | 'return'
 type Step = IteratorResult<unknown, unknown>
-type Steps = Partial<Record<Verb, (value?: unknown) => unknown>>
+type IteratorMethods = Partial<Record<IteratorMethod, (value?: unknown) => unknown>>
 
 const asyncFunctions = Object.getPrototypeOf(async () => {})
 const asyncGeneratorFunctions = Object.getPrototypeOf(async function* () {})
 
-/** Calls the body of an async function. */
-export function spawn(body: Body, receiver?: unknown, given: ArrayLike<unknown> = []): GuestPromise {
-  const promise = pending()
+/** Runs a lowered async function and returns its promise. */
+export function spawn(body: Body, receiver?: unknown, args: ArrayLike<unknown> = []): EmulatedPromise {
+  const promise = createPendingPromise()
   let coroutine: Coroutine | undefined
   const resume = (value: unknown, isThrown = false): void => {
     try {
-      coroutine ??= Reflect.apply(body, receiver, given) as Coroutine
+      coroutine ??= Reflect.apply(body, receiver, args) as Coroutine
       const step = isThrown ? coroutine.throw(value) : coroutine.next(value)
       if (step.done) resolveWith(promise, step.value)
       else whenSettled(step.value, resume, fail)
@@ -29,7 +29,7 @@ export function spawn(body: Body, receiver?: unknown, given: ArrayLike<unknown> 
   return promise
 }
 
-/** What the body of an async generator yields where that yields, and does not await. */
+/** Marks a value that an async generator yields, as opposed to one that it awaits. */
 export class Yielded {
   readonly value: unknown
 
@@ -39,25 +39,25 @@ export class Yielded {
 }
 
 /** An async generator (ECMA-262 §27.6). */
-export class GuestGenerator {
+export class EmulatedAsyncGenerator {
   readonly #coroutine: Coroutine
-  /** What it has yielded from by `yield*`, and is not done. */
-  #inner: Steps | null = null
-  readonly #requests: { verb: Verb; value: unknown; promise: GuestPromise }[] = []
+  /** The iterator of the `yield*` in progress, if any. */
+  #delegate: IteratorMethods | null = null
+  readonly #requests: { method: IteratorMethod; value: unknown; promise: EmulatedPromise }[] = []
 
   constructor(coroutine: Coroutine) {
     this.#coroutine = coroutine
   }
 
-  next(value?: unknown): GuestPromise {
+  next(value?: unknown): EmulatedPromise {
     return this.#request('next', value)
   }
 
-  throw(value?: unknown): GuestPromise {
+  throw(value?: unknown): EmulatedPromise {
     return this.#request('throw', value)
   }
 
-  return(value?: unknown): GuestPromise {
+  return(value?: unknown): EmulatedPromise {
     return this.#request('return', value)
   }
 
@@ -69,139 +69,152 @@ export class GuestGenerator {
     return 'AsyncGenerator'
   }
 
-  #request(verb: Verb, value: unknown): GuestPromise {
-    const promise = pending()
-    if (this.#requests.push({ verb, value, promise }) === 1) this.#serve()
+  #request(method: IteratorMethod, value: unknown): EmulatedPromise {
+    const promise = createPendingPromise()
+    if (this.#requests.push({ method, value, promise }) === 1) this.#processNextRequest()
     return promise
   }
 
-  #serve(): void {
-    const { verb, value } = this.#requests[0]!
-    if (verb === 'return') this.#await(value, 'return')
-    else this.#resume(verb, value)
+  #processNextRequest(): void {
+    const { method, value } = this.#requests[0]!
+    if (method === 'return') this.#await(value, 'return')
+    else this.#resume(method, value)
   }
 
-  #await(awaited: unknown, verb: Verb): void {
+  #await(awaited: unknown, method: IteratorMethod): void {
     whenSettled(
       awaited,
-      (value) => this.#resume(verb, value),
+      (value) => this.#resume(method, value),
       (error) => this.#resume('throw', error),
     )
   }
 
-  #resume(verb: Verb, given: unknown): void {
-    if (this.#inner !== null) {
-      this.#passOn(this.#inner, verb, given)
+  #resume(method: IteratorMethod, input: unknown): void {
+    if (this.#delegate !== null) {
+      this.#forwardToDelegate(this.#delegate, method, input)
       return
     }
     try {
-      const { done, value } = this.#coroutine[verb](given)
-      if (done) this.#answer(resolveWith, { value, done })
-      else if (value instanceof Yielded) this.#answer(resolveWith, { value: value.value, done })
-      else if (value instanceof Iteration) this.#passOn(value.steps, 'next', undefined)
+      const { done, value } = this.#coroutine[method](input)
+      if (done) this.#completeRequest(resolveWith, { value, done })
+      else if (value instanceof Yielded) this.#completeRequest(resolveWith, { value: value.value, done })
+      else if (value instanceof Iteration) this.#forwardToDelegate(value.iterator, 'next', undefined)
       else this.#await(value, 'next')
     } catch (error) {
-      this.#answer(rejectWith, error)
+      this.#completeRequest(rejectWith, error)
     }
   }
 
-  #passOn(inner: Steps, verb: Verb, given: unknown): void {
-    this.#inner = null
+  #forwardToDelegate(inner: IteratorMethods, method: IteratorMethod, input: unknown): void {
+    this.#delegate = null
     const fail = (error: unknown) => this.#resume('throw', error)
     const take = (step: unknown) => {
       const { value, done = false } = step as Step
-      this.#inner = done ? null : inner
-      if (done) this.#resume(verb === 'return' ? verb : 'next', value)
-      else this.#answer(resolveWith, { value, done })
+      this.#delegate = done ? null : inner
+      if (done) this.#resume(method === 'return' ? method : 'next', value)
+      else this.#completeRequest(resolveWith, { value, done })
     }
     try {
-      if (inner[verb]) whenSettled(inner[verb](given), take, fail)
-      else this.#resume(verb, given)
+      if (inner[method]) whenSettled(inner[method](input), take, fail)
+      else this.#resume(method, input)
     } catch (error) {
       fail(error)
     }
   }
 
-  #answer(settle: typeof resolveWith, value: unknown): void {
+  #completeRequest(settle: typeof resolveWith, value: unknown): void {
     settle(this.#requests.shift()!.promise, value)
-    if (this.#requests.length > 0) this.#serve()
+    if (this.#requests.length > 0) this.#processNextRequest()
   }
 }
 
-function asyncSteps(source: unknown): Steps {
+function getAsyncIterator(source: unknown): IteratorMethods {
   const iterable = source as Partial<AsyncIterable<unknown> & Iterable<unknown>> | undefined
-  const own = iterable?.[Symbol.asyncIterator]?.()
-  if (own !== undefined) return own as Steps
-  const steps = iterable?.[Symbol.iterator]?.()
-  if (steps === undefined) throw new TypeError(`${typeof source} is not async iterable`)
-  const awaited = (verb: Verb) => (given: unknown) => {
-    const { value, done } = steps[verb]?.(given) ?? { value: given, done: true }
-    return GuestPromise.resolve(value).then((settled) => ({ value: settled, done }))
+  const asyncIterator = iterable?.[Symbol.asyncIterator]?.()
+  if (asyncIterator !== undefined) return asyncIterator as IteratorMethods
+  const iterator = iterable?.[Symbol.iterator]?.()
+  if (iterator === undefined) throw new TypeError(`${typeof source} is not async iterable`)
+  const awaited = (method: IteratorMethod) => (input: unknown) => {
+    const { value, done } = iterator[method]?.(input) ?? { value: input, done: true }
+    return EmulatedPromise.resolve(value).then((settled) => ({ value: settled, done }))
   }
-  return { next: awaited('next'), return: awaited('return'), ...(steps.throw && { throw: awaited('throw') }) }
+  return {
+    next: awaited('next'),
+    return: awaited('return'),
+    ...(iterator.throw && { throw: awaited('throw') }),
+  }
 }
 
-/** A `for await` or a `yield*` under way. */
+/** The state of a `for await` loop or a `yield*`. */
 export class Iteration {
   value: unknown
-  readonly steps: Steps
-  /** Whether leaving the loop now is to be told to the iterator. */
+  readonly iterator: IteratorMethods
+  /** True if leaving the loop now must call the iterator's `return`. */
   private isOpen = false
 
   constructor(source: unknown) {
-    this.steps = asyncSteps(source)
+    this.iterator = getAsyncIterator(source)
   }
 
   next(): unknown {
     this.isOpen = false
-    return this.steps.next!()
+    return this.iterator.next!()
   }
 
-  took(step: unknown): boolean {
+  accept(step: unknown): boolean {
     this.value = (step as Step).value
     this.isOpen = !(step as Step).done
     return this.isOpen
   }
 
   *close(isThrowing: boolean): Coroutine<void> {
-    if (!this.isOpen || !this.steps.return) return
+    if (!this.isOpen || !this.iterator.return) return
     this.isOpen = false
     try {
-      yield this.steps.return()
+      yield this.iterator.return()
     } catch (error) {
       if (!isThrowing) throw error
     }
   }
 }
 
-function generate(body: Body, receiver: unknown, given: ArrayLike<unknown>): GuestGenerator {
-  return new GuestGenerator(Reflect.apply(body, receiver, given))
+function generate(body: Body, receiver: unknown, args: ArrayLike<unknown>): EmulatedAsyncGenerator {
+  return new EmulatedAsyncGenerator(Reflect.apply(body, receiver, args))
 }
 
-/** The async function of a body. Libraries tell such functions by their prototype, and count their parameters. */
+/**
+ * Turns a lowered body into an async function. Keeps the prototype and `length`, which libraries
+ * inspect.
+ */
 function wrap(body: Body, isGenerator: boolean, name = body.name, lexicalThis?: () => unknown): unknown {
   const start = isGenerator ? generate : spawn
-  const made = {
-    [name](this: unknown, ...given: unknown[]) {
-      return start(body, lexicalThis === undefined ? this : lexicalThis(), given)
+  const asyncFunction = {
+    [name](this: unknown, ...args: unknown[]) {
+      return start(body, lexicalThis === undefined ? this : lexicalThis(), args)
     },
   }[name]!
-  if (body.length > 0) Object.defineProperty(made, 'length', { value: body.length })
-  return Object.setPrototypeOf(made, isGenerator ? asyncGeneratorFunctions : asyncFunctions)
+  if (body.length > 0) Object.defineProperty(asyncFunction, 'length', { value: body.length })
+  return Object.setPrototypeOf(asyncFunction, isGenerator ? asyncGeneratorFunctions : asyncFunctions)
 }
 
-/** What lowered code calls in place of `async` and `await`. */
+/** The helpers that lowered code calls in place of `async` and `await`. */
 export const coroutines = {
   spawn,
   generate,
   wrap,
   Yielded,
   Iteration,
-  /** Parentheses that may begin a line which follows one without a semicolon. */
+  /**
+   * The identity function. It replaces bare parentheses, which would continue a previous line that
+   * has no semicolon.
+   */
   same: (value: unknown) => value,
   method(home: Record<string, unknown>, name: string, isGenerator: boolean): void {
     home[name] = wrap(home[name] as Body, isGenerator)
   },
-  /** The prototype of an object in whose method `super` means what it does outside. */
+  /**
+   * Returns a prototype that makes `super` in a wrapper object's method resolve as it does in the
+   * enclosing method.
+   */
   outer: (get: (key: PropertyKey) => unknown) => new Proxy({}, { get: (_, key) => get(key) }),
 }

@@ -1,4 +1,4 @@
-/** What `AsyncLocalStorage`s hold where some code runs; never changed. */
+/** The values of all `AsyncLocalStorage` instances for some code. Immutable. */
 export type AsyncContext = ReadonlyMap<object, unknown> | null
 
 interface Job {
@@ -20,17 +20,19 @@ class JobQueue {
   }
 }
 
-/** Whose jobs they are. */
+/** The process that owns the queues. */
 export interface JobOwner {
-  readonly isOver: boolean
+  readonly hasExited: boolean
   uncaught(error: unknown): void
   unhandled(reason: unknown, promise: object): void
-  refuse(what: string, instead: string): never
+  abortUnsupported(feature: string, advice: string): never
 }
 
 /**
- * The ticks and microtasks of one process, in Node's order. Those of the JavaScript engine won't do: they can't be drained
- * from within a microtask, where tests call `simulate`, nor be dropped when a process ends.
+ * The `nextTick` and microtask queues of one process, drained in Node.js's order: all ticks, then
+ * all microtasks, repeating until both are empty, and then unhandled rejections. V8's own queue
+ * cannot be used: it cannot be drained from inside a microtask, where tests call `simulate`, nor
+ * discarded when a process exits.
  */
 export class Jobs {
   readonly ticks = new JobQueue()
@@ -44,18 +46,18 @@ export class Jobs {
     this.owner = owner
   }
 
-  /** Takes all jobs that are made from now on. */
+  /** Makes these the current queues. */
   enter(): void {
     jobs = this
   }
 
-  /** Calls into the program, and does all that follows from it at once. */
+  /** Calls into the program and drains all the jobs that result. */
   run(callback: () => void, context: AsyncContext = null): void {
     const { ticks, microtasks, rejections, owner } = this
     ticks.push(callback, undefined, context)
-    while (!owner.isOver) {
-      this.empty(ticks)
-      this.empty(microtasks)
+    while (!owner.hasExited) {
+      this.drain(ticks)
+      this.drain(microtasks)
       if (ticks.first !== null) continue
       if (rejections.size === 0) return
       for (const [promise, reason] of rejections)
@@ -64,8 +66,8 @@ export class Jobs {
     }
   }
 
-  private empty(queue: JobQueue): void {
-    for (let job = queue.first; job !== null && !this.owner.isOver; job = queue.first) {
+  private drain(queue: JobQueue): void {
+    for (let job = queue.first; job !== null && !this.owner.hasExited; job = queue.first) {
       const { run, argument, context, next } = job
       queue.first = next
       this.context = context
@@ -78,13 +80,10 @@ export class Jobs {
   }
 }
 
-/** Those of the process whose code runs. */
+/** The queues of the running process. */
 export let jobs: Jobs
 
-export function nextTick<Given extends unknown[]>(
-  callback: (...given: Given) => void,
-  ...given: Given
-): void {
-  if (given.length === 1) jobs.ticks.push(callback as unknown as (only: unknown) => void, given[0])
-  else jobs.ticks.push(() => callback(...given), undefined)
+export function nextTick<Args extends unknown[]>(callback: (...args: Args) => void, ...args: Args): void {
+  if (args.length === 1) jobs.ticks.push(callback as unknown as (only: unknown) => void, args[0])
+  else jobs.ticks.push(() => callback(...args), undefined)
 }

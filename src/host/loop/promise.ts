@@ -4,20 +4,25 @@ import { type AsyncContext, jobs } from './jobs.ts'
 type Handler = (value: unknown) => unknown
 type Executor = (resolve: Handler, reject: Handler) => void
 
-/** Calls one of two functions as `await` would go on: `then`, without a promise of its own. */
+/**
+ * Schedules a continuation with the timing of `await`: like `then`, but without a derived promise.
+ */
 export let whenSettled: (awaited: unknown, fulfilled: Handler, rejected: Handler) => void
-export let resolveWith: (promise: GuestPromise, value: unknown) => void
-export let rejectWith: (promise: GuestPromise, reason: unknown) => void
+export let resolveWith: (promise: EmulatedPromise, value: unknown) => void
+export let rejectWith: (promise: EmulatedPromise, reason: unknown) => void
 
-const byHand: Executor = () => {}
+const EXTERNAL_EXECUTOR: Executor = () => {}
 
-/** A promise for `resolveWith` or `rejectWith`. */
-export function pending(): GuestPromise {
-  return new GuestPromise(byHand)
+/** Creates a promise to be settled with `resolveWith` or `rejectWith`. */
+export function createPendingPromise(): EmulatedPromise {
+  return new EmulatedPromise(EXTERNAL_EXECUTOR)
 }
 
-/** The `Promise` of programs (ECMA-262 §27.2): its reactions are jobs of the process. */
-export class GuestPromise {
+/**
+ * The `Promise` that programs see (ECMA-262 §27.2). Its reactions run on the process's microtask
+ * queue.
+ */
+export class EmulatedPromise {
   #state: 'pending' | 'fulfilled' | 'rejected' = 'pending'
   #value: unknown
   #reactions: { fulfilled: Handler; rejected: Handler; context: AsyncContext }[] | null = null
@@ -26,30 +31,30 @@ export class GuestPromise {
     whenSettled = (awaited, fulfilled, rejected) => {
       if (typeof awaited !== 'object' && typeof awaited !== 'function')
         jobs.microtasks.push(fulfilled, awaited)
-      else GuestPromise.resolve(awaited).#react(fulfilled, rejected)
+      else EmulatedPromise.resolve(awaited).#react(fulfilled, rejected)
     }
     resolveWith = (promise, value) => promise.#resolve(value)
     rejectWith = (promise, reason) => promise.#settle('rejected', reason)
   }
 
   constructor(executor: Executor) {
-    if (executor === byHand) return
+    if (executor === EXTERNAL_EXECUTOR) return
     if (typeof executor !== 'function') throw new TypeError(`Promise resolver ${executor} is not a function`)
     this.#execute(executor, undefined)
   }
 
-  static resolve(value?: unknown): GuestPromise {
+  static resolve(value?: unknown): EmulatedPromise {
     // biome-ignore lint/complexity/noThisInStatic: subclasses make promises of their own class
-    if (value instanceof GuestPromise && value.constructor === this) return value
+    if (value instanceof EmulatedPromise && value.constructor === this) return value
     return new this((resolve) => resolve(value))
   }
 
   // biome-ignore lint/suspicious/noThenProperty: it is a promise
-  then(fulfilled?: Handler, rejected?: Handler): GuestPromise {
+  then(fulfilled?: Handler, rejected?: Handler): EmulatedPromise {
     const Class =
-      (this.constructor as { [Symbol.species]?: typeof GuestPromise })[Symbol.species] ?? GuestPromise
+      (this.constructor as { [Symbol.species]?: typeof EmulatedPromise })[Symbol.species] ?? EmulatedPromise
     return new Class((resolve, reject) => {
-      const through = (handler: Handler | undefined, otherwise: Handler): Handler =>
+      const wrapHandler = (handler: Handler | undefined, otherwise: Handler): Handler =>
         typeof handler !== 'function'
           ? otherwise
           : (value) => {
@@ -59,20 +64,20 @@ export class GuestPromise {
                 reject(error)
               }
             }
-      this.#react(through(fulfilled, resolve), through(rejected, reject))
+      this.#react(wrapHandler(fulfilled, resolve), wrapHandler(rejected, reject))
     })
   }
 
-  catch(rejected?: Handler): GuestPromise {
+  catch(rejected?: Handler): EmulatedPromise {
     return this.then(undefined, rejected)
   }
 
-  finally(last?: () => unknown): GuestPromise {
-    if (typeof last !== 'function') return this.then()
+  finally(onFinally?: () => unknown): EmulatedPromise {
+    if (typeof onFinally !== 'function') return this.then()
     return this.then(
-      (value) => GuestPromise.resolve(last()).then(() => value),
+      (value) => EmulatedPromise.resolve(onFinally()).then(() => value),
       (reason) =>
-        GuestPromise.resolve(last()).then(() => {
+        EmulatedPromise.resolve(onFinally()).then(() => {
           throw reason
         }),
     )
@@ -106,7 +111,7 @@ export class GuestPromise {
     try {
       if (value === this) throw new TypeError('Chaining cycle detected for promise #<Promise>')
       if (value instanceof Promise)
-        jobs.owner.refuse(
+        jobs.owner.abortUnsupported(
           'a promise of Node itself, as async code in eval or new Function makes them',
           'put that code into a file',
         )
@@ -138,11 +143,15 @@ export class GuestPromise {
   }
 }
 
-// The language's own `all`, `race` and the like are generic: they use nothing but the class that they are called on.
+// The native `all`, `race` and other statics are generic: they use only the class that they are
+// called on.
 for (const key of Reflect.ownKeys(Promise))
   if (key !== 'prototype' && key !== 'resolve')
-    Object.defineProperty(GuestPromise, key, Object.getOwnPropertyDescriptor(Promise, key)!)
-Object.defineProperty(GuestPromise.prototype, Symbol.toStringTag, { value: 'Promise', configurable: true })
+    Object.defineProperty(EmulatedPromise, key, Object.getOwnPropertyDescriptor(Promise, key)!)
+Object.defineProperty(EmulatedPromise.prototype, Symbol.toStringTag, { value: 'Promise', configurable: true })
 
-/** The same class with the types of `Promise`, for the modules that programs import; these never use `async`. */
-export const Promised = GuestPromise as unknown as PromiseConstructor
+/**
+ * The same class, typed as `Promise`, for the emulated built-in modules. These must never use
+ * `async`.
+ */
+export const ProgramPromise = EmulatedPromise as unknown as PromiseConstructor

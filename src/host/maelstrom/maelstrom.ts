@@ -1,42 +1,68 @@
-import { type ConsistencyModel, consistencyModel } from '../../checkers/isolation/consistency-model.ts'
+import { type ConsistencyModel, parseConsistencyModel } from '../../checkers/isolation/consistency-model.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { launchOf, type ProgramOptions } from '../launch.ts'
-import { client, lastTries } from './client.ts'
-import { server } from './server.ts'
+import { createLaunchConfig, type ProgramOptions } from '../launch.ts'
+import { client, FINAL_ATTEMPTS } from './client.ts'
+import { createServerNode } from './server.ts'
 import { services } from './services.ts'
-import { type MaelstromWorkload, propertiesOf, workloads } from './workloads.ts'
+import { createProperties, type MaelstromWorkload, workloads } from './workloads.ts'
 
-/** What a program for Maelstrom is tested by. */
+/** Options for testing a program that speaks Maelstrom's protocol. */
 export interface MaelstromOptions {
   readonly workload: MaelstromWorkload
-  /** How many nodes run the program; 3 by default. */
+  /**
+   * Number of nodes that run the program.
+   * @defaultValue 3
+   */
   readonly nodes?: number
-  /** The number of the first node: 1 for `n1`, `n2`, … (the default), or 0 for `n0`, `n1`, … as in Maelstrom. */
+  /**
+   * Number of the first node: 1 for `n1`, `n2`, …, or 0 for `n0`, `n1`, … as in Maelstrom.
+   * @defaultValue 1
+   */
   readonly firstNode?: 0 | 1
-  /** How many clients ask each of them; 1 by default. */
+  /**
+   * Number of clients for each node.
+   * @defaultValue 1
+   */
   readonly clientsPerNode?: number
-  /** How many operations each client has; 20 by default. */
+  /**
+   * Number of operations per client.
+   * @defaultValue 20
+   */
   readonly operations?: number
-  /** For how long clients ask and faults strike, µs; 2 s by default. */
+  /**
+   * How long clients send requests and faults are injected, in µs.
+   * @defaultValue `seconds(2)`
+   */
   readonly duration?: Micros
-  /** How long nodes then have until they are asked for the last time, µs; 10 s by default. */
+  /**
+   * Recovery time between the end of `duration` and the final requests, in µs.
+   * @defaultValue `seconds(10)`
+   */
   readonly recovery?: Micros
-  /** How long a client waits for an answer, µs; 500 ms by default. */
+  /**
+   * Client request timeout, in µs.
+   * @defaultValue `ms(500)`
+   */
   readonly timeout?: Micros
-  /** What transactions are judged by; `strict-serializable` by default. */
+  /**
+   * The consistency model against which transactions are checked.
+   * @defaultValue `'strict-serializable'`
+   */
   readonly consistency?: ConsistencyModel
-  /** How the program is started. */
   readonly program?: ProgramOptions<object>
 }
 
-/** All of a scenario but its title, its network and its faults. */
+/** The fields of a scenario other than its title, network and faults. */
 export interface MaelstromParts {
   /** The program as `n1`, `n2`, …, the clients `c1`, `c2`, …, and the services `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso`. */
   readonly nodes: Readonly<Record<string, NodeSpec>>
-  /** The workload's guarantee, that nodes answer in the end, and that every kind of operation succeeds. */
+  /**
+   * Three properties: the workload's guarantee, that nodes respond after recovery, and that every
+   * kind of operation succeeds.
+   */
   readonly holds: readonly [promise: Property, answers: Property, successes: Property]
   readonly healAt: Micros
   readonly until: Micros
@@ -52,14 +78,15 @@ const parseOptions = is.settings({
   recovery: is.time(seconds(10)),
   timeout: is.time(ms(500)),
   consistency: is.name('strict-serializable'),
-  // `launchOf` validates it.
+  // Validated by `createLaunchConfig`.
   program: is.anything,
 })
 
 /**
- * Tests a program that speaks Maelstrom's protocol: `scenario({ title, ...maelstrom('./node.js', { workload: 'echo' }) })`.
- * @param file a relative path counts from the file that calls this
- * @throws UsageError for a file that is missing or does not compile, and for a wrong option.
+ * Tests a program that speaks Maelstrom's protocol: `scenario({ title, ...maelstrom('./node.js', {
+ * workload: 'echo' }) })`.
+ * @param file the program, relative to the calling file
+ * @throws UsageError if the file is missing or does not compile, or an option is invalid.
  */
 export function maelstrom(file: string | URL, options: MaelstromOptions): MaelstromParts {
   const {
@@ -68,21 +95,24 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
     clientsPerNode,
     consistency,
     program: _program,
-    ...asked
+    ...clientOptions
   } = parseOptions(options, 'maelstrom()')
-  const { workload, duration, recovery, timeout } = asked
-  const holds = propertiesOf(workloads[workload], consistencyModel(consistency))
-  const spec = server(launchOf(file, options.program ?? {}, maelstrom), workload === 'broadcast')
+  const { workload, duration, recovery, timeout } = clientOptions
+  const holds = createProperties(workloads[workload], parseConsistencyModel(consistency))
+  const spec = createServerNode(
+    createLaunchConfig(file, options.program ?? {}, maelstrom),
+    workload === 'broadcast',
+  )
   const servers = Array.from({ length: nodes }, (_, index) => `n${firstNode + index}`)
   const clients = nodes * clientsPerNode
-  const asking = Array.from({ length: clients }, (_, index) => [
+  const clientNodes = Array.from({ length: clients }, (_, index) => [
     `c${index + 1}`,
-    client({ ...asked, index, clients, server: servers[index % nodes]! }),
+    client({ ...clientOptions, index, clients, server: servers[index % nodes]! }),
   ])
   return {
-    nodes: { ...Object.fromEntries([...servers.map((id) => [id, spec]), ...asking]), ...services },
+    nodes: { ...Object.fromEntries([...servers.map((id) => [id, spec]), ...clientNodes]), ...services },
     holds,
     healAt: duration,
-    until: duration + recovery + lastTries * timeout,
+    until: duration + recovery + FINAL_ATTEMPTS * timeout,
   }
 }

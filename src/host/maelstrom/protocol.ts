@@ -1,10 +1,10 @@
-/** The body of one of Maelstrom's messages, which is a message of the simulator as it stands. */
+/** The body of a Maelstrom message. It is used unchanged as a simulator message. */
 export interface Body {
   readonly type: string
   readonly [field: string]: unknown
 }
 
-/** The codes of errors that the simulator's side makes or understands. */
+/** The Maelstrom error codes that the simulator produces or interprets. */
 export const codes = { keyDoesNotExist: 20, preconditionFailed: 22 } as const
 
 /** Whether an error says that the request did not take effect and never will. */

@@ -4,7 +4,7 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { type Body, codes } from './protocol.ts'
 
-/** A value as JSON, and the how many-th change of the store it was. */
+/** A value as JSON, and the sequence number of the change that wrote it. */
 interface Version {
   readonly change: number
   readonly json: string
@@ -12,26 +12,26 @@ interface Version {
 
 interface Store {
   changes: number
-  /** By the JSON of their keys: of `seq-kv` all that there were, of `lww-kv` that of each replica. */
+  /** By JSON key. `seq-kv` keeps every version; `lww-kv` keeps one per replica. */
   versions: Record<string, (Version | null)[]>
   /** The latest change that each node has seen. */
   seen: Record<string, number>
 }
 
-/** The answer to a request that finds a version, and what is to be stored instead, if anything. */
-function applied(request: Body, found: Version | null | undefined): [answer: Body, json?: string] {
+/** Applies a request to a version. Returns the response and the new value, if any. */
+function applyRequest(request: Body, current: Version | null | undefined): [answer: Body, json?: string] {
   const { type, value = null, from = null, to = null } = request
   if (type === 'write') return [{ type: 'write_ok' }, fingerprint(value)]
-  if (!found && !request.create_if_not_exists)
+  if (!current && !request.create_if_not_exists)
     return [{ type: 'error', code: codes.keyDoesNotExist, text: 'no such key' }]
-  if (type === 'read') return [{ type: 'read_ok', value: JSON.parse(found?.json ?? 'null') }]
-  if (!found || found.json === fingerprint(from)) return [{ type: 'cas_ok' }, fingerprint(to)]
-  return [{ type: 'error', code: codes.preconditionFailed, text: `the value is ${found.json}` }]
+  if (type === 'read') return [{ type: 'read_ok', value: JSON.parse(current?.json ?? 'null') }]
+  if (!current || current.json === fingerprint(from)) return [{ type: 'cas_ok' }, fingerprint(to)]
+  return [{ type: 'error', code: codes.preconditionFailed, text: `the value is ${current.json}` }]
 }
 
 type Serve = (store: Store, versions: (Version | null)[], request: Body, ctx: Context<Body>) => Body
 
-function service(kind: string, types: readonly string[], serve: Serve): NodeSpec {
+function defineService(kind: string, types: readonly string[], serve: Serve): NodeSpec {
   const handle = (store: Store, request: Body, ctx: Context<Body>) => {
     const key = fingerprint(request.key ?? null)
     store.versions[key] ??= []
@@ -44,36 +44,38 @@ function service(kind: string, types: readonly string[], serve: Serve): NodeSpec
   })()
 }
 
-/** Serves a request by the version at one place, and puts the next one at another. */
-function change(store: Store, versions: (Version | null)[], request: Body, from: number, to = from): Body {
-  const [answer, json] = applied(request, versions[from])
+/** Applies a request to the version at index `from` and stores the result at index `to`. */
+function applyAt(store: Store, versions: (Version | null)[], request: Body, from: number, to = from): Body {
+  const [response, json] = applyRequest(request, versions[from])
   if (json !== undefined) versions[to] = { change: ++store.changes, json }
-  return answer
+  return response
 }
 
-const ofKeys = ['read', 'write', 'cas']
-const replicas = 5
+const KEY_VALUE_TYPES = ['read', 'write', 'cas']
+const LWW_REPLICAS = 5
 
-/** The nodes that Maelstrom gives programs to build on. Faults leave them alone. */
+/** Maelstrom's built-in services. Fault generators skip them. */
 export const services = {
-  'lin-kv': service('lin-kv', ofKeys, (store, versions, request) => change(store, versions, request, 0)),
-  // What changes nothing may happen at any moment since the latest that its node has seen.
-  'seq-kv': service('seq-kv', ofKeys, (store, versions, request, { from, random }) => {
-    const moment = random.int(store.seen[from] ?? 0, store.changes)
-    const old = versions.findLast((version) => version!.change <= moment)
-    const [answer, json = old?.json] = applied(request, old)
-    store.seen[from] = moment
-    if (json === old?.json) return answer
-    const latest = change(store, versions, request, versions.length - 1, versions.length)
+  'lin-kv': defineService('lin-kv', KEY_VALUE_TYPES, (store, versions, request) =>
+    applyAt(store, versions, request, 0),
+  ),
+  // An operation that changes nothing may use any snapshot since the latest that its node has seen.
+  'seq-kv': defineService('seq-kv', KEY_VALUE_TYPES, (store, versions, request, { from, random }) => {
+    const snapshot = random.int(store.seen[from] ?? 0, store.changes)
+    const visibleVersion = versions.findLast((version) => version!.change <= snapshot)
+    const [response, json = visibleVersion?.json] = applyRequest(request, visibleVersion)
+    store.seen[from] = snapshot
+    if (json === visibleVersion?.json) return response
+    const latest = applyAt(store, versions, request, versions.length - 1, versions.length)
     store.seen[from] = store.changes
     return latest
   }),
-  // Any replica answers, after it has heard from one other.
-  'lww-kv': service('lww-kv', ofKeys, (store, versions, request, { random }) => {
-    while (versions.length < replicas) versions.push(null)
-    const [asked, heard] = [random.int(0, replicas - 1), random.pick(versions)]
-    if (heard && heard.change > (versions[asked]?.change ?? 0)) versions[asked] = { ...heard }
-    return change(store, versions, request, asked)
+  // A random replica responds, after merging the value of one other replica.
+  'lww-kv': defineService('lww-kv', KEY_VALUE_TYPES, (store, versions, request, { random }) => {
+    while (versions.length < LWW_REPLICAS) versions.push(null)
+    const [replica, gossip] = [random.int(0, LWW_REPLICAS - 1), random.pick(versions)]
+    if (gossip && gossip.change > (versions[replica]?.change ?? 0)) versions[replica] = { ...gossip }
+    return applyAt(store, versions, request, replica)
   }),
-  'lin-tso': service('lin-tso', ['ts'], (store) => ({ type: 'ts_ok', ts: store.changes++ })),
+  'lin-tso': defineService('lin-tso', ['ts'], (store) => ({ type: 'ts_ok', ts: store.changes++ })),
 }

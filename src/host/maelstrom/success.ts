@@ -8,7 +8,7 @@
  * many failures in a row are very improbable at that rate.
  */
 import type { History } from '../../checkers/history.ts'
-import { ofHistory } from '../../checkers/of-history.ts'
+import { createHistoryProperty } from '../../checkers/of-history.ts'
 import { equal } from '../../data/equal.ts'
 import type { Input } from './properties.ts'
 
@@ -20,7 +20,7 @@ interface Tally {
   successes: number
 }
 
-export const everyKindSucceeds = ofHistory('every kind of operation succeeds', (history) => {
+export const everyKindSucceeds = createHistoryProperty('every kind of operation succeeds', (history) => {
   const operations = history as History<Input>
   const tallies = [...countByKind(operations)]
   // The final operations run after the faults, so they say nothing about the failure rate.
@@ -34,8 +34,11 @@ export const everyKindSucceeds = ofHistory('every kind of operation succeeds', (
       ([f, { attempts }]) =>
         `no ${f} succeeded in ${attempts} attempts, although other operations did; if a fault lasted the whole run, increase 'duration'`,
     )
-  if (sentences.length > 0) return { verdict: 'invalid', sentences }
-  return { verdict: tallies.some(([, { successes }]) => successes > 0) ? 'valid' : 'unknown', sentences }
+  if (sentences.length > 0) return { verdict: 'invalid', messages: sentences }
+  return {
+    verdict: tallies.some(([, { successes }]) => successes > 0) ? 'valid' : 'unknown',
+    messages: sentences,
+  }
 })
 
 function isImprobable(failureRate: number, attempts: number): boolean {

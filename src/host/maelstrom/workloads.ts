@@ -6,90 +6,98 @@ import { serializable } from '../../checkers/serializable.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Wait } from '../../node/context.ts'
 import {
-  answersAtLast,
   countersAddUp,
-  echoesAreTrue,
+  echoesMatch,
   type Input,
   idsAreUnique,
   logsAreIntact,
-  setsAreWhole,
+  respondsAfterRecovery,
+  setsAreComplete,
 } from './properties.ts'
 import { type Body, codes } from './protocol.ts'
 import { everyKindSucceeds } from './success.ts'
 
-/** A field that an answer must have, and what is to be in it. */
-export type Expected = readonly [field: string, words: string, fits: (value: unknown) => boolean]
+/** A field that a response must have, and its validator. */
+export type ExpectedField = readonly [field: string, words: string, fits: (value: unknown) => boolean]
 
-/** A client's way to its node. */
+/** A client's session with its node. */
 export interface Session {
-  /** From where it reads each log. */
+  /** The next offset to read in each log. */
   offsets: Record<string, number>
   /** For each log, the offset after the last message of this client that was acknowledged. */
   readonly acknowledged: Record<string, number>
-  /** That field of the answer; where the node answers by an error, or not at all, the operation ends here. */
-  ask(request: Body, expected?: Expected): Wait<unknown>
+  /**
+   * Sends a request and returns the expected field of the response. An error response or a timeout
+   * ends the operation.
+   */
+  request(body: Body, expected?: ExpectedField): Wait<unknown>
 }
 
-/** What clients ask for, in which messages, and what must come of it. */
+/** A Maelstrom workload: its operations, their messages and the property that must hold. */
 export interface Workload {
-  /** @param fresh gives numbers that no client has had */
-  next(random: Random, fresh: () => number): Input
-  /** What each node is asked when all has had time to settle. */
+  /** @param nextUniqueValue returns a number that is unique across all clients */
+  next(random: Random, nextUniqueValue: () => number): Input
+  /** The operation sent to each node after the recovery period. */
   readonly last: Input
-  /** Its output. */
+  /** Performs an operation and returns its output. */
   perform(input: Input, session: Session): Wait<unknown>
-  /** The output that an error stands for, if it is one that tells something. */
-  outputOf?(input: Input, code: unknown): unknown
+  /**
+   * Maps an error code to an output, if it represents one: for example, a missing key reads as
+   * `null`.
+   */
+  mapError?(input: Input, code: unknown): unknown
   /** How many offsets the client has yet to poll to reach its own messages. */
   countUnread?(session: Session): number
-  holds(level: ConsistencyModel): Property
-  /** Whether nodes may refuse for good, as followers do. */
+  createProperty(level: ConsistencyModel): Property
+  /** Whether some nodes may reject all requests, as followers do. */
   readonly mayRefuse?: true
 }
 
-const anything = (field: string): Expected => [field, 'any value', (value) => value !== undefined]
-const integer = (field: string): Expected => [field, 'a whole number', Number.isInteger]
+const anyField = (field: string): ExpectedField => [field, 'any value', (value) => value !== undefined]
+const integerField = (field: string): ExpectedField => [field, 'a whole number', Number.isInteger]
 const isListOf = (width: number) => (value: unknown) =>
   Array.isArray(value) && value.every((item) => item?.length === width)
-const isRecordOf = (fits: (value: unknown) => boolean) => (value: unknown) =>
-  Object(value) === value && Object.values(value as object).every(fits)
+const isRecordOf = (isValid: (value: unknown) => boolean) => (value: unknown) =>
+  Object(value) === value && Object.values(value as object).every(isValid)
 
 const read = { f: 'read' }
 
-function set(type: string, element: string, elements: string): Workload {
+function createSetWorkload(type: string, element: string, elements: string): Workload {
   return {
-    next: (random, fresh) => (random.chance(1, 2) ? { f: 'add', value: fresh() } : read),
+    next: (random, nextUniqueValue) => (random.chance(1, 2) ? { f: 'add', value: nextUniqueValue() } : read),
     last: read,
-    perform: ({ f, value }, { ask }) =>
-      f === 'add' ? ask({ type, [element]: value }) : ask({ type: f }, [elements, 'a list', Array.isArray]),
-    holds: () => setsAreWhole,
+    perform: ({ f, value }, { request }) =>
+      f === 'add'
+        ? request({ type, [element]: value })
+        : request({ type: f }, [elements, 'a list', Array.isArray]),
+    createProperty: () => setsAreComplete,
   }
 }
 
-function counter(least: number): Workload {
+function createCounterWorkload(minDelta: number): Workload {
   return {
-    next: (random) => (random.chance(2, 3) ? { f: 'add', value: random.int(least, 5) } : read),
+    next: (random) => (random.chance(2, 3) ? { f: 'add', value: random.int(minDelta, 5) } : read),
     last: read,
-    perform: ({ f, value }, { ask }) =>
-      f === 'add' ? ask({ type: f, delta: value }) : ask({ type: f }, integer('value')),
-    holds: () => countersAddUp,
+    perform: ({ f, value }, { request }) =>
+      f === 'add' ? request({ type: f, delta: value }) : request({ type: f }, integerField('value')),
+    createProperty: () => countersAddUp,
   }
 }
 
 const keys = [0, 1, 2]
 
-function transactions(kind: 'list-append' | 'rw-register', write: string): Workload {
+function createTransactionWorkload(kind: 'list-append' | 'rw-register', write: string): Workload {
   return {
-    next: (random, fresh) => ({
+    next: (random, nextUniqueValue) => ({
       f: 'txn',
       value: Array.from({ length: random.int(1, 4) }, () =>
-        random.chance(1, 2) ? ['r', random.pick(keys), null] : [write, random.pick(keys), fresh()],
+        random.chance(1, 2) ? ['r', random.pick(keys), null] : [write, random.pick(keys), nextUniqueValue()],
       ),
     }),
     last: { f: 'txn', value: keys.map((key) => ['r', key, null]) },
-    perform: ({ value }, { ask }) =>
-      ask({ type: 'txn', txn: value }, ['txn', 'a list of [f, key, value]', isListOf(3)]),
-    holds: (level) => serializable(kind, { level }),
+    perform: ({ value }, { request }) =>
+      request({ type: 'txn', txn: value }, ['txn', 'a list of [f, key, value]', isListOf(3)]),
+    createProperty: (level) => serializable(kind, { level }),
     mayRefuse: true,
   }
 }
@@ -98,22 +106,23 @@ const logs = keys.map(String)
 const poll = { f: 'poll', value: [['poll']] }
 
 const kafka: Workload = {
-  next(random, fresh) {
-    // Assigned nothing, the checker forgets where a client was: it goes on from what any client has committed.
+  next(random, nextUniqueValue) {
+    // An empty `assign` resets the client's position in the checker. The client resumes from the
+    // committed offsets.
     if (random.chance(1, 10)) return { f: 'assign', value: [] }
-    return random.chance(1, 2) ? { f: 'send', value: [['send', random.pick(logs), fresh()]] } : poll
+    return random.chance(1, 2) ? { f: 'send', value: [['send', random.pick(logs), nextUniqueValue()]] } : poll
   },
   last: poll,
   *perform({ f, value }, session) {
-    const { ask } = session
+    const { request } = session
     if (f === 'send') {
       const [[, key, msg]] = value as [['send', string, unknown]]
-      const offset = (yield* ask({ type: 'send', key, msg }, integer('offset'))) as number
+      const offset = (yield* request({ type: 'send', key, msg }, integerField('offset'))) as number
       session.acknowledged[key] = Math.max(session.acknowledged[key] ?? 0, offset + 1)
       return [['send', key, [offset, msg]]]
     }
     if (f === 'assign') {
-      const committed = yield* ask({ type: 'list_committed_offsets', keys: logs }, [
+      const committed = yield* request({ type: 'list_committed_offsets', keys: logs }, [
         'offsets',
         'offsets by key',
         isRecordOf(Number.isInteger),
@@ -122,23 +131,24 @@ const kafka: Workload = {
       return undefined
     }
     const offsets = Object.fromEntries(logs.map((log) => [log, session.offsets[log] ?? 0]))
-    const got = yield* ask({ type: 'poll', offsets }, [
+    const polled = yield* request({ type: 'poll', offsets }, [
       'msgs',
       'lists of [offset, message] by key',
       isRecordOf(isListOf(2)),
     ])
-    const reached = Object.entries(got as Record<string, [number][]>).flatMap(([log, records]) =>
+    const reached = Object.entries(polled as Record<string, [number][]>).flatMap(([log, records]) =>
       records.slice(-1).map(([offset]) => [log, offset] as const),
     )
-    // What was got is committed by the next poll: only then is it in the history.
+    // Records are committed by the next poll, because only then are they in the history.
     const processed = Object.entries(session.offsets).flatMap(([log, offset]) =>
       offset > 0 ? [[log, offset - 1]] : [],
     )
-    if (processed.length > 0) yield* ask({ type: 'commit_offsets', offsets: Object.fromEntries(processed) })
+    if (processed.length > 0)
+      yield* request({ type: 'commit_offsets', offsets: Object.fromEntries(processed) })
     for (const [log, offset] of reached) session.offsets[log] = offset + 1
-    return [['poll', got]]
+    return [['poll', polled]]
   },
-  holds: () => logsAreIntact,
+  createProperty: () => logsAreIntact,
   countUnread: ({ offsets, acknowledged }) =>
     logs.reduce((sum, log) => sum + Math.max(0, (acknowledged[log] ?? 0) - (offsets[log] ?? 0)), 0),
   mayRefuse: true,
@@ -154,16 +164,16 @@ const linearizableKeys: Workload = {
     ])
   },
   last: { f: 'read', key: 0 },
-  perform({ f: type, key, value }, { ask }) {
-    if (type === 'read') return ask({ type, key }, anything('value'))
-    return ask(Array.isArray(value) ? { type, key, from: value[0], to: value[1] } : { type, key, value })
+  perform({ f: type, key, value }, { request }) {
+    if (type === 'read') return request({ type, key }, anyField('value'))
+    return request(Array.isArray(value) ? { type, key, from: value[0], to: value[1] } : { type, key, value })
   },
-  outputOf: ({ f }, code) => (f === 'read' && code === codes.keyDoesNotExist ? null : undefined),
-  holds: () => linearizable(casRegister()),
+  mapError: ({ f }, code) => (f === 'read' && code === codes.keyDoesNotExist ? null : undefined),
+  createProperty: () => linearizable(casRegister()),
   mayRefuse: true,
 }
 
-/** Maelstrom's workloads, by its names. */
+/** The names of Maelstrom's workloads. */
 export type MaelstromWorkload =
   | 'echo'
   | 'unique-ids'
@@ -178,30 +188,30 @@ export type MaelstromWorkload =
 
 export const workloads: Readonly<Record<MaelstromWorkload, Workload>> = {
   echo: {
-    next: (_, fresh) => ({ f: 'echo', value: `echo ${fresh()}` }),
+    next: (_, nextUniqueValue) => ({ f: 'echo', value: `echo ${nextUniqueValue()}` }),
     last: { f: 'echo', value: 'the end' },
-    perform: ({ value }, { ask }) => ask({ type: 'echo', echo: value }, anything('echo')),
-    holds: () => echoesAreTrue,
+    perform: ({ value }, { request }) => request({ type: 'echo', echo: value }, anyField('echo')),
+    createProperty: () => echoesMatch,
   },
   'unique-ids': {
     next: () => ({ f: 'generate' }),
     last: { f: 'generate' },
-    perform: (_, { ask }) => ask({ type: 'generate' }, anything('id')),
-    holds: () => idsAreUnique,
+    perform: (_, { request }) => request({ type: 'generate' }, anyField('id')),
+    createProperty: () => idsAreUnique,
   },
-  broadcast: set('broadcast', 'message', 'messages'),
-  'g-set': set('add', 'element', 'value'),
-  'g-counter': counter(0),
-  'pn-counter': counter(-5),
+  broadcast: createSetWorkload('broadcast', 'message', 'messages'),
+  'g-set': createSetWorkload('add', 'element', 'value'),
+  'g-counter': createCounterWorkload(0),
+  'pn-counter': createCounterWorkload(-5),
   kafka,
   'lin-kv': linearizableKeys,
-  'txn-list-append': transactions('list-append', 'append'),
-  'txn-rw-register': transactions('rw-register', 'w'),
+  'txn-list-append': createTransactionWorkload('list-append', 'append'),
+  'txn-rw-register': createTransactionWorkload('rw-register', 'w'),
 }
 
-export function propertiesOf(
-  { holds, mayRefuse }: Workload,
+export function createProperties(
+  { createProperty, mayRefuse }: Workload,
   level: ConsistencyModel,
 ): [Property, Property, Property] {
-  return [holds(level), answersAtLast(mayRefuse ? 'some' : 'every'), everyKindSucceeds]
+  return [createProperty(level), respondsAfterRecovery(mayRefuse ? 'some' : 'every'), everyKindSucceeds]
 }

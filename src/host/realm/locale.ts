@@ -1,57 +1,63 @@
-import { dateAt, now } from '../builtins/clocks.ts'
-import { guest } from '../guest.ts'
+import { createDate, now } from '../builtins/clocks.ts'
+import { currentProcess } from '../guest.ts'
 
-/** The arguments of a function that takes locales at some place, such that it never falls back on that of this machine. */
-export function inLocale(place: number, ...given: unknown[]): unknown[] {
-  guest().dependsOn('the data of Intl')
-  const asked = given[place]
-  if (asked === undefined) given[place] = 'en-US'
-  else if (Array.isArray(asked)) given[place] = [...asked, 'en-US']
-  else if (asked === 'default') given[place] = 'en-US'
-  return given
+/**
+ * Fills in the locale argument at `localeIndex`, so that a call never falls back to the real
+ * machine's locale.
+ */
+export function inLocale(localeIndex: number, ...args: unknown[]): unknown[] {
+  currentProcess().warnVersionDependent('the data of Intl')
+  const locales = args[localeIndex]
+  if (locales === undefined) args[localeIndex] = 'en-US'
+  else if (Array.isArray(locales)) args[localeIndex] = [...locales, 'en-US']
+  else if (locales === 'default') args[localeIndex] = 'en-US'
+  return args
 }
 
-/** Formats in UTC unless told, and takes the present from the node's clock. */
-function dateFormat(
+/** Creates a formatter that defaults to UTC and to the node's current time. */
+function createDateTimeFormat(
   Class: typeof Intl.DateTimeFormat,
   [locales, options]: unknown[],
   target: typeof Class,
 ): object {
-  const made = Reflect.construct(
+  const format = Reflect.construct(
     Class,
     [locales, { ...Object(options), timeZone: Object(options).timeZone ?? 'UTC' }],
     target,
   )
   for (const name of ['format', 'formatToParts'] as const) {
-    const method = made[name].bind(made)
-    Object.defineProperty(made, name, { value: (date = now()) => method(date) })
+    const method = format[name].bind(format)
+    Object.defineProperty(format, name, { value: (date = now()) => method(date) })
   }
-  return made
+  return format
 }
 
-/** `Intl` of a machine that stands in UTC and speaks American English. */
+/** An `Intl` that defaults to UTC and en-US. */
 export const intl = Object.create(Intl)
 
 for (const name of Object.getOwnPropertyNames(Intl)) {
   const Class = Reflect.get(Intl, name)
-  const make = name === 'DateTimeFormat' ? dateFormat : Reflect.construct
+  const make = name === 'DateTimeFormat' ? createDateTimeFormat : Reflect.construct
   if ('supportedLocalesOf' in Class)
     intl[name] = new Proxy(Class, {
-      construct: (_, given, target) => make(Class, inLocale(0, ...given), target as typeof Class),
-      apply: (_, __, given) => make(Class, inLocale(0, ...given), Class),
+      construct: (_, args, target) => make(Class, inLocale(0, ...args), target as typeof Class),
+      apply: (_, __, args) => make(Class, inLocale(0, ...args), Class),
     })
 }
 
-/** A function of Node that copies values, but that its dates do not stand in the zone of this machine. */
-export function withUtcDates(copy: (...given: never[]) => unknown): typeof copy {
-  return (...given) => {
-    const whole = copy(...given)
-    const parts = new Set([whole])
-    for (const part of parts)
-      if (part instanceof Date) Object.setPrototypeOf(part, Object.getPrototypeOf(dateAt(0)))
-      else if (typeof part === 'object' && part !== null && !ArrayBuffer.isView(part))
-        for (const inner of part instanceof Map || part instanceof Set ? part : Object.values(part))
-          parts.add(inner)
-    return whole
+/**
+ * Wraps a native cloning function so that the dates in its result use UTC instead of the real
+ * machine's time zone.
+ */
+export function withUtcDates(copy: (...args: never[]) => unknown): typeof copy {
+  return (...args) => {
+    const result = copy(...args)
+    const values = new Set([result])
+    for (const value of values)
+      if (value instanceof Date) Object.setPrototypeOf(value, Object.getPrototypeOf(createDate(0)))
+      else if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value))
+        for (const inner of value instanceof Map || value instanceof Set ? value : Object.values(value))
+          values.add(inner)
+    return result
   }
 }

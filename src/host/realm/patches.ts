@@ -1,101 +1,110 @@
 import { jobs } from '../loop/jobs.ts'
 
-/** All that a program can change of an object. */
-interface Shape {
+/** The mutable parts of an object. */
+interface ObjectSnapshot {
   readonly prototype: object | null
   readonly properties: ReadonlyMap<PropertyKey, PropertyDescriptor>
 }
 
-// Taken now, as a program may replace these too.
+// Captured at load time, because a program may replace these too.
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, getPrototypeOf, ownKeys, setPrototypeOf } =
   Reflect
 
-/** What all processes and the simulator have in common. Sloppy functions find the real `globalThis` as their `this`. */
-const shared = new Set<unknown>([globalThis])
+/**
+ * The objects shared by all processes and the simulator. Includes the real `globalThis`, which
+ * sloppy-mode functions can get as `this`.
+ */
+const sharedObjects = new Set<unknown>([globalThis])
 
-/** Those that the running process may have changed, as they were before. */
-const touched = new Map<object, Shape>()
+/** The original state of each shared object that the running process may have modified. */
+const originals = new Map<object, ObjectSnapshot>()
 
-/** Says that all processes are given a value, and so all that can be reached from it. */
+/** Registers a value, and everything reachable from it, as shared by all processes. */
 export function share<Value>(value: Value): Value {
-  if (Object(value) !== value || shared.has(value)) return value
-  shared.add(value)
-  const { prototype, properties } = shapeOf(value as object)
+  if (Object(value) !== value || sharedObjects.has(value)) return value
+  sharedObjects.add(value)
+  const { prototype, properties } = takeSnapshot(value as object)
   share(prototype)
   for (const property of properties.values()) share(property.value)
   return value
 }
 
-/** Programs call it with each object that they are about to change. */
+/**
+ * Lowered code calls this with each object that it is about to modify. Snapshots the object if it
+ * is shared.
+ */
 export function changing<Target>(target: Target): Target {
-  if (shared.has(target) && !touched.has(target as object))
-    touched.set(target as object, shapeOf(target as object))
+  if (sharedObjects.has(target) && !originals.has(target as object))
+    originals.set(target as object, takeSnapshot(target as object))
   return target
 }
 
 /**
- * What one process has changed of shared objects, such as `Array.prototype`: it is there only while that process runs.
- * A realm for each process would take a millisecond to make, and start with cold code in every run.
+ * One process's modifications to shared objects such as `Array.prototype`. They are applied when
+ * its turn starts and reverted when it ends. A separate realm per process would take a millisecond
+ * to create and start with unoptimized code in every run.
  */
-export class Patches {
-  private readonly shapes = new Map<object, Shape>()
+export class SharedObjectPatches {
+  private readonly snapshots = new Map<object, ObjectSnapshot>()
 
   apply(): void {
-    if (this.shapes.size > 0)
-      for (const [target, shape] of this.shapes) reshape(changing(target), touched.get(target)!, shape)
+    if (this.snapshots.size > 0)
+      for (const [target, snapshot] of this.snapshots)
+        applySnapshot(changing(target), originals.get(target)!, snapshot)
   }
 
-  lift(): void {
-    if (touched.size === 0) return
-    for (const [target, original] of touched) {
-      const shape = shapeOf(target)
-      if (reshape(target, shape, original)) this.shapes.set(target, shape)
-      else this.shapes.delete(target)
+  revert(): void {
+    if (originals.size === 0) return
+    for (const [target, original] of originals) {
+      const snapshot = takeSnapshot(target)
+      if (applySnapshot(target, snapshot, original)) this.snapshots.set(target, snapshot)
+      else this.snapshots.delete(target)
     }
-    touched.clear()
+    originals.clear()
   }
 }
 
-function shapeOf(target: object): Shape {
+function takeSnapshot(target: object): ObjectSnapshot {
   const properties = new Map<PropertyKey, PropertyDescriptor>()
   for (const key of ownKeys(target)) properties.set(key, getOwnPropertyDescriptor(target, key)!)
   return { prototype: getPrototypeOf(target), properties }
 }
 
-/** Whether there was anything to change. */
-function reshape(target: object, from: Shape, to: Shape): boolean {
+/** Changes an object from one snapshot to another. Returns true if they differed. */
+function applySnapshot(target: object, from: ObjectSnapshot, to: ObjectSnapshot): boolean {
   let differs = from.prototype !== to.prototype && setPrototypeOf(target, to.prototype)
   for (const key of from.properties.keys())
     if (!to.properties.has(key) && deleteProperty(target, key)) differs = true
   for (const [key, property] of to.properties)
-    if (!isSame(property, from.properties.get(key)) && defineProperty(target, key, property)) differs = true
+    if (!isSameDescriptor(property, from.properties.get(key)) && defineProperty(target, key, property))
+      differs = true
   return differs
 }
 
-function isSame(one: PropertyDescriptor, other: PropertyDescriptor | undefined): boolean {
+function isSameDescriptor(a: PropertyDescriptor, b: PropertyDescriptor | undefined): boolean {
   return (
-    other !== undefined &&
-    Object.is(one.value, other.value) &&
-    one.get === other.get &&
-    one.set === other.set &&
-    one.writable === other.writable &&
-    one.enumerable === other.enumerable
+    b !== undefined &&
+    Object.is(a.value, b.value) &&
+    a.get === b.get &&
+    a.set === b.set &&
+    a.writable === b.writable &&
+    a.enumerable === b.enumerable
   )
 }
 
-/** The same property, such that it can be taken away again. */
-function removable(target: object, key: PropertyKey, property: PropertyDescriptor): PropertyDescriptor {
-  if (!shared.has(target)) return property
+/** Makes a new property on a shared object configurable, so that it can be reverted. */
+function makeRemovable(target: object, key: PropertyKey, property: PropertyDescriptor): PropertyDescriptor {
+  if (!sharedObjects.has(target)) return property
   return {
     ...property,
     configurable: getOwnPropertyDescriptor(changing(target), key)?.configurable !== false,
   }
 }
 
-/** `Object` or `Reflect`, with functions that tell what they change. */
-function telling(original: object): object {
-  const natives = original as Record<string, (...given: unknown[]) => unknown>
-  const made = Object.create(original)
+/** Wraps `Object` or `Reflect` so that its mutating functions snapshot their target first. */
+function createTrackingWrapper(original: object): object {
+  const natives = original as Record<string, (...args: unknown[]) => unknown>
+  const wrapper = Object.create(original)
   for (const name of [
     'assign',
     'set',
@@ -106,32 +115,32 @@ function telling(original: object): object {
     'preventExtensions',
   ]) {
     const native = natives[name]
-    const isForGood = /^(freeze|seal|prevent)/.test(name)
+    const isIrreversible = /^(freeze|seal|prevent)/.test(name)
     if (native === undefined) continue
-    made[name] = (target: object, ...rest: unknown[]) =>
-      isForGood && shared.has(target) && !Object.isFrozen(target)
-        ? jobs.owner.refuse(
+    wrapper[name] = (target: object, ...rest: unknown[]) =>
+      isIrreversible && sharedObjects.has(target) && !Object.isFrozen(target)
+        ? jobs.owner.abortUnsupported(
             `${name}() of an object that all processes share`,
-            'leave the objects of the language and of Node open',
+            'do not freeze or seal built-in objects',
           )
         : native(changing(target), ...rest)
   }
   const define = natives.defineProperty!
-  made.defineProperty = (target: object, key: PropertyKey, property: PropertyDescriptor) =>
-    define(target, key, removable(target, key, property))
+  wrapper.defineProperty = (target: object, key: PropertyKey, property: PropertyDescriptor) =>
+    define(target, key, makeRemovable(target, key, property))
   if (original === Object)
-    made.defineProperties = (target: object, properties: PropertyDescriptorMap) => {
-      if (!shared.has(target)) return Object.defineProperties(target, properties)
-      for (const key of ownKeys(properties)) made.defineProperty(target, key, properties[key])
+    wrapper.defineProperties = (target: object, properties: PropertyDescriptorMap) => {
+      if (!sharedObjects.has(target)) return Object.defineProperties(target, properties)
+      for (const key of ownKeys(properties)) wrapper.defineProperty(target, key, properties[key])
       return target
     }
-  return share(made)
+  return share(wrapper)
 }
 
-const [tellingObject, tellingReflect] = [Object, Reflect].map(telling)
+const [trackingObject, trackingReflect] = [Object, Reflect].map(createTrackingWrapper)
 
-/** Where programs take the functions of `Object` and `Reflect` from that change objects. */
+/** Returns the tracking wrapper for `Object` or `Reflect`, and any other value unchanged. */
 export function reflecting(owner: unknown): unknown {
-  if (owner === Object) return tellingObject
-  return owner === Reflect ? tellingReflect : owner
+  if (owner === Object) return trackingObject
+  return owner === Reflect ? trackingReflect : owner
 }

@@ -4,7 +4,7 @@ import { inLocale } from './locale.ts'
 import { power } from './math.ts'
 import { changing, reflecting } from './patches.ts'
 
-/** What lowered code calls, as `$lc`. */
+/** The helpers that lowered code calls through `$lc`. */
 export const runtime = {
   ...coroutines,
   changing,
@@ -14,16 +14,16 @@ export const runtime = {
   fromAsync,
   /** The `this` of a sloppy function: in a plain call it is the process's global object. */
   receiver: (self: unknown, global: object) => (self === globalThis ? global : self),
-  /** An object to which `=` does what `**=` does to another. */
+  /** Returns a proxy on which `=` has the effect of `**=` on the target. */
   raising: (target: object) =>
     new Proxy(changing(target), {
       set: (_, key, exponent) => Reflect.set(target, key, power(Reflect.get(target, key), exponent)),
     }),
   /** `new Function(…)`, with the globals of a process. */
-  function(global: object, declared: object, ...texts: unknown[]): unknown {
-    // That is how packages look for the global object.
+  function(global: object, strictGlobal: object, ...texts: unknown[]): unknown {
+    // Packages use this idiom to find the global object.
     if (/^return this;?$/.test(texts.join())) return () => global
-    return compileFunction(texts.map(String))(runtime, global, declared)
+    return compileFunction(texts.map(String))(runtime, global, strictGlobal)
   },
 }
 
@@ -37,14 +37,14 @@ function fromAsync(
     if (map !== undefined && typeof map !== 'function')
       throw new TypeError(`${String(map)} is not a function`)
     const isIterable = Symbol.asyncIterator in Object(items) || Symbol.iterator in Object(items)
-    const each = new Iteration(isIterable ? items : Array.from(items))
-    const all: unknown[] = []
+    const iteration = new Iteration(isIterable ? items : Array.from(items))
+    const results: unknown[] = []
     try {
-      while (each.took(yield each.next()))
-        all.push(map ? yield map.call(self, each.value, all.length) : each.value)
+      while (iteration.accept(yield iteration.next()))
+        results.push(map ? yield map.call(self, iteration.value, results.length) : iteration.value)
     } finally {
-      yield* each.close(true)
+      yield* iteration.close(true)
     }
-    return all
+    return results
   })
 }

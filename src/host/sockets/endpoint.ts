@@ -1,47 +1,47 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { guest, Hold } from '../guest.ts'
+import { currentProcess, HandleRef } from '../guest.ts'
 import type { Task } from '../loop/agenda.ts'
 import { type ErrorCode, socketError } from '../system-error.ts'
 import { type Packet, segmentSize, windowSize } from './packets.ts'
 
-/** What brings packets to the other end, once and in order. */
+/** Delivers packets to the peer exactly once and in order. */
 export interface Wire {
   send(packet: Packet): void
   close(): void
 }
 
-/** The socket that an end belongs to. */
-export interface Reader {
+/** The socket that owns an endpoint. */
+export interface EndpointListener {
   connected(): void
-  /** Takes bytes, or `null` at their end; false when it wants no more for now. */
+  /** Receives bytes, or `null` at end of stream. Returns false to apply backpressure. */
   read(bytes: string | null): boolean
   failed(code: ErrorCode): void
 }
 
-const connectRetry = seconds(1)
+const CONNECT_PROBE_INTERVAL = seconds(1)
 
-/** One end of a TCP connection as the operating system keeps it: windows, and closing in either direction. */
+/** The kernel's side of one end of a TCP connection: flow control, keep-alive and half-close. */
 export class Endpoint {
-  reader!: Reader
+  listener!: EndpointListener
   isEstablished = false
-  private readonly owner = guest()
+  private readonly owner = currentProcess()
   readonly context = this.owner.jobs.context
   private readonly wire: Wire
   private outbox = ''
   private credit = windowSize
-  /** To be called when all that was written fits the window. */
-  private written: ((error?: Error) => void) | null = null
-  private readonly writing = new Hold()
+  /** Called once all written data has fitted into the peer's window. */
+  private onWritten: ((error?: Error) => void) | null = null
+  private readonly writeHandleRef = new HandleRef()
   private readonly inbox: (string | null)[] = []
   private isReading = true
-  /** How many bytes were read of which the other end has not been told. */
-  private untold = 0
+  /** Bytes that were read but not yet reported to the peer in a window update. */
+  private unacknowledgedBytes = 0
   private hasEnded = false
-  /** The other end has closed; once written to in vain, it has answered by a reset. */
+  /** Becomes `reset` after the first write to a closed peer, which would respond with RST. */
   private peer: 'open' | 'closed' | 'reset' = 'open'
   private isClosed = false
   private probe: Task | null = null
-  private probesEvery: Micros | null = null
+  private probeInterval: Micros | null = null
   private hasProbed = false
 
   constructor(wire: Wire) {
@@ -50,24 +50,24 @@ export class Endpoint {
 
   receive(packet: Packet): void {
     if (this.isClosed) return
-    if (packet.type === 'DATA') this.take(packet.bytes)
-    else if (packet.type === 'FIN') this.take(null)
-    else if (packet.type === 'WINDOW') this.widen(packet.read)
-    else if (packet.type === 'RST') this.reader.failed('ECONNRESET')
+    if (packet.type === 'DATA') this.receiveData(packet.bytes)
+    else if (packet.type === 'FIN') this.receiveData(null)
+    else if (packet.type === 'WINDOW') this.extendWindow(packet.read)
+    else if (packet.type === 'RST') this.listener.failed('ECONNRESET')
     else if (packet.type === 'ACCEPT' && !this.isEstablished) {
       this.isEstablished = true
-      this.keepAlive(this.probesEvery)
-      this.reader.connected()
+      this.keepAlive(this.probeInterval)
+      this.listener.connected()
     } else if (packet.type === 'disconnected') {
       this.peer = 'closed'
-      if (packet.reason === 'timed out') this.reader.failed('ETIMEDOUT')
-      else if (!this.isEstablished) this.reader.failed(this.hasProbed ? 'ETIMEDOUT' : 'ECONNREFUSED')
-      else if (packet.reason === 'reset' || this.written !== null) this.reader.failed('ECONNRESET')
-      else this.take(null)
+      if (packet.reason === 'timed out') this.listener.failed('ETIMEDOUT')
+      else if (!this.isEstablished) this.listener.failed(this.hasProbed ? 'ETIMEDOUT' : 'ECONNREFUSED')
+      else if (packet.reason === 'reset' || this.onWritten !== null) this.listener.failed('ECONNRESET')
+      else this.receiveData(null)
     }
   }
 
-  /** What is written in one event leaves together, as it mostly arrives in reality. */
+  /** Writes within one event are sent together, as they usually arrive together in reality. */
   write(bytes: string, done: (error?: Error) => void): void {
     if (this.peer !== 'open') {
       const error = this.peer === 'reset' ? socketError('EPIPE', 'write') : undefined
@@ -75,16 +75,16 @@ export class Endpoint {
       done(error)
       return
     }
-    if (this.offer(bytes)) done()
+    if (this.tryWrite(bytes)) done()
     else {
       this.enqueue(bytes)
-      this.written = done
-      this.writing.activate(true)
+      this.onWritten = done
+      this.writeHandleRef.setActive(true)
     }
   }
 
-  /** Writes bytes if that is done at once. */
-  offer(bytes: string): boolean {
+  /** Writes the bytes if they fit the window. Returns false otherwise. */
+  tryWrite(bytes: string): boolean {
     const fits = this.peer === 'open' && this.outbox.length + bytes.length <= this.credit
     if (fits) this.enqueue(bytes)
     return fits
@@ -102,82 +102,82 @@ export class Endpoint {
     }
   }
 
-  /** The program wants more to read. */
+  /** Resumes delivery after backpressure. */
   resume(): void {
     if (this.isReading) return
     this.isReading = true
-    if (this.inbox.length > 0) this.owner.request('system', 0, () => this.pass())
+    if (this.inbox.length > 0) this.owner.scheduleRequest('system', 0, () => this.drainInbox())
   }
 
-  /** Nothing more will be written. */
+  /** Closes the sending direction. */
   shutDown(): void {
     this.flush()
     if (this.peer === 'open') this.wire.send({ type: 'FIN' })
   }
 
-  /** Asks so often whether the other end is there, µs; never for `null`. */
-  keepAlive(every: Micros | null): void {
-    this.probesEvery = every
-    this.owner.agenda.cancel(this.probe)
-    // Who connects asks in any case, as the other end may have given up its answer.
-    const delay = this.isEstablished ? every : connectRetry
+  /** Sets the keep-alive interval in µs; `null` disables it. */
+  keepAlive(interval: Micros | null): void {
+    this.probeInterval = interval
+    this.owner.tasks.cancel(this.probe)
+    // A connecting endpoint always probes, because the peer may have given up sending its ACCEPT.
+    const delay = this.isEstablished ? interval : CONNECT_PROBE_INTERVAL
     if (delay === null || this.peer !== 'open' || this.isClosed) return
     this.probe = this.owner.schedule('system', delay, () => {
       this.hasProbed = true
       this.wire.send({ type: 'KEEPALIVE' })
-      this.keepAlive(every)
+      this.keepAlive(interval)
     })
   }
 
-  /** Who closes with bytes unread resets the connection. */
+  /** Closing with unread data resets the connection. */
   close(resets = typeof this.inbox[0] === 'string'): void {
     if (this.isClosed) return
     this.flush()
     this.isClosed = true
-    this.writing.activate(false)
+    this.writeHandleRef.setActive(false)
     this.keepAlive(null)
     if (resets && this.peer === 'open') this.wire.send({ type: 'RST' })
     this.wire.close()
-    if (!this.owner.isOver) this.written?.(socketError('ECANCELED', 'write'))
+    if (!this.owner.hasExited) this.onWritten?.(socketError('ECANCELED', 'write'))
   }
 
   private enqueue(bytes: string): void {
-    const { unsent } = guest()
-    if (this.outbox === '') unsent.push(this)
+    const { pendingFlushes } = currentProcess()
+    if (this.outbox === '') pendingFlushes.push(this)
     this.outbox += bytes
   }
 
-  private widen(read: number): void {
+  private extendWindow(read: number): void {
     this.credit += read
     this.flush()
-    const { written } = this
+    const { onWritten } = this
     if (this.outbox !== '') return
-    this.written = null
-    this.writing.activate(false)
-    written?.()
+    this.onWritten = null
+    this.writeHandleRef.setActive(false)
+    onWritten?.()
   }
 
-  private take(bytes: string | null): void {
+  private receiveData(bytes: string | null): void {
     if (this.hasEnded) return
     this.hasEnded = bytes === null
-    if (this.isReading && this.inbox.length === 0) this.hand(bytes)
+    if (this.isReading && this.inbox.length === 0) this.deliver(bytes)
     else {
       this.inbox.push(bytes)
-      this.pass()
+      this.drainInbox()
     }
   }
 
-  private pass(): void {
+  private drainInbox(): void {
     while (this.isReading && this.inbox.length > 0 && !this.isClosed)
-      this.hand(this.inbox.shift() as string | null)
+      this.deliver(this.inbox.shift() as string | null)
   }
 
-  private hand(bytes: string | null): void {
-    this.untold += bytes?.length ?? 0
-    if (this.untold >= segmentSize && this.peer === 'open') {
-      this.wire.send({ type: 'WINDOW', read: this.untold })
-      this.untold = 0
+  private deliver(bytes: string | null): void {
+    this.unacknowledgedBytes += bytes?.length ?? 0
+    if (this.unacknowledgedBytes >= segmentSize && this.peer === 'open') {
+      this.wire.send({ type: 'WINDOW', read: this.unacknowledgedBytes })
+      this.unacknowledgedBytes = 0
     }
-    this.isReading = this.reader.read(bytes)
+    this.isReading = this.listener.read(bytes)
   }
 }

@@ -1,7 +1,7 @@
 import type { Disconnected } from '../../node/connection.ts'
 import type { Sizes } from '../../node/sizes.ts'
 
-/** What the sockets of real programs send each other. Bytes are strings with one Latin-1 character for each. */
+/** The messages that emulated sockets exchange. Bytes are encoded as Latin-1 strings. */
 export type Packet =
   | { readonly type: 'SYN'; readonly port: number | string; readonly from: number }
   | { readonly type: 'ACCEPT' }
@@ -30,29 +30,29 @@ export const packetSizes: Sizes<Packet> = {
   UDP: ({ bytes }) => bytes.length,
 }
 
-/** The most bytes that one read gives. */
+/** Maximum number of bytes per packet, and thus per read. */
 export const segmentSize = 65_536
 
-/** How many bytes may be sent that the other program has not read. */
+/** Maximum number of bytes that may be sent but not yet read by the peer. */
 export const windowSize = 4 * segmentSize
 
-/** The bytes of a text or of a view, which are not copied. */
-export function bufferOf(data: string | ArrayBufferView, encoding?: BufferEncoding | null): Buffer {
+/** Converts a string or view to a buffer. Views are not copied. */
+export function toBuffer(data: string | ArrayBufferView, encoding?: BufferEncoding | null): Buffer {
   if (Buffer.isBuffer(data)) return data
   if (ArrayBuffer.isView(data)) return Buffer.from(data.buffer, data.byteOffset, data.byteLength)
   return Buffer.from(data, encoding ?? 'utf8')
 }
 
-/** The bytes that a packet carries. A few are copied sooner here than Node is called. */
-export function bytesOf(latin1: string): Buffer {
+/** Decodes a packet's bytes. For short strings, a loop is faster than the native call. */
+export function fromLatin1(latin1: string): Buffer {
   if (latin1.length > 64) return Buffer.from(latin1, 'latin1')
   const bytes = Buffer.allocUnsafe(latin1.length)
-  for (let at = 0; at < latin1.length; at++) bytes[at] = latin1.charCodeAt(at)
+  for (let index = 0; index < latin1.length; index++) bytes[index] = latin1.charCodeAt(index)
   return bytes
 }
 
-/** Bytes as packets carry them; most texts are that already. */
-export function latin1Of(data: string | ArrayBufferView, encoding: BufferEncoding = 'utf8'): string {
+/** Encodes data for a packet. ASCII strings need no conversion. */
+export function toLatin1(data: string | ArrayBufferView, encoding: BufferEncoding = 'utf8'): string {
   if (typeof data === 'string' && encoding === 'utf8' && !/[\x80-\uffff]/.test(data)) return data
-  return bufferOf(data, encoding).toString('latin1')
+  return toBuffer(data, encoding).toString('latin1')
 }

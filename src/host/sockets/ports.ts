@@ -1,81 +1,85 @@
 import type { Connection, NodeId } from '../../node/context.ts'
-import { type Guest, guest, perProcess } from '../guest.ts'
+import { currentProcess, type EmulatedProcess, perProcess } from '../guest.ts'
 import { socketError } from '../system-error.ts'
-import { addressOf, isLoopback, lookUp, loopback, nodeAt } from './addresses.ts'
+import { findNodeByAddress, getNodeAddress, isLoopback, loopback, resolveHostname } from './addresses.ts'
 import { Endpoint, type Wire } from './endpoint.ts'
-import { bytesOf, type Packet } from './packets.ts'
+import { fromLatin1, type Packet } from './packets.ts'
 
-/** Where a socket is; the port of a Unix socket is its path. */
-export interface Place {
+/** A socket's address. For a Unix socket, `port` is its path. */
+export interface SocketAddress {
   readonly address: string
   readonly port: number | string
 }
 
-/** How long a packet takes from a node to itself, µs. */
+/** Loopback latency, in µs. */
 const loopbackLatency = 5
 
-/** The ports of one protocol, and who takes what comes to each. */
+/** The bound ports of one protocol and their handlers. */
 class Bindings<Arrival> {
   private readonly bound = new Map<
-    Place['port'],
-    { address: string; take(arrival: Arrival, from: Place): void }
+    SocketAddress['port'],
+    { address: string; handler(arrival: Arrival, from: SocketAddress): void }
   >()
-  private handedOut = 0
+  private ephemeralCount = 0
 
-  /** One of Linux's ephemeral ports. */
-  freePort(): number {
-    const port = 32_768 + (this.handedOut++ % 28_232)
-    return this.bound.has(port) ? this.freePort() : port
+  /** Returns a free port from Linux's ephemeral range. */
+  allocatePort(): number {
+    const port = 32_768 + (this.ephemeralCount++ % 28_232)
+    return this.bound.has(port) ? this.allocatePort() : port
   }
 
   bind(
     syscall: string,
     name: string,
-    wanted: Place['port'],
-    take: (arrival: Arrival, from: Place) => void,
-  ): Place | Error {
-    const address = lookUp(name)
+    requestedPort: SocketAddress['port'],
+    handler: (arrival: Arrival, from: SocketAddress) => void,
+  ): SocketAddress | Error {
+    const address = resolveHostname(name)
     if (address === null) return socketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
-    const place = { address, port: wanted === 0 ? this.freePort() : wanted }
-    if (nodeAt(address) !== guest().host.id) return socketError('EADDRNOTAVAIL', syscall, place)
-    if (this.bound.has(place.port)) return socketError('EADDRINUSE', syscall, place)
-    this.bound.set(place.port, { address, take })
-    return place
+    const socketAddress = { address, port: requestedPort === 0 ? this.allocatePort() : requestedPort }
+    if (findNodeByAddress(address) !== currentProcess().host.id)
+      return socketError('EADDRNOTAVAIL', syscall, socketAddress)
+    if (this.bound.has(socketAddress.port)) return socketError('EADDRINUSE', syscall, socketAddress)
+    this.bound.set(socketAddress.port, { address, handler })
+    return socketAddress
   }
 
-  release({ port }: Place): void {
+  release({ port }: SocketAddress): void {
     this.bound.delete(port)
   }
 
-  /** Who listens on the loopback address hears no other node. */
-  taker(port: Place['port'], from: Place): ((arrival: Arrival, from: Place) => void) | undefined {
+  /** A socket bound to the loopback address receives nothing from other nodes. */
+  findHandler(
+    port: SocketAddress['port'],
+    from: SocketAddress,
+  ): ((arrival: Arrival, from: SocketAddress) => void) | undefined {
     const binding = this.bound.get(port)
-    return binding && (isLoopback(from.address) || !isLoopback(binding.address)) ? binding.take : undefined
+    return binding && (isLoopback(from.address) || !isLoopback(binding.address)) ? binding.handler : undefined
   }
 }
 
-/** The sockets of a process, over the connections and messages of its node. */
+/** Maps a process's sockets onto its node's connections and messages. */
 class Ports {
   readonly tcp = new Bindings<Endpoint>()
   readonly udp = new Bindings<Buffer>()
   private readonly endpoints = new Map<Connection, Endpoint>()
-  private readonly owner: Guest
-  private loops = 0
+  private readonly owner: EmulatedProcess
+  private loopbackCount = 0
 
-  constructor(owner: Guest) {
+  constructor(owner: EmulatedProcess) {
     this.owner = owner
   }
 
-  connect(node: NodeId, port: Place['port'], from: number): Endpoint {
+  connect(node: NodeId, port: SocketAddress['port'], from: number): Endpoint {
     const { ctx, id } = this.owner.host
-    const connection = node === id ? `${++this.loops}` : ctx.connect(node)
-    const wire = this.wire(node, connection)
+    const connection = node === id ? `${++this.loopbackCount}` : ctx.connect(node)
+    const wire = this.createWire(node, connection)
     wire.send({ type: 'SYN', port, from })
     return this.open(connection, wire)
   }
 
   sendDatagram(node: NodeId, packet: Packet): void {
-    this.wire(node, node).send(packet)
+    this.createWire(node, node).send(packet)
   }
 
   receive(packet: Packet, node: NodeId, connection: Connection): void {
@@ -87,28 +91,28 @@ class Ports {
   }
 
   private dispatch(packet: Packet, node: NodeId, connection: Connection): void {
-    const known = this.endpoints.get(connection)
+    const endpoint = this.endpoints.get(connection)
     if (packet.type !== 'SYN' && packet.type !== 'UDP') {
-      this.owner.jobs.context = known?.context ?? null
-      known?.receive(packet)
+      this.owner.jobs.context = endpoint?.context ?? null
+      endpoint?.receive(packet)
       return
     }
-    const from = { address: node === this.owner.host.id ? loopback : addressOf(node), port: packet.from }
-    if (packet.type === 'UDP') this.udp.taker(packet.port, from)?.(bytesOf(packet.bytes), from)
-    else if (known === undefined && connection !== '')
-      this.accept(this.wire(node, connection), connection, packet.port, from)
+    const from = { address: node === this.owner.host.id ? loopback : getNodeAddress(node), port: packet.from }
+    if (packet.type === 'UDP') this.udp.findHandler(packet.port, from)?.(fromLatin1(packet.bytes), from)
+    else if (endpoint === undefined && connection !== '')
+      this.accept(this.createWire(node, connection), connection, packet.port, from)
   }
 
-  private accept(wire: Wire, connection: Connection, port: Place['port'], from: Place): void {
-    const take = this.tcp.taker(port, from)
-    if (take === undefined) {
+  private accept(wire: Wire, connection: Connection, port: SocketAddress['port'], from: SocketAddress): void {
+    const handler = this.tcp.findHandler(port, from)
+    if (handler === undefined) {
       wire.close()
       return
     }
     wire.send({ type: 'ACCEPT' })
     const endpoint = this.open(connection, wire)
     endpoint.isEstablished = true
-    take(endpoint, from)
+    handler(endpoint, from)
   }
 
   private open(connection: Connection, wire: Wire): Endpoint {
@@ -117,12 +121,15 @@ class Ports {
     return endpoint
   }
 
-  /** The two ends of a connection within the node are a number and its negative. */
-  private wire(node: NodeId, connection: Connection): Wire {
+  /** The two ends of a loopback connection are identified by a number and its negation. */
+  private createWire(node: NodeId, connection: Connection): Wire {
     const { ctx, id } = this.owner.host
     const send = (packet: Packet) => {
       if (node !== id) ctx.send(connection, packet)
-      else this.owner.request('system', loopbackLatency, () => this.dispatch(packet, id, `${-connection}`))
+      else
+        this.owner.scheduleRequest('system', loopbackLatency, () =>
+          this.dispatch(packet, id, `${-connection}`),
+        )
     }
     const close = () => {
       this.endpoints.delete(connection)
@@ -133,4 +140,4 @@ class Ports {
   }
 }
 
-export const portsOf = perProcess((owner) => new Ports(owner))
+export const getPorts = perProcess((owner) => new Ports(owner))

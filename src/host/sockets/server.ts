@@ -1,12 +1,12 @@
 import { EventEmitter } from '../builtins/events.ts'
-import { Hold } from '../guest.ts'
+import { HandleRef } from '../guest.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { coded } from '../system-error.ts'
-import { validPort } from './addresses.ts'
+import { createCodedError } from '../system-error.ts'
+import { parsePort } from './addresses.ts'
 import type { Endpoint } from './endpoint.ts'
-import { type Place, portsOf } from './ports.ts'
+import { getPorts, type SocketAddress } from './ports.ts'
 import { Socket } from './socket.ts'
-import { placeAndCallback, type SocketOptions } from './socket-options.ts'
+import { parseSocketArgs, type SocketOptions } from './socket-options.ts'
 
 type Listener = (socket: Socket) => void
 
@@ -14,8 +14,8 @@ type Listener = (socket: Socket) => void
 export class Server extends EventEmitter {
   maxConnections: number | undefined
   readonly #options: SocketOptions & { readonly pauseOnConnect?: boolean }
-  readonly #hold = new Hold()
-  #place: Place | null = null
+  readonly #hold = new HandleRef()
+  #place: SocketAddress | null = null
   #connections = 0
 
   constructor(options?: SocketOptions | Listener, listener?: Listener) {
@@ -29,23 +29,23 @@ export class Server extends EventEmitter {
   }
 
   listen(...given: unknown[]): this {
-    const [{ port, host, path, signal }, callback] = placeAndCallback(given)
+    const [{ port, host, path, signal }, callback] = parseSocketArgs(given)
     if (this.listening)
-      throw coded(
+      throw createCodedError(
         'ERR_SERVER_ALREADY_LISTEN',
         'Listen method has been called more than once without closing.',
       )
-    const place = portsOf().tcp.bind(
+    const place = getPorts().tcp.bind(
       'listen',
       host || '0.0.0.0',
-      path ?? validPort(port ?? 0),
+      path ?? parsePort(port ?? 0),
       (endpoint, from) => this.#accept(endpoint, from),
     )
     if (callback) this.once('listening', callback)
     if (place instanceof Error) nextTick(() => this.emit('error', place))
     else {
       this.#place = place
-      this.#hold.activate(true)
+      this.#hold.setActive(true)
       if (signal?.aborted) nextTick(() => this.close())
       signal?.addEventListener('abort', () => this.close())
       nextTick(() => this.listening && this.emit('listening'))
@@ -62,11 +62,13 @@ export class Server extends EventEmitter {
   }
 
   close(callback?: (error?: Error) => void): this {
-    const error = this.listening ? undefined : coded('ERR_SERVER_NOT_RUNNING', 'Server is not running.')
+    const error = this.listening
+      ? undefined
+      : createCodedError('ERR_SERVER_NOT_RUNNING', 'Server is not running.')
     if (typeof callback === 'function') this.once('close', () => callback(error))
-    if (this.#place !== null) portsOf().tcp.release(this.#place)
+    if (this.#place !== null) getPorts().tcp.release(this.#place)
     this.#place = null
-    this.#hold.activate(false)
+    this.#hold.setActive(false)
     this.#closeIfDrained()
     return this
   }
@@ -77,16 +79,16 @@ export class Server extends EventEmitter {
   }
 
   ref(): this {
-    this.#hold.want(true)
+    this.#hold.setRef(true)
     return this
   }
 
   unref(): this {
-    this.#hold.want(false)
+    this.#hold.setRef(false)
     return this
   }
 
-  #accept(endpoint: Endpoint, from: Place): void {
+  #accept(endpoint: Endpoint, from: SocketAddress): void {
     if (this.#connections >= (this.maxConnections ?? Number.POSITIVE_INFINITY)) {
       endpoint.close()
       this.emit('drop', { remoteAddress: from.address, remotePort: from.port })

@@ -14,10 +14,10 @@ export interface SocketOptions extends DuplexOptions {
   readonly keepAliveInitialDelay?: number | undefined
 }
 
-/** The options and the callback of `connect` and `listen`, in whichever form they were given. */
-export function placeAndCallback(given: readonly unknown[]): [SocketOptions, (() => void) | undefined] {
-  const [first, second] = given
-  const callback = given.find((each) => typeof each === 'function') as (() => void) | undefined
+/** Normalizes the overloaded arguments of `connect` and `listen`. */
+export function parseSocketArgs(args: readonly unknown[]): [SocketOptions, (() => void) | undefined] {
+  const [first, second] = args
+  const callback = args.find((arg) => typeof arg === 'function') as (() => void) | undefined
   if (typeof first === 'object' && first !== null) return [first, callback]
   if (typeof first === 'string' && Number.isNaN(Number(first))) return [{ path: first }, callback]
   const port = typeof first === 'function' ? undefined : (first as number)

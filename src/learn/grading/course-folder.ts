@@ -3,12 +3,12 @@ import { join, relative, resolve } from 'node:path'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import { type ExerciseText, parseExerciseText } from './exercise-text.ts'
-import { withoutMarks, withRegions } from './regions.ts'
+import { replaceRegions, stripRegionMarkers } from './regions.ts'
 
 export interface CourseFolder {
   readonly path: string
   readonly title: string
-  /** What stands before the first topic. */
+  /** The introduction before the first topic. */
   readonly about: string
   readonly topics: readonly Topic[]
   readonly exercises: readonly ExerciseFolder[]
@@ -24,17 +24,20 @@ export interface ExerciseFolder {
   readonly name: string
   readonly topic: string
   readonly text: ExerciseText
-  /** The module that judges answers. */
-  readonly judge: string
-  /** What who learns begins with. */
+  /** Path of the module that grades answers. */
+  readonly checkerPath: string
+  /** The starter code. */
   readonly start: string
   readonly solution: string
   readonly wrong: readonly { readonly found: string; readonly answer: string }[]
 }
 
-/** Reads a course: `course.md` lists its exercises, a folder each. @throws UsageError that says what is missing where. */
-export function readCourse(given: string): CourseFolder {
-  const path = resolve(given)
+/**
+ * Reads a course folder, whose `course.md` links to one folder per exercise.
+ * @throws UsageError if a file is missing or malformed.
+ */
+export function readCourse(folderPath: string): CourseFolder {
+  const path = resolve(folderPath)
   const contents = join(path, 'course.md')
   if (!existsSync(contents))
     throw new UsageError(
@@ -60,14 +63,19 @@ export function readCourse(given: string): CourseFolder {
   }
 }
 
-/** One exercise of a course. @throws UsageError for a name that it does not have. */
-export function exerciseOf({ exercises }: CourseFolder, name: string): ExerciseFolder {
+/**
+ * Finds an exercise by its full name or last segment.
+ * @throws UsageError if the name is unknown or ambiguous.
+ */
+export function findExercise({ exercises }: CourseFolder, name: string): ExerciseFolder {
   const wanted = name.replace(/\.ts$/, '')
-  const found = exercises.filter((one) => one.name === wanted || one.name.endsWith(`/${wanted}`))
+  const found = exercises.filter(
+    (exercise) => exercise.name === wanted || exercise.name.endsWith(`/${wanted}`),
+  )
   if (found.length === 1) return found[0]!
-  const names = exercises.flatMap((one) => [one.name, one.name.replace(/^.*\//, '')])
+  const names = exercises.flatMap((exercise) => [exercise.name, exercise.name.replace(/^.*\//, '')])
   throw new UsageError(
-    `Expected the name of an exercise, got '${name}', which ${found.length === 0 ? 'is none' : `may be ${found.map((one) => one.name).join(' or ')}`}.${didYouMean(name, names)}`,
+    `Expected the name of an exercise, got '${name}', which ${found.length === 0 ? 'is none' : `may be ${found.map((exercise) => exercise.name).join(' or ')}`}.${didYouMean(name, names)}`,
   )
 }
 
@@ -82,20 +90,21 @@ function readExercise(course: string, name: string, topic: string): ExerciseFold
       )
     }
   }
-  const judge = join(folder, 'judge.ts')
+  const checkerPath = join(folder, 'judge.ts')
   read('judge.ts')
   const markdown = read('exercise.md')
   try {
     const text = parseExerciseText(markdown)
     const marked = read(text.solution)
-    const answer = (regions: ReadonlyMap<string, string>) => withoutMarks(withRegions(marked, regions))
+    const answer = (regions: ReadonlyMap<string, string>) =>
+      stripRegionMarkers(replaceRegions(marked, regions))
     return {
       name,
       topic,
       text,
-      judge,
+      checkerPath,
       start: answer(text.start),
-      solution: withoutMarks(marked),
+      solution: stripRegionMarkers(marked),
       wrong: text.wrong.map(({ found, regions }) => ({ found, answer: answer(regions) })),
     }
   } catch (error) {

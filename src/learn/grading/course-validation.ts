@@ -1,32 +1,33 @@
 import type { CourseFolder, ExerciseFolder } from './course-folder.ts'
-import type { Cells } from './sandbox-pool.ts'
+import type { SandboxPool } from './sandbox-pool.ts'
 
 /**
- * Whether exercises are as they say: open to begin with, done by their solutions, and failed by each wrong answer for its
- * reason. A sentence for each that is not.
+ * Yields each exercise's problems. An exercise is valid if its starter code fails, its solution
+ * passes, and each wrong answer fails with its stated message.
  */
-export async function* complaintsAbout(
+export async function* validateCourse(
   course: CourseFolder,
-  cells: Cells,
+  sandboxes: SandboxPool,
 ): AsyncGenerator<readonly string[]> {
-  for (const exercise of course.exercises) yield await complaintsAboutOne(exercise, cells)
+  for (const exercise of course.exercises) yield await validateExercise(exercise, sandboxes)
 }
 
-async function complaintsAboutOne(
-  { name, judge, start, solution, wrong }: ExerciseFolder,
-  cells: Cells,
+async function validateExercise(
+  { name, checkerPath, start, solution, wrong }: ExerciseFolder,
+  sandboxes: SandboxPool,
 ): Promise<readonly string[]> {
-  const complaints: string[] = []
-  const foundOf = async (answer: string) => (await cells.grade(judge, answer)).verdict
-  const begun = await foundOf(start)
-  if (begun.passed) complaints.push(`${name} is done before it begins: what '## Start' gives passes.`)
-  const solved = await foundOf(solution)
-  if (!solved.passed) complaints.push(`${name} is not done by its solution: ${solved.found}`)
+  const problems: string[] = []
+  const grade = async (answer: string) => (await sandboxes.grade(checkerPath, answer)).verdict
+  const starterVerdict = await grade(start)
+  if (starterVerdict.passed)
+    problems.push(`${name} passes without any work: the code under '## Start' is a solution.`)
+  const solutionVerdict = await grade(solution)
+  if (!solutionVerdict.passed) problems.push(`${name} rejects its own solution: ${solutionVerdict.found}`)
   for (const { found, answer } of wrong) {
-    const verdict = await foundOf(answer)
-    if (verdict.passed) complaints.push(`${name} takes a wrong answer, '${found}', for a right one.`)
+    const verdict = await grade(answer)
+    if (verdict.passed) problems.push(`${name} accepts the wrong answer '${found}'.`)
     else if (!verdict.found.includes(found))
-      complaints.push(`${name} fails a wrong answer for another reason than '${found}': ${verdict.found}`)
+      problems.push(`${name} fails a wrong answer for another reason than '${found}': ${verdict.found}`)
   }
-  return complaints
+  return problems
 }

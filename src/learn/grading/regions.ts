@@ -1,30 +1,30 @@
 /**
- * Marked regions of a file, by which an exercise, its solution and its wrong answers are one text:
- *
- *     // <grant-vote>
- *     …
- *     // </grant-vote>
+ * Region markers let one file serve as an exercise's solution, starter code and wrong answers. A
+ * region starts with `// <grant-vote>` and ends with `// </grant-vote>`.
  */
-const begin = /^([ \t]*)\/\/ <([a-z0-9-]+)>[ \t]*$/
-const end = /^[ \t]*\/\/ <\/([a-z0-9-]+)>[ \t]*$/
+const REGION_START = /^([ \t]*)\/\/ <([a-z0-9-]+)>[ \t]*$/
+const REGION_END = /^[ \t]*\/\/ <\/([a-z0-9-]+)>[ \t]*$/
 
-/** The text with other content in some of its regions, by their names. @throws Error for a region that it lacks. */
-export function withRegions(text: string, regions: ReadonlyMap<string, string>): string {
+/**
+ * Replaces the contents of the named regions.
+ * @throws Error if a region is missing or not closed.
+ */
+export function replaceRegions(text: string, regions: ReadonlyMap<string, string>): string {
   const missing = new Set(regions.keys())
   const lines: string[] = []
-  /** The region that is being left out. */
+  /** The region whose original lines are being skipped. */
   let replaced: string | null = null
   for (const line of text.split('\n')) {
     if (replaced !== null) {
-      if (end.exec(line)?.[1] !== replaced) continue
+      if (REGION_END.exec(line)?.[1] !== replaced) continue
       replaced = null
     }
     lines.push(line)
-    const [, indent = '', name = ''] = begin.exec(line) ?? []
-    const other = regions.get(name)
-    if (other === undefined) continue
+    const [, indent = '', name = ''] = REGION_START.exec(line) ?? []
+    const replacement = regions.get(name)
+    if (replacement === undefined) continue
     missing.delete(name)
-    lines.push(...indented(other, indent))
+    lines.push(...reindent(replacement, indent))
     replaced = name
   }
   if (replaced !== null) throw new Error(`'// <${replaced}>' has no '// </${replaced}>'`)
@@ -32,19 +32,18 @@ export function withRegions(text: string, regions: ReadonlyMap<string, string>):
   return lines.join('\n')
 }
 
-/** The text as who learns gets it. */
-export function withoutMarks(text: string): string {
+export function stripRegionMarkers(text: string): string {
   return text
     .split('\n')
-    .filter((line) => !(begin.test(line) || end.test(line)))
+    .filter((line) => !(REGION_START.test(line) || REGION_END.test(line)))
     .join('\n')
 }
 
-function indented(text: string, indent: string): string[] {
+function reindent(text: string, indent: string): string[] {
   const lines = text.replace(/\n$/, '').split('\n')
   if (lines.length === 1 && lines[0] === '') return []
-  const own = Math.min(
+  const commonIndent = Math.min(
     ...lines.filter((line) => line.trim() !== '').map((line) => /^ */.exec(line)![0].length),
   )
-  return lines.map((line) => (line.trim() === '' ? '' : indent + line.slice(own)))
+  return lines.map((line) => (line.trim() === '' ? '' : indent + line.slice(commonIndent)))
 }

@@ -1,63 +1,71 @@
 import { dirname, relative, resolve } from 'node:path'
 import { type RolldownPluginOption, rolldown } from 'rolldown'
 import type { Grading } from '../../course/exercise.ts'
-import { type BuildError, sentenceOf } from '../../runner/loader/build-error.ts'
-import { ownModule, portableModules } from '../../runner/package-paths.ts'
+import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
+import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 
-/** What may be imported by its name, and where it is in the cell. */
+/** Maps each importable module to the global that holds it in the sandbox. */
 const globals = Object.fromEntries(
-  Object.keys(portableModules).map((id) => [id, `lightconeModules[${JSON.stringify(id)}]`]),
+  Object.keys(browserModules).map((id) => [id, `lightconeModules[${JSON.stringify(id)}]`]),
 )
 
-/** The engine, and what exercises are made of, as a script that sets globals. */
-export async function packedEngine({ isSmall = false } = {}): Promise<string> {
-  const modules = Object.entries(portableModules)
+/** Bundles the engine and the course API as a script that sets globals. */
+export async function bundleEngine({ isSmall = false } = {}): Promise<string> {
+  const modules = Object.entries(browserModules)
   const code = [
-    ...modules.map(([, name], index) => `import * as module${index} from ${JSON.stringify(ownModule(name))}`),
+    ...modules.map(
+      ([, name], index) => `import * as module${index} from ${JSON.stringify(resolveLibraryModule(name))}`,
+    ),
     `const lightconeModules = Object.freeze({ ${modules.map(([id], index) => `${JSON.stringify(id)}: module${index}`).join(', ')} })`,
-    `import { graded } from ${JSON.stringify(ownModule('course/graded'))}`,
-    `import { liveScenario } from ${JSON.stringify(ownModule('explore/recording/live-scenario'))}`,
+    `import { graded } from ${JSON.stringify(resolveLibraryModule('course/graded'))}`,
+    `import { liveScenario } from ${JSON.stringify(resolveLibraryModule('explore/recording/live-scenario'))}`,
     'const printed = []',
-    `const print = (...values) => printed.length < ${mostPrinted} && printed.push(values.map(asText).join(' '))`,
+    `const print = (...values) => printed.length < ${MAX_PRINTED_LINES} && printed.push(values.map(asText).join(' '))`,
     "const asText = (value) => (typeof value === 'string' ? value : JSON.stringify(value))",
     'const console = { debug: print, error: print, info: print, log: print, warn: print }',
     'Object.assign(globalThis, { lightconeModules, graded, liveScenario, printed, console })',
   ].join('\n')
-  return await packed(code, [], isSmall)
+  return await bundle(code, [], isSmall)
 }
 
-/** The judge of an exercise without an answer, as a script that sets the globals `judged` and `worlds`. */
-export async function packedJudge(judge: string, grading: Grading): Promise<string> {
+/**
+ * Bundles an exercise's checker, without an answer, as a script that sets the globals `judged` and
+ * `worlds`.
+ */
+export async function bundleChecker(checkerPath: string, grading: Grading): Promise<string> {
   const code = [
-    `import exercise from ${JSON.stringify(judge)}`,
+    `import exercise from ${JSON.stringify(checkerPath)}`,
     `globalThis.judged = (answer) => graded(exercise, answer, ${JSON.stringify(grading)})`,
     'globalThis.worlds = exercise.worlds',
   ].join('\n')
-  return await packed(code, [answerIn(judge, '')], true)
+  return await bundle(code, [createAnswerPlugin(checkerPath, '')], true)
 }
 
-/** The program of the process in which attempts run. */
-export async function packedCell(): Promise<string> {
-  const build = await rolldown({ input: ownModule('learn/grading/sandbox-process'), platform: 'node' })
+/** Bundles the program of the sandbox process. */
+export async function bundleSandbox(): Promise<string> {
+  const build = await rolldown({
+    input: resolveLibraryModule('learn/grading/sandbox-process'),
+    platform: 'node',
+  })
   const { output } = await build.generate({ format: 'es' })
   await build.close()
   return output[0].code
 }
 
 /**
- * An answer and its judge, as a script whose value is the attempt as JSON.
- * @throws Error that says what of the answer does not parse, or what it must not import.
+ * Bundles an answer with its checker, as a script that evaluates to the attempt as JSON.
+ * @throws Error if the answer has a syntax error or a forbidden import.
  */
-export async function packedAttempt(judge: string, answer: string, grading: Grading): Promise<string> {
+export async function bundleAttempt(checkerPath: string, answer: string, grading: Grading): Promise<string> {
   const code = [
-    `import exercise from ${JSON.stringify(judge)}`,
+    `import exercise from ${JSON.stringify(checkerPath)}`,
     `import * as answer from '${answerName}'`,
     `verdict = graded(exercise, answer, ${JSON.stringify(grading)})`,
   ].join('\n')
-  const script = await packed(code, [answerIn(judge, answer)])
+  const script = await bundle(code, [createAnswerPlugin(checkerPath, answer)])
   return `(() => {
 const { graded, printed, JSON, String } = globalThis
-${untouchable}
+${FREEZE_BUILT_INS}
 let verdict
 try {
 ${script}
@@ -69,10 +77,10 @@ return JSON.stringify({ verdict, printed })
 }
 
 /**
- * An answer runs among the judge's own tools, and could make its failure a success by changing them. (Errors are left: the
- * engine's have names of their own.)
+ * An answer shares its realm with the checker and could fake a pass by modifying built-ins. Error
+ * classes stay mutable, because the engine's errors assign their own `name`.
  */
-const untouchable = `
+const FREEZE_BUILT_INS = `
 for (const one of [
   ...[Object, Function, Array, String, Number, Boolean, Symbol, BigInt, RegExp, Promise, Map, Set, WeakMap, WeakSet],
   ...[Uint8Array, Int32Array, Uint32Array, Float64Array, Object.getPrototypeOf(Int32Array)],
@@ -82,20 +90,19 @@ for (const one of [
 }
 for (const one of [JSON, Math, Reflect]) Object.freeze(one)`
 
-/** Names of functions are in what users read. */
-const smaller = {
+/** Keep function names, because they appear in messages. */
+const MINIFY_OPTIONS = {
   compress: { keepNames: { function: true, class: true } },
   mangle: { keepNames: true },
 }
 
-/** How many lines an attempt may print. */
-const mostPrinted = 100
+const MAX_PRINTED_LINES = 100
 
 const entry = '\0entry'
 const answerName = 'your-file.ts'
 
-function answerIn(judge: string, text: string): RolldownPluginOption {
-  const folder = resolve(dirname(judge), '../..')
+function createAnswerPlugin(checkerPath: string, text: string): RolldownPluginOption {
+  const folder = resolve(dirname(checkerPath), '../..')
   return {
     name: 'answer',
     resolveId(id, importer) {
@@ -108,14 +115,14 @@ function answerIn(judge: string, text: string): RolldownPluginOption {
         id.startsWith('.') &&
         relative(folder, resolve(dirname(importer), id)).startsWith('..')
       )
-        throw new Error(`The judge imports ${id}, which is not in the course.`)
+        throw new Error(`The exercise's checker imports ${id}, which is not in the course.`)
       return null
     },
     load: (id) => (id === answerName ? { code: text, moduleType: 'ts' } : null),
   }
 }
 
-async function packed(
+async function bundle(
   code: string,
   plugins: readonly RolldownPluginOption[],
   isSmall = false,
@@ -136,10 +143,10 @@ async function packed(
     },
   })
   try {
-    const { output } = await build.generate({ format: 'iife', globals, minify: isSmall && smaller })
+    const { output } = await build.generate({ format: 'iife', globals, minify: isSmall && MINIFY_OPTIONS })
     return output[0].code
   } catch (error) {
-    throw new Error(sentenceOf(error as BuildError))
+    throw new Error(formatBuildError(error as BuildError))
   } finally {
     await build.close()
   }

@@ -3,97 +3,97 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import type { Verdict } from '../../course/exercise.ts'
-import { packedAttempt, packedCell, packedEngine } from './sandbox-bundles.ts'
+import { bundleAttempt, bundleEngine, bundleSandbox } from './sandbox-bundles.ts'
 
-/** What comes of an attempt, and what it printed. */
+/** An attempt's verdict and console output. */
 export interface Attempt {
   readonly verdict: Verdict
   readonly printed: readonly string[]
 }
 
-/** What one attempt may take. */
+/** Resource limits for one attempt. */
 export interface Limits {
-  /** ms of real time. */
+  /** Wall-clock time, in ms. */
   readonly time: number
-  /** MB. */
+  /** Memory, in MB. */
   readonly memory: number
 }
 
-/** What every cell gets first; packed once. */
-let packs: Promise<[program: string, engine: string]> | undefined
+/** The bundles that every sandbox loads first. Built once. */
+let sharedBundles: Promise<[program: string, engine: string]> | undefined
 
-/** How many events may be run to tell a failure. */
-export const effort = 400_000
+/** Maximum number of events to simulate while explaining a failure. */
+export const EXPLAIN_EVENT_BUDGET = 400_000
 
 /**
- * Runs attempts, each in a process of its own that may neither read nor write files nor start others, and in it in a room
- * that has the language and the engine alone.
+ * Grades each attempt in its own process, which may not access files or spawn children. Inside it,
+ * the attempt runs in a `vm` context with only the JavaScript built-ins and the engine.
  */
-export class Cells {
+export class SandboxPool {
   private readonly limits: Limits
-  /** The process for the next attempt: it loads the engine while nobody waits. */
+  /** A process started in advance, so that the engine is loaded before the next attempt. */
   private next: Promise<ChildProcessWithoutNullStreams> | null = null
 
   constructor(limits: Limits) {
     this.limits = limits
   }
 
-  async grade(judge: string, answer: string, salt: string | null = null): Promise<Attempt> {
+  async grade(checkerPath: string, answer: string, salt: string | null = null): Promise<Attempt> {
     let script: string
     try {
-      script = await packedAttempt(judge, answer, { salt, effort })
+      script = await bundleAttempt(checkerPath, answer, { salt, effort: EXPLAIN_EVENT_BUDGET })
     } catch (error) {
-      return failed((error as Error).message)
+      return createFailedAttempt((error as Error).message)
     }
     const prepared = this.next
     this.next = null
-    const cell = await (prepared ?? this.begun())
+    const child = await (prepared ?? this.spawnSandbox())
     const { memory, time } = this.limits
     const guard = new AbortController()
-    const late = setTimeout(
-      () => guard.abort(`It took longer than ${time / 1000} s: does something go on for ever?`),
+    const timeout = setTimeout(
+      () => guard.abort(`It took longer than ${time / 1000} s: is there an infinite loop?`),
       time,
     )
-    const greedy = setInterval(() => {
-      if (memoryOf(cell.pid!) > memory) guard.abort(`It needed more than ${memory} MB of memory.`)
+    const memoryPoll = setInterval(() => {
+      if (readRssMegabytes(child.pid!) > memory) guard.abort(`It needed more than ${memory} MB of memory.`)
     }, 200)
     try {
-      send(cell, script)
+      send(child, script)
       const [line] = (await Promise.race([
-        once(createInterface({ input: cell.stdout }), 'line', { signal: guard.signal }),
-        once(cell, 'exit', { signal: guard.signal }).then(() => [null]),
+        once(createInterface({ input: child.stdout }), 'line', { signal: guard.signal }),
+        once(child, 'exit', { signal: guard.signal }).then(() => [null]),
       ])) as [string | null]
       return line === null
-        ? failed(
+        ? createFailedAttempt(
             `It ended without an answer: it needed more than ${memory} MB of memory, or stopped the process.`,
           )
         : JSON.parse(line)
     } catch (error) {
-      if (guard.signal.aborted) return failed(String(guard.signal.reason))
+      if (guard.signal.aborted) return createFailedAttempt(String(guard.signal.reason))
       throw error
     } finally {
-      clearTimeout(late)
-      clearInterval(greedy)
-      cell.kill('SIGKILL')
+      clearTimeout(timeout)
+      clearInterval(memoryPoll)
+      child.kill('SIGKILL')
     }
   }
 
-  /** Makes the next attempt begin at once. */
+  /** Starts the process for the next attempt in advance. */
   prepare(): void {
-    this.next ??= this.begun()
+    this.next ??= this.spawnSandbox()
   }
 
   async end(): Promise<void> {
     ;(await this.next)?.kill('SIGKILL')
   }
 
-  private async begun(): Promise<ChildProcessWithoutNullStreams> {
-    packs ??= Promise.all([packedCell(), packedEngine()])
-    const [program, engine] = await packs
+  private async spawnSandbox(): Promise<ChildProcessWithoutNullStreams> {
+    sharedBundles ??= Promise.all([bundleSandbox(), bundleEngine()])
+    const [program, engine] = await sharedBundles
     const permission = process.allowedNodeEnvironmentFlags.has('--permission')
       ? '--permission'
       : '--experimental-permission'
-    const cell = spawn(
+    const child = spawn(
       process.execPath,
       [
         permission,
@@ -105,23 +105,26 @@ export class Cells {
       ],
       { env: {}, stdio: 'pipe' },
     )
-    // A process that has ended takes no more.
-    cell.stdin.on('error', () => {})
-    send(cell, engine)
-    return cell
+    // Ignore EPIPE from a process that has exited.
+    child.stdin.on('error', () => {})
+    send(child, engine)
+    return child
   }
 }
 
-function send(cell: ChildProcessWithoutNullStreams, script: string): void {
-  cell.stdin.write(`${JSON.stringify(script)}\n`)
+function send(child: ChildProcessWithoutNullStreams, script: string): void {
+  child.stdin.write(`${JSON.stringify(script)}\n`)
 }
 
-function failed(found: string): Attempt {
-  return { verdict: { passed: false, found, run: null }, printed: [] }
+function createFailedAttempt(message: string): Attempt {
+  return { verdict: { passed: false, found: message, run: null }, printed: [] }
 }
 
-/** How much memory a process has, MB; buffers lie outside of what Node limits. 0 where the system does not tell. */
-function memoryOf(pid: number): number {
+/**
+ * Returns a process's resident memory, or 0 without /proc. Needed because Node's heap limit
+ * excludes buffers.
+ */
+function readRssMegabytes(pid: number): number {
   try {
     return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / 1024
   } catch {

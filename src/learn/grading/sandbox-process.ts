@@ -1,11 +1,12 @@
 import { createInterface } from 'node:readline'
 import { createContext, runInContext } from 'node:vm'
 
-// What runs here may be anybody's: it sees a language, and nothing of the machine. It gets no object from outside, by
-// which it could reach more; and the process around it may neither read nor write files, nor start others.
-const room = createContext(Object.create(null))
+// The sandbox process. It runs untrusted scripts in a `vm` context that has only the JavaScript
+// built-ins. No object is passed in, since any object could be used to escape. The process itself
+// may not access files or spawn children.
+const context = createContext(Object.create(null))
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const answer: unknown = runInContext(JSON.parse(line), room, { filename: 'attempt.js' })
-  if (typeof answer === 'string') process.stdout.write(`${answer}\n`)
+  const result: unknown = runInContext(JSON.parse(line), context, { filename: 'attempt.js' })
+  if (typeof result === 'string') process.stdout.write(`${result}\n`)
 }

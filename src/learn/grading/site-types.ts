@@ -2,20 +2,23 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, join, relative } from 'node:path'
 import type { SiteName, SiteNames } from '../../course/site-parts.ts'
-import { ownModule, portableModules } from '../../runner/package-paths.ts'
+import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 
-interface Types {
-  /** The compiler, as a script. */
+interface TypeScriptAssets {
+  /** The compiler's source, as a script. */
   readonly compiler: string
-  /** Declarations of the language and of lightcone, by the paths that the compiler looks for. */
+  /**
+   * Declaration files of the standard library and lightcone, keyed by the paths that the compiler
+   * requests.
+   */
   readonly files: Readonly<Record<string, string>>
 }
 
 /**
- * TypeScript as a project has it, with all that it needs to know; `null` where there is none that runs in a page: from 7 on, it
- * is a program of its own.
+ * Loads the project's TypeScript compiler and declarations for the browser editor. Returns `null`
+ * unless version 5 or 6 is installed; version 7 is a native binary.
  */
-export function typesFor(project: string): Types | null {
+export function loadTypeScriptAssets(project: string): TypeScriptAssets | null {
   const { resolve } = Module.createRequire(join(project, 'package.json'))
   for (const name of ['typescript', 'typescript-6']) {
     let manifest: string
@@ -28,23 +31,26 @@ export function typesFor(project: string): Types | null {
     const compiler = join(library, 'typescript.js')
     const { version } = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly version: string }
     if (!/^[56]\./.test(version) || !existsSync(compiler)) continue
-    const language = readdirSync(library).filter((file) => /^lib\.(es|decorators).*\.d\.ts$/.test(file))
+    const libFiles = readdirSync(library).filter((file) => /^lib\.(es|decorators).*\.d\.ts$/.test(file))
     return {
       compiler: readFileSync(compiler, 'utf8'),
       files: {
         ...Object.fromEntries(
-          language.map((file) => [`/${file}`, readFileSync(join(library, file), 'utf8')]),
+          libFiles.map((file) => [`/${file}`, readFileSync(join(library, file), 'utf8')]),
         ),
-        ...declarations(...Object.values(portableModules)),
+        ...collectDeclarations(...Object.values(browserModules)),
       },
     }
   }
   return null
 }
 
-/** What lightcone exports and handlers are given, as its declarations say. */
-export function declaredNames(): SiteNames {
-  const files = declarations('lightcone')
+/**
+ * Extracts lightcone's exports and the handler context's members from the declaration files, for
+ * completion without a compiler.
+ */
+export function extractCompletions(): SiteNames {
+  const files = collectDeclarations('lightcone')
   const entries = [...files['/lightcone/lightcone.d.ts']!.matchAll(/'\.\/(.+)\.ts'/g)]
   const exports = entries.flatMap(([, entry]) => [
     ...files[`/lightcone/${entry}.d.ts`]!.matchAll(/^export (?!type).*\{(.+)\} from '\.\.?\/(.+)\.ts'/gm),
@@ -60,41 +66,41 @@ export function declaredNames(): SiteNames {
           const declared = new RegExp(`${docstring}export declare (?:function|const|class) ${name}\\b`).exec(
             text,
           )
-          return { name, about: plain(declared?.[1]) }
+          return { name, about: stripCommentMarkers(declared?.[1]) }
         }),
     ),
-    context: membersOf(files['/lightcone/node/context.d.ts']!),
+    context: extractContextMembers(files['/lightcone/node/context.d.ts']!),
   }
 }
 
 const docstring = String.raw`(?:/\*\*((?:(?!\*/)[\s\S])*)\*/\s*)?`
 
-/** The members of all kinds of context. */
-function membersOf(text: string): SiteName[] {
+/** Returns the members of all `…Context` interfaces. */
+function extractContextMembers(text: string): SiteName[] {
   const members = new Map<string, string>()
   for (const [, body = ''] of text.matchAll(/^export interface \w*Context<.*\{\n([\s\S]*?)^\}/gm))
     for (const [, about, name = ''] of body.matchAll(
       new RegExp(`^ {4}${docstring}(?:readonly )?(\\w+)[?]?[(:<]`, 'gm'),
     ))
-      if (!members.has(name)) members.set(name, plain(about))
+      if (!members.has(name)) members.set(name, stripCommentMarkers(about))
   return [...members].map(([name, about]) => ({ name, about }))
 }
 
-function plain(about = ''): string {
+function stripCommentMarkers(about = ''): string {
   return about.replace(/^\s*\* ?/gm, '').trim()
 }
 
-/** The declarations of some of lightcone's modules, and all that they need. */
-function declarations(...entries: readonly string[]): Record<string, string> {
-  const root = dirname(ownModule('index'))
+/** Reads the declaration files of the given modules and their transitive imports. */
+function collectDeclarations(...entries: readonly string[]): Record<string, string> {
+  const root = dirname(resolveLibraryModule('index'))
   const files: Record<string, string> = {}
-  const waiting = entries.map((entry) => join(root, `${entry}.d.ts`))
-  for (const path of waiting) {
+  const queue = entries.map((entry) => join(root, `${entry}.d.ts`))
+  for (const path of queue) {
     const name = `/lightcone/${relative(root, path).replaceAll('\\', '/')}`
     if (name in files) continue
     files[name] = readFileSync(path, 'utf8')
     for (const [, target = ''] of files[name].matchAll(/(?:from |import\()['"](\.[^'"]+)\.ts['"]/g))
-      waiting.push(join(dirname(path), `${target}.d.ts`))
+      queue.push(join(dirname(path), `${target}.d.ts`))
   }
   return files
 }

@@ -3,15 +3,15 @@ import Module from 'node:module'
 import { dirname, join, relative } from 'node:path'
 import { promisify } from 'node:util'
 
-/** How many are told: mending the first often mends the others. */
-const mostTold = 3
+/** Fixing the first errors often fixes the rest. */
+const MAX_REPORTED_ERRORS = 3
 
 /**
- * What TypeScript says of a file, a sentence each; nothing where there is no TypeScript, or nothing to take lightcone's types
- * from.
+ * Type-checks a file and returns one message per error. Returns none if TypeScript or lightcone is
+ * not installed in `folder`.
  */
-export async function typeErrorsIn(file: string, folder: string): Promise<readonly string[]> {
-  const compiler = compilerFor(folder)
+export async function findTypeErrors(file: string, folder: string): Promise<readonly string[]> {
+  const compiler = findCompiler(folder)
   if (compiler === null) return []
   try {
     const args = [compiler, '--noEmit', '--pretty', 'false', '-p', '.']
@@ -20,15 +20,17 @@ export async function typeErrorsIn(file: string, folder: string): Promise<readon
   } catch (error) {
     const { stdout = '' } = error as { stdout?: string }
     const name = relative(folder, file).replaceAll('\\', '/')
-    const told = stdout.split('\n').flatMap((line) => {
+    const errors = stdout.split('\n').flatMap((line) => {
       const [, path, row, message] = /^(.+?)\((\d+),\d+\): error TS\d+: (.*)$/.exec(line) ?? []
       return path === name ? [`line ${row}: ${message}`] : []
     })
-    return told.length <= mostTold ? told : [...told.slice(0, mostTold), `and ${told.length - mostTold} more`]
+    return errors.length <= MAX_REPORTED_ERRORS
+      ? errors
+      : [...errors.slice(0, MAX_REPORTED_ERRORS), `and ${errors.length - MAX_REPORTED_ERRORS} more`]
   }
 }
 
-function compilerFor(folder: string): string | null {
+function findCompiler(folder: string): string | null {
   const { resolve } = Module.createRequire(join(folder, 'package.json'))
   try {
     resolve('lightcone')

@@ -1,72 +1,75 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { version } from '../../corpus/version.ts'
-import { writeWhole } from '../../corpus/whole-file.ts'
+import { writeFileAtomically } from '../../corpus/whole-file.ts'
 import { progressFormat as format, type Progress } from '../../course/progress.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { ExerciseFolder } from './course-folder.ts'
 
-const progressName = 'progress.json'
+const PROGRESS_FILE = 'progress.json'
 
-/** The folder in which somebody learns: a file for each exercise that was begun, and how far it has come. */
+/** A student's folder: one file per started exercise, and their progress. */
 export class Workspace {
   readonly path: string
   private progress: Progress
 
-  /** @throws UsageError for progress that can't be read. */
+  /** @throws UsageError if the progress file is unreadable. */
   constructor(path: string) {
     this.path = path
-    this.progress = progressIn(path)
+    this.progress = readProgress(path)
   }
 
-  /** The folder that is meant: the one in which the command runs, if it is one. */
-  static at(given: string | undefined): Workspace {
-    const here = process.cwd()
-    return new Workspace(resolve(given ?? (existsSync(join(here, progressName)) ? here : 'lightcone-course')))
+  /**
+   * Returns the workspace in `folder`. By default, uses the working directory if it is a workspace,
+   * and otherwise ./lightcone-course.
+   */
+  static at(folder: string | undefined): Workspace {
+    const cwd = process.cwd()
+    return new Workspace(resolve(folder ?? (existsSync(join(cwd, PROGRESS_FILE)) ? cwd : 'lightcone-course')))
   }
 
-  /** Makes the folder what an editor wants, unless it is there. */
+  /** Creates the folder and the project files that editors need, unless they exist. */
   open(): void {
     try {
       mkdirSync(this.path, { recursive: true })
       this.writeNew('package.json', packageJson())
       this.writeNew('tsconfig.json', tsconfig)
-      if (!existsSync(join(this.path, progressName))) this.save()
+      if (!existsSync(join(this.path, PROGRESS_FILE))) this.save()
     } catch (error) {
       if (error instanceof UsageError) throw error
       throw new UsageError(
-        `Expected to write into ${this.path}, but there it can't: ${(error as Error).message}. Go to a folder of your own, or name one with --folder.`,
+        `Expected to write into ${this.path}, but that failed: ${(error as Error).message}. Go to a folder of your own, or name one with --folder.`,
       )
     }
   }
 
-  fileOf({ name }: ExerciseFolder): string {
+  getFilePath({ name }: ExerciseFolder): string {
     return join(this.path, `${name}.ts`)
   }
 
-  /** The file of an exercise, as it is called from where the command runs. */
-  shownFileOf(exercise: ExerciseFolder): string {
-    return relative(process.cwd(), this.fileOf(exercise))
+  /** Returns an exercise's file path relative to the working directory. */
+  getDisplayPath(exercise: ExerciseFolder): string {
+    return relative(process.cwd(), this.getFilePath(exercise))
   }
 
-  /** Writes what an exercise begins with, unless its file is there. */
+  /** Writes the starter code, unless the file exists. */
   begin(exercise: ExerciseFolder): void {
     this.writeNew(`${exercise.name}.ts`, exercise.start)
   }
 
-  /** Begins an exercise anew; what was there is kept beside it. Where that is. */
+  /** Restores the starter code and returns the path of a backup of the previous answer. */
   reset(exercise: ExerciseFolder): string {
-    const file = this.fileOf(exercise)
-    const kept = file.replace(/\.ts$/, '.before.txt')
-    if (existsSync(file)) writeFileSync(kept, readFileSync(file))
+    const file = this.getFilePath(exercise)
+    const backupPath = file.replace(/\.ts$/, '.before.txt')
+    if (existsSync(file)) writeFileSync(backupPath, readFileSync(file))
     writeFileSync(file, exercise.start)
-    return relative(process.cwd(), kept)
+    return relative(process.cwd(), backupPath)
   }
 
-  /** `null` while there is no file. */
-  answerTo(exercise: ExerciseFolder): string | null {
+  /** Returns `null` if the file does not exist. */
+  readAnswer(exercise: ExerciseFolder): string | null {
     try {
-      return readFileSync(this.fileOf(exercise), 'utf8')
+      return readFileSync(this.getFilePath(exercise), 'utf8')
     } catch {
       return null
     }
@@ -76,7 +79,7 @@ export class Workspace {
     return this.progress.done.includes(name)
   }
 
-  hintsOf({ name }: ExerciseFolder): number {
+  countRevealedHints({ name }: ExerciseFolder): number {
     return this.progress.hints[name] ?? 0
   }
 
@@ -94,7 +97,7 @@ export class Workspace {
 
   private save(): void {
     const text = `${JSON.stringify(this.progress, null, 2)}\n`
-    writeWhole(join(this.path, progressName), [Buffer.from(text)], 'your progress')
+    writeFileAtomically(join(this.path, PROGRESS_FILE), [Buffer.from(text)], 'your progress')
   }
 
   private writeNew(name: string, text: string): void {
@@ -105,25 +108,25 @@ export class Workspace {
   }
 }
 
-function progressIn(folder: string): Progress {
-  const path = join(folder, progressName)
+function readProgress(folder: string): Progress {
+  const path = join(folder, PROGRESS_FILE)
   if (!existsSync(path)) return { format, done: [], hints: {} }
-  let read: Partial<Progress>
+  let parsed: Partial<Progress>
   try {
-    read = JSON.parse(readFileSync(path, 'utf8'))
+    parsed = JSON.parse(readFileSync(path, 'utf8'))
   } catch (error) {
     throw new UsageError(
-      `Expected ${path} to be the progress of a course, but it can't be read: ${(error as Error).message}. Mend it, or remove it to begin anew; your answers stay.`,
+      `Expected ${path} to be the progress of a course, but it can't be read: ${(error as Error).message}. Fix it, or remove it to start over; your answers stay.`,
     )
   }
-  if (read?.format === format && Array.isArray(read.done))
-    return { format, done: read.done, hints: read.hints ?? {} }
+  if (parsed?.format === format && Array.isArray(parsed.done))
+    return { format, done: parsed.done, hints: parsed.hints ?? {} }
   throw new UsageError(
-    `Expected ${path} to be of the format '${format}', got '${read?.format}'. A newer lightcone may have written it: npm install lightcone@latest.`,
+    `Expected ${path} to be of the format '${format}', got '${parsed?.format}'. A newer lightcone may have written it: npm install lightcone@latest.`,
   )
 }
 
-/** So that `npm install` brings an editor the types. */
+/** Lets `npm install` provide the types for the student's editor. */
 function packageJson(): string {
   const devDependencies = { lightcone: `^${version}`, typescript: '>=5.8' }
   return `${JSON.stringify({ private: true, type: 'module', devDependencies }, null, 2)}\n`

@@ -2,37 +2,40 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Context } from '../context.ts'
 import { isThenable } from '../step.ts'
 
-/** What is still to be done in the event that a node is handling. */
-type Agenda = (() => unknown)[]
+/** Deferred tasks of the event that a node is handling. */
+type TaskQueue = (() => unknown)[]
 
-const agendas = new WeakMap<Context, Agenda>()
+const taskQueues = new WeakMap<Context, TaskQueue>()
 
 /**
- * Handles an event of a node that holds parts: what the node and its parts have to say to each other comes after the
- * handler that says it, in that order, and before the event is over.
+ * Runs a handler of a node with nested protocols, then drains the calls between the node and those
+ * protocols in FIFO order, all within the same event.
  */
-export function during(ctx: Context, handler: () => unknown): unknown {
-  const agenda: Agenda = []
-  agendas.set(ctx, agenda)
+export function runWithTaskQueue(ctx: Context, handler: () => unknown): unknown {
+  const queue: TaskQueue = []
+  taskQueues.set(ctx, queue)
   try {
     let returned = handler()
-    for (const act of agenda) {
+    for (const task of queue) {
       // The caller checks the result, so that a callback which returns a promise is found too.
-      const result = act()
+      const result = task()
       if (isThenable(result)) returned = result
     }
     return returned
   } finally {
-    agendas.delete(ctx)
+    taskQueues.delete(ctx)
   }
 }
 
-/** The agenda of the event under way. @throws UsageError when the node is handling none. */
-export function agendaOf(ctx: Context, part: string): Agenda {
-  const agenda = agendas.get(ctx)
-  if (agenda === undefined)
+/**
+ * Returns the task queue of the current event.
+ * @throws UsageError if the node is not handling one.
+ */
+export function getTaskQueue(ctx: Context, part: string): TaskQueue {
+  const queue = taskQueues.get(ctx)
+  if (queue === undefined)
     throw new UsageError(
-      `Expected the part '${part}' to be spoken to in a handler of the node that holds it, with the ctx of that handler, got another.`,
+      `Expected the part '${part}' to be called in a handler of the node that holds it, with the ctx of that handler, got another.`,
     )
-  return agenda
+  return queue
 }

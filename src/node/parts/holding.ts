@@ -1,75 +1,80 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
-import type { HeldPart, NodeDefinition } from '../definition.ts'
+import type { NodeDefinition, PartInstance } from '../definition.ts'
 import { ignore } from '../ignore.ts'
-import { during } from './agenda.ts'
+import { runWithTaskQueue } from './agenda.ts'
 import type { PartMessage } from './part-context.ts'
-import type { Holding, PartKind } from './part-kind.ts'
+import type { ParentState, PartKind } from './part-kind.ts'
 
-type SizeOf = NodeDefinition['sizes'] extends ReadonlyMap<string, infer Size> ? Size : never
+type MessageSize = NodeDefinition['sizes'] extends ReadonlyMap<string, infer Size> ? Size : never
 type Handler = (state: unknown, ...rest: never[]) => unknown
 
-/** Which handler runs in the place of one that stands for it. */
-const stoodFor = new WeakMap<object, unknown>()
+/** Maps each wrapper to the user's handler. */
+const originalHandlers = new WeakMap<object, unknown>()
 
-/** The handler that was written by whoever defined the node or the part, for who looks for its place. */
-export function asWritten(handler: unknown): unknown {
-  return stoodFor.get(handler as object) ?? handler
+/** Returns the user's handler behind a wrapper, for finding its source location. */
+export function unwrapHandler(handler: unknown): unknown {
+  return originalHandlers.get(handler as object) ?? handler
 }
 
 /**
- * The definition of a node with parts: their messages, timers and files come to it under their names and go on to them.
- * @throws UsageError when two parts, or a part and the node, would share a name.
+ * Extends a node definition with nested protocols. Their messages, timers and files are prefixed
+ * with the protocol's name, and routed by that prefix.
+ * @throws UsageError if two protocols, or a protocol and the node, share a name.
  */
-export function holding(own: NodeDefinition, kinds: readonly PartKind[]): NodeDefinition {
-  const { kind, boot, corrupted } = own
+export function composeDefinition(parent: NodeDefinition, kinds: readonly PartKind[]): NodeDefinition {
+  const { kind, boot, corrupted } = parent
   const names = kinds.map(({ name }) => name)
-  const twice = names.find((name, index) => names.indexOf(name) < index)
-  if (twice !== undefined)
+  const duplicate = names.find((name, index) => names.indexOf(name) < index)
+  if (duplicate !== undefined)
     throw new UsageError(
-      `Expected each part of the node '${kind}' to have a name of its own, got '${twice}' twice.`,
+      `Expected each part of the node '${kind}' to have a name of its own, got '${duplicate}' twice.`,
     )
-  const on = new Map(wrapped(own.on))
-  const timeout = new Map(wrapped(own.timeout))
-  const disk = new Map(wrapped(own.disk))
+  const on = new Map(wrapHandlers(parent.on))
+  const timeout = new Map(wrapHandlers(parent.timeout))
+  const disk = new Map(wrapHandlers(parent.disk))
   for (const part of kinds) {
     const { definition, name } = part
     for (const [type, handler] of definition.on)
-      add(on, `${name}.${type}`, handler, (state: unknown, message: AnyMessage, ctx: Context) =>
-        during(ctx, () => part.deliver(state, message as PartMessage, ctx)),
+      addHandler(on, `${name}.${type}`, handler, (state: unknown, message: AnyMessage, ctx: Context) =>
+        runWithTaskQueue(ctx, () => part.deliver(state, message as PartMessage, ctx)),
       )
     for (const [timer, handler] of definition.timeout)
-      add(timeout, `${name}.${timer}`, handler, (state: unknown, ctx: Context, key: string) =>
-        during(ctx, () => part.timeout(state, ctx, timer, key)),
+      addHandler(timeout, `${name}.${timer}`, handler, (state: unknown, ctx: Context, key: string) =>
+        runWithTaskQueue(ctx, () => part.timeout(state, ctx, timer, key)),
       )
     for (const [completion, handler] of definition.disk)
-      add(disk, `${name}.${completion}`, handler, (state: unknown, synced: Synced, ctx: Context) =>
-        during(ctx, () => part.synced(state, ctx, completion, synced)),
+      addHandler(disk, `${name}.${completion}`, handler, (state: unknown, synced: Synced, ctx: Context) =>
+        runWithTaskQueue(ctx, () => part.synced(state, ctx, completion, synced)),
       )
   }
-  // What nodes of other kinds send to a part, as the servers of a client do, bears no name.
-  for (const [type, part] of meantForOne(kinds))
+  // Messages from other node kinds, such as a server's replies to a nested client, have no prefix.
+  for (const [type, part] of listUnambiguousTypes(kinds))
     if (!on.has(type))
-      add(on, type, part.definition.on.get(type), (state: unknown, message: AnyMessage, ctx: Context) =>
-        during(ctx, () => part.hear(state, message, ctx)),
+      addHandler(
+        on,
+        type,
+        part.definition.on.get(type),
+        (state: unknown, message: AnyMessage, ctx: Context) =>
+          runWithTaskQueue(ctx, () => part.hear(state, message, ctx)),
       )
   return {
-    ...own,
-    sizes: new Map([...own.sizes, ...kinds.flatMap(sizesOf)]),
+    ...parent,
+    sizes: new Map([...parent.sizes, ...kinds.flatMap(listPrefixedSizes)]),
     initial(options, self) {
-      const state = own.initial(options, self)
+      const state = parent.initial(options, self)
       if ('parts' in state)
         throw new UsageError(
-          `Expected the state of the node '${kind}' to leave the field parts to the parts that it holds; give that of its own another name.`,
+          `Expected the state of the node '${kind}' to leave the field parts to the parts that it holds; rename the node's own field.`,
         )
-      const unborn = (part: PartKind) =>
+      const createInitial = (part: PartKind) =>
         Object.fromEntries(part.initial.map((id) => [id, part.unborn(id, undefined, options, self)]))
-      state.parts = Object.fromEntries(kinds.map((part) => [part.name, unborn(part)]))
+      state.parts = Object.fromEntries(kinds.map((part) => [part.name, createInitial(part)]))
       return state
     },
-    persistent: (options) => [...own.persistent(options), 'parts'],
+    persistent: (options) => [...parent.persistent(options), 'parts'],
     logs: [
-      ...own.logs,
+      ...parent.logs,
       ...kinds.flatMap(({ name, definition }) =>
         definition.logs.map((path) => ['parts', name, '*', 'state', ...path]),
       ),
@@ -79,34 +84,41 @@ export function holding(own: NodeDefinition, kinds: readonly PartKind[]): NodeDe
     steady(timer) {
       const part = kinds.find(({ name }) => timer.startsWith(`${name}.`))
       return part === undefined
-        ? own.steady(timer)
+        ? parent.steady(timer)
         : part.definition.steady(timer.slice(part.name.length + 1))
     },
     disk: disk as unknown as NodeDefinition['disk'],
-    // The node begins first, so that what it asks of its parts comes behind their beginning.
-    boot: standingFor(boot ?? noBoot, (state, ctx) =>
-      during(ctx as Context, () => {
-        const held = kinds.flatMap((part) => Object.keys(part.of(state)).map((id) => [part, id] as const))
+    // The parent boots first, and its requests to nested protocols are queued until they have
+    // booted.
+    boot: registerWrapper(boot ?? noBoot, (state, ctx) =>
+      runWithTaskQueue(ctx as Context, () => {
+        const instances = kinds.flatMap((part) =>
+          Object.keys(part.of(state)).map((id) => [part, id] as const),
+        )
         boot?.(state, ctx)
-        for (const [part, id] of held) part.boot(state, ctx as Context, id)
+        for (const [part, id] of instances) part.boot(state, ctx as Context, id)
       }),
     ),
     corrupted:
       corrupted &&
-      standingFor(corrupted, (state, ctx) => during(ctx as Context, () => corrupted(state, ctx))),
+      registerWrapper(corrupted, (state, ctx) =>
+        runWithTaskQueue(ctx as Context, () => corrupted(state, ctx)),
+      ),
     holding: {
       kinds,
       shed: (state, options) => ({
         ...state,
-        parts: ofEach(state, kinds, (part, id, held) => part.kept(id, held, options)),
+        parts: mapInstances(state, kinds, (part, id, instance) => part.kept(id, instance, options)),
       }),
       revive(state, options, self) {
-        state.parts = ofEach(state, kinds, (part, id, held) => part.revived(id, held, options, self))
+        state.parts = mapInstances(state, kinds, (part, id, instance) =>
+          part.revived(id, instance, options, self),
+        )
       },
       inUse(state, options, self) {
         const fields = kinds.flatMap((part) =>
-          Object.entries(part.of(state)).flatMap(([id, held]) =>
-            part.inUse(id, held, options, self).map((field) => `${part.name}.${field}`),
+          Object.entries(part.of(state)).flatMap(([id, instance]) =>
+            part.inUse(id, instance, options, self).map((field) => `${part.name}.${field}`),
           ),
         )
         return [...new Set(fields)]
@@ -117,61 +129,65 @@ export function holding(own: NodeDefinition, kinds: readonly PartKind[]): NodeDe
 
 function noBoot(): void {}
 
-/** The messages that only one of the parts knows, of which each node has one. */
-function meantForOne(kinds: readonly PartKind[]): [type: string, part: PartKind][] {
+/** Lists the message types that exactly one singleton nested protocol handles. */
+function listUnambiguousTypes(kinds: readonly PartKind[]): [type: string, part: PartKind][] {
   const single = kinds.filter(({ isSingle }) => isSingle)
-  const knowing = (type: string) => single.filter(({ definition }) => definition.on.has(type)).length
+  const countHandlers = (type: string) => single.filter(({ definition }) => definition.on.has(type)).length
   return single.flatMap((part) =>
-    [...part.definition.on.keys()].filter((type) => knowing(type) === 1).map((type) => [type, part] as const),
+    [...part.definition.on.keys()]
+      .filter((type) => countHandlers(type) === 1)
+      .map((type) => [type, part] as const),
   ) as [string, PartKind][]
 }
 
-/** Messages of parts count as the parts say. */
-function sizesOf({ name, definition }: PartKind): [string, SizeOf][] {
+/** Lists a nested protocol's message sizes under their prefixed types. */
+function listPrefixedSizes({ name, definition }: PartKind): [string, MessageSize][] {
   return [...definition.sizes].map(([type, size]) => [
     `${name}.${type}`,
     typeof size === 'function' ? (message) => size((message as PartMessage).message) : size,
   ])
 }
 
-function ofEach(
+function mapInstances(
   state: Readonly<Record<string, unknown>>,
   kinds: readonly PartKind[],
-  make: (part: PartKind, id: string, held: HeldPart) => HeldPart,
-): Holding['parts'] {
+  transform: (part: PartKind, id: string, instance: PartInstance) => PartInstance,
+): ParentState['parts'] {
   return Object.fromEntries(
     kinds.map((part) => [
       part.name,
-      Object.fromEntries(Object.entries(part.of(state)).map(([id, held]) => [id, make(part, id, held)])),
+      Object.fromEntries(
+        Object.entries(part.of(state)).map(([id, instance]) => [id, transform(part, id, instance)]),
+      ),
     ]),
   )
 }
 
-/** The node's own handlers, after which its parts are heard. */
-function wrapped(handlers: ReadonlyMap<string, Handler>): [string, Handler][] {
+/** Wraps the parent's handlers so that they drain the task queue. */
+function wrapHandlers(handlers: ReadonlyMap<string, Handler>): [string, Handler][] {
   return [...handlers].map(([name, handler]) => [
     name,
-    // The context stands second in handlers of timers, and third in others.
-    standingFor(handler, (state: unknown, second: unknown, third: unknown) => {
+    // `ctx` is the second argument of timer handlers, and the third of the others.
+    registerWrapper(handler, (state: unknown, second: unknown, third: unknown) => {
       const ctx = (typeof third === 'object' ? third : second) as Context
-      return during(ctx, () => (handler as (...given: unknown[]) => unknown)(state, second, third))
+      return runWithTaskQueue(ctx, () => (handler as (...given: unknown[]) => unknown)(state, second, third))
     }),
   ])
 }
 
-function add(
+function addHandler(
   handlers: Map<string, Handler>,
   name: string,
-  written: unknown,
+  original: unknown,
   handler: (...given: never[]) => void,
 ): void {
   if (handlers.has(name))
-    throw new UsageError(`Expected no handler named like those of a part, got '${name}'; call it otherwise.`)
-  handlers.set(name, standingFor(written, handler as Handler))
+    throw new UsageError(`Expected no handler named like those of a part, got '${name}'; rename it.`)
+  handlers.set(name, registerWrapper(original, handler as Handler))
 }
 
-function standingFor<Stand extends object>(written: unknown, stand: Stand): Stand {
-  if (written === ignore) return written as Stand
-  stoodFor.set(stand, asWritten(written))
-  return stand
+function registerWrapper<Wrapper extends object>(original: unknown, wrapper: Wrapper): Wrapper {
+  if (original === ignore) return original as Wrapper
+  originalHandlers.set(wrapper, unwrapHandler(original))
+  return wrapper
 }

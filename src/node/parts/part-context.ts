@@ -2,7 +2,7 @@ import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Location } from '../../network/topology.ts'
 import type { Arrivals } from '../arrivals.ts'
-import { type Connecting, disconnected, isConnection, peerOf } from '../connection.ts'
+import { disconnected, getPeer, isConnection, type RoutedConnect } from '../connection.ts'
 import type {
   AnyMessage,
   Caller,
@@ -16,66 +16,73 @@ import type {
 } from '../context.ts'
 import type { Cost, Load } from '../work.ts'
 
-/** A message from a part to the same part of another node. */
+/** The envelope of a message between instances of a nested protocol on different nodes. */
 export interface PartMessage extends AnyMessage {
-  /** Which of several it is for; left out where there is one. */
+  /** The id of the target instance; absent for a singleton. */
   readonly part?: string
   readonly message: AnyMessage
-  /** Whom the part answers, where the message comes from itself as its work is done. */
+  /** For a work completion, the return address of the event that submitted the work. */
   readonly caller?: PartCaller
 }
 
-/** Who asked a part: the same part of another node, the node that holds it, or a node that it handed on. */
-export type Asker = 'part' | 'holder' | 'other'
+/**
+ * The origin of a request: the same protocol on another node (`part`), the parent node (`holder`),
+ * or any other node (`other`).
+ */
+export type CallerKind = 'part' | 'holder' | 'other'
 
-/** To whom a part's answer goes; plain data, as the part may keep it. */
+/** A return address within a nested protocol. It is plain data, so it can be stored. */
 export interface PartCaller extends Caller {
-  readonly asker: Asker
-  /** What the holder asked about, to be known again when the answer comes. */
+  readonly asker: CallerKind
+  /** A correlation value from the parent, passed back with the reply. */
   readonly about?: unknown
 }
 
-/** One part of a node, as its messages, timers and files name it. */
+/** Identifies an instance of a nested protocol in messages, timers and files. */
 export interface PartName {
-  /** What all of its kind are called in the node. */
+  /** The protocol's name within the node. */
   readonly kind: string
-  /** Which of them it is; '' where there is one. */
+  /** The instance id; `''` for a singleton. */
   readonly id: string
 }
 
-/** What contexts can do besides, for the parts of their nodes. */
-export interface Kindred {
-  /** Whether a node is this one or of its kind, so that it holds the same parts; told without a list of peers. */
-  isKindred(node: NodeId): boolean
+/** An internal context method for nested protocols. */
+export interface SameKindCheck {
+  /**
+   * Whether a node has this node's kind, and therefore the same nested protocols. Does not build
+   * the peer list.
+   */
+  isSameKind(node: NodeId): boolean
 }
 
-/** What the context of a part needs of the node. */
-export interface PartHolder {
-  /** A part answers what its holder has asked. */
-  answered(answer: AnyMessage, about: unknown): void
-  /** A part sets a timer that has a key. */
-  keyed(timeout: string, key: string): void
+/** Callbacks from a nested protocol's context to its parent node. */
+export interface ParentCallbacks {
+  /** Called when the protocol replies to the parent's request. */
+  onReply(reply: AnyMessage, about: unknown): void
+  /** Called when the protocol sets a keyed timer. */
+  onKeyedTimer(timeout: string, key: string): void
 }
 
 /**
- * What a part reaches the world through: as if it were a node of its own, among parts of its name in other nodes of the kind.
- * Its messages, timers and files bear its name, and so are told from those of its neighbours.
+ * The `ctx` of a nested protocol. It lets the protocol act like a node whose peers are the same
+ * instance on other nodes. Messages, timers and files are prefixed with its name to separate them
+ * from those of other protocols.
  */
-export class PartContext implements Context, Connecting, Kindred {
+export class PartContext implements Context, RoutedConnect, SameKindCheck {
   readonly options: unknown
-  /** What its node is to do is the node's. */
+  /** Always empty: the workload belongs to the parent node. */
   readonly operations: readonly unknown[] = []
   readonly caller: PartCaller
   private readonly name: PartName
   private readonly outer: Context
-  private readonly holder: PartHolder
+  private readonly parent: ParentCallbacks
 
-  constructor(name: PartName, options: unknown, caller: PartCaller, outer: Context, holder: PartHolder) {
+  constructor(name: PartName, options: unknown, caller: PartCaller, outer: Context, parent: ParentCallbacks) {
     this.name = name
     this.options = options
     this.caller = caller
     this.outer = outer
-    this.holder = holder
+    this.parent = parent
   }
 
   get self(): NodeId {
@@ -104,7 +111,7 @@ export class PartContext implements Context, Connecting, Kindred {
 
   get from(): NodeId {
     const { node } = this.caller
-    return isConnection(node) ? peerOf(node, this.self) : node
+    return isConnection(node) ? getPeer(node, this.self) : node
   }
 
   get connection(): Connection {
@@ -137,17 +144,17 @@ export class PartContext implements Context, Connecting, Kindred {
   }
 
   send(to: NodeId | Connection, message: AnyMessage): void {
-    this.outer.send(to, this.isAmongParts(to) ? this.addressed(message) : message)
+    this.outer.send(to, this.runsSameProtocol(to) ? this.wrap(message) : message)
   }
 
   broadcast(message: AnyMessage, to: readonly (NodeId | Connection)[] = this.peers): void {
-    if (to.every((node) => this.isAmongParts(node))) this.outer.broadcast(this.addressed(message), to)
+    if (to.every((node) => this.runsSameProtocol(node))) this.outer.broadcast(this.wrap(message), to)
     else for (const node of to) this.send(node, message)
   }
 
-  connect(to: NodeId, ending = disconnected, farEnding = disconnected): Connection {
-    const far = this.isAmongParts(to) ? this.addressed(farEnding) : farEnding
-    return (this.outer as Connecting).connect(to, this.addressed(ending), far)
+  connect(to: NodeId, localNotice = disconnected, remoteNotice = disconnected): Connection {
+    const remote = this.runsSameProtocol(to) ? this.wrap(remoteNotice) : remoteNotice
+    return (this.outer as RoutedConnect).connect(to, this.wrap(localNotice), remote)
   }
 
   close(connection: Connection): void {
@@ -160,30 +167,30 @@ export class PartContext implements Context, Connecting, Kindred {
 
   replyTo(caller: Caller, message: AnyMessage): void {
     const { asker = 'other', about } = caller as Partial<PartCaller>
-    if (asker === 'holder') this.holder.answered(message, about)
-    else this.outer.replyTo(caller, asker === 'part' ? this.addressed(message) : message)
+    if (asker === 'holder') this.parent.onReply(message, about)
+    else this.outer.replyTo(caller, asker === 'part' ? this.wrap(message) : message)
   }
 
   after(delay: Delay | Arrivals, timeout: string, key = ''): void {
     const { kind, id } = this.name
-    if (key !== '') this.holder.keyed(timeout, key)
-    this.outer.after(delay, `${kind}.${timeout}`, keyOf(id, key))
+    if (key !== '') this.parent.onKeyedTimer(timeout, key)
+    this.outer.after(delay, `${kind}.${timeout}`, encodeTimerKey(id, key))
   }
 
   cancel(timeout: string, key = ''): void {
     const { kind, id } = this.name
-    this.outer.cancel(`${kind}.${timeout}`, keyOf(id, key))
+    this.outer.cancel(`${kind}.${timeout}`, encodeTimerKey(id, key))
   }
 
   work(cost: Cost, message: AnyMessage): boolean {
-    const asked: PartMessage = { ...this.addressed(message), caller: this.caller }
-    return this.outer.work(cost, asked)
+    const envelope: PartMessage = { ...this.wrap(message), caller: this.caller }
+    return this.outer.work(cost, envelope)
   }
 
   cancelWork(isUnwanted: (message: AnyMessage) => boolean): number {
     const { kind, id } = this.name
-    return this.outer.cancelWork((asked) => {
-      const { type, part = '', message } = asked as PartMessage
+    return this.outer.cancelWork((envelope) => {
+      const { type, part = '', message } = envelope as PartMessage
       return type.startsWith(`${kind}.`) && part === id && isUnwanted(message)
     })
   }
@@ -216,29 +223,32 @@ export class PartContext implements Context, Connecting, Kindred {
     this.outer.fail(operation, reason)
   }
 
-  isKindred(node: NodeId): boolean {
-    return (this.outer as Context & Kindred).isKindred(node)
+  isSameKind(node: NodeId): boolean {
+    return (this.outer as Context & SameKindCheck).isSameKind(node)
   }
 
-  /** Nodes of the same kind hold the same part; to others it speaks as its node does. */
-  private isAmongParts(to: NodeId | Connection): boolean {
-    return this.isKindred(isConnection(to) ? peerOf(to, this.self) : to)
+  /**
+   * Nodes of the same kind run the same protocol and get envelopes. Other nodes get the bare
+   * message.
+   */
+  private runsSameProtocol(to: NodeId | Connection): boolean {
+    return this.isSameKind(isConnection(to) ? getPeer(to, this.self) : to)
   }
 
-  private addressed(message: AnyMessage): PartMessage {
+  private wrap(message: AnyMessage): PartMessage {
     const { kind, id } = this.name
     const type = `${kind}.${message?.type}`
     return id === '' ? { type, message } : { type, part: id, message }
   }
 }
 
-/** The node's key of a part's timer: names of parts have no spaces. */
-export function keyOf(id: string, key: string): string {
+/** Combines an instance id and a timer key. Ids never contain spaces. */
+export function encodeTimerKey(id: string, key: string): string {
   return key === '' ? id : `${id} ${key}`
 }
 
-/** The part that a node's key of a timer is of, and the part's own key. */
-export function ofKey(text: string): readonly [id: string, key: string] {
+/** The inverse of {@link encodeTimerKey}. */
+export function decodeTimerKey(text: string): readonly [id: string, key: string] {
   const space = text.indexOf(' ')
   return space < 0 ? [text, ''] : [text.slice(0, space), text.slice(space + 1)]
 }

@@ -1,47 +1,47 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { fieldsOf } from '../../storage/snapshot.ts'
+import { pickFields } from '../../storage/snapshot.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
-import type { HeldPart, NodeDefinition, NodeSpec, PartDescriptor } from '../definition.ts'
+import type { NodeDefinition, NodeSpec, PartDescriptor, PartInstance } from '../definition.ts'
 import { type NodeInput, step } from '../step.ts'
-import { fieldsInUse } from '../survivors.ts'
-import { agendaOf } from './agenda.ts'
-import { ofKey, PartContext, type PartHolder, type PartMessage } from './part-context.ts'
+import { listModifiedPersistentFields } from '../survivors.ts'
+import { getTaskQueue } from './agenda.ts'
+import { decodeTimerKey, type ParentCallbacks, PartContext, type PartMessage } from './part-context.ts'
 
-/** The parts of a node's state: by what their kind is called there, and by their own names. */
-export interface Holding {
-  parts: Record<string, Record<string, HeldPart>>
+/** The field of a parent's state that holds nested protocols, by protocol name and instance id. */
+export interface ParentState {
+  parts: Record<string, Record<string, PartInstance>>
 }
 
-/** What the holder of parts wants to hear of them; its types are forgotten. */
-export interface PartHandlers {
+/** The parent's type-erased callbacks for a nested protocol. */
+export interface ParentHandlers {
   readonly options: (options: unknown, id: string, given: unknown) => unknown
   readonly answered:
-    | ((state: unknown, answer: AnyMessage, ctx: Context, about: unknown, id: string) => void)
+    | ((state: unknown, reply: AnyMessage, ctx: Context, about: unknown, id: string) => void)
     | null
   readonly changed: ((state: unknown, part: unknown, ctx: Context, id: string) => void) | null
   readonly missing: ((state: unknown, id: string, ctx: Context) => void) | null
 }
 
-/** The parts of one kind that nodes hold: how they live in them. */
+/** Manages the lifecycle and event dispatch of one nested protocol's instances. */
 export class PartKind implements PartDescriptor {
-  /** What they are called in the node. */
+  /** The protocol's name within the node. */
   readonly name: string
   readonly definition: NodeDefinition
-  /** Those that a node has from its beginning. */
+  /** The ids of the instances that exist from the start. */
   readonly initial: readonly string[]
   private readonly node: (options: unknown) => NodeSpec
-  private readonly handlers: PartHandlers
-  /** The options of each part, by its holder's and by what it was made with. */
-  private readonly settled = new WeakMap<object, Map<string, unknown>>()
+  private readonly handlers: ParentHandlers
+  /** Resolved options, by the parent's options and then by instance id and creation argument. */
+  private readonly optionsCache = new WeakMap<object, Map<string, unknown>>()
 
-  /** @param node makes nodes of the definition, which settles their options */
+  /** @param node The protocol's node factory, used to resolve its options. */
   constructor(
     name: string,
     definition: NodeDefinition,
     node: (options: unknown) => NodeSpec,
     initial: readonly string[],
-    handlers: PartHandlers,
+    handlers: ParentHandlers,
   ) {
     this.name = name
     this.definition = definition
@@ -50,9 +50,9 @@ export class PartKind implements PartDescriptor {
     this.handlers = handlers
   }
 
-  /** Those that a state holds. */
-  of(state: unknown): Record<string, HeldPart> {
-    const found = (state as Partial<Holding> | undefined)?.parts?.[this.name]
+  /** Returns the instances in a parent's state, by id. */
+  of(state: unknown): Record<string, PartInstance> {
+    const found = (state as Partial<ParentState> | undefined)?.parts?.[this.name]
     if (found === undefined)
       throw new UsageError(
         `Expected the state of a node that has '${this.name}' among its parts, got one without; list it there: defineNode('…', { parts: [${this.name}], … }).`,
@@ -60,65 +60,65 @@ export class PartKind implements PartDescriptor {
     return found
   }
 
-  /** One that has never run. */
-  unborn(id: string, given: unknown, options: unknown, self: string): HeldPart {
-    const state = this.definition.initial(this.optionsOf(id, given, options), self)
+  /** Creates an instance in its initial state. */
+  unborn(id: string, given: unknown, options: unknown, self: string): PartInstance {
+    const state = this.definition.initial(this.resolveOptions(id, given, options), self)
     return given === undefined ? { state } : { state, given }
   }
 
-  /** What survives a crash of it. */
-  kept(id: string, { state, given }: HeldPart, options: unknown): HeldPart {
-    const fields = this.definition.persistent(this.optionsOf(id, given, options))
-    const kept = this.definition.holding?.shed(state, this.optionsOf(id, given, options)) ?? state
-    return { state: fieldsOf(kept, fields), ...(given !== undefined && { given }) }
+  /** Returns the part of an instance that survives a crash. */
+  kept(id: string, { state, given }: PartInstance, options: unknown): PartInstance {
+    const fields = this.definition.persistent(this.resolveOptions(id, given, options))
+    const kept = this.definition.holding?.shed(state, this.resolveOptions(id, given, options)) ?? state
+    return { state: pickFields(kept, fields), ...(given !== undefined && { given }) }
   }
 
-  /** What it begins with after a crash. */
-  revived(id: string, { state, given }: HeldPart, options: unknown, self: string): HeldPart {
+  /** Rebuilds an instance from its persisted part after a crash. */
+  revived(id: string, { state, given }: PartInstance, options: unknown, self: string): PartInstance {
     const unborn = this.unborn(id, given, options, self)
     Object.assign(unborn.state, state)
-    this.definition.holding?.revive(unborn.state, this.optionsOf(id, given, options), self)
+    this.definition.holding?.revive(unborn.state, this.resolveOptions(id, given, options), self)
     return unborn
   }
 
-  /** Its persistent fields that hold something which one that has never run has not. */
-  inUse(id: string, { state, given }: HeldPart, options: unknown, self: string): string[] {
-    return fieldsInUse(
-      { definition: this.definition, options: this.optionsOf(id, given, options) },
+  /** Lists an instance's persistent fields that differ from their initial values. */
+  inUse(id: string, { state, given }: PartInstance, options: unknown, self: string): string[] {
+    return listModifiedPersistentFields(
+      { definition: this.definition, options: this.resolveOptions(id, given, options) },
       state,
       self,
     )
   }
 
-  boot(holder: unknown, ctx: Context, id: string): void {
-    this.runOwn(holder, ctx, id, { type: 'boot' })
+  boot(parentState: unknown, ctx: Context, id: string): void {
+    this.runLocalEvent(parentState, ctx, id, { type: 'boot' })
   }
 
-  /** The part of another node has sent it something. */
-  deliver(holder: unknown, { part: id = '', message, caller }: PartMessage, ctx: Context): void {
-    if (this.of(holder)[id] === undefined) {
-      // The end of a connection makes nobody.
+  /** Delivers a message from the same protocol on another node. */
+  deliver(parentState: unknown, { part: id = '', message, caller }: PartMessage, ctx: Context): void {
+    if (this.of(parentState)[id] === undefined) {
+      // A disconnect notice must not create an instance.
       if (message.type === 'disconnected') return
-      this.handlers.missing?.(holder, id, ctx)
-      // As no process listens, the other end is told.
-      if (ctx.connection !== '' && this.of(holder)[id] === undefined) ctx.close(ctx.connection)
+      this.handlers.missing?.(parentState, id, ctx)
+      // No instance is listening, so close the connection.
+      if (ctx.connection !== '' && this.of(parentState)[id] === undefined) ctx.close(ctx.connection)
     }
-    // Behind the boot of one that was made for it.
-    agendaOf(ctx, this.name).push(() =>
-      this.handle(holder, ctx, id, message, caller ?? { ...ctx.caller, asker: 'part' }),
+    // Queued, so that a newly created instance boots first.
+    getTaskQueue(ctx, this.name).push(() =>
+      this.handle(parentState, ctx, id, message, caller ?? { ...ctx.caller, asker: 'part' }),
     )
   }
 
-  /** A node of another kind has sent the node something that its one part knows. */
-  hear(holder: unknown, message: AnyMessage, ctx: Context): void {
-    agendaOf(ctx, this.name).push(() =>
-      this.handle(holder, ctx, '', message, { ...ctx.caller, asker: 'other' }),
+  /** Delivers a bare message from another node kind to the singleton instance. */
+  hear(parentState: unknown, message: AnyMessage, ctx: Context): void {
+    getTaskQueue(ctx, this.name).push(() =>
+      this.handle(parentState, ctx, '', message, { ...ctx.caller, asker: 'other' }),
     )
   }
 
-  /** Has a part handle what its holder, or a node that it hands on, asks of it. */
+  /** Runs an instance's handler for a message. */
   handle(
-    holder: unknown,
+    parentState: unknown,
     ctx: Context,
     id: string,
     message: AnyMessage,
@@ -127,76 +127,81 @@ export class PartKind implements PartDescriptor {
     if (!this.definition.on.has(message.type)) {
       if (caller.asker === 'part') return
       throw new UsageError(
-        `Expected the part '${this.name}' (${this.definition.kind}) to have a handler on.${message.type}, as it was asked that; it has ${[...this.definition.on.keys()].join(', ') || 'none'}.`,
+        `Expected the part '${this.name}' (${this.definition.kind}) to have a handler on.${message.type}, as it received that request; it has ${[...this.definition.on.keys()].join(', ') || 'none'}.`,
       )
     }
-    this.run(holder, ctx, id, caller, { type: 'message', name: message.type, message })
+    this.run(parentState, ctx, id, caller, { type: 'message', name: message.type, message })
   }
 
-  timeout(holder: unknown, ctx: Context, timeout: string, text: string): void {
-    const [id, key] = ofKey(text)
-    const keyed = key === '' ? undefined : this.of(holder)[id]?.keyed
-    const at = keyed?.findIndex(([name, other]) => name === timeout && other === key) ?? -1
-    if (at >= 0) keyed!.splice(at, 1)
-    this.runOwn(holder, ctx, id, { type: 'timeout', name: timeout, key })
+  timeout(parentState: unknown, ctx: Context, timeout: string, encodedKey: string): void {
+    const [id, key] = decodeTimerKey(encodedKey)
+    const keyed = key === '' ? undefined : this.of(parentState)[id]?.keyed
+    const index = keyed?.findIndex(([name, other]) => name === timeout && other === key) ?? -1
+    if (index >= 0) keyed!.splice(index, 1)
+    this.runLocalEvent(parentState, ctx, id, { type: 'timeout', name: timeout, key })
   }
 
-  synced(holder: unknown, ctx: Context, completion: string, { file, ok }: Synced): void {
+  synced(parentState: unknown, ctx: Context, completion: string, { file, ok }: Synced): void {
     const [, ...path] = file.split('/')
     const id = this.isSingle ? '' : path.shift()!
-    this.runOwn(holder, ctx, id, { type: 'synced', completion, synced: { file: path.join('/'), ok } })
+    this.runLocalEvent(parentState, ctx, id, {
+      type: 'synced',
+      completion,
+      synced: { file: path.join('/'), ok },
+    })
   }
 
-  /** Stops the timers of a part that is to go. */
-  silence(ctx: Context, id: string, { keyed = [] }: HeldPart): void {
+  /** Cancels the timers of an instance that is being removed. */
+  silence(ctx: Context, id: string, { keyed = [] }: PartInstance): void {
     for (const timeout of this.definition.timeout.keys()) ctx.cancel(`${this.name}.${timeout}`, id)
     for (const [timeout, key] of keyed) ctx.cancel(`${this.name}.${timeout}`, `${id} ${key}`)
   }
 
-  /** Whether a node has one, and never another. */
+  /** Whether each node has exactly one instance. */
   get isSingle(): boolean {
     return this.initial.includes('')
   }
 
-  private runOwn(holder: unknown, ctx: Context, id: string, input: NodeInput): void {
-    this.run(holder, ctx, id, { node: ctx.self, call: 0, asker: 'holder' }, input)
+  private runLocalEvent(parentState: unknown, ctx: Context, id: string, input: NodeInput): void {
+    this.run(parentState, ctx, id, { node: ctx.self, call: 0, asker: 'holder' }, input)
   }
 
   private run(
-    holder: unknown,
+    parentState: unknown,
     ctx: Context,
     id: string,
     caller: PartContext['caller'],
     input: NodeInput,
   ): void {
-    const held = this.of(holder)[id]
-    // It has gone meanwhile.
-    if (held === undefined) return
+    const instance = this.of(parentState)[id]
+    // The instance was removed after this task was queued.
+    if (instance === undefined) return
     const { answered, changed } = this.handlers
-    const ears: PartHolder = {
-      answered: (answer, about) => {
-        if (answered !== null) agendaOf(ctx, this.name).push(() => answered(holder, answer, ctx, about, id))
+    const callbacks: ParentCallbacks = {
+      onReply: (reply, about) => {
+        if (answered !== null)
+          getTaskQueue(ctx, this.name).push(() => answered(parentState, reply, ctx, about, id))
       },
-      keyed: (timeout, key) => {
-        const keyed = (held as { keyed?: (readonly [string, string])[] }).keyed ?? []
+      onKeyedTimer: (timeout, key) => {
+        const keyed = (instance as { keyed?: (readonly [string, string])[] }).keyed ?? []
         if (!keyed.some(([name, other]) => name === timeout && other === key)) keyed.push([timeout, key])
-        ;(held as { keyed?: readonly unknown[] }).keyed = keyed
+        ;(instance as { keyed?: readonly unknown[] }).keyed = keyed
       },
     }
-    const options = this.optionsOf(id, held.given, ctx.options)
-    const partCtx = new PartContext({ kind: this.name, id }, options, caller, ctx, ears)
-    step(this.definition, held.state, input, partCtx)
-    changed?.(holder, held.state, ctx, id)
+    const options = this.resolveOptions(id, instance.given, ctx.options)
+    const partCtx = new PartContext({ kind: this.name, id }, options, caller, ctx, callbacks)
+    step(this.definition, instance.state, input, partCtx)
+    changed?.(parentState, instance.state, ctx, id)
   }
 
-  private optionsOf(id: string, given: unknown, options: unknown): unknown {
-    let known = this.settled.get(options as object)
-    if (known === undefined) {
-      known = new Map()
-      this.settled.set(options as object, known)
+  private resolveOptions(id: string, given: unknown, options: unknown): unknown {
+    let cache = this.optionsCache.get(options as object)
+    if (cache === undefined) {
+      cache = new Map()
+      this.optionsCache.set(options as object, cache)
     }
     const key = given === undefined ? id : `${id} ${formatValue(given)}`
-    if (!known.has(key)) known.set(key, this.node(this.handlers.options(options, id, given)).options)
-    return known.get(key)
+    if (!cache.has(key)) cache.set(key, this.node(this.handlers.options(options, id, given)).options)
+    return cache.get(key)
   }
 }

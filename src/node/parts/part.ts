@@ -2,51 +2,68 @@ import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { AnyMessage, Context } from '../context.ts'
 import type { NodeFactory, NodeSpec } from '../definition.ts'
-import { agendaOf } from './agenda.ts'
-import { type PartHandlers, PartKind } from './part-kind.ts'
+import { getTaskQueue } from './agenda.ts'
+import { type ParentHandlers, PartKind } from './part-kind.ts'
 
-/** The context of any node: its messages and timers are its own matter. */
+/** The context of any node, whatever its message and timer types. */
 type AnyContext = Pick<Context<never>, 'self' | 'options' | 'caller'>
 
-/** Under which a part keeps how it lives in nodes. */
-const kindOfPart = Symbol('kind of part')
+/** The private key under which a part stores its `PartKind`. */
+const partKindKey = Symbol('kind of part')
 
-/** A protocol that runs in nodes of another, as a definition lists it. */
+/** A nested protocol, as listed in a definition's `parts`. */
 export interface AnyPart {
-  readonly [kindOfPart]: PartKind
+  readonly [partKindKey]: PartKind
 }
 
-/** What a node says of the parts that it holds, and wants to hear of them. */
+/** A parent node's configuration and callbacks for a nested protocol. */
 export interface PartParts<State, Ctx, PartState, PartOptions, Answer, About, Options, Given> {
-  /** The options of the protocol, by those of the node; where there are many, by the name of the part and what it was made with. */
+  /**
+   * Computes the protocol's options from the node's, the instance id and the instance's creation
+   * argument.
+   */
   readonly options?: (options: Options, id: string, given: Given) => PartOptions
-  /** A part answers what the node has asked it `about` something. */
+  /** Called when the protocol replies to `ask`. `about` is the correlation value given to `ask`. */
   readonly answered?: (state: State, answer: Answer, ctx: Ctx, about: About, id: string) => void
-  /** Something has happened to a part: it may have another leader now, or have applied more. */
+  /**
+   * Called after each event that the protocol handles, so that the node can react to its new state.
+   */
   readonly changed?: (state: State, part: PartState, ctx: Ctx, id: string) => void
 }
 
-/** One protocol in each node, from its beginning to its end. */
+/** A nested protocol with exactly one instance per node. */
 export interface Part<PartState> extends AnyPart {
-  /** Its state in a node's. */
+  /** Returns the protocol's state within the node's state. */
   at(state: object): PartState
-  /** Has it handle a message; its answer comes to `answered`, with the same `about`, which is plain data. */
+  /**
+   * Sends it a request from the parent node. The reply goes to `answered` together with `about`,
+   * which must be plain data.
+   */
   ask<Message extends AnyMessage>(state: object, ctx: AnyContext, message: Message, about?: unknown): void
-  /** Has it handle a message as if the one who sent it had sent it to the part, which then answers by itself. */
+  /**
+   * Forwards a message as if the current sender had sent it to the protocol, which replies
+   * directly.
+   */
   pass<Message extends AnyMessage>(state: object, ctx: AnyContext, message: Message): void
 }
 
-/** Any number of one protocol in each node, each with a name, under which it finds those of other nodes. */
+/**
+ * A nested protocol with any number of named instances per node. An instance communicates with
+ * those of the same name on other nodes.
+ */
 export interface Parts<PartState, Given> extends AnyPart {
-  /** The names of those that a node holds, in the order in which they were made. */
+  /** Lists the node's instance ids in creation order. */
   ids(state: object): string[]
-  /** The state of one in a node's; `undefined` when there is none of that name. */
+  /** Returns an instance's state; `undefined` if there is no such instance. */
   at(state: object, id: string): PartState | undefined
-  /** Makes one, which begins when the handler is over. @throws UsageError when there is one of that name. */
+  /**
+   * Creates an instance, which boots after the current handler.
+   * @throws UsageError if the id is taken.
+   */
   add(state: object, ctx: AnyContext, id: string, given?: Given): void
-  /** Takes one away, with all that it knew; nothing happens if there is none of that name. */
+  /** Removes an instance with its state and timers. Does nothing if it does not exist. */
   remove(state: object, ctx: AnyContext, id: string): void
-  /** As of {@link Part}; of one that is not there nothing comes. */
+  /** Like {@link Part.ask}. A missing instance never replies. */
   ask<Message extends AnyMessage>(
     state: object,
     ctx: AnyContext,
@@ -60,8 +77,11 @@ export interface Parts<PartState, Given> extends AnyPart {
 const handlerShape = { options: is.callback(), answered: is.callback(), changed: is.callback() }
 
 /**
- * Has a protocol run in each node of another: `const quorum = part('quorum', raft)`, listed in `defineNode('…', { parts: [quorum] })`.
- * Its messages, timers and files bear its name: `quorum.appendEntries`.
+ * Nests a protocol in another node kind. Its messages, timers and files are prefixed with `name`,
+ * as in `quorum.appendEntries`.
+ * @example
+ * const quorum = part('quorum', raft)
+ * const server = defineNode('server', { initial: () => ({}), parts: [quorum] })
  */
 export function part<
   PartState,
@@ -77,16 +97,19 @@ export function part<
   parts: PartParts<State, Ctx, PartState, PartOptions, Answer, About, Options, undefined> = {},
 ): Part<PartState> {
   is.options(handlerShape)(parts, `the part '${name}'`)
-  const kind = kindNamed('part', name, node, [''], { ...parts })
+  const kind = createPartKind('part', name, node, [''], { ...parts })
   return {
-    [kindOfPart]: kind,
+    [partKindKey]: kind,
     at: (state) => kind.of(state)['']!.state as PartState,
     ask: (state, ctx, message, about) => ask(kind, state, ctx, '', message, about),
     pass: (state, ctx, message) => pass(kind, state, ctx, '', message),
   }
 }
 
-/** Has any number of a protocol run in each node of another, made and taken away as it goes: a group for each range of keys. */
+/**
+ * Nests a protocol with named instances that are added and removed at run time, such as one
+ * consensus group per key range.
+ */
 export function parts<
   PartState,
   PartOptions,
@@ -100,9 +123,11 @@ export function parts<
   name: string,
   node: NodeFactory<PartState, PartOptions>,
   options: PartParts<State, Ctx, PartState, PartOptions, Answer, About, Options, Given> & {
-    /** Those that each node has from its beginning. */
+    /** The ids of the instances that exist from the start. */
     readonly initial?: readonly string[]
-    /** Another node's part has sent something to one that is not here, and may be made now. */
+    /**
+     * Called when a message arrives for an unknown instance, which the callback may then create.
+     */
     readonly missing?: (state: State, id: string, ctx: Ctx) => void
   } = {},
 ): Parts<PartState, Given> {
@@ -112,37 +137,37 @@ export function parts<
   )
   const { initial = [], ...parts } = options
   for (const id of initial) validateId(name, id)
-  const kind = kindNamed('parts', name, node, initial, parts)
+  const kind = createPartKind('parts', name, node, initial, parts)
   return {
-    [kindOfPart]: kind,
+    [partKindKey]: kind,
     ids: (state) => Object.keys(kind.of(state)),
     at: (state, id) => kind.of(state)[id]?.state as PartState | undefined,
     add(state, ctx, id, given) {
       validateId(name, id)
-      const held = kind.of(state)
-      if (held[id] !== undefined)
+      const instances = kind.of(state)
+      if (instances[id] !== undefined)
         throw new UsageError(
           `Expected each of the parts '${name}' to have a name of its own, got '${id}' twice.`,
         )
-      const { self, options } = erased(ctx)
-      held[id] = kind.unborn(id, given, options, self)
-      agendaOf(erased(ctx), name).push(() => kind.boot(state, erased(ctx), id))
+      const { self, options } = toContext(ctx)
+      instances[id] = kind.unborn(id, given, options, self)
+      getTaskQueue(toContext(ctx), name).push(() => kind.boot(state, toContext(ctx), id))
     },
     remove(state, ctx, id) {
-      const held = kind.of(state)
-      if (held[id] === undefined) return
-      kind.silence(erased(ctx), id, held[id])
-      delete held[id]
+      const instances = kind.of(state)
+      if (instances[id] === undefined) return
+      kind.silence(toContext(ctx), id, instances[id])
+      delete instances[id]
     },
     ask: (state, ctx, id, message, about) => ask(kind, state, ctx, id, message, about),
     pass: (state, ctx, id, message) => pass(kind, state, ctx, id, message),
   }
 }
 
-/** How the parts of a definition live in its nodes. @throws UsageError for what is none. */
-export function kindsOf(node: string, listed: readonly AnyPart[] = []): PartKind[] {
+/** @throws UsageError if an item was not created by `part` or `parts`. */
+export function getPartKinds(node: string, listed: readonly AnyPart[] = []): PartKind[] {
   return listed.map((part) => {
-    const kind = part?.[kindOfPart]
+    const kind = part?.[partKindKey]
     if (kind === undefined)
       throw new UsageError(
         `Expected parts of the node '${node}' to list what part(…) and parts(…) return, got ${String(part)}.`,
@@ -151,8 +176,8 @@ export function kindsOf(node: string, listed: readonly AnyPart[] = []): PartKind
   })
 }
 
-function kindNamed(
-  verb: string,
+function createPartKind(
+  functionName: string,
   name: string,
   node: NodeFactory<unknown, never>,
   initial: readonly string[],
@@ -160,20 +185,20 @@ function kindNamed(
 ): PartKind {
   if (typeof name !== 'string' || !/^[^\s./]+$/.test(name))
     throw new UsageError(
-      `Expected ${verb}(name, …) with a name without spaces, dots and slashes, got ${JSON.stringify(name)}.`,
+      `Expected ${functionName}(name, …) with a name without spaces, dots and slashes, got ${JSON.stringify(name)}.`,
     )
   const { definition, kind } = node ?? {}
   if (definition === undefined)
     throw new UsageError(
-      `Expected ${verb}('${name}', node) with what defineNode returns, such as raft, got ${kind === undefined ? String(node) : `a '${kind}' without its definition`}.`,
+      `Expected ${functionName}('${name}', node) with what defineNode returns, such as raft, got ${kind === undefined ? String(node) : `a '${kind}' without its definition`}.`,
     )
   if (definition.run !== null || definition.isReal)
     throw new UsageError(
-      `Expected ${verb}('${name}', node) with a node made by defineNode, as parts have handlers, got the program '${kind}'.`,
+      `Expected ${functionName}('${name}', node) with a node made by defineNode, as parts have handlers, got the program '${kind}'.`,
     )
-  const none = { options: () => ({}), answered: null, changed: null, missing: null }
-  const make = node as unknown as (options: unknown) => NodeSpec
-  return new PartKind(name, definition, make, initial, { ...none, ...handlers } as PartHandlers)
+  const defaults = { options: () => ({}), answered: null, changed: null, missing: null }
+  const createSpec = node as unknown as (options: unknown) => NodeSpec
+  return new PartKind(name, definition, createSpec, initial, { ...defaults, ...handlers } as ParentHandlers)
 }
 
 function ask(
@@ -184,19 +209,18 @@ function ask(
   message: AnyMessage,
   about: unknown,
 ): void {
-  const holder = erased(ctx)
-  const caller = { node: holder.self, call: 0, asker: 'holder', about } as const
-  agendaOf(holder, kind.name).push(() => kind.handle(state, holder, id, message, caller))
+  const parentCtx = toContext(ctx)
+  const caller = { node: parentCtx.self, call: 0, asker: 'holder', about } as const
+  getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
 }
 
 function pass(kind: PartKind, state: object, ctx: AnyContext, id: string, message: AnyMessage): void {
-  const holder = erased(ctx)
-  const caller = { ...holder.caller, asker: 'other' } as const
-  agendaOf(holder, kind.name).push(() => kind.handle(state, holder, id, message, caller))
+  const parentCtx = toContext(ctx)
+  const caller = { ...parentCtx.caller, asker: 'other' } as const
+  getTaskQueue(parentCtx, kind.name).push(() => kind.handle(state, parentCtx, id, message, caller))
 }
 
-/** The engine's contexts are of no particular protocol. */
-function erased(ctx: AnyContext): Context {
+function toContext(ctx: AnyContext): Context {
   return ctx as unknown as Context
 }
 

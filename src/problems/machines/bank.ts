@@ -9,7 +9,10 @@ export type BankInput =
 /** The balance of every account. */
 export type Balances = Record<string, number>
 
-/** Accounts with a balance each, which never falls below 0: a transfer returns whether it was made. */
+/**
+ * Creates a state machine of bank accounts that cannot be overdrawn. A transfer returns whether it
+ * succeeded.
+ */
 export function bank(accounts: Readonly<Balances>): StateMachine<Balances, BankInput, boolean | Balances> {
   return {
     name: 'bank',

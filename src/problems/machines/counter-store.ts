@@ -2,7 +2,7 @@ import type { CounterInput } from '../../checkers/models/counter.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
-/** Counters, 0 at first; an `add` returns the sum after it: the model `counter()`. */
+/** Keyed counters that start at 0. `add` returns the new value. Implements `counterModel()`. */
 export const counterStore: StateMachine<Record<string, number>, CounterInput, number> = {
   name: 'counters',
   initial: () => ({}),

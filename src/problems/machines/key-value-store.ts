@@ -5,26 +5,29 @@ import type { StateMachine } from '../state-machine.ts'
 /** The lists of a store by key. */
 export type KeyValueLists = Record<string, unknown[]>
 
-/** A map from keys to lists that are read, written whole or appended to: the model `keyValue()` as a state machine. */
+/**
+ * A map from keys to lists that can be read, overwritten or appended to. Implements
+ * `keyValueModel()`.
+ */
 export const keyValueStore: StateMachine<KeyValueLists, KeyValueInput, readonly unknown[] | null> = {
   name: 'key-value store',
   initial: () => ({}),
   apply(lists, command) {
-    if (command.f === 'read') return listOf(lists, command)
-    const key = keyOf(command)
+    if (command.f === 'read') return readList(lists, command)
+    const key = getKey(command)
     const list = getField(lists, key)
     if (command.f === 'write') setField(lists, key, [...command.value])
     else if (list === undefined) setField(lists, key, [command.value])
     else list.push(command.value)
     return null
   },
-  read: listOf,
+  read: readList,
 }
 
-function listOf(lists: KeyValueLists, command: KeyValueInput): readonly unknown[] {
-  return [...(getField(lists, keyOf(command)) ?? [])]
+function readList(lists: KeyValueLists, command: KeyValueInput): readonly unknown[] {
+  return [...(getField(lists, getKey(command)) ?? [])]
 }
 
-export function keyOf({ key = '' }: KeyValueInput): string {
+export function getKey({ key = '' }: KeyValueInput): string {
   return typeof key === 'string' ? key : String(key)
 }

@@ -4,7 +4,7 @@ import type { StateMachine } from '../state-machine.ts'
 
 type Lists = Record<string, readonly Json[]>
 
-/** Lists under transactions that read and append, each applied whole: what `checkListAppend` judges. */
+/** Keyed lists with atomic read/append transactions. Check its histories with `checkListAppend`. */
 export const listAppendStore: StateMachine<Lists, Transaction<ListAppend>, readonly ListAppend[]> = {
   name: 'lists under transactions',
   initial: () => ({}),

@@ -2,7 +2,10 @@ import type { MutexInput } from '../../checkers/models/mutex.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
-/** Locks by name, each free (absent) or held by its owner; whether the command was granted: the model `mutex()`. */
+/**
+ * Named locks, mapped to their owners; a free lock has no entry. Commands return whether they
+ * succeeded. Implements `mutexModel()`.
+ */
 export const lockTable: StateMachine<Record<string, string>, MutexInput, boolean> = {
   name: 'locks',
   initial: () => ({}),

@@ -2,7 +2,7 @@ import type { QueueInput } from '../../checkers/models/queue-operations.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
-/** First-in-first-out queues; a `dequeue` from an empty one returns `null`: the model `queue()`. */
+/** Keyed FIFO queues. `dequeue` returns `null` if the queue is empty. Implements `queueModel()`. */
 export const queueStore: StateMachine<Record<string, unknown[]>, QueueInput, unknown> = {
   name: 'queues',
   initial: () => ({}),

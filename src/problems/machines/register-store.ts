@@ -3,7 +3,10 @@ import { equal } from '../../data/equal.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { StateMachine } from '../state-machine.ts'
 
-/** Registers that are read, written and compared-and-set, `null` at first: the model `casRegister()`. */
+/**
+ * Keyed registers with read, write and compare-and-set, initially `null`. Implements
+ * `casRegisterModel()`.
+ */
 export const registerStore: StateMachine<Record<string, unknown>, CasRegisterInput, unknown> = {
   name: 'registers',
   initial: () => ({}),

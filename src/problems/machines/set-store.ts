@@ -6,28 +6,28 @@ import type { StateMachine } from '../state-machine.ts'
 /** The elements of each set by their canonical JSON. */
 type Sets = Record<string, Record<string, unknown>>
 
-const where = () => 'an element of setStore'
+const describeLocation = () => 'an element of setStore'
 
-/** Sets; adding and removing return whether they changed anything: the model `set()`. */
+/** Keyed sets. `add` and `remove` return whether the set changed. Implements `setModel()`. */
 export const setStore: StateMachine<Sets, SetInput, boolean | readonly unknown[]> = {
   name: 'sets',
   initial: () => ({}),
   apply(sets, command) {
-    if (command.f === 'read' || command.f === 'contains') return found(sets, command)
+    if (command.f === 'read' || command.f === 'contains') return query(sets, command)
     const key = String(command.key ?? '')
     if (!Object.hasOwn(sets, key)) setField(sets, key, {})
     const elements = sets[key]!
-    const element = fingerprint(command.value, where)
-    const isIn = element in elements
+    const element = fingerprint(command.value, describeLocation)
+    const wasPresent = element in elements
     if (command.f === 'add') elements[element] = command.value
     else delete elements[element]
-    return command.f === 'add' ? !isIn : isIn
+    return command.f === 'add' ? !wasPresent : wasPresent
   },
-  read: found,
+  read: query,
 }
 
-function found(sets: Sets, command: SetInput): boolean | readonly unknown[] {
+function query(sets: Sets, command: SetInput): boolean | readonly unknown[] {
   const elements = getField(sets, String(command.key ?? '')) ?? {}
   if (command.f === 'read') return Object.values(elements)
-  return fingerprint('value' in command ? command.value : null, where) in elements
+  return fingerprint('value' in command ? command.value : null, describeLocation) in elements
 }

@@ -1,17 +1,19 @@
 import { createRuleSelector, type Mutant } from '../planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Quorums with one rule broken, by the names that `flexible` and `hierarchical` take as `bug`. */
+/** Planted quorum bugs, keyed by the `bug` option of `flexible` and `hierarchical`. */
 export const quorumBugs = {
   'sizes-add-up-to-all': {
     id: 'G1',
-    brokenRule: 'The sizes of the two phases add up to the number of servers, and not to more.',
+    brokenRule:
+      'The quorum sizes of the two phases add up to exactly the number of servers, instead of exceeding it.',
     violates: 'agreement',
     rules: { sizesMeet: (phase1, phase2, servers) => phase1 + phase2 >= servers },
   },
   'majority-of-those-that-answered': {
     id: 'G2',
-    brokenRule: "A group's majority is taken of those that have answered, not of its whole weight.",
+    brokenRule:
+      "A group's majority is computed from the servers that responded instead of from its total weight.",
     violates: 'agreement',
     rules: {
       weightOf: (group, answered) => answered.reduce((weight, server) => weight + (group[server] ?? 0), 0),

@@ -4,13 +4,16 @@ import { selectRules } from './bugs.ts'
 import type { Weights } from './rules.ts'
 
 /**
- * What servers decide: in phase 1 who may propose, as in an election; in phase 2 what is chosen, as in replication. Every quorum of
- * phase 1 has to meet every one of phase 2; those of phase 2 need not meet each other (Howard, Malkhi & Spiegelman, "Flexible Paxos:
- * quorum intersection revisited", 2016).
+ * Phase 1 elects a proposer or leader; phase 2 chooses or replicates a value. Every phase 1 quorum
+ * must intersect every phase 2 quorum, but phase 2 quorums need not intersect each other (Howard,
+ * Malkhi & Spiegelman, "Flexible Paxos: quorum intersection revisited", 2016).
  */
 export type QuorumPhase = 1 | 2
 
-/** Which servers may decide for all: plain data, so that it can stand in a log. Made by `majority`, `weighted`, `hierarchical`, `grid`, `flexible` and `listed`. */
+/**
+ * A quorum system. It is plain data, so it can be stored in a log. Create one with `majority`,
+ * `weighted`, `hierarchical`, `grid`, `flexible` or `listed`.
+ */
 export type Quorums = (
   | { readonly type: 'groups'; readonly groups: readonly Weights[] }
   | { readonly type: 'grid'; readonly rows: readonly (readonly NodeId[])[]; readonly crossed: boolean }
@@ -28,18 +31,21 @@ export type Quorums = (
 ) & {
   /** A planted bug, by its name in `quorumBugs`. */
   readonly bug?: string
-  /** Whether they may fail to meet, as `brokenOnPurpose` has it. */
+  /** Skips the intersection check. Set by `brokenOnPurpose`. */
   readonly isBrokenOnPurpose?: true
 }
 
 /** More than half of the servers. */
 export function majority(servers: readonly NodeId[]): Quorums {
   is.list(is.name())(servers, 'servers of majority(…)')
-  const most = Math.floor(servers.length / 2) + 1
-  return flexible({ servers, phase1: most, phase2: most })
+  const majoritySize = Math.floor(servers.length / 2) + 1
+  return flexible({ servers, phase1: majoritySize, phase2: majoritySize })
 }
 
-/** More than half of the weight; who weighs nothing has no vote (Gifford, "Weighted voting for replicated data", 1979). */
+/**
+ * More than half of the total weight. A server with weight 0 has no vote (Gifford, "Weighted voting
+ * for replicated data", 1979).
+ */
 export function weighted(weights: Weights): Quorums {
   return { type: 'groups', groups: [weights] }
 }
@@ -53,17 +59,18 @@ export function hierarchical(
   options: { readonly bug?: string } = {},
 ): Quorums {
   const { bug } = is.options<typeof options>({ bug: is.name() })(options, 'hierarchical()')
-  const weighed = groups.map((group) =>
+  const weightedGroups = groups.map((group) =>
     Array.isArray(group)
       ? Object.fromEntries((group as readonly NodeId[]).map((server) => [server, 1]))
       : (group as Weights),
   )
-  return { type: 'groups', groups: weighed, ...(bug !== undefined && { bug }) }
+  return { type: 'groups', groups: weightedGroups, ...(bug !== undefined && { bug }) }
 }
 
 /**
- * Servers in rows and columns: a whole row for phase 1, a whole column for phase 2. Rows don't meet each other, which Raft needs
- * of its elections: `crossed` has them take a column too.
+ * Servers in a grid: a full row is a phase 1 quorum and a full column is a phase 2 quorum. Raft
+ * needs election quorums to intersect, and rows do not, so `crossed` makes phase 1 require a column
+ * too.
  */
 export function grid(
   rows: readonly (readonly NodeId[])[],
@@ -74,7 +81,7 @@ export function grid(
   return { type: 'grid', rows, crossed }
 }
 
-/** Any so many servers for phase 1, and any so many for phase 2. */
+/** Flexible Paxos quorums: any `phase1` servers in phase 1, and any `phase2` servers in phase 2. */
 export function flexible(options: {
   readonly servers: readonly NodeId[]
   readonly phase1: number
@@ -90,7 +97,7 @@ export function flexible(options: {
   return { type: 'sizes', ...options }
 }
 
-/** Quorums one by one; whoever holds one and more servers besides is a quorum too. */
+/** Explicitly listed quorums. Any superset of a listed quorum is also a quorum. */
 export function listed(
   phase1: readonly (readonly NodeId[])[],
   phase2: readonly (readonly NodeId[])[],
@@ -98,57 +105,61 @@ export function listed(
   return { type: 'listed', phase1, phase2 }
 }
 
-/** The same quorums, which a protocol takes though they don't meet: to see what comes of it. */
+/** Makes protocols accept quorums that do not intersect, to demonstrate the resulting failures. */
 export function brokenOnPurpose(quorums: Quorums): Quorums {
   return { ...quorums, isBrokenOnPurpose: true }
 }
 
-/** Whether `members` may decide for all in a phase; each of them is named once. */
+/** Returns whether `members`, which must be distinct, form a quorum for `phase`. */
 export function isQuorum(quorums: Quorums, phase: QuorumPhase, members: readonly NodeId[]): boolean {
-  const haveAnswered = (servers: readonly NodeId[]) => servers.every((server) => members.includes(server))
+  const areAllMembers = (servers: readonly NodeId[]) => servers.every((server) => members.includes(server))
   switch (quorums.type) {
     case 'groups':
-      return isMostOfMost(quorums.groups, members, quorums.bug)
+      return hasMajorityInMostGroups(quorums.groups, members, quorums.bug)
     case 'grid': {
       const { rows, crossed } = quorums
-      const hasColumn = () => columnsOf(rows).some(haveAnswered)
-      return phase === 2 ? hasColumn() : rows.some(haveAnswered) && (!crossed || hasColumn())
+      const hasColumn = () => getColumns(rows).some(areAllMembers)
+      return phase === 2 ? hasColumn() : rows.some(areAllMembers) && (!crossed || hasColumn())
     }
     case 'sizes': {
       const count = members.filter((member) => quorums.servers.includes(member)).length
       return count >= (phase === 1 ? quorums.phase1 : quorums.phase2)
     }
     case 'listed':
-      return (phase === 1 ? quorums.phase1 : quorums.phase2).some(haveAnswered)
+      return (phase === 1 ? quorums.phase1 : quorums.phase2).some(areAllMembers)
     default:
       return quorums satisfies never
   }
 }
 
-function isMostOfMost(groups: readonly Weights[], members: readonly NodeId[], bug?: string): boolean {
+function hasMajorityInMostGroups(
+  groups: readonly Weights[],
+  members: readonly NodeId[],
+  bug?: string,
+): boolean {
   const { weightOf } = selectRules(bug)
-  let counted = 0
-  let won = 0
+  let votingGroups = 0
+  let groupsWon = 0
   for (const group of groups) {
     if (!hasWeight(group)) continue
-    counted++
+    votingGroups++
     let weight = 0
     for (const member of members) weight += group[member] ?? 0
-    if (2 * weight > weightOf(group, members)) won++
+    if (2 * weight > weightOf(group, members)) groupsWon++
   }
-  return 2 * won > counted
+  return 2 * groupsWon > votingGroups
 }
 
 export function hasWeight(group: Weights): boolean {
   return Object.values(group).some((weight) => weight > 0)
 }
 
-export function columnsOf(rows: readonly (readonly NodeId[])[]): NodeId[][] {
+export function getColumns(rows: readonly (readonly NodeId[])[]): NodeId[][] {
   return (rows[0] ?? []).map((_, column) => rows.map((row) => row[column]!))
 }
 
-/** All servers that are named, once each; also those without a vote. */
-export function serversOfQuorums(quorums: Quorums): readonly NodeId[] {
+/** Returns every server in the quorum system once, including non-voters. */
+export function listQuorumServers(quorums: Quorums): readonly NodeId[] {
   switch (quorums.type) {
     case 'groups':
       return quorums.groups.flatMap((group) => Object.keys(group))
@@ -163,8 +174,8 @@ export function serversOfQuorums(quorums: Quorums): readonly NodeId[] {
   }
 }
 
-/** Those on whom a decision can hang: ZooKeeper's servers of weight 0, for one, never do, and never lead. */
-export function votersOfQuorums(quorums: Quorums): readonly NodeId[] {
-  if (quorums.type !== 'groups') return serversOfQuorums(quorums)
+/** Returns the voting servers. As in ZooKeeper, a server with weight 0 never votes or leads. */
+export function listQuorumVoters(quorums: Quorums): readonly NodeId[] {
+  if (quorums.type !== 'groups') return listQuorumServers(quorums)
   return quorums.groups.flatMap((group) => Object.keys(group).filter((server) => group[server]! > 0))
 }

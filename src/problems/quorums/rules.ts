@@ -1,22 +1,24 @@
 import type { NodeId } from '../../node/context.ts'
 
-/** Servers with what the vote of each weighs. */
+/** The voting weight of each server. */
 export type Weights = Readonly<Record<NodeId, number>>
 
-/** What it hangs on that quorums meet. */
+/** The rules that guarantee quorum intersection. Planted bugs override them. */
 export const rules = {
-  /** What a group's majority is more than half of: the weight of all its servers, whoever has answered. */
-  weightOf(group: Weights, _answered: readonly NodeId[]): number {
+  /**
+   * Returns the weight that a majority is measured against: that of the whole group, not only of
+   * the responders.
+   */
+  weightOf(group: Weights, _responders: readonly NodeId[]): number {
     let weight = 0
     for (const server in group) weight += group[server]!
     return weight
   },
 
-  /** Whether any so many servers meet any so many others (Howard, Malkhi & Spiegelman 2016: more than there are). */
+  /** Returns whether quorums of these sizes always intersect (Howard, Malkhi & Spiegelman 2016). */
   sizesMeet(phase1: number, phase2: number, servers: number): boolean {
     return phase1 + phase2 > servers
   },
 }
 
-/** The rules as one that breaks some of them has to provide them. */
 export type Rules = typeof rules

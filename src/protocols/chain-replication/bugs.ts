@@ -1,11 +1,11 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Chain replication with one rule broken, by the names that the option `bug` of servers takes. */
+/** Planted bugs of chain replication, keyed by the `bug` option of `chainServer`. */
 export const chainReplicationBugs = {
   'sends-nothing-again': {
     id: 'RP1',
-    brokenRule: 'What was on its way to a server that died is not sent to its successor.',
+    brokenRule: 'Updates that were in flight to a failed server are not resent to its successor.',
     violates: 'histories agree along the chain',
     rules: { sendsAgain: () => false },
   },

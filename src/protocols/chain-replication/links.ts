@@ -8,13 +8,13 @@ import {
   type Ctx,
   fromPredecessor,
   fromSuccessor,
+  getPredecessor,
+  getSuccessor,
   isHead,
   isTail,
   isUpToDate,
-  predecessorOf,
-  successorOf,
 } from './state.ts'
-import { settle } from './updates.ts'
+import { completePendingIfTail } from './updates.ts'
 
 /** Adopts a configuration, unless it is stale. Configurations may be skipped. */
 function configure(state: ChainServer, configuration: Configuration, ctx: Ctx): void {
@@ -24,24 +24,25 @@ function configure(state: ChainServer, configuration: Configuration, ctx: Ctx): 
     configuration.joining === ctx.self
       ? state.isAdmitted && selectRules(ctx.options.bug).resetsWhenJoining()
       : !configuration.chain.includes(ctx.self)
-  if (wasRemoved) leave(state, ctx)
-  // A head has no predecessor: what the old one had sent comes too late.
+  if (wasRemoved) leaveChain(state, ctx)
+  // A head has no predecessor, so ignore anything still in flight from the old one.
   if (isHead(state, ctx.self)) state.upstream = null
-  settle(state, ctx)
-  linkOn(state, ctx)
+  completePendingIfTail(state, ctx)
+  ensureSuccessorLink(state, ctx)
 }
 
-/** Has a connection to its successor, and tells it of its place. */
-function linkOn(state: ChainServer, ctx: Ctx): void {
+/** Connects to the current successor if necessary, and sends it the configuration. */
+function ensureSuccessorLink(state: ChainServer, ctx: Ctx): void {
   const { downstream, configuration } = state
-  const successor = successorOf(state, ctx.self)
+  const successor = getSuccessor(state, ctx.self)
   const starts = configuration?.starts[successor ?? '']
-  if (downstream !== null && downstream.to === successor && downstream.starts === starts) succeed(state, ctx)
-  else link(state, ctx)
+  if (downstream !== null && downstream.to === successor && downstream.starts === starts)
+    sendSucceed(state, ctx)
+  else connectToSuccessor(state, ctx)
 }
 
 /** A removed server discards its history, and serves again only once it is admitted. */
-function leave(state: ChainServer, ctx: Ctx): void {
+function leaveChain(state: ChainServer, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options
   if (state.needsConfirmation) {
     // Only a late starter rejoins with the start count that it had as a member.
@@ -56,37 +57,40 @@ function leave(state: ChainServer, ctx: Ctx): void {
   state.isAdmitted = false
 }
 
-/** Connects to its successor, and sends it again what the tail has not acknowledged (§3.2). */
-function link(state: ChainServer, ctx: Ctx): void {
+/** Connects to the successor and resends the updates that the tail has not acknowledged (§3.2). */
+function connectToSuccessor(state: ChainServer, ctx: Ctx): void {
   if (state.downstream !== null) ctx.close(state.downstream.connection)
-  const to = successorOf(state, ctx.self)
+  const to = getSuccessor(state, ctx.self)
   const starts = state.configuration?.starts[to ?? ''] ?? 0
   state.downstream = to === null ? null : { to, starts, connection: ctx.connect(to) }
   if (state.downstream === null) return
-  succeed(state, ctx)
+  sendSucceed(state, ctx)
   if (!selectRules(ctx.options.bug).sendsAgain()) return
   for (const { index, entry, caller } of state.sent)
     ctx.send(state.downstream.connection, { type: 'update', index, entry, caller })
 }
 
-/** Tells the successor its place; what comes after this over the same connection is its to answer. */
-function succeed({ downstream, configuration, applied, sent }: ChainServer, ctx: Ctx): void {
+/**
+ * Sends the configuration to the successor. If it becomes the tail, it responds to the updates that
+ * follow on this connection.
+ */
+function sendSucceed({ downstream, configuration, applied, sent }: ChainServer, ctx: Ctx): void {
   if (downstream === null) return
   const acknowledged = applied - sent.length
   ctx.send(downstream.connection, { type: 'succeed', configuration: configuration!, acknowledged })
 }
 
-/** A new server that has the whole history tells the master, which makes it the tail. */
-export function report({ isComplete, configuration, starts }: ChainServer, ctx: Ctx): void {
+/** A joining server with the full history notifies the master, which makes it the tail. */
+export function reportReady({ isComplete, configuration, starts }: ChainServer, ctx: Ctx): void {
   if (isComplete && configuration?.joining === ctx.self)
     ctx.send(ctx.options.master, { type: 'ready', starts })
 }
 
-function complete(state: ChainServer, ctx: Ctx): void {
+function markComplete(state: ChainServer, ctx: Ctx): void {
   state.isComplete = true
-  report(state, ctx)
-  settle(state, ctx)
-  if (state.downstream === null) link(state, ctx)
+  reportReady(state, ctx)
+  completePendingIfTail(state, ctx)
+  if (state.downstream === null) connectToSuccessor(state, ctx)
 }
 
 export const linkHandlers = {
@@ -107,7 +111,7 @@ export const linkHandlers = {
     const { hasHistory, needsCopyToBeAdmitted, predatesRemoval } = selectRules(ctx.options.bug)
     const admits = configuration.chain.includes(ctx.self)
     const isStale = admits && predatesRemoval(configuration.number, state.removedIn)
-    if (isStale || predecessorOf(state, ctx.self) !== ctx.from) {
+    if (isStale || getPredecessor(state, ctx.self) !== ctx.from) {
       // If the sender becomes the predecessor again, it must send everything again.
       ctx.close(ctx.connection)
       return
@@ -120,7 +124,7 @@ export const linkHandlers = {
       delete state.removedIn
     }
     const needsCopy = state.isAdmitted && !wasUpToDate && needsCopyToBeAdmitted(isOnSameConnection)
-    if (hasHistory(state.applied, acknowledged) && !needsCopy) complete(state, ctx)
+    if (hasHistory(state.applied, acknowledged) && !needsCopy) markComplete(state, ctx)
     else {
       state.isComplete = false
       ctx.reply({ type: 'incomplete' })
@@ -142,10 +146,10 @@ export const linkHandlers = {
     if (state.downstream !== null) ctx.close(state.downstream.connection)
     state.downstream = null
     ctx.note('a new server gets the history')
-    complete(state, ctx)
+    markComplete(state, ctx)
   }),
   disconnected: fromSuccessor<Messages['disconnected']>((state, _message, ctx) => {
     state.downstream = null
-    link(state, ctx)
+    connectToSuccessor(state, ctx)
   }),
 }

@@ -1,10 +1,10 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import type { ChainMessage, Configuration, Messages } from './messages.ts'
-import { heartbeatOf } from './state.ts'
+import { getHeartbeatInterval } from './state.ts'
 
 /** The options of a chain's master. */
 export interface ChainMasterOptions {
@@ -16,10 +16,10 @@ export interface ChainMasterOptions {
   readonly heartbeat?: Micros
 }
 
-/** The master, which alone decides who is in the chain. */
+/** The state of the master, which alone decides the chain's membership. */
 export interface ChainMaster {
   configuration: Configuration
-  /** When each server was heard last, and with which start. */
+  /** The time and incarnation number (`starts`) of each server's latest heartbeat. */
   heard: Record<NodeId, { readonly at: Micros; readonly starts: number }>
 }
 
@@ -30,24 +30,28 @@ function reconfigure(state: ChainMaster, changes: Partial<Configuration>, ctx: C
   ctx.broadcast({ type: 'configure', configuration: state.configuration }, ctx.options.servers)
 }
 
-/** Takes the dead out of the chain (§3.2), and has one of those who are back become its new tail (§3.2). */
-function look(state: ChainMaster, ctx: Ctx): void {
+/**
+ * Removes failed servers from the chain, and selects a recovered server to join as the new tail
+ * (§3.2).
+ */
+function checkServers(state: ChainMaster, ctx: Ctx): void {
   const { timeout = ms(200), servers } = ctx.options
   const { chain, joining, starts } = state.configuration
-  const lives = (server: NodeId) => ctx.steadyNow - (state.heard[server]?.at ?? 0) <= timeout
-  const isSame = (server: NodeId) => lives(server) && (state.heard[server]?.starts ?? 1) === starts[server]
-  const left = chain.filter(isSame)
-  // With the last one the data would go, too.
-  if (left.length > 0 && left.length < chain.length) {
+  const isAlive = (server: NodeId) => ctx.steadyNow - (state.heard[server]?.at ?? 0) <= timeout
+  const isSameIncarnation = (server: NodeId) =>
+    isAlive(server) && (state.heard[server]?.starts ?? 1) === starts[server]
+  const survivors = chain.filter(isSameIncarnation)
+  // Never remove the last server: the data would be lost.
+  if (survivors.length > 0 && survivors.length < chain.length) {
     ctx.note('a server is taken out of the chain')
-    reconfigure(state, { chain: left }, ctx)
+    reconfigure(state, { chain: survivors }, ctx)
   }
-  if (joining !== null && !isSame(joining)) reconfigure(state, { joining: null }, ctx)
+  if (joining !== null && !isSameIncarnation(joining)) reconfigure(state, { joining: null }, ctx)
   const { configuration } = state
-  const next = servers.find((server) => !configuration.chain.includes(server) && lives(server))
+  const next = servers.find((server) => !configuration.chain.includes(server) && isAlive(server))
   if (configuration.joining === null && next !== undefined && state.heard[next] !== undefined)
     reconfigure(state, { joining: next, starts: { ...starts, [next]: state.heard[next].starts } }, ctx)
-  ctx.after(heartbeatOf(ctx.options), 'look')
+  ctx.after(getHeartbeatInterval(ctx.options), 'look')
 }
 
 const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>('chain-master', {
@@ -76,13 +80,13 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
       else if (number < configuration.number) ctx.reply({ type: 'configure', configuration })
     },
     ready(state, { starts }: Messages['ready'], ctx) {
-      const { joining, chain, starts: known } = state.configuration
-      if (joining !== ctx.from || known[joining] !== starts) return
+      const { joining, chain, starts: memberStarts } = state.configuration
+      if (joining !== ctx.from || memberStarts[joining] !== starts) return
       ctx.note('the chain has a new tail')
       reconfigure(state, { chain: [...chain, joining], joining: null }, ctx)
     },
   },
-  timeout: { look },
+  timeout: { look: checkServers },
   steady: ['look'],
 })
 
@@ -95,6 +99,6 @@ const checkOptions = is.options<ChainMasterOptions>(
  * Creates and repairs the chain. The paper treats it as one process that never fails (§3.2).
  * @throws UsageError for invalid options.
  */
-export const chainMaster = configured(master, (options: ChainMasterOptions) =>
+export const chainMaster = withParsedOptions(master, (options: ChainMasterOptions) =>
   checkOptions(options, 'chainMaster()'),
 )

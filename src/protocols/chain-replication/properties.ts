@@ -1,6 +1,6 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
-import { type Answer, ofKind, type Property, remembering } from '../../checkers/property.ts'
+import { type Answer, createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
@@ -8,18 +8,24 @@ import { chainMaster } from './master.ts'
 import { chainServer } from './server.ts'
 import { type ChainServer, isTail, isUpToDate } from './state.ts'
 
-/** What a server has applied since its latest start, and what it came to, by the number of updates. */
-interface KnownHistory {
+/** A server's updates and resulting states since its latest start, indexed by update count. */
+interface ObservedHistory {
   readonly starts: number
-  /** After every how many updates the state is noted: a power of two, so that those of all servers meet. */
+  /**
+   * The state is sampled every `stride` updates. A power of two, so that the samples of different
+   * servers line up.
+   */
   stride: number
   readonly steps: Record<number, { readonly update: string | null; readonly state: string | null }>
 }
 
-/** Every update is compared; whole states only as often as costs so many characters an update. */
+/**
+ * Every update is compared. Full states are sampled at an amortized cost of this many fingerprint
+ * characters per update.
+ */
 const charactersPerUpdate = 1_000
 
-function noteStep(history: KnownHistory, { applied, replica, latest }: ChainServer) {
+function recordStep(history: ObservedHistory, { applied, replica, latest }: ChainServer) {
   const state = applied % history.stride === 0 ? fingerprint(replica) : null
   while ((state?.length ?? 0) > history.stride * charactersPerUpdate) history.stride *= 2
   history.steps[applied] = {
@@ -30,31 +36,31 @@ function noteStep(history: KnownHistory, { applied, replica, latest }: ChainServ
 }
 
 /**
- * Of servers in the chain, those that have as many updates have the same: the history of each is a beginning of its
- * predecessor's (Update Propagation Invariant, §3.2). What a dead server had before all others may come out differently.
+ * Update Propagation Invariant (§3.2): each server's history is a prefix of its predecessor's.
+ * Updates that only a failed server had applied may be replaced by others.
  */
-export const updatePropagation: Property = remembering(
+export const updatePropagation: Property = createMemoryProperty(
   'histories agree along the chain',
   [chainServer.kind],
   {
-    memory: () => ({}) as Record<string, KnownHistory>,
+    memory: () => ({}) as Record<string, ObservedHistory>,
     observer(nodes) {
-      const all = ofKind(nodes, chainServer)
+      const servers = filterByKind(nodes, chainServer)
       return (histories, changed, { id, up }) => {
         const { applied, starts, configuration } = changed as ChainServer
         if (histories[id]?.starts !== starts || applied === 0)
           histories[id] = { starts, stride: 1, steps: {} }
         if (!up || applied === 0 || histories[id].steps[applied] !== undefined) return null
-        const { update, state } = noteStep(histories[id], changed as ChainServer)
+        const { update, state } = recordStep(histories[id], changed as ChainServer)
         if (configuration?.starts[id] !== starts) return null
-        for (const other of all) {
-          const theirs = histories[other.id]?.steps[applied]
-          if (theirs === undefined || !configuration.chain.includes(other.id) || !other.up) continue
+        for (const other of servers) {
+          const otherStep = histories[other.id]?.steps[applied]
+          if (otherStep === undefined || !configuration.chain.includes(other.id) || !other.up) continue
           if (histories[other.id]!.starts !== configuration.starts[other.id]) continue
-          if (state && theirs.state && state !== theirs.state)
-            return `after ${applied} updates ${id} has come to ${state}, and ${other.id} to ${theirs.state}`
-          if (update && theirs.update && update !== theirs.update)
-            return `update ${applied} of ${id} is ${update}, and that of ${other.id} ${theirs.update}`
+          if (state && otherStep.state && state !== otherStep.state)
+            return `after ${applied} updates ${id} has state ${state}, but ${other.id} has ${otherStep.state}`
+          if (update && otherStep.update && update !== otherStep.update)
+            return `update ${applied} of ${id} is ${update}, and that of ${other.id} ${otherStep.update}`
         }
         return true
       }
@@ -63,35 +69,37 @@ export const updatePropagation: Property = remembering(
 )
 
 /**
- * A server's history is that of its successor and what it has in *Sent* (Inprocess Requests Invariant, §3.2): it forgets no update
- * that its successor lacks.
+ * Inprocess Requests Invariant (§3.2): a server's history equals its successor's history plus its
+ * own *Sent* list, so it never drops an update that its successor lacks.
  */
-export const inprocessRequests: Property = remembering(
+export const inprocessRequests: Property = createMemoryProperty(
   'what a successor lacks is in Sent',
   [chainServer.kind],
   {
-    /** How many updates each server of the chain has without a gap. */
+    /** The length of each chain member's gap-free history. */
     memory: () => ({}) as Record<string, number | null>,
     observer(nodes) {
-      const servers = new Map(ofKind(nodes, chainServer).map((node) => [node.id, node]))
-      return (gapless, changed, { id }) => {
+      const servers = new Map(filterByKind(nodes, chainServer).map((node) => [node.id, node]))
+      return (contiguous, changed, { id }) => {
         const { applied, sent, downstream } = changed as ChainServer
-        if (!isUpToDate(changed as ChainServer, id)) gapless[id] = null
-        else if (applied <= (gapless[id] ?? applied) + 1) gapless[id] = applied
+        if (!isUpToDate(changed as ChainServer, id)) contiguous[id] = null
+        else if (applied <= (contiguous[id] ?? applied) + 1) contiguous[id] = applied
         if (downstream === null) return null
         const { to, connection } = downstream
-        const had = gapless[to] ?? null
-        if (had === null || servers.get(to)!.state.upstream !== connection) return null
-        if (had > applied) return `${to} has ${had} updates, and its predecessor ${id} only ${applied}`
+        const successorApplied = contiguous[to] ?? null
+        if (successorApplied === null || servers.get(to)!.state.upstream !== connection) return null
+        if (successorApplied > applied)
+          return `${to} has ${successorApplied} updates, and its predecessor ${id} only ${applied}`
         return (
-          had >= applied - sent.length || `${to} lacks update ${had + 1}, which ${id} will not send again`
+          successorApplied >= applied - sent.length ||
+          `${to} lacks update ${successorApplied + 1}, which ${id} will not send again`
         )
       }
     },
   },
 )
 
-/** Progress: whoever is back is in the chain again. */
+/** Liveness: every recovered server rejoins the chain. */
 export function chainIsWhole(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'the chain is whole',

@@ -1,14 +1,14 @@
-import { steadyOrigin } from '../../node/clock.ts'
-import { configured } from '../../node/configured.ts'
+import { monotonicOrigin } from '../../node/clock.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { newReplica } from '../../problems/sessions.ts'
 import { checkStateMachine } from '../../problems/state-machine.ts'
 import { chainReplicationBugs, selectRules } from './bugs.ts'
-import { linkHandlers, report } from './links.ts'
+import { linkHandlers, reportReady } from './links.ts'
 import type { ChainMessage } from './messages.ts'
-import { type ChainServer, type ChainServerOptions, type Ctx, heartbeatOf } from './state.ts'
+import { type ChainServer, type ChainServerOptions, type Ctx, getHeartbeatInterval } from './state.ts'
 import { updateHandlers } from './updates.ts'
 
 const checkOptions = is.options<ChainServerOptions>(
@@ -22,21 +22,25 @@ const checkOptions = is.options<ChainServerOptions>(
   ['master'],
 )
 
-/** Stands for an operator's bootstrap flag. The time of day cannot, as it may have an offset. */
+/**
+ * Simulates an operator's bootstrap flag. The wall clock is unsuitable because it may have an
+ * offset.
+ */
 function isStartOfRun(ctx: Ctx): boolean {
   // The model checker's clocks start at 0.
-  return ctx.steadyNow === 0 || ctx.steadyNow === steadyOrigin(ctx.locate(ctx.self).machine)
+  return ctx.steadyNow === 0 || ctx.steadyNow === monotonicOrigin(ctx.locate(ctx.self).machine)
 }
 
-function beat(state: ChainServer, ctx: Ctx): void {
+function sendHeartbeat(state: ChainServer, ctx: Ctx): void {
   const { starts, configuration, needsConfirmation } = state
   const alive = { type: 'alive', starts, number: configuration?.number ?? 0 } as const
-  // Without a configuration it gets one anyway, which usually settles the question.
-  const asks = needsConfirmation && configuration !== null
-  ctx.send(ctx.options.master, asks ? { ...alive, needsConfirmation } : alive)
+  // A server without a configuration is sent one anyway, which usually makes confirmation
+  // unnecessary.
+  const requestsConfirmation = needsConfirmation && configuration !== null
+  ctx.send(ctx.options.master, requestsConfirmation ? { ...alive, needsConfirmation } : alive)
   // The first report may be lost.
-  report(state, ctx)
-  ctx.after(heartbeatOf(ctx.options), 'heartbeat')
+  reportReady(state, ctx)
+  ctx.after(getHeartbeatInterval(ctx.options), 'heartbeat')
 }
 
 const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartbeat'>('chain-server', {
@@ -65,10 +69,10 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
     // That is ruled out only for a server that starts at time 0, together with the master.
     if (selectRules(ctx.options.bug).needsConfirmation(isFirstStart && !isStartOfRun(ctx)))
       state.needsConfirmation = true
-    beat(state, ctx)
+    sendHeartbeat(state, ctx)
   },
   on: { ...updateHandlers, ...linkHandlers },
-  timeout: { heartbeat: beat },
+  timeout: { heartbeat: sendHeartbeat },
 })
 
 /**
@@ -77,6 +81,6 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
  * queries.
  * @throws UsageError for invalid options.
  */
-export const chainServer = configured(server, (options: ChainServerOptions) =>
+export const chainServer = withParsedOptions(server, (options: ChainServerOptions) =>
   checkOptions(options, 'chainServer()'),
 )

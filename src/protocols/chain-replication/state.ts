@@ -24,26 +24,32 @@ export interface ChainServerOptions {
 
 /** A server of a chain, with its history. */
 export interface ChainServer {
-  /** How often it has started; on stable storage. */
+  /** Incarnation number: how many times the server has started. Persistent. */
   starts: number
   configuration: Configuration | null
-  /** How many updates of the history it has; they are kept as what they come to. */
+  /** The length of the history. Only the resulting state, `replica`, is stored. */
   applied: number
   replica: Replica
-  /** The update that it applied last, and how many it had before; `null` after a copy. For properties. */
+  /**
+   * The last applied update and the history length before it; `null` after a state copy. Used only
+   * by properties.
+   */
   latest: { readonly entry: LoggedCommand; readonly after: number } | null
-  /** Where any server answers queries: the versions that the tail has acknowledged, which is all but `sent`. */
+  /**
+   * With `reads: 'any'`, the state after the updates that the tail has acknowledged, i.e. all
+   * except `sent`.
+   */
   clean: Replica | null
-  /** Whether it has all of the history that nobody would send again. */
+  /** Whether the server has every update that its predecessor would not resend. */
   isComplete: boolean
-  /** Whether its predecessor has told it that it is in the chain. */
+  /** Whether its predecessor has confirmed that it is in the chain. */
   isAdmitted: boolean
   /** Set from a late first start until the master confirms or removes the server. */
   needsConfirmation?: true
   /** The configuration that showed a late starter its removal, until it is admitted again. */
   removedIn?: number
   upstream: Connection | null
-  /** To its successor, as that has started last. */
+  /** The connection to the successor's current incarnation. */
   downstream: { readonly to: NodeId; readonly starts: number; readonly connection: Connection } | null
   /** *Sent*: passed on, but not acknowledged by the tail (§3.2). */
   sent: (Update & { readonly answer: Applied })[]
@@ -51,11 +57,11 @@ export interface ChainServer {
 
 export type Ctx = Context<ChainMessage, ChainServerOptions, 'heartbeat'>
 
-export function heartbeatOf({ heartbeat = ms(50) }: { readonly heartbeat?: Micros }): Micros {
+export function getHeartbeatInterval({ heartbeat = ms(50) }: { readonly heartbeat?: Micros }): Micros {
   return heartbeat
 }
 
-/** Whether it takes part in the chain, as it has started last. */
+/** Returns whether the server's current incarnation is in the chain. */
 function isMember({ configuration, starts }: ChainServer, self: NodeId): boolean {
   return configuration?.chain.includes(self) === true && configuration.starts[self] === starts
 }
@@ -64,29 +70,28 @@ export function isHead(state: ChainServer, self: NodeId): boolean {
   return isMember(state, self) && state.configuration?.chain[0] === self
 }
 
-/** Whether it is the last of the chain, and may answer. */
+/** Returns whether the server is last in the chain and may respond to clients. */
 export function isTail(state: ChainServer, self: NodeId): boolean {
   const { isAdmitted, isComplete, configuration } = state
   return isMember(state, self) && configuration?.chain.at(-1) === self && isAdmitted && isComplete
 }
 
-/** Whether it has whatever any client was told. */
+/** Returns whether the server has every update that was acknowledged to a client. */
 export function isUpToDate(state: ChainServer, self: NodeId): boolean {
   return isMember(state, self) && state.isAdmitted && state.isComplete
 }
 
 /**
- * To whom it passes updates: its successor, or for a tail the server that is to come after it. Before its own predecessor has
- * admitted it there may be answers that it knows nothing of, and it passes on nothing.
+ * Returns the next server in the chain or, for the tail, the joining server. Returns `null` until
+ * this server is up to date, because it may still lack acknowledged updates.
  */
-export function successorOf(state: ChainServer, self: NodeId): NodeId | null {
+export function getSuccessor(state: ChainServer, self: NodeId): NodeId | null {
   if (!isUpToDate(state, self)) return null
   const { chain, joining } = state.configuration!
   return chain[chain.indexOf(self) + 1] ?? joining
 }
 
-/** From whom it gets updates. */
-export function predecessorOf({ configuration }: ChainServer, self: NodeId): NodeId | null {
+export function getPredecessor({ configuration }: ChainServer, self: NodeId): NodeId | null {
   const { chain, joining } = configuration!
   return (joining === self ? chain.at(-1) : chain[chain.indexOf(self) - 1]) ?? null
 }

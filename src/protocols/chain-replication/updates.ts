@@ -1,7 +1,7 @@
 import type { KeyValueInput } from '../../checkers/models/key-value.ts'
 import type { Caller } from '../../node/context.ts'
-import { keyOf, keyValueStore } from '../../problems/machines/key-value-store.ts'
-import { type LogRequest, loggedCommand } from '../../problems/replicated-log.ts'
+import { getKey, keyValueStore } from '../../problems/machines/key-value-store.ts'
+import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
 import { applyOnce } from '../../problems/sessions.ts'
 import { selectRules } from './bugs.ts'
 import type { DirtyRead, Messages, Update } from './messages.ts'
@@ -15,8 +15,8 @@ import {
   isUpToDate,
 } from './state.ts'
 
-/** A client's request: updates are for the head, queries for the tail (§3). */
-export function request(state: ChainServer, message: LogRequest, ctx: Ctx): void {
+/** Routes a client request: updates go to the head, queries to the tail (§3). */
+export function handleRequest(state: ChainServer, message: LogRequest, ctx: Ctx): void {
   if (serve(state, message, ctx.caller, ctx)) return
   const { chain = [] } = state.configuration ?? {}
   const server = message.type === 'query' ? chain.at(-1) : chain[0]
@@ -32,27 +32,36 @@ function serve(state: ChainServer, message: LogRequest, caller: Caller, ctx: Ctx
     const { chain, number } = state.configuration!
     const read = { command: message.command, caller, number }
     if (isDirty(state, read.command, ctx)) ctx.send(chain.at(-1)!, { type: 'versionQuery', read })
-    else answerRead(state, read, ctx)
+    else respondToRead(state, read, ctx)
     return true
   }
   if (!isHead(state, ctx.self) || !state.isComplete) return false
-  process(state, { index: state.applied + 1, entry: loggedCommand(message), caller }, ctx)
+  applyUpdate(state, { index: state.applied + 1, entry: toLoggedCommand(message), caller }, ctx)
   return true
 }
 
-/** Whether an update of the object is on its way to the tail. Each key of a key-value store is one, any other machine as a whole. */
+/**
+ * Returns whether the queried object has an uncommitted update. In a key-value store each key is an
+ * object; any other machine is a single object.
+ */
 function isDirty({ sent }: ChainServer, query: unknown, ctx: Ctx): boolean {
   const { machine = keyValueStore } = ctx.options
-  const objectOf = (command: unknown) => (machine === keyValueStore ? keyOf(command as KeyValueInput) : '')
-  return sent.some(({ entry }) => entry.type === 'command' && objectOf(entry.command) === objectOf(query))
+  const getObjectId = (command: unknown) =>
+    machine === keyValueStore ? getKey(command as KeyValueInput) : ''
+  return sent.some(
+    ({ entry }) => entry.type === 'command' && getObjectId(entry.command) === getObjectId(query),
+  )
 }
 
-function answerRead({ clean, replica }: ChainServer, { command, caller }: DirtyRead, ctx: Ctx): void {
+function respondToRead({ clean, replica }: ChainServer, { command, caller }: DirtyRead, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options
   ctx.replyTo(caller, { type: 'result', output: machine.read((clean ?? replica).machine, command) })
 }
 
-/** The tail has all updates up to an index: they need not be sent again, and their versions are clean. */
+/**
+ * Removes the updates up to `upTo`, which the tail has applied, from *Sent* and marks their
+ * versions clean.
+ */
 function commit({ sent, clean }: ChainServer, upTo: number, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options
   while (sent.length > 0 && sent[0]!.index <= upTo) {
@@ -61,18 +70,18 @@ function commit({ sent, clean }: ChainServer, upTo: number, ctx: Ctx): void {
   }
 }
 
-/** Applies an update, and passes it on; the tail answers it. */
-function process(state: ChainServer, update: Update, ctx: Ctx): void {
+/** Applies an update and forwards it down the chain. The tail responds to the client. */
+function applyUpdate(state: ChainServer, update: Update, ctx: Ctx): void {
   const { machine = keyValueStore, bug } = ctx.options
   const { index, entry, caller } = update
   const answer = applyOnce(state.replica, machine, index, entry)
   state.latest = { entry, after: state.applied }
   state.applied = index
-  const isLast = isTail(state, ctx.self)
-  if (selectRules(bug).answersUpdates(isHead(state, ctx.self), isLast)) ctx.replyTo(caller, answer)
+  const isTailServer = isTail(state, ctx.self)
+  if (selectRules(bug).answersUpdates(isHead(state, ctx.self), isTailServer)) ctx.replyTo(caller, answer)
   if (state.downstream !== null) ctx.send(state.downstream.connection, { type: 'update', ...update })
   state.sent.push({ index, entry, caller, answer })
-  if (isLast) acknowledge(state, ctx)
+  if (isTailServer) acknowledge(state, ctx)
 }
 
 function acknowledge(state: ChainServer, ctx: Ctx): void {
@@ -81,23 +90,23 @@ function acknowledge(state: ChainServer, ctx: Ctx): void {
   if (upstream !== null) ctx.send(upstream, { type: 'ack', index: applied })
 }
 
-/** A server that finds itself the tail answers what the old one may not have answered (§3.2). */
-export function settle(state: ChainServer, ctx: Ctx): void {
+/** A new tail responds to the updates that the old tail may have left unanswered (§3.2). */
+export function completePendingIfTail(state: ChainServer, ctx: Ctx): void {
   if (!isTail(state, ctx.self)) return
   for (const { caller, answer } of state.sent) ctx.replyTo(caller, answer)
   acknowledge(state, ctx)
 }
 
 export const updateHandlers = {
-  register: request,
-  command: request,
-  query: request,
+  register: handleRequest,
+  command: handleRequest,
+  query: handleRequest,
   forward(state: ChainServer, { request: message, caller }: Messages['forward'], ctx: Ctx): void {
     if (!serve(state, message, caller, ctx)) ctx.replyTo(caller, { type: 'notLeader', leader: null })
   },
   update: fromPredecessor<Messages['update']>((state, { index, entry, caller }, ctx) => {
     if (!state.isComplete) return
-    if (index > state.applied) process(state, { index, entry, caller }, ctx)
+    if (index > state.applied) applyUpdate(state, { index, entry, caller }, ctx)
     else if (isTail(state, ctx.self)) acknowledge(state, ctx)
   }),
   versionQuery(state: ChainServer, { read }: Messages['versionQuery'], ctx: Ctx): void {
@@ -112,7 +121,7 @@ export const updateHandlers = {
     }
     ctx.note('a dirty read has asked the tail for its version')
     commit(state, index, ctx)
-    answerRead(state, read, ctx)
+    respondToRead(state, read, ctx)
   },
   ack: fromSuccessor<Messages['ack']>((state, { index }, ctx) => {
     commit(state, index, ctx)

@@ -1,5 +1,5 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { BaseContext, NodeId } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -7,33 +7,33 @@ import { checkMember } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'
 import type { MembershipChange, StoreMessage } from './store-messages.ts'
 
-/** A change of membership, and how long after the one before it is asked for, µs. */
+/** A membership change, requested `after` µs after the previous one. */
 export type TimedMembershipChange = MembershipChange & { readonly after: Micros }
 
-/** Joins and leaves drawn from the seed. */
+/** Random joins and leaves, generated from the seed. */
 export interface RandomMembershipChanges {
-  /** Those who are members from the start. */
+  /** The initial members. */
   readonly members: readonly NodeId[]
-  /** Those who may join. */
+  /** The other nodes that may join. */
   readonly others: readonly NodeId[]
-  /** The least number of members; no leave goes below. */
+  /** The minimum number of members. */
   readonly least: number
   readonly count: number
-  /** The time between two of them, µs. */
+  /** The range of delays between changes, in µs. */
   readonly every: readonly [min: Micros, max: Micros]
 }
 
-/** Which changes of membership an administrator asks for. */
+/** Options for `administrator`. */
 export interface AdministratorOptions {
   /** The name of the membership service's node. */
   readonly membership: NodeId
-  /** What to ask for, in order. */
+  /** The changes to request, in order. */
   readonly changes: readonly TimedMembershipChange[] | RandomMembershipChanges
 }
 
 /** The state of an administrator. */
 export interface Administrator {
-  /** How many changes the membership service has taken. */
+  /** The number of changes that the membership service has accepted. */
   accepted: number
 }
 
@@ -41,7 +41,7 @@ const definition = defineProgram<Administrator, StoreMessage, AdministratorOptio
   client: true,
   initial: () => ({ accepted: 0 }),
   operations({ changes }, random, { nodes }) {
-    const planned = 'members' in changes ? draw(changes, random) : changes
+    const planned = 'members' in changes ? generateChanges(changes, random) : changes
     for (const change of planned) {
       const node = 'join' in change ? change.join.id : change.leave
       is.node(nodes)(node, 'each node in administrator({ changes })')
@@ -60,7 +60,7 @@ const definition = defineProgram<Administrator, StoreMessage, AdministratorOptio
 })
 
 const checkTimedChange = is.either(
-  (given) => is.isObject(given) && 'leave' in given,
+  (value) => is.isObject(value) && 'leave' in value,
   is.settings({ after: is.time(undefined, 0), leave: is.name() }),
   is.settings({ after: is.time(undefined, 0), join: checkMember }),
 )
@@ -79,7 +79,7 @@ const checkOptions = is.options<AdministratorOptions>(
 )
 
 /** Requests joins and leaves, as an administrator does in Dynamo (DeCandia et al. 2007, §4.8.1). */
-export const administrator = configured(definition, (options: AdministratorOptions) => {
+export const administrator = withParsedOptions(definition, (options: AdministratorOptions) => {
   const { changes } = checkOptions(options, 'administrator()')
   if ('members' in changes)
     is.ensure(
@@ -90,25 +90,25 @@ export const administrator = configured(definition, (options: AdministratorOptio
   return options
 })
 
-function draw(
+function generateChanges(
   { members, others, least, count, every: [min, max] }: RandomMembershipChanges,
   random: BaseContext['random'],
 ): TimedMembershipChange[] {
-  let inside: readonly NodeId[] = members
-  let outside: readonly NodeId[] = others
+  let currentMembers: readonly NodeId[] = members
+  let nonMembers: readonly NodeId[] = others
   return Array.from({ length: count }, () => {
     const after = random.int(min, max)
-    const joins = inside.length <= least || (outside.length > 0 && random.chance(1, 2))
-    const node = random.pick(joins ? outside : inside)
+    const joins = currentMembers.length <= least || (nonMembers.length > 0 && random.chance(1, 2))
+    const node = random.pick(joins ? nonMembers : currentMembers)
     const without = (nodes: readonly NodeId[]) => nodes.filter((other) => other !== node)
     if (joins) {
-      inside = [...inside, node]
-      outside = without(outside)
+      currentMembers = [...currentMembers, node]
+      nonMembers = without(nonMembers)
       const join: Member = { id: node, weight: 1 }
       return { after, join }
     }
-    inside = without(inside)
-    outside = [...outside, node]
+    currentMembers = without(currentMembers)
+    nonMembers = [...nonMembers, node]
     return { after, leave: node }
   })
 }

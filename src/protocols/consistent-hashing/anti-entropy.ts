@@ -1,15 +1,16 @@
 import { getField, setField } from '../../data/kind.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type Cell, compareVersions, neverWritten, type Version } from '../../problems/key-value.ts'
-import { partitioningOf } from './partitioning.ts'
+import { getPartitioning } from './partitioning.ts'
 import type { StoreMessage } from './store-messages.ts'
-import { cellOf, merge, type StoreContext, type StoreNode } from './store-state.ts'
+import { getCell, mergeCell, type StoreContext, type StoreNode } from './store-state.ts'
 
 /**
- * Anti-entropy (DeCandia et al. 2007, §4.7): now and then a node compares the keys that it shares with another one, and
- * both repair what they lack. The comparison is by version of each key; Merkle trees would only spare bytes.
+ * Anti-entropy (DeCandia et al. 2007, §4.7): a node periodically compares the keys that it shares
+ * with a random peer, and both repair their stale cells. It compares the version of every key;
+ * Merkle trees would only save bandwidth.
  */
-export function compareWithAnother(state: StoreNode, ctx: StoreContext): void {
+export function startAntiEntropy(state: StoreNode, ctx: StoreContext): void {
   ctx.after(state.settings.repairEvery, 'repair')
   const { view } = state
   if (view === null) return
@@ -17,7 +18,7 @@ export function compareWithAnother(state: StoreNode, ctx: StoreContext): void {
   if (others.length === 0 || others.length === view.members.length) return
   const { id: peer } = ctx.random.pick(others)
   const versions: Record<string, Version> = {}
-  for (const key of sharedKeys(state, peer)) {
+  for (const key of listSharedKeys(state, peer)) {
     const { counter, writer } = state.cells[key]!
     setField(versions, key, { counter, writer })
   }
@@ -30,13 +31,13 @@ export function repairDifferences(
   ctx: StoreContext,
 ): void {
   const cells: Record<string, Cell> = {}
-  for (const key of sharedKeys(state, ctx.from)) {
+  for (const key of listSharedKeys(state, ctx.from)) {
     const cell = state.cells[key]!
-    const theirs = getField(versions, key) ?? neverWritten
-    if (compareVersions(cell, theirs) > 0) setField(cells, key, cell)
+    const peerVersion = getField(versions, key) ?? neverWritten
+    if (compareVersions(cell, peerVersion) > 0) setField(cells, key, cell)
   }
   const wanted = Object.keys(versions).filter(
-    (key) => compareVersions(versions[key]!, cellOf(state, key)) > 0,
+    (key) => compareVersions(versions[key]!, getCell(state, key)) > 0,
   )
   if (wanted.length > 0 || Object.keys(cells).length > 0) ctx.reply({ type: 'repair', view, cells, wanted })
 }
@@ -46,15 +47,18 @@ export function repair(
   { view, cells, wanted }: Extract<StoreMessage, { readonly type: 'repair' }>,
   ctx: StoreContext,
 ): void {
-  for (const [key, cell] of Object.entries(cells)) if (merge(state, key, cell)) ctx.note('replica repaired')
-  const answer: Record<string, Cell> = {}
-  for (const key of wanted) if (Object.hasOwn(state.cells, key)) setField(answer, key, state.cells[key])
-  if (Object.keys(answer).length > 0) ctx.reply({ type: 'repair', view, cells: answer, wanted: [] })
+  for (const [key, cell] of Object.entries(cells))
+    if (mergeCell(state, key, cell)) ctx.note('replica repaired')
+  const requestedCells: Record<string, Cell> = {}
+  for (const key of wanted)
+    if (Object.hasOwn(state.cells, key)) setField(requestedCells, key, state.cells[key])
+  if (Object.keys(requestedCells).length > 0)
+    ctx.reply({ type: 'repair', view, cells: requestedCells, wanted: [] })
 }
 
-/** The keys that this node has, and that it holds together with `peer`. */
-function sharedKeys(state: StoreNode, peer: NodeId): readonly string[] {
-  const partitioning = partitioningOf(state.settings, state.view!.members)
+/** Lists the locally stored keys that both this node and `peer` replicate. */
+function listSharedKeys(state: StoreNode, peer: NodeId): readonly string[] {
+  const partitioning = getPartitioning(state.settings, state.view!.members)
   return Object.keys(state.cells).filter((key) => {
     const replicas = partitioning.preferenceList(key)
     return replicas.includes(peer) && replicas.includes(state.id)

@@ -3,7 +3,7 @@ import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.
 import { type PlacementBug, type PlacementMutant, placementBugs } from './placement/bugs.ts'
 import { type StoreRules, storeRules } from './rules.ts'
 
-/** The planted bugs of consistent hashing: those of placement, and those of the store on top. */
+/** The names of the planted bugs in placement and in the store built on it. */
 export type ConsistentHashingBug =
   | PlacementBug
   | 'write-during-handoff-is-lost'
@@ -11,13 +11,13 @@ export type ConsistentHashingBug =
   | 'read-without-write-back'
   | 'quorums-do-not-overlap'
 
-/** A broken rule of the store or of its placement. */
+/** A planted bug in the store or its placement. */
 export interface ConsistentHashingMutant extends PlantedBug {
-  /** The rules it replaces. */
+  /** Rule overrides. */
   readonly rules?: Partial<StoreRules>
-  /** The settings it replaces. */
+  /** Setting overrides. */
   readonly changes?: { readonly readQuorum: number; readonly writeQuorum: number }
-  /** The placement it replaces. */
+  /** A faulty replacement for the placement. */
   readonly plant?: PlacementMutant['plant']
 }
 
@@ -30,7 +30,7 @@ export const consistentHashingBugs: Readonly<Record<ConsistentHashingBug, Consis
   'write-during-handoff-is-lost': {
     id: 'H2',
     brokenRule:
-      'a replica that has handed over a range still takes writes of the view before, which are lost',
+      'a replica that has handed over a range still accepts writes from the previous view, which are then lost',
     violates: 'no acknowledged write lost',
     rules: { takesWrites: (installed, requested) => requested <= installed },
   },

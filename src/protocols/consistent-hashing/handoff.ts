@@ -2,9 +2,9 @@ import { setField } from '../../data/kind.ts'
 import { ms } from '../../kernel/time.ts'
 import type { Cell } from '../../problems/key-value.ts'
 import { restartPhases } from './coordinator.ts'
-import { partitioningOf } from './partitioning.ts'
-import { receives, receivesAny } from './preference-list.ts'
-import { merge, type StoreContext, type StoreNode } from './store-state.ts'
+import { getPartitioning } from './partitioning.ts'
+import { mayReceiveKeys, receivesKey } from './preference-list.ts'
+import { mergeCell, type StoreContext, type StoreNode } from './store-state.ts'
 import { isMember, isNewer, type View } from './view.ts'
 
 /**
@@ -38,7 +38,7 @@ export function install(state: StoreNode, view: View, ctx: StoreContext, wasAdmi
   // handing them over in case another node really has lost its disk.
   const isIntact = wasAdmitted && !view.complete && view.rebuilding.includes(state.id)
   state.view = isIntact ? { ...view, rebuilding: [] } : view
-  release(state, view)
+  dropUnownedKeys(state, view)
   if (before?.number === view.number) return
   state.handedOver = []
   if (state.emptySources !== undefined) state.emptySources = []
@@ -47,23 +47,29 @@ export function install(state: StoreNode, view: View, ctx: StoreContext, wasAdmi
   pull(state, ctx)
 }
 
-/** Drops what the node holds no more; until the view is complete it may still have to hand it over. */
-function release(state: StoreNode, view: View): void {
-  const now = partitioningOf(state.settings, view.members)
-  const before = partitioningOf(state.settings, view.base)
+/**
+ * Drops the keys that the node no longer replicates. Keys that it may still have to hand over are
+ * kept until the view is complete.
+ */
+function dropUnownedKeys(state: StoreNode, view: View): void {
+  const current = getPartitioning(state.settings, view.members)
+  const before = getPartitioning(state.settings, view.base)
   for (const key of Object.keys(state.cells)) {
-    if (now.preferenceList(key).includes(state.id)) continue
+    if (current.preferenceList(key).includes(state.id)) continue
     if (!view.complete && before.preferenceList(key).includes(state.id)) continue
     delete state.cells[key]
   }
 }
 
-/** Asks the nodes of the base for what this one newly holds, again and again until the view is complete. */
+/**
+ * Requests this node's newly assigned keys from the nodes of the base (the previous membership).
+ * Repeats until the view is complete.
+ */
 export function pull(state: StoreNode, ctx: StoreContext): void {
   const { view, admitted } = state
   if (view === null || view.complete || !admitted || !isMember(view.members, state.id)) return
-  const isSound = isMember(view.base, state.id) && !view.rebuilding.includes(state.id)
-  if (isSound && !state.handedOver.includes(state.id)) state.handedOver.push(state.id)
+  const hasOwnData = isMember(view.base, state.id) && !view.rebuilding.includes(state.id)
+  if (hasOwnData && !state.handedOver.includes(state.id)) state.handedOver.push(state.id)
   if (!reportTransfer(state, view, ctx))
     for (const { id } of view.base)
       if (id !== state.id && !state.handedOver.includes(id)) ctx.send(id, { type: 'pull', view })
@@ -95,7 +101,7 @@ function hasEnoughReplies({ id: self, settings, handedOver, emptySources }: Stor
 function mustPull({ id, settings }: StoreNode, view: View): boolean {
   const isLeave = view.members.length < view.base.length
   const mustFenceLeaver = isLeave && settings.readQuorum === 1 && settings.writeQuorum > 1
-  return mustFenceLeaver || receivesAny(settings, view, id)
+  return mustFenceLeaver || mayReceiveKeys(settings, view, id)
 }
 
 /** Replies to a pull with the keys that the sender newly holds. Installing the view fences this node. */
@@ -114,7 +120,7 @@ export function handOver(state: StoreNode, { view }: { readonly view: View }, ct
   }
   const cells: Record<string, Cell> = {}
   for (const [key, cell] of Object.entries(state.cells))
-    if (receives(state.settings, installed, ctx.from, key)) setField(cells, key, cell)
+    if (receivesKey(state.settings, installed, ctx.from, key)) setField(cells, key, cell)
   ctx.reply({ type: 'handedOver', view: view.number, cells })
 }
 
@@ -126,7 +132,7 @@ export function takeOver(
 ): void {
   const view = state.view!
   if (view.complete || state.handedOver.includes(ctx.from)) return
-  for (const [key, cell] of Object.entries(cells)) if (merge(state, key, cell)) state.received++
+  for (const [key, cell] of Object.entries(cells)) if (mergeCell(state, key, cell)) state.received++
   state.handedOver.push(ctx.from)
   if (state.admitted && !state.transferred) reportTransfer(state, view, ctx)
 }

@@ -1,16 +1,16 @@
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { checkBug, selectRules } from './bugs.ts'
-import { checkMember, membershipOf } from './placement/membership.ts'
+import { checkMember, createMembership } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'
 import type { MembershipChange, StoreMessage } from './store-messages.ts'
-import { concernedBy, isMember, isNewer, type View } from './view.ts'
+import { isMember, isNewer, listInvolvedNodes, type View } from './view.ts'
 
-/** Who the members of the store are, and how keys are placed on them. */
+/** Options for `membershipService`. */
 export interface MembershipOptions {
-  /** Those who are members from the start: names of store nodes, or names with weights. */
+  /** The initial members: ids of store nodes, optionally with weights. */
   readonly members: readonly (NodeId | Member)[]
   /** N, as for `storeNode()`. A leave that would leave fewer members is ignored. @defaultValue 3 */
   readonly replicas?: number
@@ -18,7 +18,7 @@ export interface MembershipOptions {
   readonly bug?: string
 }
 
-/** A view to come in which a new incarnation is admitted and receives all its keys. */
+/** A queued view change that admits a node's new incarnation and transfers all its keys to it. */
 interface Rebuild {
   readonly rebuild: NodeId
   readonly incarnation: number
@@ -31,13 +31,13 @@ type QueuedChange = MembershipChange | Rebuild
 /** The state of the membership service. */
 export interface MembershipService {
   view: View
-  /** Changes to come, one at a time. */
+  /** Pending changes, applied one at a time. */
   queue: QueuedChange[]
-  /** The members that have all they receive in the view. */
+  /** The members that have finished their transfer in the current view. */
   transferred: NodeId[]
   /** The admitted incarnations of each node, in the order of admission. At most one is alive. */
   admitted: Record<NodeId, number[]>
-  /** The number of the latest change that each administrator asked for. */
+  /** The sequence number of each administrator's latest request. */
   sequences: Record<NodeId, number>
 }
 
@@ -55,7 +55,7 @@ type Ctx = Context<StoreMessage, MembershipOptions>
  */
 const definition = defineNode<MembershipService, StoreMessage, MembershipOptions>('membership-service', {
   initial: ({ members }) => ({
-    view: firstView(members),
+    view: createFirstView(members),
     queue: [],
     transferred: [],
     admitted: {},
@@ -68,20 +68,20 @@ const definition = defineNode<MembershipService, StoreMessage, MembershipOptions
   on: {
     hello(state, message, ctx) {
       admit(state, ctx.from, message.incarnation)
-      proceed(state, ctx)
-      if (isNewer(state.view, message) || !message.admitted) tell(state, ctx.from, ctx)
+      advanceViews(state, ctx)
+      if (isNewer(state.view, message) || !message.admitted) sendView(state, ctx.from, ctx)
     },
     lossConfirmed(state, { incarnation, admissions }, ctx) {
       const admitted = state.admitted[ctx.from]
       if (admitted?.length !== admissions || admitted.includes(incarnation)) return
       queueRebuild(state, { rebuild: ctx.from, incarnation, confirmed: true })
-      proceed(state, ctx)
+      advanceViews(state, ctx)
     },
     transferred(state, { incarnation, view }, ctx) {
       if (view !== state.view.number || state.view.complete) return
       if (!state.admitted[ctx.from]?.includes(incarnation)) return
       if (!state.transferred.includes(ctx.from)) state.transferred.push(ctx.from)
-      proceed(state, ctx)
+      advanceViews(state, ctx)
     },
     change(state, { sequence, change }, ctx) {
       if (sequence > (state.sequences[ctx.from] ?? 0)) {
@@ -89,14 +89,14 @@ const definition = defineNode<MembershipService, StoreMessage, MembershipOptions
         state.queue.push(change)
       }
       ctx.reply({ type: 'accepted', sequence })
-      proceed(state, ctx)
+      advanceViews(state, ctx)
     },
   },
 })
 
 const checkOptions = is.options<MembershipOptions>(
   {
-    members: is.list(is.either((given) => typeof given === 'string', is.name(), checkMember)),
+    members: is.list(is.either((value) => typeof value === 'string', is.name(), checkMember)),
     replicas: is.integer(),
     bug: checkBug,
   },
@@ -109,9 +109,9 @@ const checkOptions = is.options<MembershipOptions>(
  * goes through this node. It may be slow, partitioned or down, but must never lose its disk. In
  * practice it would be a replicated log.
  */
-export const membershipService = configured(definition, (options: MembershipOptions) => {
+export const membershipService = withParsedOptions(definition, (options: MembershipOptions) => {
   const { members, replicas = 3 } = checkOptions(options, 'membershipService()')
-  membershipOf(firstView(members).members)
+  createMembership(createFirstView(members).members)
   is.ensure(
     members.length >= replicas,
     'Expected membershipService({ members }) to name at least as many nodes as a key has replicas ' +
@@ -125,10 +125,10 @@ export const membershipService = configured(definition, (options: MembershipOpti
  * no keys. Any other is queued for a rebuild.
  */
 function admit(state: MembershipService, node: NodeId, incarnation: number): void {
-  const known = state.admitted[node]
-  if (known?.includes(incarnation)) return
-  if (known === undefined || !concernedBy(state.view).includes(node))
-    state.admitted[node] = [...(known ?? []), incarnation]
+  const incarnations = state.admitted[node]
+  if (incarnations?.includes(incarnation)) return
+  if (incarnations === undefined || !listInvolvedNodes(state.view).includes(node))
+    state.admitted[node] = [...(incarnations ?? []), incarnation]
   else if (findRebuild(state, node)?.confirmed !== true) queueRebuild(state, { rebuild: node, incarnation })
 }
 
@@ -143,7 +143,7 @@ function findRebuild({ queue }: MembershipService, node: NodeId): Rebuild | unde
 }
 
 /** Completes the view if possible, and starts the next one that is queued. */
-function proceed(state: MembershipService, ctx: Ctx): void {
+function advanceViews(state: MembershipService, ctx: Ctx): void {
   for (;;) {
     if (!state.view.complete && !tryToComplete(state, ctx)) return
     const next = state.queue.shift()
@@ -165,14 +165,14 @@ function tryToComplete(state: MembershipService, ctx: Ctx): boolean {
   // No timer repeats this: the periodic `hello`s lead back here.
   for (const id of unconfirmed) ctx.send(id, { type: 'confirmLoss', admissions: state.admitted[id]!.length })
   if (unconfirmed.length > 0) return false
-  state.view = { ...copyOf(state.view), complete: true }
+  state.view = { ...cloneView(state.view), complete: true }
   announce(state, ctx)
   return true
 }
 
-/** Begins the view of a change; false when the change changes nothing. */
+/** Starts a new view for `change`. Returns false if the change needs none. */
 function beginChange(state: MembershipService, change: QueuedChange, replicas: number): boolean {
-  const { members } = copyOf(state.view)
+  const { members } = cloneView(state.view)
   if ('join' in change) {
     const { id, weight = 1 } = change.join
     if (isMember(members, id)) return false
@@ -200,26 +200,31 @@ function beginView(
   members: readonly Member[],
   rebuilding: readonly NodeId[],
 ): void {
-  const { number, members: base } = copyOf(state.view)
+  const { number, members: base } = cloneView(state.view)
   state.view = { number: number + 1, members, base, rebuilding, complete: false }
   state.transferred = []
 }
 
-/** A view that shares no part with the state. */
-function copyOf({ number, members, base, rebuilding, complete }: View): View {
-  const each = (list: readonly Member[]) => list.map(({ id, weight = 1 }): Member => ({ id, weight }))
-  return { number, members: each(members), base: each(base), rebuilding: [...rebuilding], complete }
+function cloneView({ number, members, base, rebuilding, complete }: View): View {
+  const cloneMembers = (list: readonly Member[]) => list.map(({ id, weight = 1 }): Member => ({ id, weight }))
+  return {
+    number,
+    members: cloneMembers(members),
+    base: cloneMembers(base),
+    rebuilding: [...rebuilding],
+    complete,
+  }
 }
 
 function announce(state: MembershipService, ctx: Ctx): void {
-  for (const node of concernedBy(state.view)) tell(state, node, ctx)
+  for (const node of listInvolvedNodes(state.view)) sendView(state, node, ctx)
 }
 
-function tell(state: MembershipService, node: NodeId, ctx: Ctx): void {
-  ctx.send(node, { type: 'view', view: copyOf(state.view), admitted: [...(state.admitted[node] ?? [])] })
+function sendView(state: MembershipService, node: NodeId, ctx: Ctx): void {
+  ctx.send(node, { type: 'view', view: cloneView(state.view), admitted: [...(state.admitted[node] ?? [])] })
 }
 
-function firstView(members: MembershipOptions['members']): View {
+function createFirstView(members: MembershipOptions['members']): View {
   const list = members.map((member) =>
     typeof member === 'string' ? { id: member, weight: 1 } : { id: member.id, weight: member.weight ?? 1 },
   )

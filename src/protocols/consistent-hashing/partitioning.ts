@@ -4,14 +4,14 @@ import { type PlacementMutant, placementBugs } from './placement/bugs.ts'
 import { hashRing } from './placement/hash-ring.ts'
 import { jump } from './placement/jump.ts'
 import { maglev } from './placement/maglev.ts'
-import { membershipOf } from './placement/membership.ts'
+import { createMembership } from './placement/membership.ts'
 import { modulo } from './placement/modulo.ts'
 import type { Member, Placement } from './placement/placement.ts'
 import { rendezvous } from './placement/rendezvous.ts'
 import { RingPlacement } from './placement/ring.ts'
 import { transfers } from './placement/transfers.ts'
 
-/** The ways in which the store can place its keys. */
+/** The placement algorithms that the store supports. */
 export const placements = {
   ring: (members, virtualNodes) => hashRing(members, { virtualNodes }),
   rendezvous: (members) => rendezvous(members),
@@ -20,10 +20,10 @@ export const placements = {
   modulo: (members) => modulo(members),
 } as const satisfies Readonly<Record<string, (members: readonly Member[], virtualNodes: number) => Placement>>
 
-/** The ways to place keys on nodes. */
+/** The name of a placement algorithm. */
 export type PlacementName = keyof typeof placements
 
-/** What it depends on besides the members which nodes hold a key. */
+/** The settings that, together with the members, determine which nodes hold a key. */
 export interface PlacementSettings {
   readonly placement: PlacementName
   readonly virtualNodes: number
@@ -32,13 +32,13 @@ export interface PlacementSettings {
 }
 
 /**
- * How keys are partitioned and replicated among a set of members (DeCandia et al. 2007, §4.2 and §4.3). It never
- * changes: what it has worked out once is the answer for all who have these members.
+ * How keys are partitioned and replicated among a set of members (DeCandia et al. 2007, §4.2 and
+ * §4.3). It is immutable, so nodes with the same members share one instance and its caches.
  */
 export class Partitioning {
   readonly settings: PlacementSettings
   readonly placement: Placement
-  /** The members with their weights, in words: the same whatever their order. */
+  /** A canonical, order-independent string of the members and their weights. */
   readonly members: string
   readonly #lists = new Map<string, readonly NodeId[]>()
   readonly #changes = new WeakMap<Partitioning, Repartitioning>()
@@ -60,8 +60,8 @@ export class Partitioning {
     return list
   }
 
-  /** The change that makes this partitioning of an earlier one. */
-  changedFrom(before: Partitioning): Repartitioning {
+  /** Returns the change from an earlier partitioning to this one. */
+  getChangeFrom(before: Partitioning): Repartitioning {
     let change = this.#changes.get(before)
     if (change === undefined) {
       change = new Repartitioning(before, this)
@@ -71,7 +71,7 @@ export class Partitioning {
   }
 }
 
-/** One partitioning in the place of another; it never changes either. */
+/** An immutable change from one partitioning to another. */
 export class Repartitioning {
   readonly before: Partitioning
   readonly after: Partitioning
@@ -82,19 +82,22 @@ export class Repartitioning {
     this.after = after
   }
 
-  /** Whether `node` holds `key` afterwards and did not before. */
-  givesKey(node: NodeId, key: string): boolean {
+  /** Returns whether `node` holds `key` after the change but not before. */
+  assignsNewKey(node: NodeId, key: string): boolean {
     return this.after.preferenceList(key).includes(node) && !this.before.preferenceList(key).includes(node)
   }
 
-  /** Whether `node` may hold any key afterwards that it did not before; rings tell by their ranges, others by nothing. */
-  mayGive(node: NodeId): boolean {
-    this.#receivers ??= new Set(receiversOf(this))
+  /**
+   * Returns whether `node` may gain any key. Exact for rings; for other placements, true for every
+   * member.
+   */
+  mayAssignNewKeys(node: NodeId): boolean {
+    this.#receivers ??= new Set(findReceivers(this))
     return this.#receivers.has(node)
   }
 }
 
-function receiversOf({ before, after }: Repartitioning): readonly NodeId[] {
+function findReceivers({ before, after }: Repartitioning): readonly NodeId[] {
   if (!(before.placement instanceof RingPlacement && after.placement instanceof RingPlacement))
     return after.placement.nodes
   return transfers(before.placement, after.placement, after.settings.replicas).flatMap((range) =>
@@ -102,39 +105,46 @@ function receiversOf({ before, after }: Repartitioning): readonly NodeId[] {
   )
 }
 
-/** The planted bugs that place keys otherwise; the others are the store's. */
-const misplacing: Readonly<Partial<Record<ConsistentHashingBug, PlacementMutant>>> = placementBugs
+/** The planted bugs that affect placement. */
+const placementMutants: Readonly<Partial<Record<ConsistentHashingBug, PlacementMutant>>> = placementBugs
 
-/** Partitionings by all that they depend on, so that equal members share one; what is forgotten is worked out anew. */
+/**
+ * A cache keyed by settings and members, so that equal memberships share one partitioning. Cleared
+ * when full.
+ */
 const partitionings = new Map<string, Partitioning>()
 const PARTITIONINGS_MAX = 500
 const LISTS_MAX = 2_000
-/** The same by the list of members itself, which nobody changes once it is in a view. */
-const ofList = new WeakMap<readonly Member[], Partitioning>()
+/**
+ * A faster cache keyed by the identity of the member list, which is immutable once it is in a view.
+ */
+const partitioningByMemberList = new WeakMap<readonly Member[], Partitioning>()
 
-/** The partitioning of keys among `members`, whose order does not matter; only a planted bug may make it matter. */
-export function partitioningOf(settings: PlacementSettings, members: readonly Member[]): Partitioning {
-  const known = ofList.get(members)
-  if (known !== undefined && isUnder(known.settings, settings)) return known
+/**
+ * Returns the partitioning for `members`. Their order does not matter, except under a planted bug.
+ */
+export function getPartitioning(settings: PlacementSettings, members: readonly Member[]): Partitioning {
+  const cached = partitioningByMemberList.get(members)
+  if (cached !== undefined && areSettingsEqual(cached.settings, settings)) return cached
   const { placement, virtualNodes, replicas, bug } = settings
   const names = members.map(({ id, weight = 1 }) => `${id}*${weight}`)
-  const set = names.toSorted().join(' ')
-  const plant = bug === null ? undefined : misplacing[bug]?.plant
-  const name = `${placement}/${virtualNodes}/${replicas}/${bug} ${plant ? names.join(' ') : set}`
-  let partitioning = partitionings.get(name)
+  const sortedNames = names.toSorted().join(' ')
+  const plant = bug === null ? undefined : placementMutants[bug]?.plant
+  const cacheKey = `${placement}/${virtualNodes}/${replicas}/${bug} ${plant ? names.join(' ') : sortedNames}`
+  let partitioning = partitionings.get(cacheKey)
   if (partitioning === undefined) {
     if (partitionings.size >= PARTITIONINGS_MAX) partitionings.clear()
-    const placed = plant
+    const builtPlacement = plant
       ? plant(members, { virtualNodes })
-      : placements[placement](membershipOf(members), virtualNodes)
-    partitioning = new Partitioning({ placement, virtualNodes, replicas, bug }, placed, set)
-    partitionings.set(name, partitioning)
+      : placements[placement](createMembership(members), virtualNodes)
+    partitioning = new Partitioning({ placement, virtualNodes, replicas, bug }, builtPlacement, sortedNames)
+    partitionings.set(cacheKey, partitioning)
   }
-  ofList.set(members, partitioning)
+  partitioningByMemberList.set(members, partitioning)
   return partitioning
 }
 
-function isUnder(a: PlacementSettings, b: PlacementSettings): boolean {
+function areSettingsEqual(a: PlacementSettings, b: PlacementSettings): boolean {
   return (
     a.placement === b.placement &&
     a.virtualNodes === b.virtualNodes &&

@@ -1,11 +1,11 @@
 import type { NodeId } from '../../node/context.ts'
-import { type PlacementSettings, partitioningOf, type Repartitioning } from './partitioning.ts'
+import { getPartitioning, type PlacementSettings, type Repartitioning } from './partitioning.ts'
 import type { Member, Placement } from './placement/placement.ts'
 import type { View } from './view.ts'
 
-/** The placement of keys on `members`. */
+/** Returns the placement that the store uses for `members`. */
 export function placementOf(settings: PlacementSettings, members: readonly Member[]): Placement {
-  return partitioningOf(settings, members).placement
+  return getPartitioning(settings, members).placement
 }
 
 /**
@@ -16,21 +16,21 @@ export function preferenceList(
   members: readonly Member[],
   key: string,
 ): readonly NodeId[] {
-  return partitioningOf(settings, members).preferenceList(key)
+  return getPartitioning(settings, members).preferenceList(key)
 }
 
-/** The change that a view makes: from how keys are partitioned among its base to how they are among its members. */
-export function changeOf(settings: PlacementSettings, { base, members }: View): Repartitioning {
-  return partitioningOf(settings, members).changedFrom(partitioningOf(settings, base))
+/** Returns the change in partitioning from a view's base to its members. */
+export function getRepartitioning(settings: PlacementSettings, { base, members }: View): Repartitioning {
+  return getPartitioning(settings, members).getChangeFrom(getPartitioning(settings, base))
 }
 
-/** Whether `node` newly holds `key` in a view that is not complete, and has yet to get it from its replicas before. */
-export function receives(settings: PlacementSettings, view: View, node: NodeId, key: string): boolean {
+/** Returns whether `node` must fetch `key` from its previous replicas in an incomplete view. */
+export function receivesKey(settings: PlacementSettings, view: View, node: NodeId, key: string): boolean {
   if (view.rebuilding.includes(node)) return preferenceList(settings, view.members, key).includes(node)
-  return changeOf(settings, view).givesKey(node, key)
+  return getRepartitioning(settings, view).assignsNewKey(node, key)
 }
 
-/** Whether `node` may newly hold any key in a view that is not complete. */
-export function receivesAny(settings: PlacementSettings, view: View, node: NodeId): boolean {
-  return view.rebuilding.includes(node) || changeOf(settings, view).mayGive(node)
+/** Returns whether `node` may have to fetch any key in an incomplete view. */
+export function mayReceiveKeys(settings: PlacementSettings, view: View, node: NodeId): boolean {
+  return view.rebuilding.includes(node) || getRepartitioning(settings, view).mayAssignNewKeys(node)
 }

@@ -1,64 +1,64 @@
-import { ofKind, type Property, remembering } from '../../checkers/property.ts'
+import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
 import { getField, setField } from '../../data/kind.ts'
 import type { NodeId } from '../../node/context.ts'
 import { compareVersions, type Version } from '../../problems/key-value.ts'
-import { StoreNews } from './store-news.ts'
+import { StoreChangeDetector } from './store-news.ts'
 import { storeNode } from './store-node.ts'
-import { cellOf, type StoreNode, serves } from './store-state.ts'
+import { getCell, type StoreNode, servesKey } from './store-state.ts'
 
-/** What is remembered of a run. */
-interface Acknowledged {
-  /** By key, the latest write that was acknowledged. */
+/** The property's monitor state. */
+interface WriteHistory {
+  /** The latest acknowledged write of each key. */
   readonly latest: Record<string, Version>
-  /** By node, what it was seen to have acknowledged last, and the view it was in. */
+  /** Each node's last observed view and acknowledged write, used to skip unchanged nodes. */
   readonly seen: Record<NodeId, string>
 }
 
 /**
- * Of the nodes that answer for a key in one view, fewer than a read quorum lack its latest acknowledged write: so every read meets
- * it (Attiya, Bar-Noy & Dolev 1995, §3). It shows a write that too few have, or a handover that ended too soon, long before a client
- * reads what is old.
+ * Among the nodes that serve a key in one view, fewer than a read quorum lack its latest
+ * acknowledged write, so every read sees that write (Attiya, Bar-Noy & Dolev 1995, §3). This
+ * detects an under-replicated write or a premature handoff long before a client makes a stale read.
  */
 export const noReadQuorumIsStale: Property = {
-  news: () => new StoreNews(),
-  ...remembering('no read quorum is stale', [storeNode.kind], {
-    memory: (): Acknowledged => ({ latest: {}, seen: {} }),
+  news: () => new StoreChangeDetector(),
+  ...createMemoryProperty('no read quorum is stale', [storeNode.kind], {
+    memory: (): WriteHistory => ({ latest: {}, seen: {} }),
     observer(nodes) {
-      const stores = ofKind(nodes, storeNode)
-      const staleReaders = (key: string, version: Version): string | null => {
+      const stores = filterByKind(nodes, storeNode)
+      const findStaleQuorum = (key: string, version: Version): string | null => {
         const stale = new Map<number, NodeId[]>()
         for (const { id, state } of stores) {
           const { view } = state
-          if (view === null || !serves(state, view, key)) continue
-          if (compareVersions(cellOf(state, key), version) >= 0) continue
-          const others = stale.get(view.number) ?? []
-          stale.set(view.number, others)
-          if (others.push(id) >= state.settings.readQuorum)
+          if (view === null || !servesKey(state, view, key)) continue
+          if (compareVersions(getCell(state, key), version) >= 0) continue
+          const staleNodes = stale.get(view.number) ?? []
+          stale.set(view.number, staleNodes)
+          if (staleNodes.push(id) >= state.settings.readQuorum)
             return (
               `the write ${version.counter}.${version.writer} of ${key} was acknowledged, ` +
-              `and ${others.join(' and ')} would answer a read in view ${view.number} without it`
+              `and ${staleNodes.join(' and ')} would answer a read in view ${view.number} without it`
             )
         }
         return null
       }
       return ({ latest, seen }, state, { id }) => {
         const { acknowledged, incarnation, view } = state as StoreNode
-        const now = `${incarnation} ${view?.number} ${view?.complete} ${acknowledged?.key} ${acknowledged?.counter} ${acknowledged?.writer}`
-        if (seen[id] === now) return null
-        seen[id] = now
+        const signature = `${incarnation} ${view?.number} ${view?.complete} ${acknowledged?.key} ${acknowledged?.counter} ${acknowledged?.writer}`
+        if (seen[id] === signature) return null
+        seen[id] = signature
         if (acknowledged !== null) {
           const { key, counter, writer } = acknowledged
-          const known = getField(latest, key)
-          if (known === undefined || compareVersions(acknowledged, known) > 0)
+          const previous = getField(latest, key)
+          if (previous === undefined || compareVersions(acknowledged, previous) > 0)
             setField(latest, key, { counter, writer })
         }
-        let answer: true | null = null
+        let result: true | null = null
         for (const [key, version] of Object.entries(latest)) {
-          const sentence = staleReaders(key, version)
-          if (sentence !== null) return sentence
-          answer = true
+          const message = findStaleQuorum(key, version)
+          if (message !== null) return message
+          result = true
         }
-        return answer
+        return result
       }
     },
   }),

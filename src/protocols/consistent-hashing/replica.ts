@@ -1,14 +1,14 @@
 import type { MessagesByType } from '../../node/context.ts'
 import type { StoreMessage } from './store-messages.ts'
-import { cellOf, merge, type StoreContext, type StoreNode, serves } from './store-state.ts'
+import { getCell, mergeCell, type StoreContext, type StoreNode, servesKey } from './store-state.ts'
 
 type Messages = MessagesByType<StoreMessage>
 
 /** Replies with the replica's cell, if it serves the key. */
-export function answerQuery(state: StoreNode, message: Messages['query'], ctx: StoreContext): void {
+export function handleQuery(state: StoreNode, message: Messages['query'], ctx: StoreContext): void {
   const { operation, view, key } = message
-  if (serves(state, state.view!, key))
-    ctx.reply({ type: 'queried', operation, view, cell: cellOf(state, key) })
+  if (servesKey(state, state.view!, key))
+    ctx.reply({ type: 'queried', operation, view, cell: getCell(state, key) })
 }
 
 /**
@@ -17,8 +17,8 @@ export function answerQuery(state: StoreNode, message: Messages['query'], ctx: S
  */
 export function storeCell(state: StoreNode, message: Messages['store'], ctx: StoreContext): void {
   const { operation, view, key, cell } = message
-  merge(state, key, cell)
+  mergeCell(state, key, cell)
   // Only the planted bug `write-during-handoff-is-lost` lets a stale write past the view filter.
   const isStale = view < state.view!.number
-  if (isStale || serves(state, state.view!, key)) ctx.reply({ type: 'stored', operation, view })
+  if (isStale || servesKey(state, state.view!, key)) ctx.reply({ type: 'stored', operation, view })
 }

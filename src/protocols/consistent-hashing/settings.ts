@@ -4,7 +4,7 @@ import * as is from '../../options/checks.ts'
 import { type ConsistentHashingBug, checkBug, consistentHashingBugs } from './bugs.ts'
 import { type PlacementName, placements } from './partitioning.ts'
 
-/** How many replicas keys have, and how many must answer. */
+/** Options for `storeNode`. */
 export interface StoreOptions {
   /** The name of the membership service's node. */
   readonly membership: NodeId
@@ -32,7 +32,10 @@ export interface StoreOptions {
   readonly bug?: string
 }
 
-/** What a store goes by; alike on all its nodes, and a part of their states, so that properties can read it. */
+/**
+ * The store's resolved options. They are equal on all nodes, and are kept in node state so that
+ * properties can read them.
+ */
 export interface StoreSettings {
   readonly replicas: number
   readonly readQuorum: number
@@ -46,7 +49,7 @@ export interface StoreSettings {
 const integerUpTo = (max: number) =>
   is.satisfying<number>(
     `a whole number from 1 to ${max}`,
-    (given) => Number.isSafeInteger(given) && given >= 1 && given <= max,
+    (value) => Number.isSafeInteger(value) && value >= 1 && value <= max,
   )
 
 const checkShape = is.options<StoreOptions>(

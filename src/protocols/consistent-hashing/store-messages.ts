@@ -3,10 +3,13 @@ import type { Cell, KeyValueRequest, KeyValueResponse, Version } from '../../pro
 import type { Member } from './placement/placement.ts'
 import type { View } from './view.ts'
 
-/** What an administrator asks for. */
+/** A membership change requested by an administrator. */
 export type MembershipChange = { readonly join: Member } | { readonly leave: NodeId }
 
-/** What replicas, coordinators and the membership service tell each other; `view` is the number of a view. */
+/**
+ * The messages between replicas, coordinators and the membership service. A numeric `view` is a
+ * view number.
+ */
 export type StoreMessage =
   | KeyValueRequest
   | KeyValueResponse
@@ -37,7 +40,7 @@ export type StoreMessage =
       readonly type: 'repair'
       readonly view: number
       readonly cells: Readonly<Record<string, Cell>>
-      /** The keys that the sender would like to be repaired in turn. */
+      /** The keys for which the sender wants the recipient's newer cells. */
       readonly wanted: readonly string[]
     }
   // A node and the membership service.

@@ -2,11 +2,17 @@ import type { News } from '../../node/news.ts'
 import type { MembershipService } from './membership-service.ts'
 import type { StoreNode } from './store-state.ts'
 
-/** The parts of what is read of a node: the number of its view, and what else bears on acknowledged writes. */
-export const parts = { view: 1, acknowledgements: 2 }
+/**
+ * The dirty-mask bits: the view number changed, or something else that affects acknowledged writes
+ * did.
+ */
+export const dirtyBits = { view: 1, acknowledgements: 2 }
 
-/** What the properties that hold at all times read of a node of the store, or of the membership service; most events bring nothing. */
-export class StoreNews implements News {
+/**
+ * Detects changes to the fields of a store node or the membership service that safety properties
+ * read, so that most events need no check.
+ */
+export class StoreChangeDetector implements News {
   private number = -1
   private complete = false
   private incarnation = -1
@@ -16,15 +22,15 @@ export class StoreNews implements News {
     const { view, incarnation = 0, acknowledged = null } = state as MembershipService & Partial<StoreNode>
     const number = view === null ? 0 : view.number
     const complete = view?.complete ?? false
-    const others =
-      (number !== this.number ? parts.view : 0) |
+    const dirtyMask =
+      (number !== this.number ? dirtyBits.view : 0) |
       (complete !== this.complete || incarnation !== this.incarnation || acknowledged !== this.acknowledged
-        ? parts.acknowledgements
+        ? dirtyBits.acknowledgements
         : 0)
     this.number = number
     this.complete = complete
     this.incarnation = incarnation
     this.acknowledged = acknowledged
-    return others
+    return dirtyMask
   }
 }

@@ -1,13 +1,13 @@
 import { ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
-import { compareWithAnother, repair, repairDifferences } from './anti-entropy.ts'
-import { begin, queried, retry, stored } from './coordinator.ts'
+import { repair, repairDifferences, startAntiEntropy } from './anti-entropy.ts'
+import { handleQueried, handleStored, retry, startOperation } from './coordinator.ts'
 import { countEmptySource, handOver, install, pull, takeOver } from './handoff.ts'
-import { answerQuery, storeCell } from './replica.ts'
+import { handleQuery, storeCell } from './replica.ts'
 import { checkStoreOptions, resolveStoreOptions, type StoreOptions } from './settings.ts'
 import type { StoreMessage } from './store-messages.ts'
-import { type StoreNode, type StoreTimeout, sayHello } from './store-state.ts'
+import { type StoreNode, type StoreTimeout, sendHello } from './store-state.ts'
 import { inCurrentView } from './view-filter.ts'
 
 const HELLO_EVERY = ms(250)
@@ -33,19 +33,19 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
   boot(state, ctx) {
     if (state.incarnation === 0) state.incarnation = ctx.options.incarnation ?? ctx.random.bits() + 1
     state.boots++
-    sayHello(state, ctx)
+    sendHello(state, ctx)
     ctx.after(HELLO_EVERY, 'hello')
     ctx.after([1, state.settings.repairEvery], 'repair')
     pull(state, ctx)
   },
   on: {
-    get: begin,
-    version: begin,
-    put: begin,
-    query: inCurrentView(answerQuery),
-    queried: inCurrentView(queried),
+    get: startOperation,
+    version: startOperation,
+    put: startOperation,
+    query: inCurrentView(handleQuery),
+    queried: inCurrentView(handleQueried),
     store: inCurrentView(storeCell),
-    stored: inCurrentView(stored),
+    stored: inCurrentView(handleStored),
     handedOver: inCurrentView(takeOver),
     empty: inCurrentView(countEmptySource),
     compare: inCurrentView(repairDifferences),
@@ -65,12 +65,12 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
   },
   timeout: {
     hello(state, ctx) {
-      sayHello(state, ctx)
+      sendHello(state, ctx)
       ctx.after(HELLO_EVERY, 'hello')
     },
     retry,
     pull,
-    repair: compareWithAnother,
+    repair: startAntiEntropy,
   },
 })
 
@@ -81,4 +81,4 @@ const definition = defineNode<StoreNode, StoreMessage, StoreOptions, StoreTimeou
  * overlap, reads write back (Attiya, Bar-Noy & Dolev 1995), and membership changes in numbered
  * views. Hinted handoff (§4.6) would give that up, and is left out.
  */
-export const storeNode = configured(definition, checkStoreOptions)
+export const storeNode = withParsedOptions(definition, checkStoreOptions)

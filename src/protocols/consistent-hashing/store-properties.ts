@@ -8,93 +8,102 @@ import { getField } from '../../data/kind.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { compareVersions, neverWritten, noAcknowledgedWriteLost } from '../../problems/key-value.ts'
 import { type MembershipService, membershipService } from './membership-service.ts'
-import { type Partitioning, partitioningOf, type Repartitioning } from './partitioning.ts'
+import { getPartitioning, type Partitioning, type Repartitioning } from './partitioning.ts'
 import type { Member } from './placement/placement.ts'
 import { type Breach, boundedMovement, loadSpread, replicationFactor } from './placement/properties.ts'
-import { changeOf, preferenceList } from './preference-list.ts'
-import { parts, StoreNews } from './store-news.ts'
+import { getRepartitioning, preferenceList } from './preference-list.ts'
+import { dirtyBits, StoreChangeDetector } from './store-news.ts'
 import { storeNode } from './store-node.ts'
-import { cellOf, type StoreNode } from './store-state.ts'
+import { getCell, type StoreNode } from './store-state.ts'
 import { isNewer, type View } from './view.ts'
 
-/** The keys by which placements are judged: enough for a share of them to be told from a larger one. */
+/** Sample keys for checking placements: enough to detect a share that is too large. */
 const sampleKeys: readonly string[] = Array.from({ length: 500 }, (_, index) => `sample-${index}`)
 const fewKeys = sampleKeys.slice(0, 100)
 
-/** A pure function of what never changes, asked once for each. */
-function onceForEach<Subject extends object, Result>(ask: (subject: Subject) => Result) {
-  const known = new WeakMap<Subject, { readonly result: Result }>()
+/** Memoizes a pure function of an immutable object. */
+function memoize<Subject extends object, Result>(compute: (subject: Subject) => Result) {
+  const cache = new WeakMap<Subject, { readonly result: Result }>()
   return (subject: Subject): Result => {
-    let answer = known.get(subject)
-    if (answer === undefined) {
-      answer = { result: ask(subject) }
-      known.set(subject, answer)
+    let entry = cache.get(subject)
+    if (entry === undefined) {
+      entry = { result: compute(subject) }
+      cache.set(subject, entry)
     }
-    return answer.result
+    return entry.result
   }
 }
 
-const news = () => new StoreNews()
+const createChangeDetector = () => new StoreChangeDetector()
 
-/** A property of the views that nodes of the store install; it may be shown one more than once. */
-function ofViews<Memory extends object>(
+/**
+ * Creates a property over the views that store nodes install. `check` may see the same view more
+ * than once.
+ */
+function createViewProperty<Memory extends object>(
   name: string,
-  memory: () => Memory,
-  judge: (memory: Memory, node: StoreNode, view: View) => Answer,
+  createMemory: () => Memory,
+  check: (memory: Memory, node: StoreNode, view: View) => Answer,
 ): Property {
-  const observe = (remembered: Memory, node: StoreNode) =>
-    node.view === null || judge(remembered, node, node.view)
-  return { ...alwaysWithMemory(name, storeNode, memory, observe), news, reads: parts.view }
+  const observe = (monitorState: Memory, node: StoreNode) =>
+    node.view === null || check(monitorState, node, node.view)
+  return {
+    ...alwaysWithMemory(name, storeNode, createMemory, observe),
+    news: createChangeDetector,
+    reads: dirtyBits.view,
+  }
 }
 
-/** A property of each view that a node of the store installs. */
-function ofEveryView(name: string, breachOf: (change: Repartitioning) => Breach): Property {
-  return ofViews(
+/** Creates a property that checks the repartitioning of each new view once. */
+function createViewChangeProperty(name: string, findViolation: (change: Repartitioning) => Breach): Property {
+  return createViewProperty(
     name,
     () => ({ seen: 0 }),
     (memory, { settings }, view) => {
       if (view.number <= memory.seen) return true
       memory.seen = view.number
-      const breach = breachOf(changeOf(settings, view))
-      return breach === null || `view ${view.number}: ${breach}`
+      const violation = findViolation(getRepartitioning(settings, view))
+      return violation === null || `view ${view.number}: ${violation}`
     },
   )
 }
 
-const replicationBreach = onceForEach(({ placement, settings }: Partitioning) =>
+const checkReplicationFactor = memoize(({ placement, settings }: Partitioning) =>
   replicationFactor(placement, fewKeys, settings.replicas),
 )
 
 /** Replication factor: in every view each key has N distinct members as replicas (DeCandia et al. 2007, §4.3). */
-export const replicationFactorKept: Property = ofEveryView('replication factor', ({ after }) =>
-  replicationBreach(after),
+export const replicationFactorKept: Property = createViewChangeProperty('replication factor', ({ after }) =>
+  checkReplicationFactor(after),
 )
 
-/** Bounded movement: from one view to the next about K/n of K keys get another primary, and no others. */
-export const movementBounded: Property = ofEveryView(
+/** Bounded movement: each view change moves only about K/n of K keys to a new primary. */
+export const movementBounded: Property = createViewChangeProperty(
   'bounded movement',
-  onceForEach(({ before, after }: Repartitioning) =>
+  memoize(({ before, after }: Repartitioning) =>
     before.placement.nodes.length === 0
       ? null
       : boundedMovement(before.placement, after.placement, sampleKeys),
   ),
 )
 
-const loadBreach = onceForEach(({ placement }: Partitioning) => loadSpread(placement, sampleKeys))
+const checkLoadSpread = memoize(({ placement }: Partitioning) => loadSpread(placement, sampleKeys))
 
 /** Load spread: in every view no node is the primary of more keys than its weight and the placement's bound allow. */
-export const loadSpreadWithinBound: Property = ofEveryView('load spread', ({ after }) => loadBreach(after))
+export const loadSpreadWithinBound: Property = createViewChangeProperty('load spread', ({ after }) =>
+  checkLoadSpread(after),
+)
 
-/** Where some keys are, in words. */
-const placesIn = onceForEach(({ placement, settings }: Partitioning) =>
+/** Formats the replicas of the sample keys as a string, for comparison. */
+const formatSamplePlacement = memoize(({ placement, settings }: Partitioning) =>
   fewKeys.map((key) => placement.place(key, settings.replicas).join(' ')).join(', '),
 )
 
 /**
- * Same members, same placement: whenever two nodes, or one at two times, have the same members, they place every key
- * alike, however these came to be members.
+ * Placement depends only on the current members: any two views with the same members place every
+ * key identically, regardless of the order of joins and leaves.
  */
-export const sameMembersPlaceAlike: Property = ofViews(
+export const sameMembersPlaceAlike: Property = createViewProperty(
   'same members, same placement',
   () => ({
     seen: {} as Record<string, number>,
@@ -103,13 +112,13 @@ export const sameMembersPlaceAlike: Property = ofViews(
   ({ seen, places }, { id, settings }, view) => {
     if (seen[id] === view.number) return true
     seen[id] = view.number
-    const partitioning = partitioningOf(settings, view.members)
+    const partitioning = getPartitioning(settings, view.members)
     const { members } = partitioning
-    const list = placesIn(partitioning)
+    const list = formatSamplePlacement(partitioning)
     const first = (places[members] ??= { list, by: id, view: view.number })
     if (first.list === list) return true
     return (
-      `${id} places keys otherwise in view ${view.number} than ${first.by} in view ${first.view}, ` +
+      `${id} places keys differently in view ${view.number} than ${first.by} in view ${first.view}, ` +
       `with the same members: ${members}`
     )
   },
@@ -117,13 +126,13 @@ export const sameMembersPlaceAlike: Property = ofViews(
 
 /** No acknowledged write is lost, over any changes of membership. */
 export const noAcknowledgedStoreWriteLost: Property = {
-  news,
+  news: createChangeDetector,
   ...noAcknowledgedWriteLost<StoreNode, MembershipService>({
     store: storeNode,
     directory: membershipService,
     acknowledged: ({ acknowledged }) => acknowledged,
-    cell: cellOf,
-    // What a view that is not complete moves is with the replicas of before.
+    cell: getCell,
+    // Until a view is complete, the previous replicas are responsible for the keys that move.
     replicas: ({ view: { complete, members, base } }, { settings }, key) =>
       preferenceList(settings, complete ? members : base, key),
     era(state) {
@@ -136,8 +145,8 @@ export const noAcknowledgedStoreWriteLost: Property = {
 }
 
 /**
- * A node of the store goes back to no earlier view, and to no older version of what it is a replica of, over crashes too; only
- * who loses its disk begins anew.
+ * A store node's view and the versions of the keys that it replicates never regress, even across
+ * crashes, unless it loses its disk.
  */
 export const storesGoForwards: Property = alwaysStep(
   'stores go forwards',
@@ -157,19 +166,19 @@ export const storesGoForwards: Property = alwaysStep(
   },
 )
 
-interface Within {
-  /** How long after healing it may take, µs; by default, until the end of the run. */
+interface DeadlineOptions {
+  /** The deadline after healing, in µs. Defaults to the end of the run. */
   readonly within?: Micros
 }
 
-/** Once the cluster is whole again, every change of membership ends, and all nodes reach the last view. */
-export function allReachTheLastView(options: Within = {}): Property {
+/** After healing, every membership change completes and all nodes install the last view. */
+export function allReachTheLastView(options: DeadlineOptions = {}): Property {
   return eventually(
     'all nodes reach the last view',
     { services: membershipService, stores: storeNode },
     ({ services, stores }) => {
       const { view, queue } = services[0]!
-      if (!view.complete) return `view ${view.number} waits for ${waitingFor(services[0]!)}`
+      if (!view.complete) return `view ${view.number} waits for ${formatPendingMembers(services[0]!)}`
       if (queue.length > 0) return `${queue.length} changes wait`
       const behind = stores.filter((store) => store.view?.number !== view.number || !store.view.complete)
       return (
@@ -180,30 +189,30 @@ export function allReachTheLastView(options: Within = {}): Property {
   )
 }
 
-function waitingFor({ view, transferred }: MembershipService): string {
+function formatPendingMembers({ view, transferred }: MembershipService): string {
   let waiting = ''
   for (const { id } of view.members) if (!transferred.includes(id)) waiting += waiting === '' ? id : `, ${id}`
   return waiting
 }
 
 /**
- * Once the cluster is whole again, every key comes to be on its N replicas in its newest version, and nowhere else:
- * replicas are repaired, and nodes that lost their disk have their data back.
+ * After healing, the newest version of every key ends up on exactly its N replicas: stale replicas
+ * are repaired, and nodes that lost their disk are rebuilt.
  */
-export function everyKeyOnItsReplicas(options: Within = {}): Property {
+export function everyKeyOnItsReplicas(options: DeadlineOptions = {}): Property {
   return eventually(
     'every key on its replicas',
     { services: membershipService, stores: storeNode },
     ({ services, stores }) => {
       const { members, complete } = services[0]!.view
-      if (!complete) return 'a change of membership is under way'
-      return misplaced(stores, members) ?? true
+      if (!complete) return 'a membership change is in progress'
+      return findMisplacedKey(stores, members) ?? true
     },
     options,
   )
 }
 
-function misplaced(stores: readonly StoreNode[], members: readonly Member[]): string | null {
+function findMisplacedKey(stores: readonly StoreNode[], members: readonly Member[]): string | null {
   const byId = new Map(stores.map((store) => [store.id, store]))
   for (const store of stores)
     for (const [key, cell] of Object.entries(store.cells)) {
@@ -212,16 +221,16 @@ function misplaced(stores: readonly StoreNode[], members: readonly Member[]): st
         return `${store.id} still has ${key}, which is on ${replicas.join(', ')}`
       for (const id of replicas) {
         const other = getField(byId.get(id)?.cells ?? {}, key) ?? neverWritten
-        if (compareVersions(other, cell) < 0) return `${id} lacks what ${store.id} has of ${key}`
+        if (compareVersions(other, cell) < 0) return `${id} lacks the version of ${key} that ${store.id} has`
       }
     }
   return null
 }
 
-/** What clients see is a register for each key, as if there were one copy of it. */
+/** Each key behaves as a linearizable register. */
 export const registersLinearizable: Property = linearizable(register())
 
-/** All that the store promises at any time. */
+/** The store's safety properties. */
 export const storeSafety: readonly Property[] = [
   registersLinearizable,
   noAcknowledgedStoreWriteLost,
@@ -231,7 +240,7 @@ export const storeSafety: readonly Property[] = [
   loadSpreadWithinBound,
 ]
 
-/** All that the store promises to reach once the cluster is whole; a client's liveness is the client's property. */
-export function storeLiveness(options: Within = {}): readonly Property[] {
+/** The store's liveness properties, checked after healing. Clients have their own. */
+export function storeLiveness(options: DeadlineOptions = {}): readonly Property[] {
   return [allReachTheLastView(options), everyKeyOnItsReplicas(options)]
 }

@@ -1,6 +1,6 @@
 import { selectRules } from './bugs.ts'
 import type { StoreMessage } from './store-messages.ts'
-import { type StoreContext, type StoreNode, sayHello } from './store-state.ts'
+import { type StoreContext, type StoreNode, sendHello } from './store-state.ts'
 
 /** A message that is valid only in the view whose number it carries. */
 type ViewMessage = Extract<StoreMessage, { readonly view: number }>
@@ -31,5 +31,5 @@ function isCurrent({ view, settings }: StoreNode, message: ViewMessage): boolean
 function synchronizeViews(state: StoreNode, coordinatorView: number, ctx: StoreContext): void {
   const { view } = state
   if (view !== null && view.number > coordinatorView) ctx.send(ctx.from, { type: 'newerView', view })
-  else sayHello(state, ctx)
+  else sendHello(state, ctx)
 }

@@ -2,39 +2,42 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { overrides } from './news.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** SWIM with one rule broken, by the names that its option `bug` takes. */
+/** Planted SWIM bugs, keyed by the `bug` option of `swim`. */
 export const swimBugs = {
   'keeps-a-death-to-itself': {
     id: 'FD2',
     brokenRule:
-      'Who holds a member to be faulty does not tell it, so that one that has restarted has nothing to refute.',
+      'A member that is considered faulty is not notified, so after a restart it has nothing to refute.',
     violates: 'everybody is trusted again',
     rules: { mustHear: () => false },
   },
   'believes-no-death-of-the-same-incarnation': {
     id: 'FD3',
-    brokenRule: 'News of a death has to be of a later incarnation than that in which the member was alive.',
+    brokenRule:
+      "A 'faulty' update is ignored unless its incarnation is higher than the one in which the member was alive.",
     violates: 'everybody knows who has gone',
     rules: {
-      overrides: (news, held) =>
-        overrides(news, held) && !(news.standing === 'faulty' && news.incarnation === held.incarnation),
+      overrides: (update, current) =>
+        overrides(update, current) &&
+        !(update.standing === 'faulty' && update.incarnation === current.incarnation),
     },
   },
   'gives-up-where-nobody-helps': {
     id: 'FD6',
-    brokenRule: 'A member that can ask nobody else to try ends the period without a suspicion.',
+    brokenRule: 'A failed probe raises no suspicion if no other member is available for an indirect probe.',
     violates: 'everybody knows who has gone',
     rules: { isSilent: (helpers) => helpers > 0 },
   },
   'asks-anybody': {
     id: 'FD7',
-    brokenRule: 'Whom to ask is drawn anew each time, and not in rounds: some wait long for their turn.',
+    brokenRule:
+      'Probe targets are chosen at random instead of in round-robin order, so some members go unprobed for a long time.',
     violates: 'everybody knows who has gone',
     rules: { target: ({ size }, random) => random.int(0, size - 1) },
   },
   'counts-a-witness-twice': {
     id: 'FD8',
-    brokenRule: 'One witness that repeats itself shortens a suspicion as several do.',
+    brokenRule: 'Repeated confirmations from one member shorten a suspicion as if they were independent.',
     violates: 'only different witnesses shorten a suspicion',
     rules: { isNewWitness: () => true },
   },

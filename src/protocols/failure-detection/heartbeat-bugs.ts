@@ -3,15 +3,18 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 
 /** The rules of heartbeats that planted bugs break. */
 export const heartbeatRules = {
-  /** Who looks much later than it was to has stood still itself, and may have heartbeats that it has not read. */
-  hasSlept: (late: Micros, lookEvery: Micros): boolean => late > lookEvery,
+  /**
+   * A check that runs much later than scheduled means that this member was paused, and may have
+   * unread heartbeats.
+   */
+  hasSlept: (lateness: Micros, lookEvery: Micros): boolean => lateness > lookEvery,
 }
 
-/** Heartbeats with one rule broken, by the names that their option `bug` takes. */
+/** Planted bugs, keyed by the `bug` option of `heartbeats`. */
 export const heartbeatBugs = {
   'blames-others-for-its-own-pause': {
     id: 'FD4',
-    brokenRule: 'A member that stood still takes the time for a silence of the others.',
+    brokenRule: 'A member that was paused mistakes the pause for silence from the others.',
     violates: 'nobody is given up who is there',
     rules: { hasSlept: () => false },
   },

@@ -1,41 +1,60 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { type HeartbeatBug, heartbeatBugs, selectHeartbeatRules } from './heartbeat-bugs.ts'
-import { addInterval, distributionOf, firstIntervals, type Intervals } from './intervals.ts'
+import { addInterval, computeDistribution, createInitialIntervals, type Intervals } from './intervals.ts'
 import type { Standing } from './news.ts'
 import { phi } from './phi.ts'
 import type { Verdict } from './state.ts'
 
-/** How a member that sends heartbeats is set up, and when it gives others up; all of it optional. */
+/** Options for `heartbeats`. */
 export interface HeartbeatOptions {
-  /** How often a member sends a heartbeat to all others, µs; 1 s unless told. */
+  /**
+   * The interval of heartbeats to all other members, in µs.
+   * @defaultValue 1 s
+   */
   readonly period?: Micros
-  /** How often it looks who is silent, µs; every period unless told. */
+  /**
+   * The interval of checks for silent members, in µs.
+   * @defaultValue `period`
+   */
   readonly lookEvery?: Micros
-  /** After how long a silence it takes a member for faulty, µs; 5 periods unless told. */
+  /**
+   * The silence after which a member is declared faulty, in µs.
+   * @defaultValue 5 periods
+   */
   readonly timeout?: Micros
-  /** The level of phi from which on it does so, in the place of `timeout`; 8 is usual. */
+  /**
+   * The phi value at which a member is declared faulty, instead of using `timeout`. 8 is typical.
+   */
   readonly threshold?: number
-  /** How many intervals phi looks at; 100 unless told. */
+  /**
+   * The number of recent intervals used to compute phi.
+   * @defaultValue 100
+   */
   readonly window?: number
-  /** What the intervals are taken to deviate at least, µs; a tenth of a period unless told. */
+  /**
+   * A lower bound on the intervals' standard deviation, in µs.
+   * @defaultValue `period` / 10
+   */
   readonly deviationMin?: Micros
-  /** A node that is to hear of whom this one takes for faulty, such as a `detectorTrial`. */
+  /** A node to notify when this one declares a member faulty, such as a `detectorTrial`. */
   readonly reportTo?: NodeId
   /** A planted bug, by its name in `heartbeatBugs`. */
   readonly bug?: HeartbeatBug
 }
 
-/** A member that hears the heartbeats of all others. */
+/** The state of a heartbeat failure detector. */
 export interface Heartbeats {
-  /** Whoever is missing is alive. */
+  /** The members considered faulty. Members without an entry are alive. */
   opinions: Record<NodeId, { readonly standing: Standing }>
+  /** Each member's latest heartbeat time and recent intervals. */
   heard: Record<NodeId, { last: Micros; intervals: Intervals }>
-  /** When it is to look next, and since when it has never been late to: before, it may have slept through heartbeats. */
+  /** When the next check is due, on the monotonic clock. */
   looksAt: Micros
+  /** When this member's latest pause ended. Silence before that time does not count. */
   awakeSince: Micros
 }
 
@@ -52,23 +71,23 @@ const definition = defineNode<
     const { period = seconds(1) } = ctx.options
     state.awakeSince = ctx.steadyNow
     for (const peer of ctx.peers)
-      state.heard[peer] = { last: ctx.steadyNow, intervals: firstIntervals(period) }
+      state.heard[peer] = { last: ctx.steadyNow, intervals: createInitialIntervals(period) }
     ctx.after([0, period], 'beat')
-    lookLater(state, ctx)
+    scheduleCheck(state, ctx)
   },
   on: {
     heartbeat(state, _message, ctx) {
       const { period = seconds(1), window = 100 } = ctx.options
-      const known = state.heard[ctx.from]
-      if (known === undefined) {
-        state.heard[ctx.from] = { last: ctx.steadyNow, intervals: firstIntervals(period) }
+      const history = state.heard[ctx.from]
+      if (history === undefined) {
+        state.heard[ctx.from] = { last: ctx.steadyNow, intervals: createInitialIntervals(period) }
         return
       }
-      // The silence of who was away is no interval between heartbeats.
+      // Do not sample the downtime of a member that was declared faulty.
       if (state.opinions[ctx.from] === undefined)
-        addInterval(known.intervals, ctx.steadyNow - known.last - period, window)
+        addInterval(history.intervals, ctx.steadyNow - history.last - period, window)
       else delete state.opinions[ctx.from]
-      known.last = ctx.steadyNow
+      history.last = ctx.steadyNow
     },
     verdict() {},
   },
@@ -78,10 +97,10 @@ const definition = defineNode<
       ctx.broadcast({ type: 'heartbeat' })
     },
     look(state, ctx) {
-      const late = ctx.steadyNow - state.looksAt
-      if (selectHeartbeatRules(ctx.options.bug).hasSlept(late, lookEvery(ctx)))
+      const lateness = ctx.steadyNow - state.looksAt
+      if (selectHeartbeatRules(ctx.options.bug).hasSlept(lateness, getCheckInterval(ctx)))
         state.awakeSince = ctx.steadyNow
-      lookLater(state, ctx)
+      scheduleCheck(state, ctx)
       for (const member of Object.keys(state.heard))
         if (state.opinions[member] === undefined && isSilent(member, state, ctx)) {
           state.opinions[member] = { standing: 'faulty' }
@@ -100,7 +119,7 @@ const checkOptions = is.options<HeartbeatOptions>({
   timeout: is.time(),
   threshold: is.satisfying<number>(
     'a level of phi above 0, such as 8',
-    (given) => typeof given === 'number' && given > 0,
+    (value) => typeof value === 'number' && value > 0,
   ),
   window: is.integer(undefined, 2),
   deviationMin: is.time(),
@@ -112,7 +131,7 @@ const checkOptions = is.options<HeartbeatOptions>({
  * A member of a group in which everybody sends heartbeats to everybody. It detects failures by a
  * timeout, or by comparing a silence with earlier intervals: phi accrual (Hayashibara et al. 2004).
  */
-export const heartbeats = configured(definition, (options: HeartbeatOptions) => {
+export const heartbeats = withParsedOptions(definition, (options: HeartbeatOptions) => {
   const { threshold, timeout } = checkOptions(options, 'heartbeats()')
   is.ensure(
     threshold === undefined || timeout === undefined,
@@ -121,7 +140,10 @@ export const heartbeats = configured(definition, (options: HeartbeatOptions) => 
   return options
 })
 
-/** How sure a member is at a moment of its steady clock that another one is faulty, for whoever sets a threshold of its own. */
+/**
+ * Returns the phi (suspicion level) of `member` at monotonic time `steadyNow`, for use with a
+ * custom threshold.
+ */
 export function phiOf(
   state: Heartbeats,
   member: NodeId,
@@ -137,10 +159,10 @@ function computePhi(
   steadyNow: Micros,
   { period = seconds(1), deviationMin = Math.ceil(period / 10) }: HeartbeatOptions,
 ): number {
-  const known = heard[member]
-  if (known === undefined) return 0
-  const { mean, deviation } = distributionOf(known.intervals, period)
-  return phi(steadyNow - Math.max(known.last, awakeSince), mean, Math.max(deviation, deviationMin))
+  const history = heard[member]
+  if (history === undefined) return 0
+  const { mean, deviation } = computeDistribution(history.intervals, period)
+  return phi(steadyNow - Math.max(history.last, awakeSince), mean, Math.max(deviation, deviationMin))
 }
 
 function isSilent(member: NodeId, state: Heartbeats, ctx: Ctx): boolean {
@@ -149,11 +171,11 @@ function isSilent(member: NodeId, state: Heartbeats, ctx: Ctx): boolean {
   return ctx.steadyNow - Math.max(state.heard[member]!.last, state.awakeSince) >= timeout
 }
 
-function lookLater(state: Heartbeats, ctx: Ctx): void {
-  state.looksAt = ctx.steadyNow + lookEvery(ctx)
-  ctx.after(lookEvery(ctx), 'look')
+function scheduleCheck(state: Heartbeats, ctx: Ctx): void {
+  state.looksAt = ctx.steadyNow + getCheckInterval(ctx)
+  ctx.after(getCheckInterval(ctx), 'look')
 }
 
-function lookEvery({ options }: Ctx): Micros {
+function getCheckInterval({ options }: Ctx): Micros {
   return options.lookEvery ?? options.period ?? seconds(1)
 }

@@ -1,43 +1,46 @@
 import type { Micros } from '../../kernel/time.ts'
 
-/** The latest intervals between heartbeats, as differences from the usual one: so their squares add up without rounding. */
+/**
+ * A sliding window of heartbeat intervals, stored as differences from the period so that their
+ * squares sum without rounding.
+ */
 export interface Intervals {
   differences: number[]
-  /** Where the next one goes once there are enough: in the place of the oldest. */
+  /** The ring buffer index to overwrite once the window is full. */
   oldest: number
   sum: number
   squares: number
 }
 
-/** A guess, as long as there is nothing to go by: a quarter more and a quarter less than usual, as in Akka and Pekko. */
-export function firstIntervals(usual: Micros): Intervals {
-  const quarter = Math.floor(usual / 4)
+/** Seeds the window with two samples, the period ± 25%, as Akka and Pekko do. */
+export function createInitialIntervals(period: Micros): Intervals {
+  const quarter = Math.floor(period / 4)
   return { differences: [quarter, -quarter], oldest: 0, sum: 0, squares: 2 * quarter * quarter }
 }
 
-export function addInterval(intervals: Intervals, difference: number, enough: number): void {
+export function addInterval(intervals: Intervals, difference: number, windowSize: number): void {
   const { differences, oldest } = intervals
-  if (differences.length < enough) differences.push(difference)
+  if (differences.length < windowSize) differences.push(difference)
   else {
     const replaced = differences[oldest]!
     intervals.sum -= replaced
     intervals.squares -= replaced * replaced
     differences[oldest] = difference
-    intervals.oldest = (oldest + 1) % enough
+    intervals.oldest = (oldest + 1) % windowSize
   }
   intervals.sum += difference
   intervals.squares += difference * difference
 }
 
 /** Mean and standard deviation of the intervals, µs. */
-export function distributionOf(
+export function computeDistribution(
   { differences, sum, squares }: Intervals,
-  usual: Micros,
+  period: Micros,
 ): { readonly mean: number; readonly deviation: number } {
   const count = differences.length
   const difference = sum / count
   return {
-    mean: usual + difference,
+    mean: period + difference,
     deviation: Math.sqrt(Math.max(0, squares / count - difference * difference)),
   }
 }

@@ -6,9 +6,9 @@ import { witnessesDiffer } from './properties.ts'
 import { swim } from './swim.ts'
 
 /**
- * A late or duplicate update never replaces a newer one (Das et al. 2002, §4.2): until a member
- * restarts, its status of another moves only to a later incarnation, or to a worse standing in the
- * same one.
+ * A late or duplicate update never replaces a newer one (Das et al. 2002, §4.2). Until a member
+ * restarts, its status for another member moves only to a later incarnation, or to a worse status
+ * in the same one.
  */
 const statusesNeverRegress: Property = alwaysWithMemory(
   'member statuses never regress',

@@ -1,33 +1,36 @@
 import type { NodeId } from '../../node/context.ts'
 
-/** What a member is held to be. */
+/** A member's status, as seen by another member. */
 export type Standing = 'alive' | 'suspect' | 'faulty'
 
-/** What is held of a member, as of one of its incarnations. Only the member itself begins a new one. */
+/**
+ * A member's status in one of its incarnations. Only the member itself increments its incarnation.
+ */
 export interface Opinion {
   readonly standing: Standing
   readonly incarnation: number
 }
 
-/** An opinion that goes round. */
+/** A membership update, disseminated by gossip. */
 export interface News extends Opinion {
   readonly member: NodeId
-  /** It came later than others started, who may not know of it. */
+  /** Set if the member joined late, so that others may not know it yet. */
   readonly hasJoined?: boolean
-  /** Who suspects it by its own observation; with Lifeguard. */
+  /** With Lifeguard, the member whose own probe raised the suspicion. */
   readonly by?: NodeId
 }
 
-/** What is held of whom there has been no news of. */
-export const unheardOf: Opinion = { standing: 'alive', incarnation: 0 }
+/** The status of a member for which no update has been received. */
+export const initialStatus: Opinion = { standing: 'alive', incarnation: 0 }
 
-const weight = { alive: 0, suspect: 1, faulty: 2 } as const
+const severity = { alive: 0, suspect: 1, faulty: 2 } as const
 
 /**
- * Whether news takes the place of what is held (Das et al. §4.2): that of a later incarnation does, and of one incarnation the
- * worse. In the paper 'faulty' is final. Here, as in memberlist and ringpop, a member refutes that too, so that it can return.
+ * Returns whether an update replaces the current status (Das et al. §4.2): a later incarnation
+ * wins, and within one incarnation the worse status wins. In the paper 'faulty' is final. Here, as
+ * in memberlist and ringpop, a member can refute it and rejoin.
  */
-export function overrides(news: Opinion, held: Opinion): boolean {
-  if (news.incarnation !== held.incarnation) return news.incarnation > held.incarnation
-  return weight[news.standing] > weight[held.standing]
+export function overrides(update: Opinion, current: Opinion): boolean {
+  if (update.incarnation !== current.incarnation) return update.incarnation > current.incarnation
+  return severity[update.standing] > severity[current.standing]
 }

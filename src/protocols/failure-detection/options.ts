@@ -4,32 +4,48 @@ import * as is from '../../options/checks.ts'
 import { type SwimBug, selectRules, swimBugs } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
-/** How a member is set up that watches others by SWIM; all of it optional. */
+/** Options for `swim`. */
 export interface SwimOptions {
-  /** How often a member asks another one, µs; 1 s unless told. */
+  /**
+   * The protocol period (the interval between probes), in µs.
+   * @defaultValue 1 s
+   */
   readonly period?: Micros
-  /** After how long without an answer others are to ask, µs; half a period unless told. */
+  /**
+   * How long to wait for an ack before probing indirectly, in µs.
+   * @defaultValue `period` / 2
+   */
   readonly timeout?: Micros
-  /** How many others are to ask; 3 unless told. */
+  /**
+   * The number of members asked to probe indirectly (the paper's k).
+   * @defaultValue 3
+   */
   readonly helpers?: number
   /**
-   * For how many periods a suspect can refute the suspicion; with 0 who does not answer is faulty at once. Unless told, 4 for
-   * every digit of the number of members.
+   * The suspicion timeout, in periods. With 0, a member that fails a probe is declared faulty
+   * immediately.
+   * @defaultValue 4 × the number of decimal digits in the group size
    */
   readonly suspicion?: number
   /**
-   * Whether a member that hears nothing doubts itself first, more witnesses shorten a suspicion, and suspects hear of it at once;
-   * not so unless told.
+   * Enables the Lifeguard extensions: a member that misses acks lengthens its own timeouts,
+   * independent confirmations shorten a suspicion, and suspects are notified promptly.
+   * @defaultValue false
    */
   readonly lifeguard?: boolean
   /**
-   * How often a member exchanges its whole list with another one, and once as it starts, µs; more rarely beyond 32 members.
-   * Never unless told; memberlist has 30 s.
+   * The interval of full state exchanges with another member, in µs. One also happens at startup,
+   * and the interval grows beyond 32 members. Off by default; memberlist uses 30 s.
    */
   readonly pushPullEvery?: Micros
-  /** When a member asks for the first time after its start, µs; at any moment of the first period unless told. */
+  /**
+   * The delay before the first probe, in µs.
+   * @defaultValue a random time within the first period
+   */
   readonly firstAfter?: Delay
-  /** A node that is to hear whom this one suspects by itself, such as a `detectorTrial`. */
+  /**
+   * A node to notify of the suspicions that this member raises itself, such as a `detectorTrial`.
+   */
   readonly reportTo?: NodeId
   /** A planted bug, by its name in `swimBugs`. */
   readonly bug?: SwimBug

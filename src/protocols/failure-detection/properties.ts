@@ -9,7 +9,10 @@ import * as is from '../../options/checks.ts'
 import { type Opinions, standingOf } from './state.ts'
 import { swim } from './swim.ts'
 
-/** Strong completeness: all members come to hold those faulty that have gone; in time, where `within` says so. */
+/**
+ * Strong completeness: every member eventually declares all the `gone` members faulty, within
+ * `within` µs if given.
+ */
 export function everybodyKnowsWhoHasGone(
   detector: NodeKind<Opinions>,
   gone: readonly NodeId[],
@@ -21,33 +24,33 @@ export function everybodyKnowsWhoHasGone(
     detector,
     each((state, { id }) => {
       const missed = gone.find((member) => member !== id && standingOf(state, member) !== 'faulty')
-      return missed === undefined || `${id} holds ${missed} to be ${standingOf(state, missed)}`
+      return missed === undefined || `${id} considers ${missed} ${standingOf(state, missed)}`
     }),
     options,
   )
 }
 
-/** Once all is well again, nobody is suspected any more. */
+/** Eventual accuracy: after healing, every member is considered alive again. */
 export function everybodyIsTrusted(detector: NodeKind<Opinions>): Property {
   return eventually(
     'everybody is trusted again',
     detector,
     each(({ opinions }, { id }) => {
       for (const [member, { standing }] of Object.entries(opinions))
-        if (standing !== 'alive') return `${id} holds ${member} to be ${standing}`
+        if (standing !== 'alive') return `${id} considers ${member} ${standing}`
       return true
     }),
   )
 }
 
-/** With Lifeguard, who repeats itself is one witness. */
+/** With Lifeguard, repeated confirmations from one member count only once. */
 export const witnessesDiffer: Property = always(
   'only different witnesses shorten a suspicion',
   swim,
   each(({ suspicions }, { id }) => {
     for (const [suspect, { witnesses }] of Object.entries(suspicions))
       if (new Set(witnesses).size < witnesses.length)
-        return `${id} suspects ${suspect} by the word of ${witnesses.join(', ')}`
+        return `${id} suspects ${suspect} with confirmations from ${witnesses.join(', ')}`
     return true
   }),
 )
@@ -57,7 +60,10 @@ interface AccuracyOptions {
   readonly by?: readonly NodeId[]
   /** The members that must not be declared faulty. @defaultValue all members */
   readonly of?: readonly NodeId[]
-  /** How many false verdicts, each one observer's about one member, may stand at a time. @defaultValue 0 */
+  /**
+   * The number of false positives (observer–member pairs) tolerated at any one time.
+   * @defaultValue 0
+   */
   readonly exceptions?: number
 }
 
@@ -68,8 +74,9 @@ const checkAccuracyOptions = is.options<AccuracyOptions>({
 })
 
 /**
- * Strong accuracy, for scenarios in which nobody crashes. No detector can promise it if messages
- * may take any time. Gossip also misses a member now and then: allow for that with `exceptions`.
+ * Strong accuracy: no member is declared faulty, for scenarios without crashes. No detector can
+ * guarantee this with unbounded delays. Gossip also misses a member occasionally; allow for that
+ * with `exceptions`.
  */
 export function nobodyIsGivenUp(detector: NodeKind<Opinions>, options: AccuracyOptions = {}): Property {
   const { by, of, exceptions = 0 } = checkAccuracyOptions(options, 'nobodyIsGivenUp()')
@@ -79,7 +86,7 @@ export function nobodyIsGivenUp(detector: NodeKind<Opinions>, options: AccuracyO
     if (by !== undefined && !by.includes(id)) return verdicts
     for (const member in opinions)
       if (opinions[member]!.standing === 'faulty' && (of === undefined || of.includes(member)))
-        verdicts.push(`${id} holds ${member} to be faulty`)
+        verdicts.push(`${id} considers ${member} faulty`)
     return verdicts
   }
   // Without exceptions, only the member that changed has to be checked.

@@ -1,31 +1,34 @@
 import type { Context, NodeId } from '../../node/context.ts'
-import { type News, type Opinion, type Standing, unheardOf } from './news.ts'
+import { initialStatus, type News, type Opinion, type Standing } from './news.ts'
 import type { SwimSettings } from './options.ts'
 import type { Round } from './round.ts'
 import type { Suspicion } from './suspicion.ts'
 
-/** A member of a group that watches over itself. */
+/** The state of a SWIM member. */
 export interface Swim {
   incarnation: number
-  /** What is held of the others; whoever is missing is alive, and has never had to say so. */
+  /** The status of each other member. One without an entry is alive in incarnation 0. */
   opinions: Record<NodeId, Opinion>
-  /** Members that were not there as this one started. */
+  /** The members that joined after this one started. */
   newcomers: NodeId[]
-  /** Of whom there is news to pass on, and how often it was; what was told least comes first. */
+  /** The dissemination queue, least transmitted first. `told` counts an update's transmissions. */
   untold: { readonly member: NodeId; readonly told: number }[]
   round: Round | null
-  /** Who is being asked in this period, and has not answered; how many others were to ask, and have said that they did. */
+  /**
+   * This period's unacknowledged probe, with the number of indirect probes requested and of nacks
+   * received.
+   */
   probe: { readonly member: NodeId; readonly number: number; helpers: number; nacks: number } | null
   probes: number
-  /** Somebody has answered, so that the group knows of this member. */
+  /** Whether any member has responded, which shows that the group knows this one. */
   isKnown: boolean
-  /** With Lifeguard: whom it suspects, since when and with whom. */
+  /** With Lifeguard, the active suspicions by suspect. */
   suspicions: Record<NodeId, Suspicion>
-  /** With Lifeguard: how much it doubts itself, from 0 to 7. It takes so many times more time for everything. */
+  /** Lifeguard's local health multiplier, from 0 to 7. Timeouts are multiplied by `doubt + 1`. */
   doubt: number
 }
 
-/** All that a member knows of the group. */
+/** A member's full view of the group, for push-pull exchanges. */
 export interface MemberList {
   readonly members: readonly NodeId[]
   readonly opinions: Readonly<Record<NodeId, Opinion>>
@@ -35,9 +38,9 @@ export type SwimMessage =
   | {
       readonly type: 'ping'
       readonly number: number
-      /** For whom it is asked, where not for the sender. */
+      /** For an indirect probe, the member that requested it. */
       readonly asked: NodeId | null
-      /** The sender may be new here. */
+      /** Whether the recipient may not know the sender yet. */
       readonly isNew: boolean
       readonly news: readonly News[]
     }
@@ -53,13 +56,16 @@ export type SwimMessage =
       readonly asked: NodeId | null
       readonly news: readonly News[]
     }
-  /** Who was to ask has heard nothing either. */
+  /** The indirect probe got no ack either. */
   | { readonly type: 'nack'; readonly number: number }
   | ({ readonly type: 'push' } & MemberList)
   | ({ readonly type: 'pulled' } & MemberList)
   | Verdict
 
-/** What a detector says of a member by its own observation, to whoever its option `reportTo` names. */
+/**
+ * A detector's report of a failure that it observed itself, sent to the node in its `reportTo`
+ * option.
+ */
 export interface Verdict {
   readonly type: 'verdict'
   readonly member: NodeId
@@ -70,12 +76,15 @@ export type Timeout = 'period' | 'silence' | 'suspicion' | 'nack' | 'pushPull'
 
 export type Ctx = Context<SwimMessage, SwimSettings, Timeout>
 
-/** What all detectors know. */
+/** The state that all failure detectors have in common: the status of each other member. */
 export interface Opinions {
   readonly opinions: Readonly<Record<NodeId, { readonly standing: Standing }>>
 }
 
-/** What a member holds of another: `standingOf(members.at(state), 'n2')`. */
+/**
+ * Returns the status that a detector assigns to `member`, e.g.
+ * `standingOf(members.at(state), 'n2')`.
+ */
 export function standingOf({ opinions }: Opinions, member: NodeId): Standing {
-  return (opinions[member] ?? unheardOf).standing
+  return (opinions[member] ?? initialStatus).standing
 }

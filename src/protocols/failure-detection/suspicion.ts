@@ -2,22 +2,28 @@ import { ln } from '../../kernel/logarithm.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 
-/** How long a member waits for a suspect to refute the suspicion. */
+/** A suspicion that has not yet been refuted or timed out. */
 export interface Suspicion {
   readonly since: Micros
-  /** Who suspects it by its own observation, in the order in which this member heard of them. */
+  /** The members that independently suspect it, in the order received. */
   readonly witnesses: NodeId[]
 }
 
-/** How many further witnesses bring the wait down to its shortest. */
-export const witnessesWanted = 3
+/** The number of confirmations that reduces the timeout to its minimum. */
+export const confirmationsMax = 3
 
 /**
- * How long a suspicion lasts, from its beginning: the longest time where nobody else has seen it, and the shortest from
- * `wanted` further witnesses on, falling with their logarithm (Dadgar, Phillips & Currey 2018, as memberlist computes it).
+ * Returns a suspicion's total duration. It falls logarithmically from `longest` with no
+ * confirmations to `shortest` with `expected` of them (Dadgar, Phillips & Currey 2018, as
+ * implemented in memberlist).
  */
-export function suspicionLasts(further: number, wanted: number, shortest: Micros, longest: Micros): Micros {
-  if (wanted === 0) return shortest
-  const fallen = ln(further + 1) / ln(wanted + 1)
-  return Math.max(shortest, Math.floor(longest - fallen * (longest - shortest)))
+export function computeSuspicionTimeout(
+  confirmations: number,
+  expected: number,
+  shortest: Micros,
+  longest: Micros,
+): Micros {
+  if (expected === 0) return shortest
+  const fraction = ln(confirmations + 1) / ln(expected + 1)
+  return Math.max(shortest, Math.floor(longest - fraction * (longest - shortest)))
 }

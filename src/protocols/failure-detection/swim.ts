@@ -1,14 +1,21 @@
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
-import { confirm, doubt, hear, hold, newsFor, welcome } from './dissemination.ts'
-import { type Standing, unheardOf } from './news.ts'
+import {
+  addNewcomer,
+  adjustLocalHealth,
+  applyUpdates,
+  confirmSuspicion,
+  setStatus,
+  takePiggybackUpdates,
+} from './dissemination.ts'
+import { initialStatus, type Standing } from './news.ts'
 import { resolveSwimOptions, type SwimSettings } from './options.ts'
-import { listOf, merge, pushPullInterval } from './push-pull.ts'
+import { createMemberList, mergeMemberList, scalePushPullInterval } from './push-pull.ts'
 import { newRound } from './round.ts'
 import { type Ctx, type Swim, type SwimMessage, standingOf, type Timeout } from './state.ts'
 
-const member = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', {
+const definition = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', {
   initial: () => ({
     incarnation: 0,
     opinions: {},
@@ -28,25 +35,25 @@ const member = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', {
   },
   on: {
     ping(state, { number, asked, isNew, news }, ctx) {
-      if (isNew) welcome(ctx.from, state, ctx)
-      hear(news, state, ctx)
-      ctx.reply({ type: 'ack', number, asked, news: newsFor(ctx.from, state, ctx) })
+      if (isNew) addNewcomer(ctx.from, state, ctx)
+      applyUpdates(news, state, ctx)
+      ctx.reply({ type: 'ack', number, asked, news: takePiggybackUpdates(ctx.from, state, ctx) })
     },
-    pingReq(state, { number, member: silent, news }, ctx) {
-      hear(news, state, ctx)
-      ping(silent, number, ctx.from, state, ctx)
+    pingReq(state, { number, member: target, news }, ctx) {
+      applyUpdates(news, state, ctx)
+      sendPing(target, number, ctx.from, state, ctx)
       const { lifeguard, timeout } = ctx.options
       if (lifeguard) ctx.after(Math.floor((4 * timeout) / 5), 'nack', `${number} ${ctx.from}`)
     },
     ack(state, { number, asked, news }, ctx) {
-      hear(news, state, ctx)
+      applyUpdates(news, state, ctx)
       state.isKnown = true
       if (asked !== null) {
         ctx.cancel('nack', `${number} ${asked}`)
-        ctx.send(asked, { type: 'ack', number, asked: null, news: newsFor(asked, state, ctx) })
+        ctx.send(asked, { type: 'ack', number, asked: null, news: takePiggybackUpdates(asked, state, ctx) })
       } else if (state.probe?.number === number) {
         state.probe = null
-        doubt(-1, state, ctx)
+        adjustLocalHealth(-1, state, ctx)
         ctx.cancel('silence')
       }
     },
@@ -54,47 +61,52 @@ const member = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', {
       if (state.probe?.number === number) state.probe.nacks++
     },
     push(state, list, ctx) {
-      merge(state, list, ctx)
-      ctx.reply({ type: 'pulled', ...listOf(state, ctx) })
+      mergeMemberList(state, list, ctx)
+      ctx.reply({ type: 'pulled', ...createMemberList(state, ctx) })
     },
-    pulled: merge,
+    pulled: mergeMemberList,
     verdict() {},
   },
   timeout: {
     period(state, ctx) {
       if (state.probe !== null) {
-        // Who hears nothing of those either that were to ask may be what is wrong.
-        const { member: silent, helpers, nacks } = state.probe
+        // If the helpers sent no nacks either, the problem may be local.
+        const { member: target, helpers, nacks } = state.probe
         // Duplicates can make the nacks outnumber the helpers.
-        doubt(helpers === 0 ? 1 : Math.max(0, helpers - nacks), state, ctx)
-        if (ctx.options.rules.isSilent(helpers)) giveUp(silent, state, ctx)
+        adjustLocalHealth(helpers === 0 ? 1 : Math.max(0, helpers - nacks), state, ctx)
+        if (ctx.options.rules.isSilent(helpers)) handleFailedProbe(target, state, ctx)
       }
       const { period, timeout } = ctx.options
       ctx.after(period * (state.doubt + 1), 'period')
       state.probe = null
-      const next = nextMember(state, ctx)
+      const next = pickProbeTarget(state, ctx)
       if (next === null) return
       state.probe = { member: next, number: ++state.probes, helpers: 0, nacks: 0 }
-      ping(next, state.probes, null, state, ctx)
+      sendPing(next, state.probes, null, state, ctx)
       ctx.after(timeout * (state.doubt + 1), 'silence')
     },
-    /** Perhaps only the way to it is bad: others ask as well. */
+    /** No ack in time: probe indirectly, in case only the direct path is faulty. */
     silence(state, ctx) {
-      const { member: silent, number } = state.probe!
+      const { member: target, number } = state.probe!
       ctx.note('others are asked to try')
-      const helpers = helpersBut(silent, state, ctx)
+      const helpers = pickHelpers(target, state, ctx)
       state.probe!.helpers = helpers.length
       for (const helper of helpers)
-        ctx.send(helper, { type: 'pingReq', number, member: silent, news: newsFor(helper, state, ctx) })
+        ctx.send(helper, {
+          type: 'pingReq',
+          number,
+          member: target,
+          news: takePiggybackUpdates(helper, state, ctx),
+        })
     },
     pushPull(state, ctx) {
-      const list = listOf(state, ctx)
-      ctx.after(pushPullInterval(ctx.options.pushPullEvery!, list.members.length), 'pushPull')
+      const list = createMemberList(state, ctx)
+      ctx.after(scalePushPullInterval(ctx.options.pushPullEvery!, list.members.length), 'pushPull')
       const alive = list.members.filter((other) => other !== ctx.self && standingOf(state, other) === 'alive')
       if (alive.length > 0) ctx.send(ctx.random.pick(alive), { type: 'push', ...list })
     },
     suspicion(state, ctx, suspect) {
-      judge(suspect, 'faulty', state, ctx)
+      declareStatus(suspect, 'faulty', state, ctx)
     },
     nack(_state, ctx, key) {
       const space = key.indexOf(' ')
@@ -105,52 +117,58 @@ const member = defineNode<Swim, SwimMessage, SwimSettings, Timeout>('swim', {
 })
 
 /**
- * A member of a group that finds out which of them have crashed, by SWIM (Das, Gupta, Motivala 2002): each asks one other a
- * period, and what it finds goes round with the messages that are sent anyway. The group is all nodes of the kind.
+ * A SWIM group member (Das, Gupta, Motivala 2002). Each period it probes one other member, and it
+ * piggybacks membership updates on its probe messages. The group consists of all `swim` nodes.
  */
-export const swim = configured(member, resolveSwimOptions)
+export const swim = withParsedOptions(definition, resolveSwimOptions)
 
-function ping(to: NodeId, number: number, asked: NodeId | null, state: Swim, ctx: Ctx): void {
-  ctx.send(to, { type: 'ping', number, asked, isNew: !state.isKnown, news: newsFor(to, state, ctx) })
+function sendPing(to: NodeId, number: number, requester: NodeId | null, state: Swim, ctx: Ctx): void {
+  ctx.send(to, {
+    type: 'ping',
+    number,
+    asked: requester,
+    isNew: !state.isKnown,
+    news: takePiggybackUpdates(to, state, ctx),
+  })
 }
 
-/** Who is faulty has its turn too: it may have come back, or only have been cut off. */
-function nextMember(state: Swim, ctx: Ctx): NodeId | null {
+/** Faulty members are probed too, because they may have restarted or only been partitioned. */
+function pickProbeTarget(state: Swim, ctx: Ctx): NodeId | null {
   const size = ctx.peers.length + state.newcomers.length
   if (size === 0) return null
   if (state.round === null || state.round.turns === state.round.size) state.round = newRound(size, ctx.random)
-  const place = ctx.options.rules.target(state.round, ctx.random)
+  const index = ctx.options.rules.target(state.round, ctx.random)
   state.round.turns++
-  return memberAt(place, state, ctx)
+  return getMemberAt(index, state, ctx)
 }
 
-function memberAt(place: number, { newcomers }: Swim, { peers }: Ctx): NodeId {
-  return peers[place] ?? newcomers[place - peers.length]!
+function getMemberAt(index: number, { newcomers }: Swim, { peers }: Ctx): NodeId {
+  return peers[index] ?? newcomers[index - peers.length]!
 }
 
-function helpersBut(silent: NodeId, state: Swim, ctx: Ctx): NodeId[] {
+function pickHelpers(target: NodeId, state: Swim, ctx: Ctx): NodeId[] {
   const size = ctx.peers.length + state.newcomers.length
-  const { helpers: wanted } = ctx.options
+  const { helpers: helperCount } = ctx.options
   const helpers: NodeId[] = []
-  // Drawn with a few blanks: a list of thousands is not shuffled for three of them.
-  for (let draws = 0; draws < 4 * wanted && helpers.length < wanted; draws++) {
-    const helper = memberAt(ctx.random.int(0, size - 1), state, ctx)
-    if (helper !== silent && !helpers.includes(helper) && standingOf(state, helper) !== 'faulty')
+  // Bounded rejection sampling avoids shuffling thousands of members to pick a few.
+  for (let draws = 0; draws < 4 * helperCount && helpers.length < helperCount; draws++) {
+    const helper = getMemberAt(ctx.random.int(0, size - 1), state, ctx)
+    if (helper !== target && !helpers.includes(helper) && standingOf(state, helper) !== 'faulty')
       helpers.push(helper)
   }
   return helpers
 }
 
-function giveUp(silent: NodeId, state: Swim, ctx: Ctx): void {
+function handleFailedProbe(target: NodeId, state: Swim, ctx: Ctx): void {
   ctx.note('a member does not answer')
-  if (standingOf(state, silent) === 'suspect') confirm(silent, ctx.self, state, ctx)
-  if (standingOf(state, silent) !== 'alive') return
-  judge(silent, ctx.options.suspicion === 0 ? 'faulty' : 'suspect', state, ctx)
+  if (standingOf(state, target) === 'suspect') confirmSuspicion(target, ctx.self, state, ctx)
+  if (standingOf(state, target) !== 'alive') return
+  declareStatus(target, ctx.options.suspicion === 0 ? 'faulty' : 'suspect', state, ctx)
 }
 
-function judge(silent: NodeId, standing: Standing, state: Swim, ctx: Ctx): void {
-  const { incarnation } = state.opinions[silent] ?? unheardOf
-  hold(silent, { standing, incarnation }, state, ctx, ctx.self)
+function declareStatus(target: NodeId, status: Standing, state: Swim, ctx: Ctx): void {
+  const { incarnation } = state.opinions[target] ?? initialStatus
+  setStatus(target, { standing: status, incarnation }, state, ctx, ctx.self)
   const { reportTo } = ctx.options
-  if (reportTo !== null) ctx.send(reportTo, { type: 'verdict', member: silent, standing })
+  if (reportTo !== null) ctx.send(reportTo, { type: 'verdict', member: target, standing: status })
 }

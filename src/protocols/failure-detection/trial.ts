@@ -1,23 +1,23 @@
 import type { Micros } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import type { Verdict } from './state.ts'
 
-/** How a trial of a failure detector is set up. */
+/** Options for `detectorTrial`. */
 export interface DetectorTrialOptions {
-  /** Who may go; their detectors say `reportTo` this node. */
+  /** The members that may be removed. Their detectors must set `reportTo` to this node. */
   readonly members: readonly NodeId[]
-  /** How many of them go, all at once. */
+  /** The number of members to remove, all at once. */
   readonly victims: number
-  /** When they do, µs from the start. */
+  /** When to remove them, in µs from the start. */
   readonly after: Micros
 }
 
 interface Trial {
   wentAt: Micros
-  /** Those who have gone, and the worst that was said of them. */
+  /** The removed members, each with the worst status reported so far. */
   victims: Record<NodeId, Verdict['standing']>
 }
 
@@ -36,9 +36,9 @@ const definition = defineNode<Trial, Verdict, DetectorTrialOptions, 'strike'>('d
   },
   on: {
     verdict(state, { member, standing }, ctx) {
-      const known = state.victims[member]
-      if (known === undefined) ctx.note(standing === 'faulty' ? 'a false verdict' : 'a false suspicion')
-      if (known === undefined || known === standing || known === 'faulty') return
+      const previous = state.victims[member]
+      if (previous === undefined) ctx.note(standing === 'faulty' ? 'a false verdict' : 'a false suspicion')
+      if (previous === undefined || previous === standing || previous === 'faulty') return
       state.victims[member] = standing
       ctx.measure(
         standing === 'faulty' ? 'time to verdict' : 'time to suspicion',
@@ -59,7 +59,7 @@ const checkOptions = is.options<DetectorTrialOptions>(
  * Removes members and measures how soon the first of the others notices: `time to suspicion` and
  * `time to verdict`. It notes false suspicions and false verdicts about those that remain.
  */
-export const detectorTrial = configured(definition, (options: DetectorTrialOptions) => {
+export const detectorTrial = withParsedOptions(definition, (options: DetectorTrialOptions) => {
   const { members, victims } = checkOptions(options, 'detectorTrial()')
   is.ensure(
     victims < members.length,

@@ -10,7 +10,10 @@ import {
   withCheckedOptions,
 } from './roles.ts'
 
-/** An acceptor (Lamport 2001, §2.2): all of it is on stable storage before it answers (§2.5). */
+/**
+ * The state of an acceptor (Lamport 2001, §2.2). It is persisted before the acceptor responds
+ * (§2.5).
+ */
 export interface Acceptor {
   /** The highest ballot it has promised. */
   promised: Ballot | null
@@ -54,5 +57,5 @@ const definition = defineNode<Acceptor, PaxosMessage, PaxosOptions, Timeout>('ac
   timeout: { propose() {}, inquire() {} },
 })
 
-/** An acceptor that is nothing else. */
+/** A standalone acceptor node. */
 export const acceptor = withCheckedOptions(definition, 'learners')

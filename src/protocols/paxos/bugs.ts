@@ -1,12 +1,12 @@
 import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** A rule of Paxos that is broken on purpose, and what stands in its place. */
+/** A planted Paxos bug with its faulty rule overrides. */
 export interface PaxosMutant extends PlantedBug {
   readonly rules: Partial<Rules>
 }
 
-/** Single-decree Paxos with one rule broken, by the names that the option `bug` takes. */
+/** Planted bugs of single-decree Paxos, keyed by the `bug` option. */
 export const paxosBugs = {
   'forgets-its-promise': {
     id: 'P1',
@@ -16,7 +16,7 @@ export const paxosBugs = {
   },
   'majority-off-by-one': {
     id: 'P2',
-    brokenRule: 'Half of the acceptors less a half count as a majority: 2 × count ≥ acceptors − 1.',
+    brokenRule: 'The majority check is off by one: 2 × count ≥ acceptors − 1.',
     violates: 'agreement',
     rules: { isMajority: (count, acceptors) => 2 * count >= acceptors - 1 },
   },
@@ -24,14 +24,14 @@ export const paxosBugs = {
     id: 'P3',
     brokenRule: 'A proposer proposes its own value, whatever the promises say has been accepted.',
     violates: 'agreement',
-    rules: { valueToPropose: (_accepted, own) => own },
+    rules: { valueToPropose: (_accepted, ownValue) => ownValue },
   },
   'takes-the-first-accepted-value': {
     id: 'P3',
     brokenRule:
       'A proposer takes the first accepted value among the promises, not that of the highest ballot.',
     violates: 'agreement',
-    rules: { valueToPropose: (accepted, own) => accepted[0]?.value ?? own },
+    rules: { valueToPropose: (accepted, ownValue) => accepted[0]?.value ?? ownValue },
   },
   'accepts-below-its-promise': {
     id: 'P4',
@@ -47,7 +47,7 @@ export const paxosBugs = {
   },
   'shares-ballots': {
     id: 'P5',
-    brokenRule: 'Ballots are rounds alone, so that two proposers use the same.',
+    brokenRule: 'Ballots omit the proposer id, so two proposers can use the same ballot.',
     violates: 'agreement',
     rules: { proposerName: () => 'anyone' },
   },

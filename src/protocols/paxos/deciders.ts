@@ -1,10 +1,18 @@
 import type { WatchedNodes } from '../../checkers/property.ts'
 import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
-import { isQuorum, type QuorumPhase, type Quorums, serversOfQuorums } from '../../problems/quorums/quorums.ts'
+import {
+  isQuorum,
+  listQuorumServers,
+  type QuorumPhase,
+  type Quorums,
+} from '../../problems/quorums/quorums.ts'
 import { validateQuorums } from '../../problems/quorums/validation.ts'
 
-/** Who may decide for all: any majority of so many acceptors, or quorums that name them. */
+/**
+ * The acceptors' quorums: either the number of acceptors, of which any majority is a quorum, or an
+ * explicit quorum system.
+ */
 export type Deciders = number | Quorums
 
 /** @throws UsageError unless the argument, named by `where`, is a count or well-formed quorums. */
@@ -14,35 +22,35 @@ export function checkDeciders(deciders: Deciders, where: string): void {
   else is.integer()(deciders, where)
 }
 
-/** Whether these acceptors may decide in a phase. */
-export function areEnough(deciders: Deciders, phase: QuorumPhase, members: readonly NodeId[]): boolean {
+/** Returns whether `members` form a quorum for `phase`. */
+export function formsQuorum(deciders: Deciders, phase: QuorumPhase, members: readonly NodeId[]): boolean {
   return typeof deciders === 'number' ? 2 * members.length > deciders : isQuorum(deciders, phase, members)
 }
 
-/** The same of acceptors by their places in the run. */
-export function areEnoughAt(
+/** Like `formsQuorum`, for acceptors given by node index. */
+export function formsQuorumByIndex(
   nodes: WatchedNodes,
   deciders: Deciders,
   phase: QuorumPhase,
-  places: readonly number[],
+  nodeIndexes: readonly number[],
 ): boolean {
   return typeof deciders === 'number'
-    ? 2 * places.length > deciders
-    : isQuorum(deciders, phase, namesAt(nodes, places))
+    ? 2 * nodeIndexes.length > deciders
+    : isQuorum(deciders, phase, getNodeIds(nodes, nodeIndexes))
 }
 
-function namesAt(nodes: WatchedNodes, places: readonly number[]): NodeId[] {
-  return nodes.flatMap(({ id, index }) => (places.includes(index) ? [id] : []))
+function getNodeIds(nodes: WatchedNodes, nodeIndexes: readonly number[]): NodeId[] {
+  return nodes.flatMap(({ id, index }) => (nodeIndexes.includes(index) ? [id] : []))
 }
 
-/** Whether a proposer may have heard enough promises without these, by their places. */
-export function areEnoughWithout(
+/** Returns whether a phase 1 quorum exists without the acceptors at `excludedIndexes`. */
+export function hasQuorumWithout(
   nodes: WatchedNodes,
   deciders: Deciders,
-  others: readonly number[],
+  excludedIndexes: readonly number[],
 ): boolean {
-  if (typeof deciders === 'number') return 2 * (deciders - others.length) > deciders
-  const silent = namesAt(nodes, others)
-  const asked = serversOfQuorums(deciders).filter((server) => !silent.includes(server))
-  return isQuorum(deciders, 1, asked)
+  if (typeof deciders === 'number') return 2 * (deciders - excludedIndexes.length) > deciders
+  const excluded = getNodeIds(nodes, excludedIndexes)
+  const remaining = listQuorumServers(deciders).filter((server) => !excluded.includes(server))
+  return isQuorum(deciders, 1, remaining)
 }

@@ -4,18 +4,21 @@ import { compareBallots } from './ballot.ts'
 import type { Messages, PaxosMessage, Proposal, Value } from './messages.ts'
 import {
   type Ctx,
-  mayDecide,
+  isPhaseQuorum,
   type PaxosOptions,
   resolvePaxosOptions,
   type Timeout,
   withCheckedOptions,
 } from './roles.ts'
 
-/** A learner (Lamport 2001, §2.3); it need not remember through a crash, as it can ask again. */
+/**
+ * The state of a learner (Lamport 2001, §2.3). It is volatile, because a restarted learner can
+ * query the acceptors again.
+ */
 export interface Learner {
   /** The latest proposal that each acceptor is known to have accepted. */
   heard: { readonly acceptor: NodeId; readonly proposal: Proposal }[]
-  /** How often it has asked in vain. */
+  /** The number of inquiries sent without learning a value. */
   inquiries: number
   /** What has been chosen, once it is known. */
   decided: Value | null
@@ -23,7 +26,10 @@ export interface Learner {
 
 export const newLearner = (): Learner => ({ heard: [], inquiries: 0, decided: null })
 
-/** Asks what has been accepted, until it is enough; if that does not help, for another proposal (Lamport 2001, §2.3). */
+/**
+ * Polls the acceptors until a value is learned. From the second poll on, also requests a new
+ * proposal (Lamport 2001, §2.3).
+ */
 export function inquire(state: Learner, ctx: Ctx): void {
   if (state.decided !== null) return
   const { acceptors, proposers, inquireEvery } = resolvePaxosOptions(ctx)
@@ -43,11 +49,12 @@ export const learnerHandlers = {
     const inThisBallot = state.heard.flatMap(({ acceptor, proposal }) =>
       compareBallots(proposal.ballot, ballot) === 0 ? [acceptor] : [],
     )
-    // This acceptor is the last of them.
-    if (!mayDecide(settings, 2, inThisBallot) || mayDecide(settings, 2, inThisBallot.slice(0, -1))) return
+    // Continue only if this acceptor completes the quorum.
+    if (!isPhaseQuorum(settings, 2, inThisBallot) || isPhaseQuorum(settings, 2, inThisBallot.slice(0, -1)))
+      return
     state.decided ??= value
     ctx.cancel('inquire')
-    // Proposers that restarted hear it in every ballot anew.
+    // Announced in every ballot, so that restarted proposers learn it too.
     ctx.broadcast({ type: 'chosen', value }, settings.proposers)
   },
 }
@@ -59,5 +66,5 @@ const definition = defineNode<Learner, PaxosMessage, PaxosOptions, Timeout>('lea
   timeout: { inquire, propose() {} },
 })
 
-/** A learner that is nothing else. */
+/** A standalone learner node. */
 export const learner = withCheckedOptions(definition, 'acceptors', 'proposers')

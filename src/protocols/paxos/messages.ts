@@ -1,7 +1,7 @@
 import type { MessagesByType } from '../../node/context.ts'
 import type { Ballot } from './ballot.ts'
 
-/** What is proposed: any plain data but `null`. */
+/** A proposed value: any plain data except `null`. */
 export type Value = string | number | boolean | { readonly [name: string]: unknown }
 
 /** A proposal that an acceptor has accepted. */
@@ -24,7 +24,9 @@ export type PaxosMessage =
   | { readonly type: 'rejected'; readonly ballot: Ballot; readonly promised: Ballot }
   /** A learner asks what has been accepted, as it may have missed it (§2.3). */
   | { readonly type: 'inquire' }
-  /** A learner that still does not know asks for another proposal: what was chosen is chosen again (§2.3). */
+  /**
+   * An undecided learner requests a new proposal, which re-chooses any value already chosen (§2.3).
+   */
   | { readonly type: 'unlearned' }
   /** A learner tells proposers that there is nothing left to propose. */
   | { readonly type: 'chosen'; readonly value: Value }

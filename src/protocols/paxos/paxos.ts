@@ -24,5 +24,16 @@ const definition = defineNode<PaxosNode, PaxosMessage, PaxosOptions, Timeout>('p
   timeout: { propose, inquire },
 })
 
-/** Single-decree Paxos: `cluster(3, paxos())` agrees on one of the nodes' values. */
+/**
+ * Single-decree Paxos, with every node acting as proposer, acceptor and learner. By default each
+ * node proposes its own id.
+ * @throws UsageError for unknown or invalid options.
+ * @example
+ * scenario({
+ *   title: 'Three nodes agree on a value',
+ *   nodes: cluster(3, paxos()),
+ *   until: seconds(5),
+ *   holds: [...paxosInvariants(3), everyPaxosNodeDecides()],
+ * })
+ */
 export const paxos = withCheckedOptions(definition)

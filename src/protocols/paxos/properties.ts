@@ -6,35 +6,36 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
-import { ballotText, compareBallots } from './ballot.ts'
-import { areEnough, checkDeciders, type Deciders } from './deciders.ts'
+import { compareBallots, formatBallot } from './ballot.ts'
+import { checkDeciders, type Deciders, formsQuorum } from './deciders.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
 
-const decided = ({ decided: value }: Learner) => value
+const getDecision = ({ decided: value }: Learner) => value
 
-/** Consensus among nodes that play all roles. */
-export const paxosAgreement = agreement(paxos, decided)
-/** Consensus among learners that stand alone. */
-export const learnersAgree = agreement(learner, decided)
+/** Agreement among `paxos()` nodes. */
+export const paxosAgreement = agreement(paxos, getDecision)
+/** Agreement among standalone learners. */
+export const learnersAgree = agreement(learner, getDecision)
 
-/** Nodes that have all roles decide only what was proposed. */
-export const paxosValidity = (proposed: readonly unknown[]): Property => validity(paxos, decided, proposed)
-/** Learners decide only what was proposed. */
+/** `paxos()` nodes decide only proposed values. */
+export const paxosValidity = (proposed: readonly unknown[]): Property =>
+  validity(paxos, getDecision, proposed)
+/** Standalone learners decide only proposed values. */
 export const learnersValidity = (proposed: readonly unknown[]): Property =>
-  validity(learner, decided, proposed)
+  validity(learner, getDecision, proposed)
 
-/** Every node that has all roles comes to decide. */
+/** Every `paxos()` node eventually decides. */
 export const everyPaxosNodeDecides = (options: { readonly within?: Micros } = {}): Property =>
-  everyoneDecides(paxos, decided, options)
-/** Every learner comes to decide. */
+  everyoneDecides(paxos, getDecision, options)
+/** Every standalone learner eventually decides. */
 export const everyLearnerDecides = (options: { readonly within?: Micros } = {}): Property =>
-  everyoneDecides(learner, decided, options)
+  everyoneDecides(learner, getDecision, options)
 
 /**
- * "If a proposal with value v is chosen, then every higher-numbered proposal that is chosen has value v" (P2, Lamport
- * 2001, §2.2): told from what acceptors have accepted, before any learner knows. `acceptors` is how many there are, or the quorums that
- * may decide.
+ * "If a proposal with value v is chosen, then every higher-numbered proposal that is chosen has
+ * value v" (P2, Lamport 2001, §2.2). Checked on acceptor state, before any learner knows.
+ * @param acceptors The number of acceptors, or their quorums.
  */
 function oneValueIsChosen<State extends Acceptor>(kind: NodeKind<State>, acceptors: Deciders): Property {
   checkDeciders(acceptors, 'the acceptors of oneValueChosenByPaxos() or oneValueChosenByAcceptors()')
@@ -47,12 +48,12 @@ function oneValueIsChosen<State extends Acceptor>(kind: NodeKind<State>, accepto
     }),
     (memory, { accepted }, { id }) => {
       if (accepted === null) return true
-      const ballot = ballotText(accepted.ballot)
+      const ballot = formatBallot(accepted.ballot)
       const value = fingerprint(accepted.value)
       const voters = (memory.votes[`${ballot} ${value}`] ??= [])
       if (voters.includes(id)) return true
       voters.push(id)
-      if (!areEnough(acceptors, 2, voters)) return true
+      if (!formsQuorum(acceptors, 2, voters)) return true
       memory.chosen ??= { value, ballot }
       return (
         memory.chosen.value === value ||
@@ -62,9 +63,9 @@ function oneValueIsChosen<State extends Acceptor>(kind: NodeKind<State>, accepto
   )
 }
 
-/** At most one value is ever accepted by a majority of nodes that have all roles. */
+/** At most one value is ever accepted by a quorum of `paxos()` nodes. */
 export const oneValueChosenByPaxos = (acceptors: Deciders): Property => oneValueIsChosen(paxos, acceptors)
-/** At most one value is ever accepted by a majority of the acceptors. */
+/** At most one value is ever accepted by a quorum of standalone acceptors. */
 export const oneValueChosenByAcceptors = (acceptors: Deciders): Property =>
   oneValueIsChosen(acceptor, acceptors)
 
@@ -79,18 +80,24 @@ function promisesAreKept<State extends Acceptor>(kind: NodeKind<State>): Propert
     ({ promised, accepted }) => ({ promised, accepted: accepted?.ballot ?? null }),
     (before, { promised, accepted }) => {
       if (compareBallots(promised, before.promised) < 0)
-        return `${ballotText(before.promised!)} was promised, and now ${promised ? ballotText(promised) : 'nothing'} is`
+        return `${formatBallot(before.promised!)} was promised, and now ${promised ? formatBallot(promised) : 'nothing'} is`
       if (compareBallots(accepted, before.accepted) < 0)
-        return `${ballotText(before.accepted!)} was accepted, and now ${accepted ? ballotText(accepted) : 'nothing'} is`
+        return `${formatBallot(before.accepted!)} was accepted, and now ${accepted ? formatBallot(accepted) : 'nothing'} is`
       return (
         compareBallots(accepted, promised) <= 0 ||
-        `${ballotText(accepted!)} is accepted, and ${promised ? ballotText(promised) : 'nothing'} promised`
+        `${formatBallot(accepted!)} is accepted, and ${promised ? formatBallot(promised) : 'nothing'} promised`
       )
     },
   )
 }
 
-/** Nodes that have all roles accept nothing below what they have promised, and forget neither. */
+/**
+ * `paxos()` nodes never accept below their promise, and never forget a promise or an accepted
+ * proposal.
+ */
 export const paxosPromisesKept = promisesAreKept(paxos)
-/** Acceptors accept nothing below what they have promised, and forget neither. */
+/**
+ * Standalone acceptors never accept below their promise, and never forget a promise or an accepted
+ * proposal.
+ */
 export const acceptorPromisesKept = promisesAreKept(acceptor)

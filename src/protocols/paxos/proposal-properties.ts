@@ -1,24 +1,25 @@
 import { alwaysStep } from '../../checkers/always-step.ts'
-import { type NodeView, type Property, remembering } from '../../checkers/property.ts'
+import { createMemoryProperty, type NodeView, type Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
-import { ballotText, compareBallots } from './ballot.ts'
-import { areEnough, areEnoughAt, checkDeciders, type Deciders } from './deciders.ts'
+import { compareBallots, formatBallot } from './ballot.ts'
+import { checkDeciders, type Deciders, formsQuorum, formsQuorumByIndex } from './deciders.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
-import { isRightlyAccepted, newProposals, withoutOthers } from './proposals.ts'
+import { checkAcceptedProposal, createQuorumWithoutCheck, newProposalHistory } from './proposals.ts'
 import { type Proposer, proposer } from './proposer.ts'
 
 /**
- * The rules from which agreement follows, each for itself: a proposer that breaks one is caught long before two values are chosen.
- * Of nodes that have all roles; `acceptors` is how many there are, or the quorums that may decide.
+ * The rules that imply agreement, as separate properties of `paxos()` nodes. They catch a faulty
+ * proposer long before two values are chosen.
+ * @param acceptors The number of acceptors, or their quorums.
  */
 export const paxosRules = (acceptors: Deciders): readonly Property[] =>
-  rulesOf({ proposers: paxos, acceptors: paxos, learners: paxos }, acceptors)
-/** The same of roles that stand alone. */
+  createRuleProperties({ proposers: paxos, acceptors: paxos, learners: paxos }, acceptors)
+/** Like `paxosRules`, for standalone proposers, acceptors and learners. */
 export const paxosRulesOfRoles = (acceptors: Deciders): readonly Property[] =>
-  rulesOf({ proposers: proposer, acceptors: acceptor, learners: learner }, acceptors)
+  createRuleProperties({ proposers: proposer, acceptors: acceptor, learners: learner }, acceptors)
 
 interface Roles {
   readonly proposers: NodeKind<Proposer>
@@ -26,7 +27,10 @@ interface Roles {
   readonly learners: NodeKind<Learner>
 }
 
-function rulesOf({ proposers, acceptors, learners }: Roles, deciders: Deciders): readonly Property[] {
+function createRuleProperties(
+  { proposers, acceptors, learners }: Roles,
+  deciders: Deciders,
+): readonly Property[] {
   checkDeciders(deciders, 'the acceptors of paxosRules() or paxosRulesOfRoles()')
   return [
     ballotsIncrease(proposers),
@@ -45,7 +49,7 @@ function ballotsIncrease(proposers: NodeKind<Proposer>): Property {
     'ballots increase',
     proposers,
     ({ round }) => round,
-    (before, round) => round >= before || `it had got to round ${before}, and begins again after ${round}`,
+    (before, round) => round >= before || `the proposer's round went back from ${before} to ${round}`,
   )
 }
 
@@ -55,36 +59,42 @@ function majorityPromisesFirst(
   acceptors: NodeKind<Acceptor>,
   deciders: Deciders,
 ): Property {
-  return remembering('a majority promises first', [proposers.kind], {
+  return createMemoryProperty('a majority promises first', [proposers.kind], {
     memory: () => ({}),
     observer(nodes) {
-      const asked = nodes.filter(({ kind }) => kind === acceptors.kind) as unknown as NodeView<Acceptor>[]
+      const acceptorNodes = nodes.filter(
+        ({ kind }) => kind === acceptors.kind,
+      ) as unknown as NodeView<Acceptor>[]
       return (_memory, state, { id }) => {
         const { attempt } = state as Proposer
         if (attempt === null || attempt.promises !== null) return null
-        const promised = asked.filter((one) => compareBallots(one.state.promised, attempt.ballot) >= 0)
+        const promised = acceptorNodes.filter(
+          (node) => compareBallots(node.state.promised, attempt.ballot) >= 0,
+        )
         return (
-          areEnough(
+          formsQuorum(
             deciders,
             1,
-            promised.map((one) => one.id),
+            promised.map((node) => node.id),
           ) ||
-          `${id} proposes in ballot ${ballotText(attempt.ballot)}, which only ${promised.length} have promised`
+          `${id} proposes in ballot ${formatBallot(attempt.ballot)}, which only ${promised.length} have promised`
         )
       }
     },
   })
 }
 
-/** What may have been chosen is proposed again (P2c, §2.2). */
+/** A value that may have been chosen is proposed again in higher ballots (P2c, §2.2). */
 function acceptedValuesAreKept(acceptors: NodeKind<Acceptor>, deciders: Deciders): Property {
-  return remembering('accepted values are kept', [acceptors.kind], {
-    memory: newProposals,
+  return createMemoryProperty('accepted values are kept', [acceptors.kind], {
+    memory: newProposalHistory,
     observer(nodes) {
-      const isEnoughWithout = withoutOthers(nodes, deciders)
+      const quorumExistsWithout = createQuorumWithoutCheck(nodes, deciders)
       return (proposals, state, { index }) => {
         const { accepted } = state as Acceptor
-        return accepted === null ? null : isRightlyAccepted(proposals, accepted, index, isEnoughWithout)
+        return accepted === null
+          ? null
+          : checkAcceptedProposal(proposals, accepted, index, quorumExistsWithout)
       }
     },
   })
@@ -96,26 +106,30 @@ function onlyChosenIsLearned(
   learners: NodeKind<Learner>,
   deciders: Deciders,
 ): Property {
-  return remembering('only what is chosen is learned', [...new Set([acceptors.kind, learners.kind])], {
-    memory: () => ({
-      /** By ballot, who has accepted its value. */
-      voters: {} as Record<string, number[]>,
-      chosen: [] as string[],
-    }),
-    observer:
-      (nodes) =>
-      (memory, state, { id, index }) => {
-        const { accepted, decided } = state as Partial<Acceptor & Learner>
-        if (accepted) {
-          const value = fingerprint(accepted.value)
-          const voters = (memory.voters[`${ballotText(accepted.ballot)} ${value}`] ??= [])
-          if (!voters.includes(index)) voters.push(index)
-          const isChosen = areEnoughAt(nodes, deciders, 2, voters)
-          if (isChosen && !memory.chosen.includes(value)) memory.chosen.push(value)
-        }
-        if (decided === null || decided === undefined) return null
-        const learned = fingerprint(decided)
-        return memory.chosen.includes(learned) || `${id} has learned ${learned}, which is not chosen`
-      },
-  })
+  return createMemoryProperty(
+    'only what is chosen is learned',
+    [...new Set([acceptors.kind, learners.kind])],
+    {
+      memory: () => ({
+        /** The indexes of the acceptors that accepted each ballot and value. */
+        voters: {} as Record<string, number[]>,
+        chosen: [] as string[],
+      }),
+      observer:
+        (nodes) =>
+        (memory, state, { id, index }) => {
+          const { accepted, decided } = state as Partial<Acceptor & Learner>
+          if (accepted) {
+            const value = fingerprint(accepted.value)
+            const voters = (memory.voters[`${formatBallot(accepted.ballot)} ${value}`] ??= [])
+            if (!voters.includes(index)) voters.push(index)
+            const isChosen = formsQuorumByIndex(nodes, deciders, 2, voters)
+            if (isChosen && !memory.chosen.includes(value)) memory.chosen.push(value)
+          }
+          if (decided === null || decided === undefined) return null
+          const learned = fingerprint(decided)
+          return memory.chosen.includes(learned) || `${id} has learned ${learned}, which is not chosen`
+        },
+    },
+  )
 }

@@ -1,8 +1,8 @@
 import type { Answer, WatchedNodes } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
-import { type Ballot, ballotText, compareBallots } from './ballot.ts'
-import { areEnoughWithout, type Deciders } from './deciders.ts'
+import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
+import { type Deciders, hasQuorumWithout } from './deciders.ts'
 
 interface Accepted {
   readonly ballot: Ballot
@@ -10,66 +10,70 @@ interface Accepted {
 }
 
 interface LastAccepted extends Accepted {
-  readonly by: number
+  readonly acceptorIndex: number
 }
 
-/** What acceptors have accepted so far, where one value is to be chosen. */
-export interface Proposals {
+/** The proposals accepted so far in one Paxos instance. */
+export interface ProposalHistory {
   /** The value of each ballot. */
   readonly values: Record<string, string>
-  /** What each acceptor has accepted, by its place among the nodes; the latest is the last. */
+  /** The proposals that each acceptor has accepted, oldest first, keyed by node index. */
   readonly accepted: Record<number, Accepted[]>
 }
 
-export const newProposals = (): Proposals => ({ values: {}, accepted: {} })
+export const newProposalHistory = (): ProposalHistory => ({ values: {}, accepted: {} })
 
-/** Whether a proposer may do without the promises of some acceptors, by their places among the nodes. */
-type EnoughWithout = (others: readonly number[]) => boolean
+/** Returns whether a phase 1 quorum exists without the acceptors at the given node indexes. */
+type QuorumWithoutCheck = (excluded: readonly number[]) => boolean
 
-export function withoutOthers(nodes: WatchedNodes, deciders: Deciders): EnoughWithout {
-  return (others) => areEnoughWithout(nodes, deciders, others)
+export function createQuorumWithoutCheck(nodes: WatchedNodes, deciders: Deciders): QuorumWithoutCheck {
+  return (excluded) => hasQuorumWithout(nodes, deciders, excluded)
 }
 
 /**
- * Takes note of what an acceptor has accepted, and says whether it could be proposed: of some quorum, either nobody had accepted
- * anything below this ballot, or the value is that of the highest ballot that one of them had accepted (P2c, Lamport 2001, §2.2).
+ * Records an accepted proposal and checks P2c (Lamport 2001, §2.2): in some quorum, either no
+ * acceptor had accepted a lower ballot, or the value is that of the highest lower ballot that any
+ * of them accepted.
  */
-export function isRightlyAccepted(
-  { values, accepted }: Proposals,
+export function checkAcceptedProposal(
+  { values, accepted }: ProposalHistory,
   proposal: Accepted,
-  by: number,
-  isEnoughWithout: EnoughWithout,
+  acceptorIndex: number,
+  quorumExistsWithout: QuorumWithoutCheck,
 ): Answer | null {
-  const own = (accepted[by] ??= [])
-  if (own.length > 0 && compareBallots(own.at(-1)!.ballot, proposal.ballot) === 0) return null
-  own.push(proposal)
-  const ballot = ballotText(proposal.ballot)
+  const acceptorHistory = (accepted[acceptorIndex] ??= [])
+  if (acceptorHistory.length > 0 && compareBallots(acceptorHistory.at(-1)!.ballot, proposal.ballot) === 0)
+    return null
+  acceptorHistory.push(proposal)
+  const ballot = formatBallot(proposal.ballot)
   const value = fingerprint(proposal.value)
-  const known = values[ballot]
-  if (known !== undefined)
-    return known === value || `${value} is proposed in ballot ${ballot}, and so is ${known}`
+  const firstValue = values[ballot]
+  if (firstValue !== undefined)
+    return firstValue === value || `${value} is proposed in ballot ${ballot}, and so is ${firstValue}`
   values[ballot] = value
-  const before = Object.entries(accepted).flatMap(([place, all]) =>
-    all
-      .filter((one) => compareBallots(one.ballot, proposal.ballot) < 0)
+  const earlier = Object.entries(accepted).flatMap(([index, history]) =>
+    history
+      .filter((other) => compareBallots(other.ballot, proposal.ballot) < 0)
       .slice(-1)
-      .map((last) => ({ ...last, by: Number(place) })),
+      .map((last) => ({ ...last, acceptorIndex: Number(index) })),
   )
-  return mayBeProposed(value, before, isEnoughWithout)
+  return checkProposedValue(value, earlier, quorumExistsWithout)
 }
 
-/** @param before the last that each of the acceptors had accepted, of those that had */
-function mayBeProposed(
+/** @param earlier Each acceptor's last accepted proposal below the new ballot, if it has one. */
+function checkProposedValue(
   value: string,
-  before: readonly LastAccepted[],
-  isEnoughWithout: EnoughWithout,
+  earlier: readonly LastAccepted[],
+  quorumExistsWithout: QuorumWithoutCheck,
 ): Answer {
-  const canDoWithout = (others: readonly LastAccepted[]) => isEnoughWithout(others.map(({ by }) => by))
-  if (canDoWithout(before)) return true
-  const above = ({ ballot }: LastAccepted) => before.filter((one) => compareBallots(one.ballot, ballot) > 0)
-  const heeded = before.filter((proposal) => canDoWithout(above(proposal)))
+  const canExclude = (excluded: readonly LastAccepted[]) =>
+    quorumExistsWithout(excluded.map(({ acceptorIndex }) => acceptorIndex))
+  if (canExclude(earlier)) return true
+  const findHigher = ({ ballot }: LastAccepted) =>
+    earlier.filter((other) => compareBallots(other.ballot, ballot) > 0)
+  const candidates = earlier.filter((proposal) => canExclude(findHigher(proposal)))
   return (
-    heeded.some((proposal) => fingerprint(proposal.value) === value) ||
-    `${value} is proposed, where ${formatValue(heeded[0]!.value)} may have been chosen in ballot ${ballotText(heeded[0]!.ballot)}`
+    candidates.some((proposal) => fingerprint(proposal.value) === value) ||
+    `${value} is proposed, where ${formatValue(candidates[0]!.value)} may have been chosen in ballot ${formatBallot(candidates[0]!.ballot)}`
   )
 }

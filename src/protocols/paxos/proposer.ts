@@ -6,7 +6,7 @@ import { selectRules } from './bugs.ts'
 import type { Messages, PaxosMessage, Proposal, Value } from './messages.ts'
 import {
   type Ctx,
-  mayDecide,
+  isPhaseQuorum,
   type PaxosOptions,
   resolvePaxosOptions,
   type Timeout,
@@ -15,50 +15,54 @@ import {
 
 /** A proposer (Lamport 2001, §2.2). */
 export interface Proposer {
-  /** The highest round it has used or heard of; on stable storage, so that no ballot is used twice (§2.5). */
+  /** The highest round used or seen. Persistent, so that no ballot is reused (§2.5). */
   round: number
-  /** What it was asked to propose; `null` before it has been. */
+  /** The proposer's own value; `null` until one is picked. */
   own: Value | null
-  /** The proposal under way; `null` before the first, and when it is abandoned. */
+  /** The ballot in progress; `null` before the first one and after a rejection. */
   attempt: {
     readonly ballot: Ballot
     /** The promises so far, and what each acceptor had accepted; `null` once phase 2 has begun. */
     promises: { readonly acceptor: NodeId; readonly accepted: Proposal | null }[] | null
   } | null
-  /** A learner has learned, and none asks. */
+  /**
+   * Whether a learner has announced the chosen value, and none has requested a new proposal since.
+   */
   isDone: boolean
 }
 
 export const newProposer = (): Proposer => ({ round: 0, own: null, attempt: null, isDone: false })
 
-/** The key of the timer by which a client asks for a value. */
-const wishFor = (value: number) => (value === 0 ? '' : String(value))
+/** Returns the key of the `propose` timer for the value at this index. */
+const toTimerKey = (valueIndex: number) => (valueIndex === 0 ? '' : String(valueIndex))
 
-/** Each client asks for its value after a while; the first that does is heard. */
+/**
+ * Starts a randomized timer for each candidate value. The first to fire picks the proposer's value.
+ */
 export function startProposing(_state: Proposer, ctx: Ctx): void {
   const { values, backOff } = resolvePaxosOptions(ctx)
-  for (const value of values.keys()) ctx.after(backOff, 'propose', wishFor(value))
+  for (const valueIndex of values.keys()) ctx.after(backOff, 'propose', toTimerKey(valueIndex))
 }
 
-/** Waits a while, lest proposers that fail together try again together (§2.4). */
-function proposeLater(ctx: Ctx): void {
+/** Backs off for a random time, so that duelling proposers do not retry in lockstep (§2.4). */
+function scheduleProposal(ctx: Ctx): void {
   const { backOff } = resolvePaxosOptions(ctx)
   ctx.after(backOff, 'propose')
 }
 
-/** Phase 1a: a new ballot, higher than any heard of. */
-export function propose(state: Proposer, ctx: Ctx, wish: string): void {
+/** Phase 1a: starts a ballot higher than any seen so far. */
+export function propose(state: Proposer, ctx: Ctx, timerKey: string): void {
   if (state.isDone) return
   const { acceptors, values, rules } = resolvePaxosOptions(ctx)
   if (state.own === null) {
-    state.own = values[Number(wish)]!
-    for (const other of values.keys()) if (other > 0) ctx.cancel('propose', wishFor(other))
+    state.own = values[Number(timerKey)]!
+    for (const other of values.keys()) if (other > 0) ctx.cancel('propose', toTimerKey(other))
   }
   const ballot = { round: ++state.round, proposer: rules.proposerName(ctx.self) }
   state.attempt = { ballot, promises: [] }
   if (state.round > 1) ctx.note('a proposer tries a higher ballot')
   ctx.broadcast({ type: 'prepare', ballot }, acceptors)
-  proposeLater(ctx)
+  scheduleProposal(ctx)
 }
 
 export const proposerHandlers = {
@@ -71,22 +75,28 @@ export const proposerHandlers = {
     const settings = resolvePaxosOptions(ctx)
     const { acceptors, rules } = settings
     const promised = attempt.promises.map(({ acceptor }) => acceptor)
-    if (!mayDecide(settings, 1, promised)) return
+    if (!isPhaseQuorum(settings, 1, promised)) return
     const proposals = attempt.promises.flatMap((promise) => promise.accepted ?? [])
     if (proposals.length > 0) ctx.note('a proposer takes over an accepted value')
     attempt.promises = null
     ctx.broadcast({ type: 'accept', ballot, value: rules.valueToPropose(proposals, state.own!) }, acceptors)
   },
-  /** Abandons the attempt; the next one, after a while, is above what was promised to others. */
+  /**
+   * Abandons the attempt. After the backoff, the next one uses a round above the acceptor's
+   * promise.
+   */
   rejected(state: Proposer, { ballot, promised }: Messages['rejected']): void {
     state.round = Math.max(state.round, promised.round)
     if (state.attempt && compareBallots(ballot, state.attempt.ballot) === 0) state.attempt = null
   },
-  /** A value may be chosen though no learner can tell from what acceptors have accepted last: so proposes again. */
+  /**
+   * Proposes again: a value may be chosen even though the acceptors' latest proposals do not show
+   * it.
+   */
   unlearned(state: Proposer, _message: Messages['unlearned'], ctx: Ctx): void {
     if (!state.isDone) return
     state.isDone = false
-    proposeLater(ctx)
+    scheduleProposal(ctx)
   },
   chosen(state: Proposer, _message: Messages['chosen'], ctx: Ctx): void {
     state.isDone = true
@@ -99,10 +109,10 @@ const definition = defineNode<Proposer, PaxosMessage, PaxosOptions, Timeout>('pr
   initial: newProposer,
   persistent: ({ bug }) => selectRules(bug).proposerKeeps,
   boot: startProposing,
-  // Acceptors tell everybody what they accept, unless their learners are named.
+  // Unless `learners` is set, acceptors may send `accepted` here too.
   on: { ...proposerHandlers, accepted: ignore },
   timeout: { propose, inquire() {} },
 })
 
-/** A proposer that is nothing else. */
+/** A standalone proposer node. */
 export const proposer = withCheckedOptions(definition, 'acceptors')

@@ -1,9 +1,14 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { isQuorum, type QuorumPhase, type Quorums, serversOfQuorums } from '../../problems/quorums/quorums.ts'
+import {
+  isQuorum,
+  listQuorumServers,
+  type QuorumPhase,
+  type Quorums,
+} from '../../problems/quorums/quorums.ts'
 import { validateQuorums } from '../../problems/quorums/validation.ts'
 import { selectRules } from './bugs.ts'
 import type { PaxosMessage, Value } from './messages.ts'
@@ -33,15 +38,15 @@ export type Timeout = 'propose' | 'inquire'
 
 export type Ctx = Context<PaxosMessage, PaxosOptions, Timeout>
 
-/** The settings of a node, with nothing left open. */
+/** Returns a node's options with the defaults filled in. */
 export function resolvePaxosOptions(ctx: Ctx) {
   const { options, nodes, peers, self } = ctx
-  const own = nodes.filter((node) => node === self || peers.includes(node))
+  const sameKindNodes = nodes.filter((node) => node === self || peers.includes(node))
   return {
-    proposers: options.proposers ?? own,
-    acceptors: options.acceptors ?? (options.quorums ? serversOfQuorums(options.quorums) : own),
+    proposers: options.proposers ?? sameKindNodes,
+    acceptors: options.acceptors ?? (options.quorums ? listQuorumServers(options.quorums) : sameKindNodes),
     quorums: options.quorums,
-    learners: options.learners ?? own,
+    learners: options.learners ?? sameKindNodes,
     values: options.values ?? [self],
     backOff: options.backOff ?? ([ms(50), ms(250)] as const),
     inquireEvery: options.inquireEvery ?? ms(200),
@@ -49,8 +54,8 @@ export function resolvePaxosOptions(ctx: Ctx) {
   }
 }
 
-/** Whether these acceptors may decide for all: whose value is proposed (phase 1), or what is chosen (phase 2). */
-export function mayDecide(
+/** Returns whether `members` form a quorum of promises (phase 1) or of acceptances (phase 2). */
+export function isPhaseQuorum(
   { quorums, acceptors, rules }: ReturnType<typeof resolvePaxosOptions>,
   phase: QuorumPhase,
   members: readonly NodeId[],
@@ -64,7 +69,7 @@ const shape: is.Shape<PaxosOptions> = {
   proposers: is.names([]),
   acceptors: is.names(),
   learners: is.names([]),
-  quorums: (given, option) => validateQuorums(given as Quorums, { option }),
+  quorums: (value, option) => validateQuorums(value as Quorums, { option }),
   // `null` stands for "nothing decided", so it cannot be proposed.
   values: is.list(
     is.satisfying('plain data other than null', () => true),
@@ -72,26 +77,26 @@ const shape: is.Shape<PaxosOptions> = {
   ),
   backOff: is.range('[ms(50), ms(250)]', 0),
   inquireEvery: is.time(),
-  bug: (given) => selectRules(given as string),
+  bug: (value) => selectRules(value as string),
 }
 
 type Role = 'proposers' | 'acceptors' | 'learners'
 
 /**
- * Makes a node factory validate its options. A role that stands alone must name the `required`
- * roles that it talks to; quorums name the acceptors too.
+ * Makes a node factory validate its options. A standalone role must name the `required` roles that
+ * it talks to; `quorums` also names the acceptors.
  */
 export function withCheckedOptions<State>(
   node: NodeFactory<State, PaxosOptions>,
   ...required: Role[]
 ): NodeFactory<State, PaxosOptions> {
   const { kind } = node
-  return configured(node, (options: PaxosOptions) => {
+  return withParsedOptions(node, (options: PaxosOptions) => {
     const { quorums, acceptors } = is.options(shape)(options, `${kind}()`)
     for (const role of required)
       if (role !== 'acceptors' || quorums === undefined) is.names()(options[role], `${kind}({ ${role} })`)
     if (quorums !== undefined && acceptors !== undefined) {
-      const servers = serversOfQuorums(quorums)
+      const servers = listQuorumServers(quorums)
       is.ensure(
         servers.every((server) => acceptors.includes(server)),
         `Expected ${kind}({ quorums }) to name the acceptors ${acceptors.join(', ')}, got ${servers.join(', ')}; leave acceptors out, as quorums name them.`,

@@ -1,11 +1,11 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Primary–backup with one rule broken, by the names that the option `bug` of servers takes. */
+/** Planted primary–backup bugs, keyed by the `bug` option of `primaryBackup`. */
 export const primaryBackupBugs = {
   'answers-before-the-backups-have-it': {
     id: 'RP6',
-    brokenRule: 'The primary answers before all backups that live have acknowledged an operation.',
+    brokenRule: 'The primary responds before all live backups have acknowledged an operation.',
     violates: 'linearizability',
     rules: { waitsFor: () => [] },
   },

@@ -1,5 +1,5 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -18,12 +18,12 @@ export interface PrimaryBackupMasterOptions {
   readonly heartbeat?: Micros
 }
 
-/** Who decides which server is the primary. */
+/** The state of the master, which decides which server is the primary. */
 export interface PrimaryBackupMaster {
   roles: Roles
-  /** When each server was heard last, and with which start. */
+  /** The time and incarnation number (`starts`) of each server's latest heartbeat. */
   heard: Record<NodeId, { readonly at: Micros; readonly starts: number }>
-  /** While there is no primary: how much each backup has. */
+  /** During a takeover, the number of updates that each suspended backup has applied. */
   suspended: Record<NodeId, number> | null
 }
 
@@ -32,55 +32,58 @@ type Ctx = Context<PrimaryBackupMessage, PrimaryBackupMasterOptions, 'look'>
 /** A takeover waits this many timeouts for silent backups: abandoning it leaves a single copy. */
 const takeoverTimeouts = 5
 
-function change(state: PrimaryBackupMaster, changes: Partial<Roles>, ctx: Ctx): void {
+function changeRoles(state: PrimaryBackupMaster, changes: Partial<Roles>, ctx: Ctx): void {
   state.roles = { ...state.roles, ...changes, number: state.roles.number + 1 }
-  // Servers hear of it with the next answer to them at the latest.
-  for (const server of ctx.options.servers) tell(state, server, 0, ctx)
+  // If this is lost, the next heartbeat response carries the new roles.
+  for (const server of ctx.options.servers) sendRoles(state, server, 0, ctx)
 }
 
-function tell({ roles }: PrimaryBackupMaster, server: NodeId, heard: Micros, ctx: Ctx): void {
-  ctx.send(server, { type: 'roles', roles, heard })
+function sendRoles({ roles }: PrimaryBackupMaster, server: NodeId, heartbeatSentAt: Micros, ctx: Ctx): void {
+  ctx.send(server, { type: 'roles', roles, heard: heartbeatSentAt })
 }
 
-/** Finds who is dead, and has somebody take their place (van Renesse & Schneider 2004, §4). */
-function look(state: PrimaryBackupMaster, ctx: Ctx): void {
+/** Detects failed servers and replaces them (van Renesse & Schneider 2004, §4). */
+function checkServers(state: PrimaryBackupMaster, ctx: Ctx): void {
   const { timeout = ms(200), heartbeat = ms(50), servers } = ctx.options
   ctx.after(heartbeat, 'look')
   const { roles } = state
-  const silence = (server: NodeId) => ctx.steadyNow - (state.heard[server]?.at ?? 0)
-  const lives = (server: NodeId) => silence(server) <= timeout
-  const isSame = (server: NodeId) =>
-    lives(server) && (state.heard[server]?.starts ?? 1) === roles.starts[server]
-  const backups = roles.backups.filter(isSame)
+  const getSilence = (server: NodeId) => ctx.steadyNow - (state.heard[server]?.at ?? 0)
+  const isAlive = (server: NodeId) => getSilence(server) <= timeout
+  const isSameIncarnation = (server: NodeId) =>
+    isAlive(server) && (state.heard[server]?.starts ?? 1) === roles.starts[server]
+  const backups = roles.backups.filter(isSameIncarnation)
   const isLost = (server: NodeId) =>
-    (state.heard[server]?.starts ?? 0) > roles.starts[server]! || silence(server) > takeoverTimeouts * timeout
-  if (state.suspended !== null && roles.backups.every(isLost) && isSame(roles.primary)) {
-    // Every backup died during the takeover, and the primary is back. It needs a new reign, as
-    // suspended servers refuse the old one.
+    (state.heard[server]?.starts ?? 0) > roles.starts[server]! ||
+    getSilence(server) > takeoverTimeouts * timeout
+  if (state.suspended !== null && roles.backups.every(isLost) && isSameIncarnation(roles.primary)) {
+    // Every backup died during the takeover, and the primary is back. It needs a new term
+    // (`reign`), because suspended servers reject the old one.
     ctx.note('a takeover is abandoned')
     state.suspended = null
-    change(state, { reign: roles.number + 1, backups: [], joining: null }, ctx)
+    changeRoles(state, { reign: roles.number + 1, backups: [], joining: null }, ctx)
     return
   }
-  if (state.suspended !== null || !isSame(roles.primary)) {
+  if (state.suspended !== null || !isSameIncarnation(roles.primary)) {
     replacePrimary(state, backups, ctx)
     return
   }
-  const joining = roles.joining !== null && isSame(roles.joining) ? roles.joining : null
+  const joining = roles.joining !== null && isSameIncarnation(roles.joining) ? roles.joining : null
   if (backups.length < roles.backups.length || joining !== roles.joining) {
     ctx.note('a backup is given up')
-    change(state, { backups, joining }, ctx)
+    changeRoles(state, { backups, joining }, ctx)
   }
   const next = servers.find(
-    (server) => server !== roles.primary && !roles.backups.includes(server) && lives(server),
+    (server) => server !== roles.primary && !roles.backups.includes(server) && isAlive(server),
   )
   if (state.roles.joining === null && next !== undefined && state.heard[next] !== undefined)
-    change(state, { joining: next, starts: { ...roles.starts, [next]: state.heard[next].starts } }, ctx)
+    changeRoles(state, { joining: next, starts: { ...roles.starts, [next]: state.heard[next].starts } }, ctx)
 }
 
-/** The backup that has most becomes the primary, once none of them takes anything from the old one. */
+/**
+ * Suspends all backups so that they ignore the old primary, then promotes the most up-to-date one.
+ */
 function replacePrimary(state: PrimaryBackupMaster, backups: readonly NodeId[], ctx: Ctx): void {
-  // With the last one the data would go, too.
+  // Never remove the last server: the data would be lost.
   if (backups.length === 0) return
   state.suspended ??= {}
   const { suspended, roles } = state
@@ -93,7 +96,7 @@ function replacePrimary(state: PrimaryBackupMaster, backups: readonly NodeId[], 
   ctx.note('a backup takes over')
   state.suspended = null
   const others = backups.filter((server) => server !== primary)
-  change(state, { reign: roles.number + 1, primary, backups: others, joining: null }, ctx)
+  changeRoles(state, { reign: roles.number + 1, primary, backups: others, joining: null }, ctx)
 }
 
 const master = defineNode<PrimaryBackupMaster, PrimaryBackupMessage, PrimaryBackupMasterOptions, 'look'>(
@@ -113,7 +116,7 @@ const master = defineNode<PrimaryBackupMaster, PrimaryBackupMessage, PrimaryBack
         suspended: null,
       }
     },
-    // Suspended backups never follow the old reign again, so a takeover must survive a restart.
+    // Suspended backups never follow the old term again, so a takeover must survive a restart.
     persistent: ['roles', 'suspended'],
     boot(_state, ctx) {
       ctx.after(ctx.options.timeout ?? ms(200), 'look')
@@ -123,23 +126,23 @@ const master = defineNode<PrimaryBackupMaster, PrimaryBackupMessage, PrimaryBack
         // `heard` is lost in a restart, so the roles also identify dead incarnations.
         if (starts < (state.heard[ctx.from]?.starts ?? state.roles.starts[ctx.from] ?? 0)) return
         state.heard[ctx.from] = { at: ctx.steadyNow, starts }
-        // Who is being replaced must not serve on.
-        if (state.suspended === null || ctx.from !== state.roles.primary) tell(state, ctx.from, at, ctx)
+        // Do not renew the lease of a primary that is being replaced.
+        if (state.suspended === null || ctx.from !== state.roles.primary) sendRoles(state, ctx.from, at, ctx)
       },
       suspended(state, { number, applied }, ctx) {
         if (state.suspended === null || number !== state.roles.number + 1) return
         state.suspended[ctx.from] = applied
         const { backups } = state.roles
-        if (backups.every((server) => state.suspended![server] !== undefined)) look(state, ctx)
+        if (backups.every((server) => state.suspended![server] !== undefined)) checkServers(state, ctx)
       },
       ready(state, { number, server }, ctx) {
         const { roles, suspended } = state
         if (suspended !== null || number !== roles.number || roles.joining !== server) return
         ctx.note('there is a new backup')
-        change(state, { backups: [...roles.backups, server], joining: null }, ctx)
+        changeRoles(state, { backups: [...roles.backups, server], joining: null }, ctx)
       },
     },
-    timeout: { look },
+    timeout: { look: checkServers },
     steady: ['look'],
   },
 )
@@ -153,6 +156,6 @@ const checkOptions = is.options<PrimaryBackupMasterOptions>(
  * Promotes a backup when the primary is dead. It may restart, but must keep its disk.
  * @throws UsageError for invalid options.
  */
-export const primaryBackupMaster = configured(master, (options: PrimaryBackupMasterOptions) =>
+export const primaryBackupMaster = withParsedOptions(master, (options: PrimaryBackupMasterOptions) =>
   checkOptions(options, 'primaryBackupMaster()'),
 )

@@ -3,41 +3,43 @@ import type { NodeId } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 
-/** Who is what, as the master has it. */
+/** The assignment of roles to servers, as decided by the master. */
 export interface Roles {
   readonly number: number
-  /** The number of the roles in which the primary became one. */
+  /** The primary's term: the `number` of the assignment that promoted it. */
   readonly reign: number
   readonly primary: NodeId
-  /** They have all that any client was told. */
+  /** The servers that have every update acknowledged to a client. */
   readonly backups: readonly NodeId[]
-  /** A server that is to become a backup, and may lack something. */
+  /** A server that is catching up to become a backup. */
   readonly joining: NodeId | null
-  /** With which start each takes part: one that has started again has lost what it had. */
+  /** The incarnation number of each member. A server that restarted has lost its data. */
   readonly starts: Readonly<Record<NodeId, number>>
 }
 
-interface OfRoles {
+interface WithRolesNumber {
   readonly number: number
 }
 
-interface OfReign {
+interface WithTerm {
   readonly reign: number
 }
 
 export type PrimaryBackupMessage =
   | LogRequest
   | LogResponse
-  /** From a server to the master, at a time of its own clock. */
+  /** A heartbeat to the master. `at` is the send time on the server's clock. */
   | { readonly type: 'alive'; readonly starts: number; readonly at: Micros }
-  /** The master has heard what was sent at that time, and has these roles. */
+  /** The current roles. `heard` echoes the heartbeat's `at`, which renews the primary's lease. */
   | { readonly type: 'roles'; readonly roles: Roles; readonly heard: Micros }
-  /** The primary is dead: take nothing from it any more, and say how much you have. */
-  | (OfRoles & { readonly type: 'suspend' })
-  | (OfRoles & { readonly type: 'suspended'; readonly applied: number })
-  | (OfReign & { readonly type: 'update'; readonly index: number; readonly entry: LoggedCommand })
-  /** All that the primary has, for who has something else, or nothing. */
-  | (OfReign & { readonly type: 'copy'; readonly applied: number; readonly replica: Replica })
-  | (OfReign & { readonly type: 'ack'; readonly starts: number; readonly applied: number })
-  /** From the primary to the master: who is joining has everything. */
-  | (OfRoles & { readonly type: 'ready'; readonly server: NodeId })
+  /**
+   * Tells a backup to stop accepting updates from the failed primary and to report its progress.
+   */
+  | (WithRolesNumber & { readonly type: 'suspend' })
+  | (WithRolesNumber & { readonly type: 'suspended'; readonly applied: number })
+  | (WithTerm & { readonly type: 'update'; readonly index: number; readonly entry: LoggedCommand })
+  /** The primary's full state, for a server whose own state is missing or stale. */
+  | (WithTerm & { readonly type: 'copy'; readonly applied: number; readonly replica: Replica })
+  | (WithTerm & { readonly type: 'ack'; readonly starts: number; readonly applied: number })
+  /** From the primary to the master: the joining server has caught up. */
+  | (WithRolesNumber & { readonly type: 'ready'; readonly server: NodeId })

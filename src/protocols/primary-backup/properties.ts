@@ -1,23 +1,23 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
-import { ofKind, type Property, remembering } from '../../checkers/property.ts'
+import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupServer, primaryBackup } from './server.ts'
 
-function isPrimaryOfItsData({ roles, reign, starts }: PrimaryBackupServer, id: NodeId): boolean {
+function isPrimaryOfCurrentTerm({ roles, reign, starts }: PrimaryBackupServer, id: NodeId): boolean {
   return roles?.primary === id && roles.reign === reign && roles.starts[id] === starts
 }
 
-/** No server has more updates of a reign than that reign's primary has applied. */
+/** No server has more updates in a term (`reign`) than that term's primary has applied. */
 export const onlyThePrimaryWrites: Property = alwaysWithMemory(
   'only the primary writes',
   primaryBackup,
   () => ({ appliedByReign: {} as Record<number, number> }),
   ({ appliedByReign }, server, { id }) => {
     const { reign, applied } = server
-    if (isPrimaryOfItsData(server, id)) appliedByReign[reign] = applied
+    if (isPrimaryOfCurrentTerm(server, id)) appliedByReign[reign] = applied
     const written = appliedByReign[reign] ?? 0
     return (
       applied <= written ||
@@ -27,21 +27,21 @@ export const onlyThePrimaryWrites: Property = alwaysWithMemory(
 )
 
 /**
- * The primary and the backups that the master names have every update that a primary has answered,
- * unless they have crashed since.
+ * The primary and the backups in the master's roles have every acknowledged update, unless they
+ * have crashed since.
  */
-export const backupCompleteness: Property = remembering(
+export const backupCompleteness: Property = createMemoryProperty(
   'backup completeness',
   [primaryBackup.kind, primaryBackupMaster.kind],
   {
     memory: () => ({ answered: 0, inheritedByReign: {} as Record<number, number> }),
     observer(nodes) {
-      const servers = ofKind(nodes, primaryBackup)
-      const masters = ofKind(nodes, primaryBackupMaster)
+      const servers = filterByKind(nodes, primaryBackup)
+      const masters = filterByKind(nodes, primaryBackupMaster)
       return (memory, _state, changed) => {
         const server = servers.find(({ id }) => id === changed.id)
-        if (server !== undefined && isPrimaryOfItsData(server.state, server.id)) {
-          // Each update of the primary's own reign waits until it is answered.
+        if (server !== undefined && isPrimaryOfCurrentTerm(server.state, server.id)) {
+          // Each update of the primary's own term stays in `waiting` until it is acknowledged.
           const { reign, applied, waiting } = server.state
           const inherited = (memory.inheritedByReign[reign] ??= applied)
           const answered = waiting[0] === undefined ? applied : waiting[0].index - 1
@@ -64,7 +64,7 @@ export const backupCompleteness: Property = remembering(
 /** The invariants of primary–backup replication. */
 export const primaryBackupInvariants: readonly Property[] = [onlyThePrimaryWrites, backupCompleteness]
 
-/** Progress: whoever is back is a backup again. */
+/** Liveness: every recovered server becomes a backup again. */
 export function allServersServe(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'all servers serve',
@@ -72,7 +72,7 @@ export function allServersServe(options: { readonly within?: Micros } = {}): Pro
     ([master]) => {
       const { primary, backups, starts } = master!.roles
       const missing = Object.keys(starts).filter((server) => server !== primary && !backups.includes(server))
-      return missing.length === 0 || `${missing.join(', ')} are no backups`
+      return missing.length === 0 || `${missing.join(', ')} are not backups`
     },
     options,
   )

@@ -2,10 +2,10 @@
 export const rules = {
   /** The primary answers once every backup has an operation (§4). */
   waitsFor: (backups: readonly string[]): readonly string[] => backups,
-  /** Whoever has not heard from the master for so long may have been replaced, and answers nobody. */
+  /** A primary whose lease has expired may have been replaced, so it must not respond. */
   mayServe: (steadyNow: number, leaseUntil: number): boolean => steadyNow < leaseUntil,
   /** A copy from a later primary proves that this one is deposed, before any roles say so. */
-  isDeposed: (reignOfData: number, reignOfRoles: number): boolean => reignOfData > reignOfRoles,
+  isDeposed: (dataTerm: number, rolesTerm: number): boolean => dataTerm > rolesTerm,
 }
 
 export type Rules = typeof rules

@@ -1,11 +1,11 @@
 import { clone } from '../../data/clone.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
-import { type LogRequest, loggedCommand } from '../../problems/replicated-log.ts'
+import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
 import {
   type Applied,
   applyOnce,
@@ -36,23 +36,26 @@ export interface PrimaryBackupOptions {
 
 /** A server that is the primary, a backup, or neither. */
 export interface PrimaryBackupServer {
-  /** How often it has started; on stable storage. */
+  /** Incarnation number: how many times the server has started. Persistent. */
   starts: number
   roles: Roles | null
-  /** Of earlier primaries it takes nothing any more. */
+  /** Messages from terms below this number are rejected. */
   suspendedFor: number
-  /** Whose copy it has. */
+  /** The term of the primary that the server's data came from. */
   reign: number
   applied: number
   replica: Replica
   leaseUntil: Micros
-  /** At the primary: how much each of the others has, and with which start. */
+  /** Primary only: each follower's acknowledged update count and incarnation. */
   acknowledged: Record<NodeId, { readonly starts: number; readonly applied: number }>
-  /** How much it had as it took the latest roles. All later answers wait for who is joining, and earlier ones may not have. */
+  /**
+   * `applied` when the latest roles were adopted. Later responses wait for the joining server;
+   * earlier ones may not have.
+   */
   appliedBefore: number
-  /** What some of them may lack. */
+  /** The updates that some follower may still lack. */
   recent: { readonly index: number; readonly entry: LoggedCommand }[]
-  /** Answers that wait until all have an operation. */
+  /** Responses held until all followers have the update. */
   waiting: { readonly index: number; readonly caller: Caller; readonly answer: Applied }[]
 }
 
@@ -79,16 +82,16 @@ const definition = defineNode<PrimaryBackupServer, PrimaryBackupMessage, Primary
     persistent: ['starts'],
     boot(state, ctx) {
       state.starts++
-      beat(state, ctx)
+      sendHeartbeat(state, ctx)
     },
     on: {
-      register: request,
-      command: request,
-      query: request,
+      register: handleRequest,
+      command: handleRequest,
+      query: handleRequest,
       roles(state, { roles, heard }, ctx) {
         state.leaseUntil = Math.max(state.leaseUntil, heard + (ctx.options.lease ?? ms(150)))
-        if (roles.number > (state.roles?.number ?? 0)) take(state, roles, ctx)
-        settle(state, ctx)
+        if (roles.number > (state.roles?.number ?? 0)) adoptRoles(state, roles, ctx)
+        sendReadyResponses(state, ctx)
       },
       suspend(state, { number }, ctx) {
         state.suspendedFor = Math.max(state.suspendedFor, number)
@@ -97,7 +100,7 @@ const definition = defineNode<PrimaryBackupServer, PrimaryBackupMessage, Primary
           ctx.reply({ type: 'suspended', number, applied: state.applied })
       },
       update(state, { reign, index, entry }, ctx) {
-        // The updates of a reign apply only on top of its copy.
+        // A term's updates apply only on top of that term's state copy.
         if (isStale(state, reign) || reign > state.reign) return
         if (index === state.applied + 1) apply(state, entry, ctx)
         acknowledge(state, ctx)
@@ -113,13 +116,13 @@ const definition = defineNode<PrimaryBackupServer, PrimaryBackupMessage, Primary
         const { roles } = state
         if (roles === null || !isPrimary(state, ctx) || reign !== roles.reign) return
         if (starts !== roles.starts[ctx.from]) return
-        const known = state.acknowledged[ctx.from]
-        if (known?.starts === starts && known.applied >= applied) return
+        const ack = state.acknowledged[ctx.from]
+        if (ack?.starts === starts && ack.applied >= applied) return
         state.acknowledged[ctx.from] = { starts, applied }
-        settle(state, ctx)
+        sendReadyResponses(state, ctx)
       },
     },
-    timeout: { heartbeat: beat },
+    timeout: { heartbeat: sendHeartbeat },
     steady: ['heartbeat'],
   },
 )
@@ -136,12 +139,12 @@ const checkOptions = is.options<PrimaryBackupOptions>(
 )
 
 /**
- * A server whose primary orders the operations and answers when all backups have them, as van
- * Renesse & Schneider 2004 describe it beside chain replication (§4). Data is kept in memory only,
- * so a restarted server gets a copy.
+ * A primary–backup server. The primary orders operations and responds once all backups have them
+ * (van Renesse & Schneider 2004, §4). Data is kept only in memory, so a restarted server needs a
+ * full copy.
  * @throws UsageError for invalid options.
  */
-export const primaryBackup = configured(definition, (options: PrimaryBackupOptions) =>
+export const primaryBackup = withParsedOptions(definition, (options: PrimaryBackupOptions) =>
   checkOptions(options, 'primaryBackup()'),
 )
 
@@ -155,22 +158,28 @@ function isPrimary({ roles, starts, reign }: PrimaryBackupServer, { self, option
   return !selectRules(options.bug).isDeposed(reign, roles.reign)
 }
 
-/** Who has to have everything before a client hears of it: also who is joining. */
-function followersOf({ backups, joining }: Roles): readonly NodeId[] {
+/**
+ * Returns the servers that must have an update before the client gets a response: the backups and
+ * any joining server.
+ */
+function listFollowers({ backups, joining }: Roles): readonly NodeId[] {
   return joining === null ? backups : [...backups, joining]
 }
 
-/** How much another server has, as it has started last; `null` for one that needs a copy. */
-function hasOf({ acknowledged, roles }: PrimaryBackupServer, server: NodeId): number | null {
-  const known = acknowledged[server]
-  return known !== undefined && known.starts === roles!.starts[server] ? known.applied : null
+/**
+ * Returns the update count acknowledged by a server's current incarnation, or `null` if it needs a
+ * full copy.
+ */
+function getAcknowledgedIndex({ acknowledged, roles }: PrimaryBackupServer, server: NodeId): number | null {
+  const ack = acknowledged[server]
+  return ack !== undefined && ack.starts === roles!.starts[server] ? ack.applied : null
 }
 
-function take(state: PrimaryBackupServer, roles: Roles, ctx: Ctx): void {
-  const isNew = state.roles?.reign !== roles.reign
+function adoptRoles(state: PrimaryBackupServer, roles: Roles, ctx: Ctx): void {
+  const isNewTerm = state.roles?.reign !== roles.reign
   state.roles = roles
   state.appliedBefore = state.applied
-  if (isNew) {
+  if (isNewTerm) {
     for (const { caller } of state.waiting) ctx.replyTo(caller, { type: 'notLeader', leader: roles.primary })
     Object.assign(state, { waiting: [], recent: [], acknowledged: {} })
     if (isPrimary(state, ctx)) state.reign = roles.reign
@@ -178,7 +187,7 @@ function take(state: PrimaryBackupServer, roles: Roles, ctx: Ctx): void {
   if (isPrimary(state, ctx)) resend(state, ctx)
 }
 
-function request(state: PrimaryBackupServer, message: LogRequest, ctx: Ctx): void {
+function handleRequest(state: PrimaryBackupServer, message: LogRequest, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options
   const { roles } = state
   if (roles === null || !isPrimary(state, ctx)) {
@@ -191,15 +200,15 @@ function request(state: PrimaryBackupServer, message: LogRequest, ctx: Ctx): voi
     const output = machine.read(state.replica.machine, message.command)
     state.waiting.push({ index: state.applied, caller, answer: { type: 'result', output } })
   } else {
-    const entry = loggedCommand(message)
+    const entry = toLoggedCommand(message)
     const answer = apply(state, entry, ctx)
     const index = state.applied
     state.waiting.push({ index, caller, answer })
     state.recent.push({ index, entry })
-    const followers = followersOf(roles).filter((server) => hasOf(state, server) !== null)
+    const followers = listFollowers(roles).filter((server) => getAcknowledgedIndex(state, server) !== null)
     ctx.broadcast({ type: 'update', reign: roles.reign, index, entry }, followers)
   }
-  settle(state, ctx)
+  sendReadyResponses(state, ctx)
 }
 
 function apply(state: PrimaryBackupServer, entry: LoggedCommand, ctx: Ctx): Applied {
@@ -211,40 +220,46 @@ function acknowledge({ reign, starts, applied }: PrimaryBackupServer, ctx: Ctx):
   ctx.reply({ type: 'ack', reign, starts, applied })
 }
 
-/** The primary answers what all others have, as long as it surely is the primary. */
-function settle(state: PrimaryBackupServer, ctx: Ctx): void {
+/**
+ * Sends the responses whose updates all followers have acknowledged, provided that the lease is
+ * valid.
+ */
+function sendReadyResponses(state: PrimaryBackupServer, ctx: Ctx): void {
   const { roles, waiting } = state
   if (roles === null || !isPrimary(state, ctx)) return
-  const followers = followersOf(roles)
+  const followers = listFollowers(roles)
   const { waitsFor, mayServe } = selectRules(ctx.options.bug)
-  const had = Math.min(state.applied, ...waitsFor(followers).map((server) => hasOf(state, server) ?? -1))
+  const acknowledgedIndex = Math.min(
+    state.applied,
+    ...waitsFor(followers).map((server) => getAcknowledgedIndex(state, server) ?? -1),
+  )
   state.recent = state.recent.filter(({ index }) =>
-    followers.some((server) => (hasOf(state, server) ?? 0) < index),
+    followers.some((server) => (getAcknowledgedIndex(state, server) ?? 0) < index),
   )
   if (!mayServe(ctx.steadyNow, state.leaseUntil)) return
-  for (const { index, caller, answer } of waiting) if (index <= had) ctx.replyTo(caller, answer)
-  state.waiting = waiting.filter(({ index }) => index > had)
+  for (const { index, caller, answer } of waiting) if (index <= acknowledgedIndex) ctx.replyTo(caller, answer)
+  state.waiting = waiting.filter(({ index }) => index > acknowledgedIndex)
 }
 
-/** Sends everybody again what they may lack: all of it to who has something else, or nothing. */
+/** Resends unacknowledged updates, or a full copy to a follower that needs one. */
 function resend(state: PrimaryBackupServer, ctx: Ctx): void {
   const { reign, joining, number } = state.roles!
   const { applied, recent } = state
   const first = recent[0]?.index ?? applied + 1
-  for (const server of followersOf(state.roles!)) {
-    const had = hasOf(state, server)
-    // Of what was not sent to it while it was no backup, there may be nothing left but what it has come to.
-    if (had === null || had < first - 1)
+  for (const server of listFollowers(state.roles!)) {
+    const acknowledgedIndex = getAcknowledgedIndex(state, server)
+    // Updates from before the server joined may no longer be in `recent`.
+    if (acknowledgedIndex === null || acknowledgedIndex < first - 1)
       ctx.send(server, { type: 'copy', reign, applied, replica: clone(state.replica) })
     else
       for (const { index, entry } of recent)
-        if (index > had) ctx.send(server, { type: 'update', reign, index, entry })
-    if (server === joining && had !== null && had >= state.appliedBefore)
+        if (index > acknowledgedIndex) ctx.send(server, { type: 'update', reign, index, entry })
+    if (server === joining && acknowledgedIndex !== null && acknowledgedIndex >= state.appliedBefore)
       ctx.send(ctx.options.master, { type: 'ready', number, server })
   }
 }
 
-function beat(state: PrimaryBackupServer, ctx: Ctx): void {
+function sendHeartbeat(state: PrimaryBackupServer, ctx: Ctx): void {
   const { starts } = state
   ctx.send(ctx.options.master, { type: 'alive', starts, at: ctx.steadyNow })
   if (isPrimary(state, ctx)) resend(state, ctx)

@@ -1,28 +1,34 @@
 import { eventually } from '../../checkers/eventually.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId, ProgramContext } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import type { AdministratorRequest, Message } from './messages.ts'
 
-/** Something to ask of the leader, and when at the earliest, µs of the administrator's clock. */
+/** A request to the leader, and its earliest start time in µs on the administrator's clock. */
 export interface RaftAdministratorStep {
   readonly at: Micros
   readonly request: AdministratorRequest
 }
 
-/** Whom an administrator of a cluster asks, and which members it asks for. */
+/** Options for `raftAdministrator`. */
 export interface RaftAdministratorOptions {
-  /** Whom to ask. */
+  /** The servers to contact. */
   readonly servers: readonly NodeId[]
-  /** What to ask for, in order of time; or `draws` many things drawn from the seed. */
+  /** Scheduled requests, in addition to the random ones from `draws`. */
   readonly steps?: readonly RaftAdministratorStep[]
-  /** How many membership changes and transfers to draw from the seed. @defaultValue 0 */
+  /**
+   * The number of random membership changes and leadership transfers.
+   * @defaultValue 0
+   */
   readonly draws?: number
-  /** The minimum size of a drawn configuration. @defaultValue 3 */
+  /**
+   * The minimum size of a random configuration.
+   * @defaultValue 3
+   */
   readonly membersMin?: number
   /** How long to wait for a response before trying another server, µs. @defaultValue 1 s */
   readonly timeout?: Micros
@@ -33,9 +39,9 @@ export interface RaftAdministratorOptions {
   readonly numbered?: boolean
 }
 
-/** An administrator, as properties see it. */
+/** The state of a Raft administrator. */
 export interface RaftAdministrator {
-  /** The server that is asked next. */
+  /** The server to contact next: the presumed leader. */
   favourite: NodeId
   fulfilled: number
   refused: number
@@ -48,14 +54,14 @@ const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOp
   client: true,
   initial: ({ servers }) => ({ favourite: servers[0] ?? '', fulfilled: 0, refused: 0, planned: 0 }),
   operations({ servers, steps = [], draws = 0, membersMin = 3 }, random, { until }) {
-    const drawn = Array.from({ length: draws }, (): RaftAdministratorStep => {
+    const randomSteps = Array.from({ length: draws }, (): RaftAdministratorStep => {
       const at = random.int(0, Math.floor(until / 2))
       if (random.chance(1, 3))
         return { at, request: { type: 'transferLeadership', to: random.pick(servers) } }
       const members = random.sample(servers, random.int(Math.min(membersMin, servers.length), servers.length))
       return { at, request: { type: 'changeMembership', members } }
     })
-    return [...steps, ...drawn].sort((a, b) => a.at - b.at)
+    return [...steps, ...randomSteps].sort((a, b) => a.at - b.at)
   },
   *run(state, ctx) {
     const steps = ctx.operations as readonly RaftAdministratorStep[]
@@ -63,7 +69,7 @@ const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOp
     for (const [index, { at, request }] of steps.entries()) {
       yield* ctx.sleep(Math.max(0, at - ctx.now))
       const isNumbered = ctx.options.numbered && request.type === 'changeMembership'
-      yield* untilAnswered(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
+      yield* callUntilDone(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
     }
   },
 })
@@ -73,7 +79,7 @@ type RequestOf<Type> = Extract<AdministratorRequest, { readonly type: Type }>
 const requestType = is.oneOf(['changeMembership', 'transferLeadership'])
 
 const checkRequest = is.either(
-  (given) => is.isObject(given) && ('to' in given || given.type === 'transferLeadership'),
+  (value) => is.isObject(value) && ('to' in value || value.type === 'transferLeadership'),
   is.options<RequestOf<'transferLeadership'>>({ type: is.oneOf(['transferLeadership']), to: is.name() }, [
     'type',
     'to',
@@ -107,24 +113,24 @@ const checkOptions = is.options<RaftAdministratorOptions>(
  * done or refused.
  * @throws UsageError for unknown or invalid options.
  */
-export const raftAdministrator: NodeFactory<RaftAdministrator, RaftAdministratorOptions> = configured(
+export const raftAdministrator: NodeFactory<RaftAdministrator, RaftAdministratorOptions> = withParsedOptions(
   definition,
   (options: RaftAdministratorOptions) => checkOptions(options, 'raftAdministrator()'),
 )
 
-function* untilAnswered(state: RaftAdministrator, ctx: Ctx, request: AdministratorRequest) {
+function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: AdministratorRequest) {
   const { servers, timeout = seconds(1) } = ctx.options
   for (;;) {
-    const answer = yield* ctx.call(state.favourite, request, timeout)
-    if (answer?.type === 'membershipChanged' || answer?.type === 'leadershipTransferred') {
+    const response = yield* ctx.call(state.favourite, request, timeout)
+    if (response?.type === 'membershipChanged' || response?.type === 'leadershipTransferred') {
       state.fulfilled++
       return
     }
-    if (answer?.type === 'refused') {
+    if (response?.type === 'refused') {
       state.refused++
       return
     }
-    const hint = answer?.type === 'notLeader' ? answer.leader : null
+    const hint = response?.type === 'notLeader' ? response.leader : null
     if (hint !== null && hint !== state.favourite) state.favourite = hint
     else {
       state.favourite = servers[(servers.indexOf(state.favourite) + 1) % servers.length]!
@@ -133,7 +139,7 @@ function* untilAnswered(state: RaftAdministrator, ctx: Ctx, request: Administrat
   }
 }
 
-/** Once the cluster is whole again, everything an administrator asked for is done, or refused. */
+/** After healing, every administrator request is eventually completed or refused. */
 export function everyChangeIsAnswered(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'every change is answered',

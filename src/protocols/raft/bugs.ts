@@ -2,16 +2,17 @@ import type { PlantedBug } from '../../problems/planted-bug.ts'
 import type { Replica } from '../../problems/sessions.ts'
 import { applyOnce } from '../../problems/sessions.ts'
 import { lastIndex, termAt } from './log.ts'
-import { type Rules, replicatedIndex, rules } from './rules.ts'
+import { findReplicatedIndex, type Rules, rules } from './rules.ts'
 
-/** A rule of Raft that is broken on purpose, and what stands in its place. */
+/** A planted Raft bug with its faulty rule overrides. */
 export interface RaftBug extends PlantedBug {
   readonly rules: Partial<Rules>
 }
 
-const without = (...fields: readonly string[]) => rules.persistent.filter((field) => !fields.includes(field))
+const persistentFieldsExcept = (...fields: readonly string[]) =>
+  rules.persistent.filter((field) => !fields.includes(field))
 
-/** Raft with one rule broken, by the names that `raft({ bug })` takes. */
+/** Planted Raft bugs, keyed by the `bug` option of `raft`. */
 export const raftBugs = {
   'commits-older-term-by-count': {
     id: 'R1',
@@ -19,7 +20,7 @@ export const raftBugs = {
     violates: 'leader completeness',
     rules: {
       commitIndex: (server, leader, self) =>
-        Math.max(server.commitIndex, replicatedIndex(server, leader, self)),
+        Math.max(server.commitIndex, findReplicatedIndex(server, leader, self)),
     },
   },
   'counts-votes-of-older-terms': {
@@ -32,14 +33,14 @@ export const raftBugs = {
     id: 'R3',
     brokenRule: 'votedFor is not on stable storage: a server that restarts votes again in the same term.',
     violates: 'election safety',
-    rules: { persistent: without('votedFor') },
+    rules: { persistent: persistentFieldsExcept('votedFor') },
   },
   'acknowledges-before-durable': {
     id: 'R4',
     brokenRule:
       'Entries are acknowledged before they are durable: a crash drops all that follows the snapshot.',
     violates: 'leader completeness',
-    rules: { persistent: without('log') },
+    rules: { persistent: persistentFieldsExcept('log') },
   },
   'match-index-from-last-request': {
     id: 'R6',
@@ -54,7 +55,7 @@ export const raftBugs = {
     violates: 'every operation returns',
     rules: {
       commitIndex(server, leader, self) {
-        const replicated = Math.min(replicatedIndex(server, leader, self), lastIndex(server))
+        const replicated = Math.min(findReplicatedIndex(server, leader, self), lastIndex(server))
         let { commitIndex } = server
         while (commitIndex < replicated && termAt(server, commitIndex + 1) === server.currentTerm)
           commitIndex++
@@ -83,7 +84,7 @@ export const raftBugs = {
   },
   'counts-votes-as-a-list': {
     id: 'R13',
-    brokenRule: 'Votes are counted one by one, not by who gave them, so that a duplicate counts twice.',
+    brokenRule: 'Votes are counted as a list instead of a set of voters, so a duplicate counts twice.',
     violates: 'election safety',
     rules: {
       countVote(votes, from) {
@@ -106,8 +107,7 @@ export const raftBugs = {
   },
   'no-sessions': {
     id: 'R16',
-    brokenRule:
-      'Nobody remembers which commands have been applied: a command that is retried takes effect twice.',
+    brokenRule: 'Sessions do not deduplicate commands, so a retried command takes effect twice.',
     violates: 'linearizability',
     rules: {
       apply(replica: Replica, machine, index, entry, options) {

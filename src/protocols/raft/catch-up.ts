@@ -10,7 +10,7 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Ctx } from './context.ts'
 import { lastIndex } from './log.ts'
-import { type Progress, progressOf, type Server } from './state.ts'
+import { findProgress, type Progress, type Server } from './state.ts'
 
 /** Whether the server is a leader that has to keep its log and snapshot for a follower. */
 export function isCompactionPaused({ role }: Server): boolean {
@@ -42,8 +42,8 @@ export function trackCatchUp(server: Server, progress: Progress, ctx: Ctx): void
   } else ctx.after(ctx.options.electionTimeout[1], 'catchUp', progress.server)
 }
 
-/** The follower has stopped answering. */
-export function catchUpTimeout({ role }: Server, _ctx: Ctx, follower: NodeId): void {
-  const progress = role.type === 'leader' ? progressOf(role, follower) : undefined
+/** The follower has stopped responding, so compaction resumes. */
+export function handleCatchUpTimeout({ role }: Server, _ctx: Ctx, follower: NodeId): void {
+  const progress = role.type === 'leader' ? findProgress(role, follower) : undefined
   if (progress !== undefined) delete progress.catchUpIndex
 }

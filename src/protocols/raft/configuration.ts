@@ -1,20 +1,20 @@
 import type { NodeId } from '../../node/context.ts'
 import {
   isQuorum,
+  listQuorumServers,
+  listQuorumVoters,
   type QuorumPhase,
   type Quorums,
-  serversOfQuorums,
-  votersOfQuorums,
 } from '../../problems/quorums/quorums.ts'
 
-/** The servers of a cluster: C_new, or C_old,new while `outgoing` is there (§6). */
+/** The servers of a cluster: C_new, or C_old,new while `outgoing` is set (§6). */
 export interface Configuration {
   readonly voters: readonly NodeId[]
   /** C_old of a joint configuration, whose majority is needed as well; else `null`. */
   readonly outgoing: readonly NodeId[] | null
   /** New servers that receive the log, and have no vote until they have caught up (§6; dissertation §4.2.1). */
   readonly learners: readonly NodeId[]
-  /** Who may decide for all; where it is missing, majorities do. */
+  /** A custom quorum system. Without one, majorities are used. */
   readonly quorums?: Quorums
   /** The latest numbered change of each administrator that is complete. */
   readonly completed?: readonly ChangeId[]
@@ -33,7 +33,7 @@ export function isCompleted({ completed = [] }: Configuration, id: ChangeId): bo
   )
 }
 
-/** The same configuration, with the record that a change is complete. */
+/** Returns a copy of the configuration that records the change as complete. */
 export function markCompleted(configuration: Configuration, id: ChangeId): Configuration {
   const others = configuration.completed?.filter(({ administrator }) => administrator !== id.administrator)
   return { ...configuration, completed: [...(others ?? []), id] }
@@ -42,14 +42,14 @@ export function markCompleted(configuration: Configuration, id: ChangeId): Confi
 /** How membership changes: by joint consensus (§6), or one server at a time (dissertation §4.1). */
 export type MembershipChange = 'joint' | 'single-server'
 
-export function configurationOf(voters: readonly NodeId[]): Configuration {
+export function createConfiguration(voters: readonly NodeId[]): Configuration {
   return { voters: [...voters], outgoing: null, learners: [] }
 }
 
-/** Whoever has no weight receives the log, and neither votes nor leads. */
-export function configurationOfQuorums(quorums: Quorums): Configuration {
-  const voters = votersOfQuorums(quorums)
-  const learners = serversOfQuorums(quorums).filter((server) => !voters.includes(server))
+/** Servers with weight 0 become learners: they receive the log but neither vote nor lead. */
+export function createQuorumConfiguration(quorums: Quorums): Configuration {
+  const voters = listQuorumVoters(quorums)
+  const learners = listQuorumServers(quorums).filter((server) => !voters.includes(server))
   return { voters: [...voters], outgoing: null, learners, quorums }
 }
 
@@ -58,33 +58,36 @@ export function isVoter({ voters, outgoing }: Configuration, server: NodeId): bo
 }
 
 /** All servers that the leader replicates to, once each. */
-export function serversOf({ voters, outgoing, learners }: Configuration): readonly NodeId[] {
+export function listServers({ voters, outgoing, learners }: Configuration): readonly NodeId[] {
   return outgoing === null && learners.length === 0
     ? voters
     : [...new Set([...voters, ...(outgoing ?? []), ...learners])]
 }
 
 /**
- * Whether something holds of a majority – of a joint configuration, of separate majorities of C_old and of C_new (§6). It
- * decides elections, reads and leases alike. Where the configuration has quorums of its own, elections are phase 1, and all else is
- * phase 2: nobody is elected without one of those who commit, and so none while they recognise their leader.
+ * Returns whether a majority satisfies `predicate`. A joint configuration needs separate majorities
+ * of C_old and C_new (§6). Used for elections, reads and leases. With custom quorums, elections use
+ * phase 1 and everything else phase 2; the two intersect, so no candidate can win while a phase 2
+ * quorum recognises the leader.
  */
-export function holdsOfMajority(
+export function majoritySatisfies(
   { voters, outgoing, quorums }: Configuration,
-  holdsOf: (server: NodeId) => boolean,
+  predicate: (server: NodeId) => boolean,
   phase: QuorumPhase = 2,
 ): boolean {
-  if (quorums !== undefined) return isQuorum(quorums, phase, voters.filter(holdsOf))
-  return holdsOfMost(voters, holdsOf) && (outgoing === null || holdsOfMost(outgoing, holdsOf))
+  if (quorums !== undefined) return isQuorum(quorums, phase, voters.filter(predicate))
+  return (
+    moreThanHalfSatisfy(voters, predicate) && (outgoing === null || moreThanHalfSatisfy(outgoing, predicate))
+  )
 }
 
-function holdsOfMost(servers: readonly NodeId[], holdsOf: (server: NodeId) => boolean): boolean {
+function moreThanHalfSatisfy(servers: readonly NodeId[], predicate: (server: NodeId) => boolean): boolean {
   let count = 0
-  for (const server of servers) if (holdsOf(server)) count++
+  for (const server of servers) if (predicate(server)) count++
   return count * 2 > servers.length
 }
 
-/** Whether so many servers could be a majority, whichever they are: a quick look, before anybody's name is asked. */
+/** A cheap precheck: whether this many servers could form a majority. */
 export function couldBeMajority({ voters, quorums }: Configuration, servers: number): boolean {
   return quorums !== undefined || servers * 2 > voters.length
 }
@@ -94,20 +97,20 @@ export function isMajority(
   servers: readonly NodeId[],
   phase: QuorumPhase = 2,
 ): boolean {
-  return holdsOfMajority(configuration, (server) => servers.includes(server), phase)
+  return majoritySatisfies(configuration, (server) => servers.includes(server), phase)
 }
 
 /** The largest value that a majority has reached, which decides commitment. */
-export function reachedByMajority(
+export function findMajorityValue(
   { voters, outgoing, quorums }: Configuration,
   valueAt: (server: NodeId) => number,
 ): number {
-  if (quorums !== undefined) return reachedByQuorum(quorums, voters, valueAt)
+  if (quorums !== undefined) return findQuorumValue(quorums, voters, valueAt)
   const reached = median(voters, valueAt)
   return outgoing === null ? reached : Math.min(reached, median(outgoing, valueAt))
 }
 
-function reachedByQuorum(
+function findQuorumValue(
   quorums: Quorums,
   voters: readonly NodeId[],
   valueAt: (server: NodeId) => number,
@@ -125,26 +128,30 @@ function reachedByQuorum(
 }
 
 function median(servers: readonly NodeId[], valueAt: (server: NodeId) => number): number {
-  // Sorted by insertion, downwards: few as they are, `sort` would cost a sixth of a run.
+  // Descending insertion sort. On these tiny arrays, `sort` would take a sixth of a run's time.
   const values: number[] = []
   for (const server of servers) {
     const value = valueAt(server)
-    let place = values.length
+    let index = values.length
     values.push(value)
-    for (; place > 0 && values[place - 1]! < value; place--) values[place] = values[place - 1]!
-    values[place] = value
+    for (; index > 0 && values[index - 1]! < value; index--) values[index] = values[index - 1]!
+    values[index] = value
   }
   return values[Math.floor(values.length / 2)] ?? 0
 }
 
-/** Whether the voters are exactly `members`, and no change is under way. */
-export function isMadeOf({ voters, outgoing, learners }: Configuration, members: readonly NodeId[]): boolean {
-  return outgoing === null && learners.length === 0 && sameServers(voters, members)
+/** Returns whether the voters are exactly `members` and no change is in progress. */
+export function hasExactMembers(
+  { voters, outgoing, learners }: Configuration,
+  members: readonly NodeId[],
+): boolean {
+  return outgoing === null && learners.length === 0 && areSameServers(voters, members)
 }
 
 /**
- * The configuration that follows on the way to `members`, or `null` when there is none yet. New servers become
- * learners first; then either C_old,new and C_new follow, or one server after the other is added and removed.
+ * Returns the next configuration on the way to `members`, or `null` if none is due yet. New servers
+ * first become learners. Then either C_old,new and C_new follow, or servers are added and removed
+ * one at a time.
  */
 export function nextConfiguration(
   current: Configuration,
@@ -153,13 +160,13 @@ export function nextConfiguration(
   hasCaughtUp: (server: NodeId) => boolean,
 ): Configuration | null {
   const { voters, outgoing, learners } = current
-  // Whoever leads completes a joint configuration, even if it did not begin it.
+  // Any leader completes a joint configuration, even one that it did not begin.
   if (outgoing !== null) return { voters: [...voters], outgoing: null, learners: [] }
   if (members === null) return null
   const added = members.filter((server) => !voters.includes(server))
   if (added.some((server) => !learners.includes(server)))
     return { voters: [...voters], outgoing: null, learners: added }
-  if (sameServers(voters, members))
+  if (areSameServers(voters, members))
     return learners.length === 0 ? null : { voters: [...voters], outgoing: null, learners: [] }
   if (change === 'joint')
     return added.every(hasCaughtUp) ? { voters: [...members], outgoing: [...voters], learners: [] } : null
@@ -175,6 +182,6 @@ export function nextConfiguration(
   return { voters: voters.filter((server) => server !== removed), outgoing: null, learners: [] }
 }
 
-function sameServers(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+function areSameServers(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((server) => b.includes(server))
 }

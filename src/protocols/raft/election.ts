@@ -1,35 +1,35 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { advanceCommitIndex } from './commitment.ts'
-import { holdsOfMajority, isVoter, serversOf } from './configuration.ts'
+import { isVoter, listServers, majoritySatisfies } from './configuration.ts'
 import type { Ctx } from './context.ts'
 import {
   append,
   configurationAt,
-  currentConfiguration,
+  findLatestConfigurationIndex,
+  getCurrentConfiguration,
+  getLogEnd,
   lastIndex,
-  latestConfigurationIndex,
-  logEnd,
 } from './log.ts'
 import type { Messages } from './messages.ts'
 import { newProgress } from './progress.ts'
 import {
   becomeFollower,
   enterTerm,
-  hearsLeader,
+  getRemainingLease,
+  hasRecentLeader,
   observeTerm,
-  remainingLease,
   resetElectionTimer,
 } from './roles.ts'
-import { broadcast } from './sending.ts'
-import { type Progress, progressOf, type Server } from './state.ts'
+import { broadcastEntries } from './sending.ts'
+import { findProgress, type Progress, type Server } from './state.ts'
 
-/** The election timeout elapsed without a word from a leader (§5.2). */
-export function electionTimeout(server: Server, ctx: Ctx): void {
+/** The election timeout elapsed with no message from a leader (§5.2). */
+export function handleElectionTimeout(server: Server, ctx: Ctx): void {
   if (server.role.type === 'leader') return
-  // A server that was removed hears nothing more; clients must not be sent to the leader it once had.
+  // A removed server gets no more messages, so it must stop redirecting clients to its old leader.
   if (server.role.type === 'follower') server.role.leader = null
-  if (!mayBeNeeded(server, ctx.self)) {
+  if (!mayCampaign(server, ctx.self)) {
     resetElectionTimer(ctx)
     return
   }
@@ -39,29 +39,33 @@ export function electionTimeout(server: Server, ctx: Ctx): void {
 }
 
 /**
- * Whether a server may have to lead: as long as the configuration without it is not committed, nobody else may have the entries
- * that it takes to be elected (dissertation §4.2.2).
+ * Returns whether the server may start an election. A removed server may until its removal is
+ * committed, because it could be the only one whose log is up-to-date enough to win (dissertation
+ * §4.2.2).
  */
-function mayBeNeeded(server: Server, self: NodeId): boolean {
+function mayCampaign(server: Server, self: NodeId): boolean {
   const { configurationIndex, commitIndex } = server
-  if (isVoter(currentConfiguration(server), self)) return true
+  if (isVoter(getCurrentConfiguration(server), self)) return true
   if (configurationIndex <= commitIndex) return false
-  return isVoter(configurationAt(server, latestConfigurationIndex(server, configurationIndex - 1)), self)
+  return isVoter(configurationAt(server, findLatestConfigurationIndex(server, configurationIndex - 1)), self)
 }
 
-/** Asks first who would vote (dissertation §9.6); asks again if no majority answers within an election timeout. */
+/**
+ * Polls the other servers before raising the term (dissertation §9.6). Repeats after an election
+ * timeout if no majority agrees.
+ */
 function startPreVote(server: Server, ctx: Ctx): void {
   server.role = { type: 'preCandidate', votes: [] }
   resetElectionTimer(ctx)
-  const others = otherServers(server, ctx)
-  const { lastLogIndex, lastLogTerm } = logEnd(server)
+  const others = listOtherServers(server, ctx)
+  const { lastLogIndex, lastLogTerm } = getLogEnd(server)
   ctx.broadcast({ type: 'preVote', term: server.currentTerm + 1, lastLogIndex, lastLogTerm }, others)
   countPreVote(server, ctx.self, ctx)
 }
 
-export function preVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
+export function handlePreVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
   const { rules } = ctx.options
-  const voteGranted = !hearsLeader(server, ctx) && rules.isUpToDate(message, logEnd(server))
+  const voteGranted = !hasRecentLeader(server, ctx) && rules.isUpToDate(message, getLogEnd(server))
   if (!voteGranted) ctx.note('a pre-vote is refused')
   ctx.reply({
     type: 'preVoteResponse',
@@ -71,7 +75,7 @@ export function preVote(server: Server, message: Messages['preVote'], ctx: Ctx):
   })
 }
 
-export function preVoteResponse(server: Server, message: Messages['preVoteResponse'], ctx: Ctx): void {
+export function handlePreVoteResponse(server: Server, message: Messages['preVoteResponse'], ctx: Ctx): void {
   if (message.voteGranted) countPreVote(server, ctx.from, ctx)
 }
 
@@ -79,7 +83,7 @@ function countPreVote(server: Server, from: string, ctx: Ctx): void {
   const { rules } = ctx.options
   if (server.role.type !== 'preCandidate') return
   rules.countVote(server.role.votes, from)
-  if (rules.isElected(currentConfiguration(server), server.role.votes)) startElection(server, false, ctx)
+  if (rules.isElected(getCurrentConfiguration(server), server.role.votes)) startElection(server, false, ctx)
 }
 
 /** Candidates (Figure 2): increment currentTerm, vote for self, reset the election timer, send RequestVote to all others. */
@@ -88,24 +92,24 @@ function startElection(server: Server, isTransfer: boolean, ctx: Ctx): void {
   castVote(server, ctx.self, isTransfer, ctx)
   resetElectionTimer(ctx)
   server.role = { type: 'candidate', votes: [] }
-  const others = otherServers(server, ctx)
-  const { lastLogIndex, lastLogTerm } = logEnd(server)
+  const others = listOtherServers(server, ctx)
+  const { lastLogIndex, lastLogTerm } = getLogEnd(server)
   const term = server.currentTerm
   ctx.broadcast({ type: 'requestVote', term, isTransfer, lastLogIndex, lastLogTerm }, others)
   countVote(server, ctx.self, ctx)
 }
 
 /** RequestVote RPC, receiver implementation (Figure 2). */
-export function requestVote(server: Server, message: Messages['requestVote'], ctx: Ctx): void {
+export function handleRequestVote(server: Server, message: Messages['requestVote'], ctx: Ctx): void {
   const { checkQuorum, rules } = ctx.options
-  // The term stays as it is too, or a removed server could depose one leader after another.
-  if (checkQuorum && !message.isTransfer && message.term > server.currentTerm && hearsLeader(server, ctx))
+  // Ignore the term too, or a removed server could depose one leader after another.
+  if (checkQuorum && !message.isTransfer && message.term > server.currentTerm && hasRecentLeader(server, ctx))
     return
   observeTerm(server, message.term, ctx)
   const voteGranted =
-    rules.mayVoteDespiteLease(conflictingLease(server, ctx.from, message.isTransfer, ctx)) &&
+    rules.mayVoteDespiteLease(getConflictingLease(server, ctx.from, message.isTransfer, ctx)) &&
     (server.votedFor === null || server.votedFor === ctx.from) &&
-    rules.isUpToDate(message, logEnd(server))
+    rules.isUpToDate(message, getLogEnd(server))
   if (voteGranted) {
     castVote(server, ctx.from, message.isTransfer, ctx)
     // After granting a vote it waits before it campaigns (Figure 2), so its pre-vote ends here.
@@ -116,7 +120,7 @@ export function requestVote(server: Server, message: Messages['requestVote'], ct
 }
 
 function castVote(server: Server, candidate: NodeId, isTransfer: boolean, ctx: Ctx): void {
-  const leaseLeft = conflictingLease(server, candidate, isTransfer, ctx)
+  const leaseLeft = getConflictingLease(server, candidate, isTransfer, ctx)
   if (leaseLeft > 0) server.leaseLeftAtVote = leaseLeft
   server.votedFor = candidate
 }
@@ -125,13 +129,13 @@ function castVote(server: Server, candidate: NodeId, isTransfer: boolean, ctx: C
  * The remaining time of a lease that this vote would break, µs, or 0. A leader gives up its lease
  * before a transfer. A repeated vote, or one for the known winner of this term, changes nothing.
  */
-function conflictingLease(server: Server, candidate: NodeId, isTransfer: boolean, ctx: Ctx): Micros {
+function getConflictingLease(server: Server, candidate: NodeId, isTransfer: boolean, ctx: Ctx): Micros {
   const { role, votedFor } = server
   const hasWon = role.type === 'follower' && role.leader === candidate
-  return isTransfer || hasWon || votedFor === candidate ? 0 : remainingLease(server, ctx)
+  return isTransfer || hasWon || votedFor === candidate ? 0 : getRemainingLease(server, ctx)
 }
 
-export function requestVoteResponse(
+export function handleRequestVoteResponse(
   server: Server,
   message: Messages['requestVoteResponse'],
   ctx: Ctx,
@@ -143,7 +147,7 @@ function countVote(server: Server, from: string, ctx: Ctx): void {
   const { rules } = ctx.options
   if (server.role.type !== 'candidate') return
   rules.countVote(server.role.votes, from)
-  if (rules.isElected(currentConfiguration(server), server.role.votes)) becomeLeader(server, ctx)
+  if (rules.isElected(getCurrentConfiguration(server), server.role.votes)) becomeLeader(server, ctx)
 }
 
 /** Leaders (Figure 2): upon election, send AppendEntries to each server, here with the term's no-op (§8). */
@@ -151,7 +155,7 @@ function becomeLeader(server: Server, ctx: Ctx): void {
   const { electionTimeout, checkQuorum } = ctx.options
   const nextIndex = lastIndex(server) + 1
   const progress: Progress[] = []
-  for (const other of otherServers(server, ctx)) progress.push(newProgress(other, nextIndex))
+  for (const other of listOtherServers(server, ctx)) progress.push(newProgress(other, nextIndex))
   ctx.note('an election is won')
   ctx.cancel('election')
   server.role = {
@@ -167,16 +171,16 @@ function becomeLeader(server: Server, ctx: Ctx): void {
   }
   append(server, { term: server.currentTerm, type: 'noOp' })
   if (checkQuorum) ctx.after(electionTimeout[1], 'checkQuorum')
-  broadcast(server, server.role, ctx)
+  broadcastEntries(server, server.role, ctx)
   advanceCommitIndex(server, server.role, ctx)
 }
 
-/** A leader that no majority has answered for an election timeout steps down (dissertation §6.2). */
-export function checkQuorumTimeout(server: Server, ctx: Ctx): void {
+/** A leader steps down if no majority has responded for an election timeout (dissertation §6.2). */
+export function handleCheckQuorumTimeout(server: Server, ctx: Ctx): void {
   const { role } = server
   if (role.type !== 'leader') return
-  const hasAnswered = (id: NodeId) => id === ctx.self || progressOf(role, id)?.isActive === true
-  if (!holdsOfMajority(currentConfiguration(server), hasAnswered)) {
+  const hasResponded = (id: NodeId) => id === ctx.self || findProgress(role, id)?.isActive === true
+  if (!majoritySatisfies(getCurrentConfiguration(server), hasResponded)) {
     becomeFollower(server, server.currentTerm, null, ctx)
     return
   }
@@ -185,12 +189,12 @@ export function checkQuorumTimeout(server: Server, ctx: Ctx): void {
 }
 
 /** A leadership transfer: starts an election at once, without a pre-vote (dissertation §3.10). */
-export function timeoutNow(server: Server, ctx: Ctx): void {
+export function handleTimeoutNow(server: Server, ctx: Ctx): void {
   if (server.role.type === 'leader') return
-  if (!isVoter(currentConfiguration(server), ctx.self)) return
+  if (!isVoter(getCurrentConfiguration(server), ctx.self)) return
   startElection(server, true, ctx)
 }
 
-function otherServers(server: Server, ctx: Ctx): string[] {
-  return serversOf(currentConfiguration(server)).filter((id) => id !== ctx.self)
+function listOtherServers(server: Server, ctx: Ctx): string[] {
+  return listServers(getCurrentConfiguration(server)).filter((id) => id !== ctx.self)
 }

@@ -1,66 +1,69 @@
-import { ofKind, type Property, remembering } from '../../checkers/property.ts'
-import { lastIndex, latestConfigurationIndex, logEnd, termAt } from './log.ts'
+import { createMemoryProperty, filterByKind, type Property } from '../../checkers/property.ts'
+import { findLatestConfigurationIndex, getLogEnd, lastIndex, termAt } from './log.ts'
 import type { LogEnd } from './messages.ts'
 import { raft } from './raft.ts'
 import { rules } from './rules.ts'
-import { news, parts, voteNews } from './server-view.ts'
+import { createServerChangeDetector, createVoteChangeDetector, dirtyBits } from './server-view.ts'
 import type { Server } from './state.ts'
 
 /**
- * A server votes for who stands in its term, and only "if candidate's log is at least as up-to-date as receiver's log" (Figure 2,
- * §5.4.1).
+ * A server votes only for a candidate of its own term, and only "if candidate's log is at least as
+ * up-to-date as receiver's log" (Figure 2, §5.4.1).
  */
 export const votesAreForCurrentLogs: Property = {
-  news: voteNews,
+  news: createVoteChangeDetector,
   unread: 'nothing at risk',
-  ...remembering('votes are for current logs', [raft.kind], {
+  ...createMemoryProperty('votes are for current logs', [raft.kind], {
     memory: () => ({}),
     observer(nodes) {
-      const servers = new Map(ofKind(nodes, raft).map((server) => [server.id, server]))
+      const servers = new Map(filterByKind(nodes, raft).map((server) => [server.id, server]))
       return (_memory, state, { id }) => {
         const { currentTerm, votedFor, log, snapshot } = state as Server
         if (votedFor === null || votedFor === id) return null
         const candidate = servers.get(votedFor)!.state
         if (candidate.currentTerm < currentTerm)
           return `${id} votes for ${votedFor} in term ${currentTerm}, which is only in term ${candidate.currentTerm}`
-        const stoodWith = candidate.currentTerm === currentTerm ? logOfElection(candidate) : null
-        if (stoodWith === null) return null
-        const own = logEnd({ log, snapshot })
+        const candidateLogEnd = candidate.currentTerm === currentTerm ? getLogEndAtElection(candidate) : null
+        if (candidateLogEnd === null) return null
+        const voterLogEnd = getLogEnd({ log, snapshot })
         return (
-          rules.isUpToDate(stoodWith, own) ||
-          `${id}, whose log ends with ${entry(own)}, votes for ${votedFor}, whose log ends with ${entry(stoodWith)}`
+          rules.isUpToDate(candidateLogEnd, voterLogEnd) ||
+          `${id}, whose log ends with ${formatLogEnd(voterLogEnd)}, votes for ${votedFor}, whose log ends with ${formatLogEnd(candidateLogEnd)}`
         )
       }
     },
   }),
 }
 
-/** How far the log of a server reached when it stood for its term; `null` where that can't be told any more. */
-function logOfElection(server: Server): LogEnd | null {
+/**
+ * Returns the end of a server's log when it became a candidate in its term, or `null` if that is no
+ * longer known.
+ */
+function getLogEndAtElection(server: Server): LogEnd | null {
   const { role } = server
-  if (role.type === 'candidate') return logEnd(server)
+  if (role.type === 'candidate') return getLogEnd(server)
   if (role.type !== 'leader') return null
   const lastLogIndex = role.noOpIndex - 1
   const lastLogTerm = termAt(server, lastLogIndex)
   return lastLogTerm === undefined ? null : { lastLogIndex, lastLogTerm }
 }
 
-function entry({ lastLogIndex, lastLogTerm }: LogEnd): string {
+function formatLogEnd({ lastLogIndex, lastLogTerm }: LogEnd): string {
   return `entry ${lastLogIndex} of term ${lastLogTerm}`
 }
 
 /** "A server always uses the latest configuration in its log, regardless of whether the entry is committed" (§6). */
 export const latestConfigurationIsUsed: Property = {
-  news,
-  reads: parts.log,
-  ...remembering('the latest configuration is used', [raft.kind], {
+  news: createServerChangeDetector,
+  reads: dirtyBits.log,
+  ...createMemoryProperty('the latest configuration is used', [raft.kind], {
     memory: () => ({}),
     observer:
       () =>
       (_memory, state, { id }) => {
         const server = state as Server
         const { configurationIndex, snapshot } = server
-        const latest = latestConfigurationIndex(server, lastIndex(server))
+        const latest = findLatestConfigurationIndex(server, lastIndex(server))
         return (
           configurationIndex === latest ||
           Math.max(configurationIndex, latest) <= snapshot.lastIndex ||

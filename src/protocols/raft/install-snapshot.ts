@@ -1,18 +1,18 @@
 import { trackSnapshotTransfer } from './catch-up.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import type { Ctx } from './context.ts'
-import { compact, lastIndex, latestConfigurationIndex, termAt } from './log.ts'
+import { compact, findLatestConfigurationIndex, lastIndex, termAt } from './log.ts'
 import type { Messages } from './messages.ts'
-import { answered } from './progress.ts'
-import { heardFromLeader } from './roles.ts'
+import { recordResponse } from './progress.ts'
+import { recordLeaderContact } from './roles.ts'
 import { sendEntries } from './sending.ts'
-import { restored } from './snapshots.ts'
+import { restoreReplica } from './snapshots.ts'
 import type { Leader, Server, Snapshot } from './state.ts'
 
 /** InstallSnapshot RPC, receiver implementation (Figure 13). */
-export function installSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {
+export function handleInstallSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {
   const { term, lastIncludedIndex, lastIncludedTerm, round, sentAt } = message
-  const answer = (received: number, isInstalled: boolean) =>
+  const respond = (received: number, isInstalled: boolean) =>
     ctx.reply({
       type: 'installSnapshotResponse',
       term: server.currentTerm,
@@ -22,15 +22,15 @@ export function installSnapshot(server: Server, message: Messages['installSnapsh
       round,
       sentAt,
     })
-  heardFromLeader(server, term, ctx)
-  // What is committed here is the same as in the snapshot.
+  recordLeaderContact(server, term, ctx)
+  // The committed log already covers the snapshot.
   if (server.commitIndex >= lastIncludedIndex) {
-    answer(0, true)
+    respond(0, true)
     return
   }
   const data = received(server, message)
-  const isWhole = data !== null && message.done
-  if (isWhole)
+  const isComplete = data !== null && message.done
+  if (isComplete)
     install(
       server,
       {
@@ -41,17 +41,17 @@ export function installSnapshot(server: Server, message: Messages['installSnapsh
       },
       ctx,
     )
-  answer(server.incoming?.data.length ?? 0, isWhole)
+  respond(server.incoming?.data.length ?? 0, isComplete)
 }
 
-/** What has come of the snapshot, this chunk included; `null` when it is not the chunk that comes next. */
+/** Appends a chunk and returns the snapshot data so far, or `null` if the chunk is out of order. */
 function received(server: Server, message: Messages['installSnapshot']): string | null {
   const { lastIncludedIndex, lastIncludedTerm, offset } = message
   const { incoming } = server
-  const isSame = incoming?.lastIndex === lastIncludedIndex && incoming.lastTerm === lastIncludedTerm
-  const before = isSame ? incoming.data : ''
+  const isSameSnapshot = incoming?.lastIndex === lastIncludedIndex && incoming.lastTerm === lastIncludedTerm
+  const before = isSameSnapshot ? incoming.data : ''
   if (offset !== before.length) {
-    if (!isSame) server.incoming = null
+    if (!isSameSnapshot) server.incoming = null
     return null
   }
   const data = before + message.data
@@ -61,24 +61,24 @@ function received(server: Server, message: Messages['installSnapshot']): string 
 
 function install(server: Server, snapshot: Snapshot, ctx: Ctx): void {
   ctx.note('a snapshot is installed')
-  // Entries that follow the snapshot's last are retained if that is in the log, and else discarded.
+  // Retain the entries after the snapshot only if the log contains the snapshot's last entry.
   const isPrefix = termAt(server, snapshot.lastIndex) === snapshot.lastTerm
   if (!isPrefix) server.log = []
   compact(server, snapshot)
   server.incoming = null
-  server.configurationIndex = latestConfigurationIndex(server, lastIndex(server))
-  server.replica = restored(snapshot, ctx)
+  server.configurationIndex = findLatestConfigurationIndex(server, lastIndex(server))
+  server.replica = restoreReplica(snapshot, ctx)
   server.lastApplied = snapshot.lastIndex
   server.commitIndex = snapshot.lastIndex
 }
 
-export function installSnapshotResponse(
+export function handleInstallSnapshotResponse(
   server: Server,
   leader: Leader,
   message: Messages['installSnapshotResponse'],
   ctx: Ctx,
 ): void {
-  const progress = answered(leader, message, ctx)
+  const progress = recordResponse(leader, message, ctx)
   if (progress === null) return
   const { lastIncludedIndex, isInstalled, received } = message
   if (isInstalled) {

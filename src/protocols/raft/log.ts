@@ -4,7 +4,7 @@ import type { Server } from './state.ts'
 
 type Log = Pick<Server, 'log' | 'snapshot'>
 
-/** A log as far as it is read here; one that no snapshot has shortened may have none. */
+/** A read-only view of a log. `snapshot` may be absent if the log was never compacted. */
 export interface LogView<LogEntry extends { readonly term: number } = { readonly term: number }> {
   readonly log: readonly LogEntry[]
   readonly snapshot?: { readonly lastIndex: number; readonly lastTerm: number }
@@ -21,11 +21,14 @@ export function entryAt<LogEntry extends { readonly term: number }>(
   { log, snapshot = noSnapshot }: LogView<LogEntry>,
   index: number,
 ): LogEntry | undefined {
-  // Read below its beginning, an array looks for a property of that name.
+  // Avoid a negative index, which would be a slow property lookup.
   return index > snapshot.lastIndex ? log[index - snapshot.lastIndex - 1] : undefined
 }
 
-/** The term of the entry at an index, of the snapshot's last one too; `undefined` where nothing is known. */
+/**
+ * Returns the term of the entry at `index`, including the snapshot's last entry, or `undefined` if
+ * it is unknown.
+ */
 export function termAt(server: LogView, index: number): number | undefined {
   const { lastIndex, lastTerm } = server.snapshot ?? noSnapshot
   return index === lastIndex ? lastTerm : entryAt(server, index)?.term
@@ -36,14 +39,14 @@ export function lastTerm({ log, snapshot = noSnapshot }: LogView): number {
   return log.length > 0 ? log[log.length - 1]!.term : snapshot.lastTerm
 }
 
-export function logEnd(server: Log): LogEnd {
+export function getLogEnd(server: Log): LogEnd {
   return { lastLogIndex: lastIndex(server), lastLogTerm: lastTerm(server) }
 }
 
 /** At most `count` entries from an index on. */
 export function entriesFrom({ log, snapshot }: Log, index: number, count: number): Entry[] {
   const from = index - snapshot.lastIndex - 1
-  // Most often there are none, and so nothing to copy.
+  // Fast path: usually there are no entries to copy.
   return from < log.length ? log.slice(from, from + count) : []
 }
 
@@ -58,7 +61,7 @@ export function append(server: Server, entry: Entry): number {
 export function deleteFrom(server: Server, index: number): void {
   server.log.splice(index - server.snapshot.lastIndex - 1)
   if (server.configurationIndex >= index)
-    server.configurationIndex = latestConfigurationIndex(server, index - 1)
+    server.configurationIndex = findLatestConfigurationIndex(server, index - 1)
 }
 
 /** Replaces all entries up to the snapshot's last by the snapshot (§7). */
@@ -67,7 +70,7 @@ export function compact(server: Server, snapshot: Server['snapshot']): void {
   server.snapshot = snapshot
 }
 
-/** The first index that has the same term as the entry at `index`, as far as the log tells. */
+/** Returns the first index after the snapshot that has the same term as the entry at `index`. */
 export function firstIndexOfTerm(server: Log, index: number): number {
   const term = termAt(server, index)
   let first = index
@@ -75,7 +78,7 @@ export function firstIndexOfTerm(server: Log, index: number): number {
   return first
 }
 
-/** The last index of a term, looked for from `index` downwards; `null` when there is none. */
+/** Returns the last index of `term` at or below `index`, or `null` if there is none. */
 export function lastIndexOfTerm(server: Log, term: number, index: number): number | null {
   for (let i = index; i >= server.snapshot.lastIndex; i--) {
     const found = termAt(server, i)
@@ -85,18 +88,21 @@ export function lastIndexOfTerm(server: Log, term: number, index: number): numbe
 }
 
 /** The index of the latest configuration at or below an index; the snapshot's last if the log has none. */
-export function latestConfigurationIndex(server: Log, index: number): number {
+export function findLatestConfigurationIndex(server: Log, index: number): number {
   for (let i = index; i > server.snapshot.lastIndex; i--)
     if (entryAt(server, i)?.type === 'configuration') return i
   return server.snapshot.lastIndex
 }
 
 /** The configuration that a server uses: the latest in its log, whether committed or not (§6). */
-export function currentConfiguration(server: Log & Pick<Server, 'configurationIndex'>): Configuration {
+export function getCurrentConfiguration(server: Log & Pick<Server, 'configurationIndex'>): Configuration {
   return configurationAt(server, server.configurationIndex)
 }
 
-/** The configuration that stands at an index where one is known to stand. */
+/**
+ * Returns the configuration at `index`, which must be a configuration entry or be covered by the
+ * snapshot.
+ */
 export function configurationAt(server: Log, index: number): Configuration {
   const entry = entryAt(server, index)
   return entry?.type === 'configuration' ? entry.configuration : server.snapshot.configuration

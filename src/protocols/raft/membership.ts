@@ -1,33 +1,34 @@
 import {
   type Configuration,
+  hasExactMembers,
   isCompleted,
-  isMadeOf,
   isVoter,
   markCompleted,
   nextConfiguration,
 } from './configuration.ts'
 import type { Ctx } from './context.ts'
-import { currentConfiguration, lastIndex } from './log.ts'
+import { getCurrentConfiguration, lastIndex } from './log.ts'
 import { becomeFollower } from './roles.ts'
 import { appendAndSend } from './sending.ts'
-import { type Leader, type PendingChange, progressOf, type Server } from './state.ts'
+import { findProgress, type Leader, type PendingChange, type Server } from './state.ts'
 
 /**
- * Takes the next step of a membership change once the last one is committed, and says whether it appended an entry.
- * A leader also completes a joint configuration that another began (§6).
+ * Takes the next step of a membership change once the previous one is committed, and returns
+ * whether it appended an entry. A leader also completes a joint configuration that another began
+ * (§6).
  */
-export function membershipMoves(server: Server, leader: Leader, ctx: Ctx): boolean {
+export function advanceMembershipChange(server: Server, leader: Leader, ctx: Ctx): boolean {
   const { rules } = ctx.options
   if (server.configurationIndex > server.commitIndex) return false
-  const current = currentConfiguration(server)
-  // A leader that is no member of the configuration that it has committed leaves (§6).
+  const current = getCurrentConfiguration(server)
+  // A leader steps down once it has committed a configuration that excludes it (§6).
   if (!isVoter(current, ctx.self)) {
     becomeFollower(server, server.currentTerm, null, ctx)
     return false
   }
-  // Nearly always nobody wants a change.
+  // Fast path: no change is in progress.
   if (leader.change === null && current.outgoing === null) return false
-  if (leader.change !== null && isDone(leader.change, current)) answerAdministrator(leader, ctx)
+  if (leader.change !== null && isDone(leader.change, current)) respondToAdministrator(leader, ctx)
   if (!rules.mayChangeMembership(server, leader)) return false
   const configuration = planConfiguration(server, leader, ctx)
   if (configuration === null) return false
@@ -37,7 +38,7 @@ export function membershipMoves(server: Server, leader: Leader, ctx: Ctx): boole
 }
 
 function isDone({ members, id }: PendingChange, committed: Configuration): boolean {
-  return id === undefined ? isMadeOf(committed, members) : isCompleted(committed, id)
+  return id === undefined ? hasExactMembers(committed, members) : isCompleted(committed, id)
 }
 
 /**
@@ -45,9 +46,9 @@ function isDone({ members, id }: PendingChange, committed: Configuration): boole
  * even if the members are right already: a deposed leader cannot commit that.
  */
 function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configuration | null {
-  const current = currentConfiguration(server)
+  const current = getCurrentConfiguration(server)
   const { change } = leader
-  const isReached = change !== null && isMadeOf(current, change.members)
+  const isReached = change !== null && hasExactMembers(current, change.members)
   if (isReached && change.id !== undefined) return markCompleted(current, change.id)
   const next = nextConfiguration(current, change?.members ?? null, ctx.options.membershipChange, (learner) =>
     hasCaughtUp(server, leader, learner),
@@ -56,7 +57,7 @@ function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configurat
   return next === null || completed === undefined ? next : { ...next, completed }
 }
 
-function answerAdministrator(leader: Leader, ctx: Ctx): void {
+function respondToAdministrator(leader: Leader, ctx: Ctx): void {
   if (leader.change === null) return
   ctx.note('a membership change is complete')
   ctx.replyTo(leader.change.caller, { type: 'membershipChanged' })
@@ -72,22 +73,25 @@ const catchUpRounds = 10
  * times its lag since the latest configuration, which shows that it keeps pace.
  */
 function hasCaughtUp({ commitIndex, configurationIndex }: Server, leader: Leader, learner: string): boolean {
-  const matchIndex = progressOf(leader, learner)?.matchIndex ?? 0
+  const matchIndex = findProgress(leader, learner)?.matchIndex ?? 0
   return matchIndex - configurationIndex >= catchUpRounds * (commitIndex - matchIndex)
 }
 
-/** Once the target has the whole log, it is told to start an election; no new commands are accepted meanwhile. */
-export function leadershipMayMove(server: Server, leader: Leader, ctx: Ctx): void {
+/**
+ * Sends TimeoutNow once the transfer target has the whole log. No new commands are accepted
+ * meanwhile.
+ */
+export function advanceLeadershipTransfer(server: Server, leader: Leader, ctx: Ctx): void {
   if (leader.transfer === null || leader.transfer.isAsked) return
   const { to } = leader.transfer
-  if ((progressOf(leader, to)?.matchIndex ?? 0) < lastIndex(server)) return
+  if ((findProgress(leader, to)?.matchIndex ?? 0) < lastIndex(server)) return
   leader.transfer.isAsked = true
   leader.mayUseLease = false
   ctx.send(to, { type: 'timeoutNow', term: server.currentTerm })
 }
 
-/** The target did not take over in time: the leader goes on. */
-export function transferTimeout({ role }: Server, ctx: Ctx): void {
+/** The target did not take over in time, so the transfer is aborted. */
+export function handleTransferTimeout({ role }: Server, ctx: Ctx): void {
   if (role.type !== 'leader' || role.transfer === null) return
   ctx.replyTo(role.transfer.caller, { type: 'refused', reason: 'the target did not take over in time' })
   role.transfer = null

@@ -4,22 +4,22 @@ import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand } from '../../problems/sessions.ts'
 import type { Configuration } from './configuration.ts'
 
-/** What stands at an index of the log. */
+/** A log entry. */
 export type Entry = { readonly term: number } & (
   | LoggedCommand
-  /** With which a leader begins its term, to learn what is committed (§8). */
+  /** Appended at the start of a leader's term, so that it learns what is committed (§8). */
   | { readonly type: 'noOp' }
   | { readonly type: 'configuration'; readonly configuration: Configuration }
 )
 
-/** How far a candidate's log reaches (§5.4.1). */
+/** The index and term of a log's last entry (§5.4.1). */
 export interface LogEnd {
   readonly lastLogIndex: number
   readonly lastLogTerm: number
 }
 
-/** RequestVote RPC (Figure 2), and its rehearsal, the pre-vote (dissertation §9.6). */
-type Election =
+/** RequestVote RPC (Figure 2) and the pre-vote that precedes it (dissertation §9.6). */
+type ElectionMessage =
   | ({ readonly type: 'preVote'; readonly term: number } & LogEnd)
   | {
       readonly type: 'preVoteResponse'
@@ -31,7 +31,10 @@ type Election =
   | ({
       readonly type: 'requestVote'
       readonly term: number
-      /** Asked for by the leader itself, so that hearing from it is no reason to refuse (dissertation §3.10). */
+      /**
+       * Set if the leader requested this election, so voters must not refuse because they have a
+       * leader (dissertation §3.10).
+       */
       readonly isTransfer: boolean
     } & LogEnd)
   | { readonly type: 'requestVoteResponse'; readonly term: number; readonly voteGranted: boolean }
@@ -58,22 +61,27 @@ export type AppendEntries = {
 } & Round
 
 /** The follower's log agrees with the leader's up to `matchIndex`. */
-export type Accepted = {
+export type AppendEntriesSuccess = {
   readonly type: 'appendEntriesResponse'
   readonly term: number
   readonly success: true
   readonly matchIndex: number
 } & Round
 
-/** The follower's log does not have the entry before; with the hints of §5.3 for backing up a term at a time. */
-export type Refused = {
+/**
+ * The follower's log has no matching entry at `prevLogIndex`. Carries the hints of §5.3 for backing
+ * up a term at a time.
+ */
+export type AppendEntriesFailure = {
   readonly type: 'appendEntriesResponse'
   readonly term: number
   readonly success: false
   readonly prevLogIndex: number
-  /** The term of the entry that stands at `prevLogIndex` instead; `null` when the log ends before it. */
+  /** The term of the follower's entry at `prevLogIndex`; `null` if its log is shorter. */
   readonly conflictTerm: number | null
-  /** The first index of that term; or where the log ends, the index after its last. */
+  /**
+   * The first index of `conflictTerm` or, if the log is shorter, the index after its last entry.
+   */
   readonly conflictIndex: number
 } & Round
 
@@ -84,7 +92,7 @@ export type InstallSnapshot = {
   readonly lastIncludedIndex: number
   readonly lastIncludedTerm: number
   readonly configuration: Configuration
-  /** Where in the snapshot the chunk stands, in characters. */
+  /** The chunk's offset in the snapshot, in characters. */
   readonly offset: number
   readonly data: string
   readonly done: boolean
@@ -99,7 +107,7 @@ export type InstallSnapshotResponse = {
   readonly isInstalled: boolean
 } & Round
 
-/** What an administrator may ask of a leader. */
+/** An administrator's request to the leader. */
 export type AdministratorRequest =
   | {
       readonly type: 'changeMembership'
@@ -115,12 +123,12 @@ export type AdministratorResponse =
   | { readonly type: 'refused'; readonly reason: string }
   | { readonly type: 'notLeader'; readonly leader: NodeId | null }
 
-/** Everything that servers, clients and administrators say. */
+/** All messages between servers, clients and administrators. */
 export type Message =
-  | Election
+  | ElectionMessage
   | AppendEntries
-  | Accepted
-  | Refused
+  | AppendEntriesSuccess
+  | AppendEntriesFailure
   | InstallSnapshot
   | InstallSnapshotResponse
   | LogRequest

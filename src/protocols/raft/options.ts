@@ -66,7 +66,7 @@ export type Settings = Required<Omit<RaftOptions, 'members' | 'quorums' | 'bug'>
 
 const checkOptions = is.options<RaftOptions>({
   members: is.names(),
-  quorums: (given, option) => validateQuorums(given as Quorums, { option, oneLeader: true }),
+  quorums: (value, option) => validateQuorums(value as Quorums, { option, oneLeader: true }),
   machine: checkStateMachine,
   electionTimeout: is.range('[ms(150), ms(300)]'),
   heartbeat: is.time(),

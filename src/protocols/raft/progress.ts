@@ -1,9 +1,9 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Ctx } from './context.ts'
 import type { Round } from './messages.ts'
-import { type Leader, type Progress, progressOf } from './state.ts'
+import { findProgress, type Leader, type Progress } from './state.ts'
 
-/** Of a server that was sent nothing yet, and is taken for active. */
+/** Creates the progress of a server that has been sent nothing yet. It starts as active. */
 export function newProgress(server: NodeId, nextIndex: number): Progress {
   return {
     server,
@@ -17,9 +17,12 @@ export function newProgress(server: NodeId, nextIndex: number): Progress {
   }
 }
 
-/** What every response to the leader tells: that it is still recognised. `null` from who is sent nothing. */
-export function answered(leader: Leader, message: Round, ctx: Ctx): Progress | null {
-  const progress = progressOf(leader, ctx.from)
+/**
+ * Records that the sender still recognises the leader, and returns its progress, or `null` if it
+ * has none.
+ */
+export function recordResponse(leader: Leader, message: Round, ctx: Ctx): Progress | null {
+  const progress = findProgress(leader, ctx.from)
   if (progress === undefined) return null
   progress.isActive = true
   if (message.round > progress.round) {

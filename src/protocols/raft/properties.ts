@@ -1,37 +1,51 @@
 import { alwaysStep } from '../../checkers/always-step.ts'
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import { eventually } from '../../checkers/eventually.ts'
-import { type Answer, type NodeView, ofKind, type Property, remembering } from '../../checkers/property.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../checkers/property.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId, NodeKind } from '../../node/context.ts'
 import { isSameEntry, sameLogSameState, stateMachineSafety } from '../../problems/replicated-log.ts'
-import { isMajority, serversOf } from './configuration.ts'
-import { currentConfiguration, entryAt, lastIndex, lastTerm, termAt } from './log.ts'
+import { isMajority, listServers } from './configuration.ts'
+import { entryAt, getCurrentConfiguration, lastIndex, lastTerm, termAt } from './log.ts'
 import { raft } from './raft.ts'
-import { isLeader, news, ofLeader, parts, type RaftState, snapshotIndex, voteNews } from './server-view.ts'
+import {
+  createServerChangeDetector,
+  createVoteChangeDetector,
+  dirtyBits,
+  getSnapshotIndex,
+  isLeader,
+  onLeader,
+  type RaftState,
+} from './server-view.ts'
 import type { Server } from './state.ts'
 
 type Entry = RaftState['log'][number]
 
-function alwaysOfServers<Memory extends object>(
+function createServerInvariant<Memory extends object>(
   kind: NodeKind<RaftState>,
   name: string,
   reads: number,
-  memory: () => Memory,
+  createMemory: () => Memory,
   observe: (memory: Memory, server: RaftState, node: NodeView<RaftState>) => Answer,
 ): Property {
-  return { ...alwaysWithMemory(name, kind, memory, observe), news, reads }
+  return { ...alwaysWithMemory(name, kind, createMemory, observe), news: createServerChangeDetector, reads }
 }
 
 /** Election Safety: at most one leader can be elected in a given term (Figure 3, §5.2). */
-export const electionSafety: Property = electionSafetyOf(raft)
+export const electionSafety: Property = createElectionSafety(raft)
 
-function electionSafetyOf(kind: NodeKind<RaftState>): Property {
-  return alwaysOfServers(
+function createElectionSafety(kind: NodeKind<RaftState>): Property {
+  return createServerInvariant(
     kind,
     'election safety',
-    parts.leadership,
+    dirtyBits.leadership,
     () => ({ leaders: [] as NodeId[] }),
     ({ leaders }, server, { id }) => {
       const { currentTerm } = server
@@ -43,82 +57,82 @@ function electionSafetyOf(kind: NodeKind<RaftState>): Property {
 }
 
 /**
- * Leader Append-Only: a leader never overwrites or deletes entries in its log; it only appends new ones (Figure 3,
- * §5.3). What is looked at is the end of the log: that nothing below it changes is log matching.
+ * Leader Append-Only: a leader never overwrites or deletes entries in its log; it only appends new
+ * ones (Figure 3, §5.3). Only the end of the log is checked; log matching covers the rest.
  */
-export const leaderAppendOnly: Property = leaderAppendOnlyOf(raft)
+export const leaderAppendOnly: Property = createLeaderAppendOnly(raft)
 
-function leaderAppendOnlyOf(kind: NodeKind<RaftState>): Property {
-  return alwaysOfServers(
+function createLeaderAppendOnly(kind: NodeKind<RaftState>): Property {
+  return createServerInvariant(
     kind,
     'leader append-only',
-    parts.leadership | ofLeader(parts.log),
-    /** Where the log of each server ended, and which term it led; -1 for none. */
+    dirtyBits.leadership | onLeader(dirtyBits.log),
+    /** Each server's last log index and term, and the term that it led (-1 if none). */
     () => ({ ends: [] as { leads: number; index: number; term: number }[] }),
-    ({ ends }, server, { id, index: place }) => {
-      const end = (ends[place] ??= { leads: -1, index: 0, term: 0 })
+    ({ ends }, server, { id, index: nodeIndex }) => {
+      const end = (ends[nodeIndex] ??= { leads: -1, index: 0, term: 0 })
       const ledTerm = isLeader(server) ? server.currentTerm : -1
       const { index, term } = end
-      const isNew = end.leads !== ledTerm
+      const isNewLeader = end.leads !== ledTerm
       end.leads = ledTerm
       end.index = lastIndex(server)
       end.term = lastTerm(server)
-      if (ledTerm === -1 || isNew || (end.index === index && end.term === term)) return true
+      if (ledTerm === -1 || isNewLeader || (end.index === index && end.term === term)) return true
       if (end.index < index)
         return `${id}, leader of term ${ledTerm}, had entries up to ${index}, and now up to ${end.index}`
-      const now = termAt(server, index) ?? term
+      const termNow = termAt(server, index) ?? term
       return (
-        now === term ||
-        `${id}, leader of term ${ledTerm}, replaced its entry ${index} of term ${term} by one of term ${now}`
+        termNow === term ||
+        `${id}, leader of term ${ledTerm}, replaced its entry ${index} of term ${term} by one of term ${termNow}`
       )
     },
   )
 }
 
-interface KnownLog {
+interface ObservedLog {
   /** The terms of the entries by index. */
   readonly terms: number[]
   lastIndex: number
   lastTerm: number
 }
 
-interface KnownEntry {
+interface ObservedEntry {
   readonly entry: Entry
-  /** The term of the entry before it; `null` where nothing is known. */
+  /** The term of the preceding entry, or `null` if unknown. */
   readonly previous: number | null
   readonly by: NodeId
 }
 
 /**
- * Log Matching: if two logs contain an entry with the same index and term, then the logs are identical in all entries
- * up through the given index (Figure 3, §5.3). By induction: such entries are the same, and so are the terms of those
- * before them.
+ * Log Matching: if two logs contain an entry with the same index and term, then the logs are
+ * identical in all entries up through the given index (Figure 3, §5.3). Checked inductively: such
+ * entries must be equal, and so must the terms of their predecessors.
  */
-export const logMatching: Property = logMatchingOf(raft)
+export const logMatching: Property = createLogMatching(raft)
 
-function logMatchingOf(kind: NodeKind<RaftState>): Property {
-  return alwaysOfServers(
+function createLogMatching(kind: NodeKind<RaftState>): Property {
+  return createServerInvariant(
     kind,
     'log matching',
-    parts.log,
+    dirtyBits.log,
     () => ({
       /** By term and index. */
-      entries: [] as KnownEntry[][],
-      logs: [] as KnownLog[],
+      entries: [] as ObservedEntry[][],
+      logs: [] as ObservedLog[],
     }),
-    ({ entries, logs }, server, { id, index: place }) => {
-      const known = (logs[place] ??= { terms: [], lastIndex: 0, lastTerm: 0 })
+    ({ entries, logs }, server, { id, index: nodeIndex }) => {
+      const observed = (logs[nodeIndex] ??= { terms: [], lastIndex: 0, lastTerm: 0 })
       const end = lastIndex(server)
-      if (end === known.lastIndex && lastTerm(server) === known.lastTerm) return true
-      known.lastIndex = end
-      known.lastTerm = lastTerm(server)
-      for (let index = end; index > snapshotIndex(server); index--) {
+      if (end === observed.lastIndex && lastTerm(server) === observed.lastTerm) return true
+      observed.lastIndex = end
+      observed.lastTerm = lastTerm(server)
+      for (let index = end; index > getSnapshotIndex(server); index--) {
         const entry = entryAt(server, index)!
-        if (known.terms[index] === entry.term) return true
-        known.terms[index] = entry.term
+        if (observed.terms[index] === entry.term) return true
+        observed.terms[index] = entry.term
         const previous = termAt(server, index - 1) ?? null
-        const ofTerm = (entries[entry.term] ??= [])
-        const first = (ofTerm[index] ??= { entry, previous, by: id })
+        const termEntries = (entries[entry.term] ??= [])
+        const first = (termEntries[index] ??= { entry, previous, by: id })
         if (!isSameEntry(first.entry, entry))
           return `${id} has ${formatValue(entry)} at index ${index}, where ${first.by} has ${formatValue(first.entry)} of the same term`
         if (first.previous !== previous)
@@ -129,48 +143,52 @@ function logMatchingOf(kind: NodeKind<RaftState>): Property {
   )
 }
 
-/** Whether a log has the entry of a term at an index; what a snapshot has replaced was committed and counts as had. */
-function has(server: RaftState, { index, term }: { index: number; term: number }): boolean {
-  return index < snapshotIndex(server) || termAt(server, index) === term
+/**
+ * Returns whether the log has the entry. Entries compacted into a snapshot were committed, and
+ * count as present.
+ */
+function hasEntry(server: RaftState, { index, term }: { index: number; term: number }): boolean {
+  return index < getSnapshotIndex(server) || termAt(server, index) === term
 }
 
 /**
- * Leader Completeness: if a log entry is committed in a given term, then that entry will be present in the logs of the
- * leaders for all higher-numbered terms (Figure 3, §5.4). By log matching it suffices to look for the last of them.
+ * Leader Completeness: if a log entry is committed in a given term, then that entry will be present
+ * in the logs of the leaders for all higher-numbered terms (Figure 3, §5.4). By log matching,
+ * checking the last committed entry is enough.
  */
-export const leaderCompleteness: Property = leaderCompletenessOf(raft)
+export const leaderCompleteness: Property = createLeaderCompleteness(raft)
 
-function leaderCompletenessOf(kind: NodeKind<RaftState>): Property {
+function createLeaderCompleteness(kind: NodeKind<RaftState>): Property {
   return {
-    news,
-    reads: parts.leadership | ofLeader(parts.committed),
+    news: createServerChangeDetector,
+    reads: dirtyBits.leadership | onLeader(dirtyBits.committed),
     unread: 'nothing at risk',
-    ...remembering('leader completeness', [kind.kind], {
+    ...createMemoryProperty('leader completeness', [kind.kind], {
       memory: () => ({
         committed: { index: 0, term: 0, inTerm: 0 } as LastCommitted,
         /** The latest term that each server has been seen to lead. */
         elected: [] as number[],
       }),
       observer(nodes) {
-        const servers = ofKind(nodes, kind)
+        const servers = filterByKind(nodes, kind)
         return (memory, state, node) => {
           const leader = state as RaftState
           const { currentTerm, commitIndex } = leader
           if (!isLeader(leader)) return null
-          let answer: Answer | null = null
+          let result: Answer | null = null
           if (memory.elected[node.index] !== currentTerm) {
             memory.elected[node.index] = currentTerm
-            answer = hasWhatIsCommitted(node.id, leader, memory.committed)
-            if (answer !== null && answer !== true) return answer
+            result = checkHasCommittedEntry(node.id, leader, memory.committed)
+            if (result !== null && result !== true) return result
           }
-          if (commitIndex <= memory.committed.index) return answer
+          if (commitIndex <= memory.committed.index) return result
           const committed = { index: commitIndex, term: termAt(leader, commitIndex)!, inTerm: currentTerm }
           memory.committed = committed
           for (const server of servers) {
-            answer = hasWhatIsCommitted(server.id, server.state, committed) ?? answer
-            if (answer !== null && answer !== true) return answer
+            result = checkHasCommittedEntry(server.id, server.state, committed) ?? result
+            if (result !== null && result !== true) return result
           }
-          return answer
+          return result
         }
       },
     }),
@@ -184,29 +202,29 @@ interface LastCommitted {
   readonly inTerm: number
 }
 
-function hasWhatIsCommitted(id: NodeId, state: RaftState, committed: LastCommitted): Answer | null {
+function checkHasCommittedEntry(id: NodeId, state: RaftState, committed: LastCommitted): Answer | null {
   if (!isLeader(state) || state.currentTerm <= committed.inTerm) return null
   return (
-    has(state, committed) ||
+    hasEntry(state, committed) ||
     `${id} leads term ${state.currentTerm} without entry ${committed.index} of term ${committed.term}, committed in term ${committed.inTerm}`
   )
 }
 
 /** State Machine Safety (Figure 3, §5.4.3): servers apply the same entries at the same indexes. */
-export const raftStateMachineSafety: Property = stateMachineSafetyOf(raft)
+export const raftStateMachineSafety: Property = createStateMachineSafety(raft)
 
-function stateMachineSafetyOf(kind: NodeKind<RaftState>): Property {
+function createStateMachineSafety(kind: NodeKind<RaftState>): Property {
   return {
-    news,
-    reads: parts.applied,
+    news: createServerChangeDetector,
+    reads: dirtyBits.applied,
     ...stateMachineSafety(kind, { lastApplied: (server) => server.lastApplied, entry: entryAt }),
   }
 }
 
-/** Servers that have applied the same entries have come to the same state. */
+/** Servers that have applied the same entries have the same state. */
 export const raftStatesAgree: Property = {
-  news,
-  reads: parts.applied,
+  news: createServerChangeDetector,
+  reads: dirtyBits.applied,
   ...sameLogSameState(raft, {
     lastApplied: (server) => server.lastApplied,
     applied: (server) => server.replica,
@@ -214,14 +232,14 @@ export const raftStatesAgree: Property = {
 }
 
 /**
- * What a server must remember to vote once in a term: `currentTerm` increases monotonically, and `votedFor` stays what it is until
- * then, over crashes too (Figure 2, §5.2).
+ * `currentTerm` increases monotonically, and a cast `votedFor` does not change within a term, even
+ * across crashes (Figure 2, §5.2).
  */
-export const votesAreKept: Property = votesAreKeptOf(raft)
+export const votesAreKept: Property = createVotesAreKept(raft)
 
-function votesAreKeptOf(kind: NodeKind<RaftState>): Property {
+function createVotesAreKept(kind: NodeKind<RaftState>): Property {
   return {
-    news: voteNews,
+    news: createVoteChangeDetector,
     ...alwaysStep(
       'votes are kept',
       kind,
@@ -237,13 +255,13 @@ function votesAreKeptOf(kind: NodeKind<RaftState>): Property {
   }
 }
 
-/** While a server is up, what it knows to be committed, and has applied, increases monotonically (Figure 2). */
-export const commitIndexGrows: Property = commitIndexGrowsOf(raft)
+/** While a server is up, `commitIndex` and `lastApplied` increase monotonically (Figure 2). */
+export const commitIndexGrows: Property = createCommitIndexGrows(raft)
 
-function commitIndexGrowsOf(kind: NodeKind<RaftState>): Property {
+function createCommitIndexGrows(kind: NodeKind<RaftState>): Property {
   return {
-    news,
-    reads: parts.committed | parts.applied,
+    news: createServerChangeDetector,
+    reads: dirtyBits.committed | dirtyBits.applied,
     ...alwaysStep(
       'the commit index grows',
       kind,
@@ -262,7 +280,17 @@ function commitIndexGrowsOf(kind: NodeKind<RaftState>): Property {
   }
 }
 
-/** The properties of Figure 3, all of which hold at all times. */
+/**
+ * The five safety properties of Figure 3.
+ * @example
+ * scenario({
+ *   title: 'Raft stays safe when a server crashes',
+ *   nodes: cluster(5, raft()),
+ *   faults: [at(seconds(1), crash('n1', { lasts: seconds(2) }))],
+ *   until: seconds(10),
+ *   holds: [...raftSafety],
+ * })
+ */
 export const raftSafety: readonly Property[] = [
   electionSafety,
   leaderAppendOnly,
@@ -272,33 +300,33 @@ export const raftSafety: readonly Property[] = [
 ]
 
 /**
- * What Figures 2 and 3 promise, of any kind of node that names its state as Figure 2 does: `raftSafety`, `votesAreKept` and
- * `commitIndexGrows` for a Raft of your own.
+ * Returns `raftSafety`, `votesAreKept` and `commitIndexGrows` for your own Raft implementation. Its
+ * state must use the field names of Figure 2.
  */
 export function raftProperties(kind: NodeKind<RaftState>): readonly Property[] {
   return [
-    electionSafetyOf(kind),
-    leaderAppendOnlyOf(kind),
-    logMatchingOf(kind),
-    leaderCompletenessOf(kind),
-    stateMachineSafetyOf(kind),
-    votesAreKeptOf(kind),
-    commitIndexGrowsOf(kind),
+    createElectionSafety(kind),
+    createLeaderAppendOnly(kind),
+    createLogMatching(kind),
+    createLeaderCompleteness(kind),
+    createStateMachineSafety(kind),
+    createVotesAreKept(kind),
+    createCommitIndexGrows(kind),
   ]
 }
 
-/** Once the cluster is whole again, a leader is elected that a majority of its configuration follows. */
+/** After healing, a leader is elected that a majority of its configuration follows. */
 export function leaderIsElected(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'a leader is elected',
     raft,
     (_servers, nodes) => {
-      const leads = ({ id, up, state }: NodeView<Server>) =>
+      const isSupportedLeader = ({ id, up, state }: NodeView<Server>) =>
         up &&
         state.role.type === 'leader' &&
-        isMajority(currentConfiguration(state), followersOf(id, state, nodes))
+        isMajority(getCurrentConfiguration(state), listSupporters(id, state, nodes))
       return (
-        nodes.some(leads) ||
+        nodes.some(isSupportedLeader) ||
         nodes.map(({ id, state }) => `${id} is ${state.role.type} of term ${state.currentTerm}`).join(', ')
       )
     },
@@ -307,8 +335,8 @@ export function leaderIsElected(options: { readonly within?: Micros } = {}): Pro
 }
 
 /**
- * Once the cluster is whole again, all that the leader has applied is applied everywhere: it sends entries "until all followers
- * eventually store all log entries" (§5.3).
+ * After healing, every member applies all that the leader has applied. The leader sends entries
+ * "until all followers eventually store all log entries" (§5.3).
  */
 export function everyServerCatchesUp(options: { readonly within?: Micros } = {}): Property {
   return eventually(
@@ -317,13 +345,13 @@ export function everyServerCatchesUp(options: { readonly within?: Micros } = {})
     (servers, nodes) => {
       const leader = servers.findLast(({ role }) => role.type === 'leader')
       if (leader === undefined) return 'nobody leads'
-      const members = serversOf(currentConfiguration(leader))
-      const late = nodes.filter(
+      const members = listServers(getCurrentConfiguration(leader))
+      const lagging = nodes.filter(
         ({ id, state }) => members.includes(id) && state.lastApplied < leader.lastApplied,
       )
       return (
-        late.length === 0 ||
-        late
+        lagging.length === 0 ||
+        lagging
           .map(({ id, state }) => `${id} has applied ${state.lastApplied} of ${leader.lastApplied} entries`)
           .join(', ')
       )
@@ -332,7 +360,11 @@ export function everyServerCatchesUp(options: { readonly within?: Micros } = {})
   )
 }
 
-function followersOf(leader: NodeId, { currentTerm }: Server, nodes: readonly NodeView<Server>[]): NodeId[] {
+function listSupporters(
+  leader: NodeId,
+  { currentTerm }: Server,
+  nodes: readonly NodeView<Server>[],
+): NodeId[] {
   return nodes.flatMap(({ id, up, state }) => {
     const follows = state.role.type === 'follower' && state.role.leader === leader
     return up && state.currentTerm === currentTerm && (id === leader || follows) ? [id] : []

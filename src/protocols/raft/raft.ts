@@ -1,19 +1,19 @@
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { newReplica } from '../../problems/sessions.ts'
-import { catchUpTimeout } from './catch-up.ts'
-import { configurationOf, configurationOfQuorums } from './configuration.ts'
+import { handleCatchUpTimeout } from './catch-up.ts'
+import { createConfiguration, createQuorumConfiguration } from './configuration.ts'
 import type { Ctx, TimeoutName } from './context.ts'
-import { checkQuorumTimeout, electionTimeout } from './election.ts'
-import { lastIndex, latestConfigurationIndex } from './log.ts'
-import { transferTimeout } from './membership.ts'
+import { handleCheckQuorumTimeout, handleElectionTimeout } from './election.ts'
+import { findLatestConfigurationIndex, lastIndex } from './log.ts'
+import { handleTransferTimeout } from './membership.ts'
 import type { Message } from './messages.ts'
 import { type RaftOptions, resolveRaftOptions, type Settings } from './options.ts'
-import { changeMembership, command, query, transferLeadership } from './requests.ts'
+import { handleChangeMembership, handleCommand, handleQuery, handleTransferLeadership } from './requests.ts'
 import { resetElectionTimer } from './roles.ts'
-import { heartbeat } from './sending.ts'
-import { restored } from './snapshots.ts'
+import { handleHeartbeatTimeout } from './sending.ts'
+import { restoreReplica } from './snapshots.ts'
 import { emptySnapshot, type Server } from './state.ts'
 import { serverMessageHandlers } from './terms.ts'
 
@@ -24,50 +24,57 @@ const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
   boot,
   on: {
     ...serverMessageHandlers,
-    register: command,
-    command,
-    query,
-    changeMembership,
-    transferLeadership,
+    register: handleCommand,
+    command: handleCommand,
+    query: handleQuery,
+    changeMembership: handleChangeMembership,
+    transferLeadership: handleTransferLeadership,
   },
   timeout: {
-    election: electionTimeout,
-    heartbeat,
-    checkQuorum: checkQuorumTimeout,
-    transfer: transferTimeout,
-    catchUp: catchUpTimeout,
+    election: handleElectionTimeout,
+    heartbeat: handleHeartbeatTimeout,
+    checkQuorum: handleCheckQuorumTimeout,
+    transfer: handleTransferTimeout,
+    catchUp: handleCatchUpTimeout,
   },
 })
 
 /**
- * A server of Raft, after Ongaro & Ousterhout, "In search of an understandable consensus algorithm (extended
- * version)", 2014 (cited by its sections and figures), and Ongaro, "Consensus: bridging theory and practice", 2014
- * ("dissertation"). It solves the problem *replicated log*.
- * @throws UsageError for options that make no sense.
+ * A Raft server, which implements a replicated log. It follows Ongaro & Ousterhout, "In search of
+ * an understandable consensus algorithm (extended version)", 2014 (cited by section and figure),
+ * and Ongaro, "Consensus: bridging theory and practice", 2014 (cited as "dissertation").
+ * @throws UsageError for unknown or invalid options.
+ * @example
+ * scenario({
+ *   title: 'Raft is linearizable',
+ *   nodes: { ...cluster(3, raft()), client: logClient({ servers: ['n1', 'n2', 'n3'] }) },
+ *   until: seconds(10),
+ *   holds: [...raftInvariants, linearizable(keyValueModel())],
+ * })
  */
-export const raft: NodeFactory<Server, RaftOptions> = configured(definition, resolveRaftOptions)
+export const raft: NodeFactory<Server, RaftOptions> = withParsedOptions(definition, resolveRaftOptions)
 
 /** Starts as a follower, from what is on stable storage (§5.2). */
 function boot(server: Server, ctx: Ctx): void {
   const { snapshot } = server
   // Only on the first start: after a restart, `ctx.nodes` may name other servers.
   if (snapshot.configuration.voters.length === 0)
-    server.snapshot = emptySnapshot(configurationOf(serversOfKind(ctx)))
-  server.replica = restored(snapshot, ctx)
+    server.snapshot = emptySnapshot(createConfiguration(listRaftServers(ctx)))
+  server.replica = restoreReplica(snapshot, ctx)
   server.lastApplied = snapshot.lastIndex
   server.commitIndex = snapshot.lastIndex
-  server.configurationIndex = latestConfigurationIndex(server, lastIndex(server))
+  server.configurationIndex = findLatestConfigurationIndex(server, lastIndex(server))
   // It may have granted a lease just before the crash, so it assumes that it did.
   if (ctx.options.reads === 'lease') server.heardFromLeaderAt = ctx.now
   resetElectionTimer(ctx)
 }
 
-function serversOfKind({ nodes, peers, self }: Ctx): string[] {
+function listRaftServers({ nodes, peers, self }: Ctx): string[] {
   return nodes.filter((node) => node === self || peers.includes(node))
 }
 
 export function newServer({ members, quorums, machine }: Settings): Server {
-  const configuration = quorums ? configurationOfQuorums(quorums) : configurationOf(members ?? [])
+  const configuration = quorums ? createQuorumConfiguration(quorums) : createConfiguration(members ?? [])
   return {
     currentTerm: 0,
     votedFor: null,

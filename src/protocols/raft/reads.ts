@@ -1,9 +1,12 @@
-import { holdsOfMajority } from './configuration.ts'
+import { majoritySatisfies } from './configuration.ts'
 import type { Ctx } from './context.ts'
-import { currentConfiguration } from './log.ts'
-import { type Leader, progressOf, type Server } from './state.ts'
+import { getCurrentConfiguration } from './log.ts'
+import { findProgress, type Leader, type Server } from './state.ts'
 
-/** Answers the reads that may be: the leader was one when they came, and has applied what was committed then. */
+/**
+ * Serves pending reads in order, once leadership is confirmed or leased and their `readIndex` is
+ * applied.
+ */
 export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
   const { machine, rules, reads } = ctx.options
   if (leader.reads.length === 0) return
@@ -18,14 +21,17 @@ export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
   }
 }
 
-/** Whether no other leader can have been elected yet, clocks being as good as assumed (dissertation §6.4.1). */
+/**
+ * Returns whether no other leader can have been elected yet, assuming bounded clock drift
+ * (dissertation §6.4.1).
+ */
 export function hasLease(server: Server, leader: Leader, ctx: Ctx): boolean {
   const { electionTimeout, driftBound, rules } = ctx.options
   if (!leader.mayUseLease || server.commitIndex < leader.noOpIndex) return false
   const leaseTime = rules.leaseTime(electionTimeout[0], driftBound)
-  return holdsOfMajority(currentConfiguration(server), (id) => {
-    const known = progressOf(leader, id)
-    const hasAnswered = known !== undefined && known.round > 0
-    return id === ctx.self || (hasAnswered && ctx.now - known.sentAt < leaseTime)
+  return majoritySatisfies(getCurrentConfiguration(server), (id) => {
+    const progress = findProgress(leader, id)
+    const hasResponded = progress !== undefined && progress.round > 0
+    return id === ctx.self || (hasResponded && ctx.now - progress.sentAt < leaseTime)
   })
 }

@@ -4,44 +4,51 @@ import type { LogRequest } from '../../problems/replicated-log.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import { isCompleted, isVoter } from './configuration.ts'
 import type { Ctx } from './context.ts'
-import { currentConfiguration, lastIndex } from './log.ts'
+import { getCurrentConfiguration, lastIndex } from './log.ts'
 import type { Entry, Messages } from './messages.ts'
 import { hasLease } from './reads.ts'
-import { appendAndSend, broadcast } from './sending.ts'
+import { appendAndSend, broadcastEntries } from './sending.ts'
 import type { Leader, Server } from './state.ts'
 
-/** A client's command, or its wish for a session: the leader appends it and answers when it is applied (§5.3). */
-export function command(
+/**
+ * Appends a client's command or session registration. The client gets a response when it is applied
+ * (§5.3).
+ */
+export function handleCommand(
   server: Server,
   message: Extract<LogRequest, { type: 'register' | 'command' }>,
   ctx: Ctx,
 ): void {
-  const leader = leading(server, ctx)
+  const leader = getLeaderOrRedirect(server, ctx)
   if (leader === null) return
   leader.waiting.push({ index: lastIndex(server) + 1, caller: ctx.caller })
-  appendAndSend(server, leader, entryFor(message, server.currentTerm), ctx)
+  appendAndSend(server, leader, toEntry(message, server.currentTerm), ctx)
   advanceCommitIndex(server, leader, ctx)
 }
 
-function entryFor(message: Extract<LogRequest, { type: 'register' | 'command' }>, term: number): Entry {
+function toEntry(message: Extract<LogRequest, { type: 'register' | 'command' }>, term: number): Entry {
   if (message.type === 'register') return { term, type: 'register' }
-  // Field by field, as `...` takes longer, and every command comes by here.
+  // Hot path: copying field by field is faster than a spread.
   const { type, session, sequence, command } = message
   return { term, type, session, sequence, command }
 }
 
-/** A client's read, which takes no place in the log (dissertation §6.4). */
-export function query(server: Server, message: Messages['query'], ctx: Ctx): void {
-  const leader = leading(server, ctx)
+/** Queues a read, which bypasses the log (dissertation §6.4). */
+export function handleQuery(server: Server, message: Messages['query'], ctx: Ctx): void {
+  const leader = getLeaderOrRedirect(server, ctx)
   if (leader === null) return
-  // Until the no-op is committed, the leader does not know what is (step 1); the next broadcast confirms it (step 3).
+  // The commit index is not known to be current until the no-op commits (step 1). The next
+  // broadcast confirms leadership (step 3).
   const readIndex = Math.max(server.commitIndex, leader.noOpIndex)
   leader.reads.push({ caller: ctx.caller, command: message.command, readIndex, round: leader.round + 1 })
-  if (ctx.options.reads !== 'lease' || !hasLease(server, leader, ctx)) broadcast(server, leader, ctx)
+  if (ctx.options.reads !== 'lease' || !hasLease(server, leader, ctx)) broadcastEntries(server, leader, ctx)
   advanceCommitIndex(server, leader, ctx)
 }
 
-/** Whether a node may be a member: as any server that was there as this one started, or one that has come since. */
+/**
+ * Returns whether a node may become a member: a Raft server known at startup, or any node added
+ * since.
+ */
 function isServer(node: NodeId, ctx: Ctx): boolean {
   if (node === ctx.self || ctx.peers.includes(node)) return true
   if (ctx.nodes.includes(node)) return false
@@ -49,19 +56,23 @@ function isServer(node: NodeId, ctx: Ctx): boolean {
     ctx.locate(node)
     return true
   } catch {
-    // There is none of that name.
+    // No node has that id.
     return false
   }
 }
 
-/** An administrator's request for other members; answered once the change is committed. */
-export function changeMembership(server: Server, message: Messages['changeMembership'], ctx: Ctx): void {
-  const leader = leading(server, ctx)
-  if (leader === null || isOvertaken(ctx.caller, leader)) return
+/** Starts a membership change. The administrator gets a response once it is committed. */
+export function handleChangeMembership(
+  server: Server,
+  message: Messages['changeMembership'],
+  ctx: Ctx,
+): void {
+  const leader = getLeaderOrRedirect(server, ctx)
+  if (leader === null || isSuperseded(ctx.caller, leader)) return
   const { members, sequence } = message
   const id = sequence === undefined ? undefined : { administrator: ctx.from, sequence }
-  if (id !== undefined && isCompleted(currentConfiguration(server), id)) {
-    // Until the record is known to be committed, the administrator has to ask again.
+  if (id !== undefined && isCompleted(getCurrentConfiguration(server), id)) {
+    // Until the record is known to be committed, the administrator has to retry.
     if (server.configurationIndex <= server.commitIndex) ctx.reply({ type: 'membershipChanged' })
     return
   }
@@ -86,19 +97,23 @@ export function changeMembership(server: Server, message: Messages['changeMember
 }
 
 /** Whether a later call of the same sender is pending, which this one must not displace. */
-function isOvertaken({ node, call }: Caller, { change }: Leader): boolean {
+function isSuperseded({ node, call }: Caller, { change }: Leader): boolean {
   return change !== null && change.caller.node === node && change.caller.call > call
 }
 
-/** An administrator's wish for another leader (dissertation §3.10). */
-export function transferLeadership(server: Server, { to }: Messages['transferLeadership'], ctx: Ctx): void {
-  const leader = leading(server, ctx)
+/** Starts a leadership transfer (dissertation §3.10). */
+export function handleTransferLeadership(
+  server: Server,
+  { to }: Messages['transferLeadership'],
+  ctx: Ctx,
+): void {
+  const leader = getLeaderOrRedirect(server, ctx)
   if (leader === null) return
   if (to === ctx.self) {
     ctx.reply({ type: 'leadershipTransferred' })
     return
   }
-  if (!isVoter(currentConfiguration(server), to)) {
+  if (!isVoter(getCurrentConfiguration(server), to)) {
     ctx.reply({ type: 'refused', reason: 'the target has no vote' })
     return
   }
@@ -107,8 +122,11 @@ export function transferLeadership(server: Server, { to }: Messages['transferLea
   advanceCommitIndex(server, leader, ctx)
 }
 
-/** The leader, unless it is about to hand its place over; `null` when the sender was told to ask another server. */
-function leading({ role }: Server, ctx: Ctx): Leader | null {
+/**
+ * Returns the leader state. If the server is not the leader or is transferring leadership, replies
+ * `notLeader` and returns `null`.
+ */
+function getLeaderOrRedirect({ role }: Server, ctx: Ctx): Leader | null {
   if (role.type === 'leader' && role.transfer === null) return role
   ctx.reply({ type: 'notLeader', leader: role.type === 'follower' ? role.leader : null })
   return null

@@ -2,12 +2,12 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Ctx } from './context.ts'
 import type { Leader, Server } from './state.ts'
 
-/** Waits for a leader, a randomized time lest votes be split (§5.2). */
+/** Restarts the election timer with a random timeout, to avoid split votes (§5.2). */
 export function resetElectionTimer(ctx: Ctx): void {
   ctx.after(ctx.options.electionTimeout, 'election')
 }
 
-/** All servers, Figure 2: a request or response with a higher term makes a follower. */
+/** All servers (Figure 2): convert to follower on a request or response with a higher term. */
 export function observeTerm(server: Server, term: number, ctx: Ctx): void {
   if (term > server.currentTerm) becomeFollower(server, term, null, ctx)
 }
@@ -45,23 +45,29 @@ function stepDown({ waiting, reads, change, transfer }: Leader, isSuperseded: bo
   )
 }
 
-/** The leader was heard: no election for a while. */
-export function heardFromLeader(server: Server, term: number, ctx: Ctx): void {
+/** Follows the sender as leader, and restarts the election timer. */
+export function recordLeaderContact(server: Server, term: number, ctx: Ctx): void {
   const { role } = server
   if (term > server.currentTerm || role.type !== 'follower' || role.leader !== ctx.from)
     becomeFollower(server, term, ctx.from, ctx)
-  server.heardFromLeaderAt = timeOf(ctx)
+  server.heardFromLeaderAt = readClockIfNeeded(ctx)
   resetElectionTimer(ctx)
 }
 
-/** The time, where the options go by clocks; who neither asks first nor leases needs none, and can be verified. */
-export function timeOf(ctx: Ctx): Micros {
+/**
+ * Returns the time, or 0 if no enabled option needs a clock. Not reading the clock keeps such a
+ * server model-checkable.
+ */
+export function readClockIfNeeded(ctx: Ctx): Micros {
   const { preVote, checkQuorum, reads } = ctx.options
   return preVote || checkQuorum || reads === 'lease' ? ctx.now : 0
 }
 
-/** Whether a leader was heard within the least election timeout, so that no other is wanted (dissertation §4.2.3). */
-export function hearsLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): boolean {
+/**
+ * Returns whether the server leads or has heard from a leader within the minimum election timeout
+ * (dissertation §4.2.3).
+ */
+export function hasRecentLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): boolean {
   if (role.type === 'leader') return true
   return heardFromLeaderAt !== null && ctx.now - heardFromLeaderAt < ctx.options.electionTimeout[0]
 }
@@ -70,7 +76,7 @@ export function hearsLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): bool
  * How long the lease that the server has granted still runs, µs of its own clock; 0 without lease
  * reads. Each message from a leader grants one, and a change of term does not revoke it.
  */
-export function remainingLease({ heardFromLeaderAt }: Server, ctx: Ctx): Micros {
+export function getRemainingLease({ heardFromLeaderAt }: Server, ctx: Ctx): Micros {
   const { reads, electionTimeout } = ctx.options
   if (reads !== 'lease' || heardFromLeaderAt === null) return 0
   return Math.max(0, heardFromLeaderAt + electionTimeout[0] - ctx.now)

@@ -1,70 +1,73 @@
 import type { NodeId } from '../../node/context.ts'
-import { serversOf } from './configuration.ts'
+import { listServers } from './configuration.ts'
 import type { Ctx } from './context.ts'
-import { append, currentConfiguration, entriesFrom, lastIndex, termAt } from './log.ts'
+import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import type { AppendEntries, Entry } from './messages.ts'
 import { newProgress } from './progress.ts'
-import { timeOf } from './roles.ts'
-import { type Leader, type Progress, progressOf, type Server } from './state.ts'
+import { readClockIfNeeded } from './roles.ts'
+import { findProgress, type Leader, type Progress, type Server } from './state.ts'
 
-/** A leader's own entry goes to all servers at once. */
+/** Appends an entry and replicates it immediately. */
 export function appendAndSend(server: Server, leader: Leader, entry: Entry, ctx: Ctx): void {
   append(server, entry)
-  broadcast(server, leader, ctx)
+  broadcastEntries(server, leader, ctx)
 }
 
 /** Leaders (Figure 2): heartbeats, repeated during idle periods. */
-export function heartbeat(server: Server, ctx: Ctx): void {
+export function handleHeartbeatTimeout(server: Server, ctx: Ctx): void {
   const { role } = server
-  if (role.type === 'leader') broadcast(server, role, ctx)
+  if (role.type === 'leader') broadcastEntries(server, role, ctx)
 }
 
-/** Everyone gets what is still missing, even if nothing is; so the next heartbeat can wait its whole time (§5.2). */
-export function broadcast(server: Server, leader: Leader, ctx: Ctx): void {
+/**
+ * Sends AppendEntries to every other server, even if it has no entries, and so restarts the
+ * heartbeat timer (§5.2).
+ */
+export function broadcastEntries(server: Server, leader: Leader, ctx: Ctx): void {
   ctx.after(ctx.options.heartbeat, 'heartbeat')
   leader.round++
-  let sent: AppendEntries | null = null
-  for (const other of serversOf(currentConfiguration(server)))
+  let previousMessage: AppendEntries | null = null
+  for (const other of listServers(getCurrentConfiguration(server)))
     if (other !== ctx.self) {
-      const progress = progressOf(leader, other) ?? meet(server, leader, other)
-      sent = sendEntries(server, leader, progress, ctx, sent)
+      const progress = findProgress(leader, other) ?? addProgress(server, leader, other)
+      previousMessage = sendEntries(server, leader, progress, ctx, previousMessage)
     }
 }
 
-/** A server has joined, of which nothing is known. */
-function meet(server: Server, leader: Leader, other: NodeId): Progress {
+/** Starts tracking a server that has joined the configuration. */
+function addProgress(server: Server, leader: Leader, other: NodeId): Progress {
   const progress = newProgress(other, lastIndex(server) + 1)
   leader.progress.push(progress)
   return progress
 }
 
 /**
- * Sends what follows the entries already sent; a batch at most, and the snapshot where the log begins too late. Returns
- * the message, which serves all who lack the same: in a broadcast, nearly everyone lacks what the one before did.
+ * Sends the next batch of entries, or a snapshot chunk if they have been compacted. Returns the
+ * AppendEntries message so that a broadcast can reuse it for followers with the same `nextIndex`.
  */
 export function sendEntries(
   server: Server,
   leader: Leader,
   progress: Progress,
   ctx: Ctx,
-  sent: AppendEntries | null = null,
+  previousMessage: AppendEntries | null = null,
 ): AppendEntries | null {
   if (progress.nextIndex <= server.snapshot.lastIndex) {
     sendSnapshot(server, leader, progress, ctx)
-    return sent
+    return previousMessage
   }
   const prevLogIndex = progress.nextIndex - 1
   const message =
-    sent !== null && sent.prevLogIndex === prevLogIndex
-      ? sent
-      : entriesAfter(prevLogIndex, server, leader, ctx)
+    previousMessage !== null && previousMessage.prevLogIndex === prevLogIndex
+      ? previousMessage
+      : createAppendEntries(prevLogIndex, server, leader, ctx)
   ctx.send(progress.server, message)
-  // Taken for received, so that the next entries need not wait; a refusal puts it right.
+  // Pipelining: advance optimistically. A rejection corrects `nextIndex`.
   progress.nextIndex += message.entries.length
   return message
 }
 
-function entriesAfter(prevLogIndex: number, server: Server, leader: Leader, ctx: Ctx): AppendEntries {
+function createAppendEntries(prevLogIndex: number, server: Server, leader: Leader, ctx: Ctx): AppendEntries {
   return {
     type: 'appendEntries',
     term: server.currentTerm,
@@ -73,11 +76,11 @@ function entriesAfter(prevLogIndex: number, server: Server, leader: Leader, ctx:
     entries: entriesFrom(server, prevLogIndex + 1, ctx.options.batch),
     leaderCommit: server.commitIndex,
     round: leader.round,
-    sentAt: timeOf(ctx),
+    sentAt: readClockIfNeeded(ctx),
   }
 }
 
-/** Sends the chunk of the snapshot that comes next; one at a time, again until it is answered. */
+/** Sends the next snapshot chunk. The same chunk is resent until it is acknowledged. */
 function sendSnapshot(
   { currentTerm, snapshot }: Server,
   { round }: Leader,
@@ -101,6 +104,6 @@ function sendSnapshot(
     data: data.slice(offset, end),
     done: end >= data.length,
     round,
-    sentAt: timeOf(ctx),
+    sentAt: readClockIfNeeded(ctx),
   })
 }

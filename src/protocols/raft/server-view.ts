@@ -3,8 +3,8 @@ import type { News } from '../../node/news.ts'
 import { type LogView, lastIndex, lastTerm } from './log.ts'
 
 /**
- * A server by the names of Figure 2, as its properties read it. `role` is `'leader'` of a leader, or has that as its `type`;
- * who takes no snapshots has none.
+ * The server state that the Raft properties read, named as in Figure 2. A leader's `role` is
+ * `'leader'` or `{ type: 'leader' }`. `snapshot` is optional.
  */
 export interface RaftState extends LogView {
   readonly role: string | { readonly type: string }
@@ -14,33 +14,36 @@ export interface RaftState extends LogView {
   readonly lastApplied: number
 }
 
-function roleOf({ role }: RaftState): string {
+function getRoleName({ role }: RaftState): string {
   return typeof role === 'string' ? role : role.type
 }
 
-export const isLeader = (server: RaftState) => roleOf(server) === 'leader'
+export const isLeader = (server: RaftState) => getRoleName(server) === 'leader'
 
 /** The last index that a snapshot has replaced. */
-export const snapshotIndex = ({ snapshot }: RaftState) => snapshot?.lastIndex ?? 0
-
-/** The parts of what is read of a server: its role and term, the end of its log, and how far it has committed and applied. */
-export const parts = { leadership: 1, log: 2, committed: 4, applied: 8 }
-
-/** The same parts, as what is new in a leader. */
-export const ofLeader = (some: number) => some << 4
+export const getSnapshotIndex = ({ snapshot }: RaftState) => snapshot?.lastIndex ?? 0
 
 /**
- * What the properties of Figure 3 read of a server; most heartbeats, for one, bring nothing. A log is known by its end: that
- * nothing below it changes is log matching.
+ * The dirty-mask bits: a change in role or term, the end of the log, `commitIndex` or
+ * `lastApplied`.
  */
-class ServerNews implements News {
+export const dirtyBits = { leadership: 1, log: 2, committed: 4, applied: 8 }
+
+/** Returns the variants of `bits` that are set only when the changed server is a leader. */
+export const onLeader = (bits: number) => bits << 4
+
+/**
+ * Detects changes to the fields that the Figure 3 properties read, so that events such as most
+ * heartbeats need no check. Only the end of the log is compared; log matching covers the rest.
+ */
+class ServerChangeDetector implements News {
   private term = -1
   private committed = -1
   private applied = -1
   private role = ''
   private end = -1
   private endTerm = -1
-  // Of what is the same object, nothing that matters has changed: these spare a look into it.
+  // Fast path: if these are identical to the last call, nothing relevant in them has changed.
   private roleSeen: RaftState['role'] | null = null
   private snapshotSeen: RaftState['snapshot'] | null = null
   private lastSeen: RaftState['log'][number] | null = null
@@ -50,7 +53,7 @@ class ServerNews implements News {
     const server = state as RaftState
     const { log } = server
     const last = log.length > 0 ? log[log.length - 1]! : null
-    const isOther =
+    const mayHaveChanged =
       server.role !== this.roleSeen ||
       last !== this.lastSeen ||
       log.length !== this.length ||
@@ -58,18 +61,18 @@ class ServerNews implements News {
       server.lastApplied !== this.applied ||
       server.currentTerm !== this.term ||
       server.snapshot !== this.snapshotSeen
-    return isOther ? this.otherParts(server, last) : 0
+    return mayHaveChanged ? this.computeDirtyMask(server, last) : 0
   }
 
-  private otherParts(server: RaftState, last: RaftState['log'][number] | null): number {
-    const role = roleOf(server)
+  private computeDirtyMask(server: RaftState, last: RaftState['log'][number] | null): number {
+    const role = getRoleName(server)
     const end = lastIndex(server)
     const endTerm = lastTerm(server)
-    const others =
-      (role !== this.role || server.currentTerm !== this.term ? parts.leadership : 0) |
-      (end !== this.end || endTerm !== this.endTerm ? parts.log : 0) |
-      (server.commitIndex !== this.committed ? parts.committed : 0) |
-      (server.lastApplied !== this.applied ? parts.applied : 0)
+    const dirtyMask =
+      (role !== this.role || server.currentTerm !== this.term ? dirtyBits.leadership : 0) |
+      (end !== this.end || endTerm !== this.endTerm ? dirtyBits.log : 0) |
+      (server.commitIndex !== this.committed ? dirtyBits.committed : 0) |
+      (server.lastApplied !== this.applied ? dirtyBits.applied : 0)
     this.role = role
     this.term = server.currentTerm
     this.end = end
@@ -80,14 +83,14 @@ class ServerNews implements News {
     this.snapshotSeen = server.snapshot
     this.lastSeen = last
     this.length = server.log.length
-    return this.role === 'leader' ? others | ofLeader(others) : others
+    return this.role === 'leader' ? dirtyMask | onLeader(dirtyMask) : dirtyMask
   }
 }
 
-export const news = () => new ServerNews()
+export const createServerChangeDetector = () => new ServerChangeDetector()
 
-/** What a server must remember to vote once in a term. */
-class VoteNews implements News {
+/** Detects changes to `currentTerm` and `votedFor`. */
+class VoteChangeDetector implements News {
   private term = -1
   private votedFor: NodeId | null = null
 
@@ -100,4 +103,4 @@ class VoteNews implements News {
   }
 }
 
-export const voteNews = () => new VoteNews()
+export const createVoteChangeDetector = () => new VoteChangeDetector()

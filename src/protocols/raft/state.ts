@@ -21,7 +21,7 @@ export interface Server {
   role: Role
   /** The index of the latest configuration in the log, committed or not (§6); at most `snapshot.lastIndex` if none. */
   configurationIndex: number
-  /** When the leader was heard last, µs of this server's clock. */
+  /** When the last message from a leader arrived, in µs on this server's clock. */
   heardFromLeaderAt: Micros | null
   /**
    * A history variable for `noVoteDuringLease`: how long the lease that this server had granted
@@ -32,7 +32,7 @@ export interface Server {
   incoming: { lastIndex: number; lastTerm: number; data: string } | null
 }
 
-/** What the applied entries have made of the state machine (§7). */
+/** The state machine after applying the log up to `lastIndex` (§7). */
 export interface Snapshot {
   readonly lastIndex: number
   readonly lastTerm: number
@@ -42,7 +42,7 @@ export interface Snapshot {
   readonly data: string
 }
 
-/** What a server is, with the state that only such a server has. */
+/** A server's role, with its role-specific state. */
 export type Role =
   | { readonly type: 'follower'; leader: NodeId | null }
   | { readonly type: 'preCandidate'; votes: NodeId[] }
@@ -56,7 +56,10 @@ export interface Leader {
   readonly noOpIndex: number
   /** For each other server that has been sent anything. */
   progress: Progress[]
-  /** Counts broadcasts: who answers one recognised the leader after the earlier ones were sent. */
+  /**
+   * The broadcast counter. A response to round n shows that the follower still recognised the
+   * leader after round n − 1.
+   */
   round: number
   /** Requests to be answered once the entry at their index is applied, in order of index. */
   waiting: { readonly index: number; readonly caller: Caller }[]
@@ -64,7 +67,7 @@ export interface Leader {
   reads: PendingRead[]
   change: PendingChange | null
   transfer: { readonly to: NodeId; readonly caller: Caller; isAsked: boolean } | null
-  /** Not once the leader has asked for its own replacement: whenever that message arrives, another may be elected. */
+  /** False once TimeoutNow is sent: another leader may be elected whenever that message arrives. */
   mayUseLease: boolean
 }
 
@@ -79,16 +82,21 @@ export interface PendingChange {
 /** What a leader knows of another server. */
 export interface Progress {
   readonly server: NodeId
-  /** The index of the next entry to send; entries below it are under way or known to match. */
+  /** The index of the next entry to send. Earlier entries are in flight or known to match. */
   nextIndex: number
   /** The highest entry known to be replicated there. */
   matchIndex: number
-  /** The latest round that the server has answered, and when that was sent, µs of the leader's clock. */
+  /**
+   * The latest round that the server has acknowledged, and its send time in µs on the leader's
+   * clock.
+   */
   round: number
   sentAt: Micros
-  /** Whether it has answered since the leader last looked (check-quorum). */
+  /** Whether it has responded since the last check-quorum timeout. */
   isActive: boolean
-  /** How much of the snapshot it has received, in characters, and of which snapshot. */
+  /**
+   * The last index of the snapshot being sent, and the number of characters acknowledged so far.
+   */
   snapshotIndex: number
   snapshotOffset: number
   /** Present while compaction waits for this server: the index that it has to reach. */
@@ -103,14 +111,15 @@ export interface PendingRead {
   readonly round: number
 }
 
-/** Of a log that nothing has been applied from. */
+/** Creates the snapshot of a log with no applied entries. */
 export function emptySnapshot(configuration: Configuration): Snapshot {
   return { lastIndex: 0, lastTerm: 0, configuration, data: '' }
 }
 
-/** What is known of a server; `undefined` as long as it has been sent nothing. */
-export function progressOf({ progress }: Leader, server: NodeId): Progress | undefined {
-  // Few as they are, they are found sooner one by one than by name.
-  for (let at = 0; at < progress.length; at++) if (progress[at]!.server === server) return progress[at]
+/** Returns a server's progress, or `undefined` if the leader has sent it nothing yet. */
+export function findProgress({ progress }: Leader, server: NodeId): Progress | undefined {
+  // With so few servers, a linear scan is faster than a keyed lookup.
+  for (let index = 0; index < progress.length; index++)
+    if (progress[index]!.server === server) return progress[index]
   return undefined
 }

@@ -10,10 +10,16 @@
  */
 
 import type { Ctx } from './context.ts'
-import { preVote, preVoteResponse, requestVote, requestVoteResponse, timeoutNow } from './election.ts'
-import { installSnapshot, installSnapshotResponse } from './install-snapshot.ts'
+import {
+  handlePreVote,
+  handlePreVoteResponse,
+  handleRequestVote,
+  handleRequestVoteResponse,
+  handleTimeoutNow,
+} from './election.ts'
+import { handleInstallSnapshot, handleInstallSnapshotResponse } from './install-snapshot.ts'
 import { type Messages, noRound, type Round } from './messages.ts'
-import { appendEntries, appendEntriesResponse } from './replication.ts'
+import { handleAppendEntries, handleAppendEntriesResponse } from './replication.ts'
 import { observeTerm } from './roles.ts'
 import type { Leader, Server } from './state.ts'
 
@@ -21,7 +27,7 @@ export const serverMessageHandlers = {
   /** The term of a pre-vote is the one that its sender would start. */
   preVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
     const term = server.currentTerm
-    if (message.term > term) preVote(server, message, ctx)
+    if (message.term > term) handlePreVote(server, message, ctx)
     else {
       ctx.note('a pre-vote is refused')
       ctx.reply({ type: 'preVoteResponse', term, forTerm: message.term, voteGranted: false })
@@ -30,26 +36,26 @@ export const serverMessageHandlers = {
 
   preVoteResponse(server: Server, message: Messages['preVoteResponse'], ctx: Ctx): void {
     observeTerm(server, message.term, ctx)
-    if (message.forTerm === server.currentTerm + 1) preVoteResponse(server, message, ctx)
+    if (message.forTerm === server.currentTerm + 1) handlePreVoteResponse(server, message, ctx)
   },
 
   requestVote(server: Server, message: Messages['requestVote'], ctx: Ctx): void {
-    if (message.term >= server.currentTerm) requestVote(server, message, ctx)
+    if (message.term >= server.currentTerm) handleRequestVote(server, message, ctx)
     else ctx.reply({ type: 'requestVoteResponse', term: server.currentTerm, voteGranted: false })
   },
 
   requestVoteResponse(server: Server, message: Messages['requestVoteResponse'], ctx: Ctx): void {
     observeTerm(server, message.term, ctx)
     if (ctx.options.rules.isForThisElection(message.term, server.currentTerm))
-      requestVoteResponse(server, message, ctx)
+      handleRequestVoteResponse(server, message, ctx)
   },
 
   timeoutNow(server: Server, { term }: Messages['timeoutNow'], ctx: Ctx): void {
-    if (term === server.currentTerm) timeoutNow(server, ctx)
+    if (term === server.currentTerm) handleTimeoutNow(server, ctx)
   },
 
   appendEntries(server: Server, message: Messages['appendEntries'], ctx: Ctx): void {
-    if (message.term >= server.currentTerm) appendEntries(server, message, ctx)
+    if (message.term >= server.currentTerm) handleAppendEntries(server, message, ctx)
     else
       ctx.reply({
         type: 'appendEntriesResponse',
@@ -64,12 +70,12 @@ export const serverMessageHandlers = {
   },
 
   appendEntriesResponse(server: Server, message: Messages['appendEntriesResponse'], ctx: Ctx): void {
-    const leader = findAddressee(server, message, ctx)
-    if (leader !== null) appendEntriesResponse(server, leader, message, ctx)
+    const leader = getLeaderForResponse(server, message, ctx)
+    if (leader !== null) handleAppendEntriesResponse(server, leader, message, ctx)
   },
 
   installSnapshot(server: Server, message: Messages['installSnapshot'], ctx: Ctx): void {
-    if (message.term >= server.currentTerm) installSnapshot(server, message, ctx)
+    if (message.term >= server.currentTerm) handleInstallSnapshot(server, message, ctx)
     else
       ctx.reply({
         type: 'installSnapshotResponse',
@@ -83,13 +89,17 @@ export const serverMessageHandlers = {
   },
 
   installSnapshotResponse(server: Server, message: Messages['installSnapshotResponse'], ctx: Ctx): void {
-    const leader = findAddressee(server, message, ctx)
-    if (leader !== null) installSnapshotResponse(server, leader, message, ctx)
+    const leader = getLeaderForResponse(server, message, ctx)
+    if (leader !== null) handleInstallSnapshotResponse(server, leader, message, ctx)
   },
 }
 
 /** The server's leader state if the response answers a request of its current term, or `null`. */
-function findAddressee(server: Server, response: Round & { readonly term: number }, ctx: Ctx): Leader | null {
+function getLeaderForResponse(
+  server: Server,
+  response: Round & { readonly term: number },
+  ctx: Ctx,
+): Leader | null {
   observeTerm(server, response.term, ctx)
   const { role } = server
   const isCurrent = response.term === server.currentTerm && response.round !== noRound

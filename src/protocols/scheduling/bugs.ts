@@ -1,7 +1,7 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** Schedulers with one rule broken, by the names that the option `bug` of `resourceManager` takes. */
+/** Planted scheduler bugs, keyed by the `bug` option of `resourceManager`. */
 export const schedulingBugs = {
   'adds-up-shares': {
     id: 'SC1',
@@ -11,7 +11,7 @@ export const schedulingBugs = {
   },
   'forgets-leftovers': {
     id: 'SC2',
-    brokenRule: 'What a satisfied user leaves is not shared out again.',
+    brokenRule: 'The capacity that a satisfied user does not need is not redistributed.',
     violates: 'max-min fairness',
     rules: {
       fairShares(total, claims) {

@@ -4,7 +4,7 @@ import type { Property } from '../../checkers/property.ts'
 import { equal } from '../../data/equal.ts'
 import { capacityNeverExceeded } from './properties.ts'
 import { resourceManager } from './resource-manager.ts'
-import { plus } from './resources.ts'
+import { addResources } from './resources.ts'
 
 /**
  * Every running attempt is charged to exactly one registered worker. A stale report or a stale
@@ -18,10 +18,10 @@ const attemptsAreAccountedFor: Property = always(
     for (const { id, set, worker } of Object.values(attempts)) {
       const before = free.get(worker)
       if (before === undefined) return `${id} runs on ${worker}, which is not registered`
-      free.set(worker, plus(before, sets[set]!.demand, -1))
+      free.set(worker, addResources(before, sets[set]!.demand, -1))
     }
-    const wrong = Object.values(workers).find((worker) => !equal(worker.free, free.get(worker.id)))
-    return wrong === undefined || `the free resources of ${wrong.id} do not match its attempts`
+    const mismatched = Object.values(workers).find((worker) => !equal(worker.free, free.get(worker.id)))
+    return mismatched === undefined || `the free resources of ${mismatched.id} do not match its attempts`
   }),
 )
 

@@ -1,16 +1,19 @@
-import type { Place, Scheduler, SchedulerContext, TaskSet } from './state.ts'
+import type { NodeLocation, Scheduler, SchedulerContext, TaskSet } from './state.ts'
 
-/** Delay scheduling: a job passes over workers that are far from its data, for a while. */
+/** Delay scheduling: for a limited time, a job skips workers that are far from its data. */
 
 export const localities = ['node-local', 'rack-local', 'off-rack'] as const
 
-/** A task for a worker; its `level` is `null` where locality plays no part. */
-export interface Choice {
+/**
+ * A task selected for a worker. `level` is its locality level, or `null` if locality does not
+ * apply.
+ */
+export interface TaskChoice {
   readonly index: number
   readonly level: number | null
 }
 
-function queueAt(level: number, { machine, rack }: Place): string {
+function getQueueName(level: number, { machine, rack }: NodeLocation): string {
   return level === 0 ? `machine ${machine}` : level === 1 ? `rack ${rack}` : 'cluster'
 }
 
@@ -21,32 +24,35 @@ export function enqueue({ tasks, queues }: TaskSet, index: number): void {
   }
   const { near } = tasks[index]!
   if (near.length === 0) push('anywhere')
-  for (const place of near) for (const level of localities.keys()) push(queueAt(level, place))
+  for (const location of near) for (const level of localities.keys()) push(getQueueName(level, location))
 }
 
-function firstIdle({ tasks, queues }: TaskSet, name: string): number | undefined {
+function peekIdleTask({ tasks, queues }: TaskSet, name: string): number | undefined {
   const queue = queues[name] ?? []
   while (queue.length > 0 && tasks[queue.at(-1)!]!.status !== 'idle') queue.pop()
   return queue.at(-1)
 }
 
-/** The idle task that is nearest to a place. */
-export function nearestTask(set: TaskSet, place: Place): Choice | null {
+/** Returns the idle task whose data is nearest to `location`. */
+export function findNearestTask(set: TaskSet, location: NodeLocation): TaskChoice | null {
   for (const level of [0, null, 1, 2]) {
-    const index = firstIdle(set, level === null ? 'anywhere' : queueAt(level, place))
+    const index = peekIdleTask(set, level === null ? 'anywhere' : getQueueName(level, location))
     if (index !== undefined) return { index, level }
   }
   return null
 }
 
-/** The same, unless it is further away than the set has patience left for. */
-export function taskWithinReach(
+/**
+ * Like `findNearestTask`, but returns `null` if the set has not yet waited long enough to accept
+ * that locality level.
+ */
+export function findTaskWithinLocality(
   { machines }: Scheduler,
   set: TaskSet,
-  place: Place,
+  location: NodeLocation,
   ctx: SchedulerContext,
-): Choice | null {
-  const choice = nearestTask(set, place)
+): TaskChoice | null {
+  const choice = findNearestTask(set, location)
   if (choice === null || choice.level === null) return choice
   // Machines whose workers are all lost are not worth waiting for.
   if (set.tasks[choice.index]!.near.every(({ machine }) => machines[machine] === 0)) return choice

@@ -4,26 +4,32 @@ import { type AttemptId, pingsPerTimeout } from './messages.ts'
 import { makeOffers } from './offers.ts'
 import { preempt } from './preemption.ts'
 import { rankAll } from './ranking.ts'
-import { plus, type Resources } from './resources.ts'
+import { addResources, type Resources } from './resources.ts'
 import { findStragglers } from './speculation.ts'
 import type { Attempt, RegisteredWorker, Scheduler, SchedulerContext } from './state.ts'
-import { forgive, release } from './task-sets.ts'
+import { limitExcludedWorkers, releaseAttempt } from './task-sets.ts'
 
-/** How often a scheduler looks for what time alone changes: patience that ends, stragglers, starved users. */
+/** The interval of time-based checks: locality waits, stragglers and starved users. */
 const tickEvery = ms(100)
 
-/** What MapReduce, Spark or any other framework adds to the scheduler. */
+/** The hooks through which a framework such as MapReduce or Spark uses the scheduler. */
 export interface Framework<State, Ctx, Report> {
-  /** What a worker is told of an attempt; `null` holds its set. It must not open or close sets. */
+  /**
+   * Returns the task description to send to the worker, or `null` to put the task set on hold. It
+   * must not open or close sets.
+   */
   describe(state: State, attempt: Attempt, ctx: Ctx): object | null
-  /** An attempt has ended; unless this completes it, its task runs again. */
+  /** Called when an attempt ends. The task runs again unless this hook completes it. */
   reported(state: State, attempt: Attempt, report: Report, ctx: Ctx): void
-  /** A worker is gone with all that it held. */
+  /** Called when a worker is lost, along with its data. */
   lost?(state: State, worker: NodeId, ctx: Ctx): void
 }
 
-/** The handlers of a node that schedules the tasks of a framework. Its own handlers end with `schedule`. */
-export function masterOf<
+/**
+ * Creates the message and timer handlers of a framework's scheduler node. The framework's own
+ * handlers must call `schedule` last.
+ */
+export function createMaster<
   State extends { readonly scheduler: Scheduler },
   Ctx extends SchedulerContext,
   Report,
@@ -34,16 +40,16 @@ export function masterOf<
     if (scheduler.isTicking || scheduler.ranking.length === 0) return
     scheduler.isTicking = true
     ctx.after(tickEvery, 'tick')
-    pingLater(ctx)
+    schedulePing(ctx)
   }
 
-  function lose(state: State, worker: RegisteredWorker, ctx: Ctx): void {
-    dismiss(state.scheduler, worker, ctx)
+  function handleLostWorker(state: State, worker: RegisteredWorker, ctx: Ctx): void {
+    removeWorker(state.scheduler, worker, ctx)
     framework.lost?.(state, worker.id, ctx)
   }
 
-  /** Makes a handler of messages about an attempt; of one that was killed or given up, nothing counts. */
-  function ofAttempt<Message extends { readonly attempt: AttemptId }>(
+  /** Wraps a handler so that it ignores messages about attempts that were killed or released. */
+  function forLiveAttempt<Message extends { readonly attempt: AttemptId }>(
     handle: (state: State, attempt: Attempt, message: Message, ctx: Ctx) => void,
   ) {
     return (state: State, message: Message, ctx: Ctx): void => {
@@ -56,22 +62,24 @@ export function masterOf<
 
   const on = {
     register(state: State, { capacity }: { readonly capacity: Resources }, ctx: Ctx): void {
-      const earlier = state.scheduler.workers[ctx.from]
-      if (earlier !== undefined) lose(state, earlier, ctx)
-      admit(state.scheduler, capacity, ctx)
+      const previous = state.scheduler.workers[ctx.from]
+      if (previous !== undefined) handleLostWorker(state, previous, ctx)
+      addWorker(state.scheduler, capacity, ctx)
       schedule(state, ctx)
     },
-    statusUpdate: ofAttempt<{ attempt: AttemptId; report: unknown }>((state, attempt, { report }, ctx) => {
-      framework.reported(state, attempt, report as Report, ctx)
-      if (attempt.id in state.scheduler.attempts) release(state.scheduler, attempt, ctx)
-    }),
+    statusUpdate: forLiveAttempt<{ attempt: AttemptId; report: unknown }>(
+      (state, attempt, { report }, ctx) => {
+        framework.reported(state, attempt, report as Report, ctx)
+        if (attempt.id in state.scheduler.attempts) releaseAttempt(state.scheduler, attempt, ctx)
+      },
+    ),
     pong({ scheduler }: State, _message: unknown, ctx: Ctx): void {
       const worker = scheduler.workers[ctx.from]
       if (worker !== undefined) worker.unansweredPings = 0
     },
     disconnected(state: State, _message: unknown, ctx: Ctx): void {
       const worker = state.scheduler.workers[ctx.from]
-      if (worker?.connection === ctx.connection) lose(state, worker, ctx)
+      if (worker?.connection === ctx.connection) handleLostWorker(state, worker, ctx)
       schedule(state, ctx)
     },
   }
@@ -92,40 +100,40 @@ export function masterOf<
     },
     ping(state: State, ctx: Ctx): void {
       if (!state.scheduler.isTicking) return
-      pingLater(ctx)
+      schedulePing(ctx)
       for (const worker of Object.values(state.scheduler.workers))
         if (worker.unansweredPings++ < pingsPerTimeout) ctx.send(worker.id, { type: 'ping' })
-        else lose(state, worker, ctx)
+        else handleLostWorker(state, worker, ctx)
       schedule(state, ctx)
     },
   }
 
-  return { schedule, ofAttempt, on, timeout }
+  return { schedule, forLiveAttempt, on, timeout }
 }
 
-function pingLater(ctx: SchedulerContext): void {
+function schedulePing(ctx: SchedulerContext): void {
   ctx.after(Math.ceil(ctx.options.workerTimeout / pingsPerTimeout), 'ping')
 }
 
-function admit(scheduler: Scheduler, capacity: Resources, ctx: SchedulerContext): void {
+function addWorker(scheduler: Scheduler, capacity: Resources, ctx: SchedulerContext): void {
   const { from: id, connection } = ctx
   const { machine, rack } = ctx.locate(id)
   scheduler.workers[id] = { id, connection, machine, rack, capacity, free: capacity, unansweredPings: 0 }
   scheduler.machines[machine] = (scheduler.machines[machine] ?? 0) + 1
-  scheduler.total = plus(scheduler.total, capacity)
+  scheduler.total = addResources(scheduler.total, capacity)
   rankAll(scheduler, ctx.options)
   if (scheduler.toOffer !== 'all') scheduler.toOffer.push(id)
 }
 
-function dismiss(scheduler: Scheduler, worker: RegisteredWorker, ctx: SchedulerContext): void {
+function removeWorker(scheduler: Scheduler, worker: RegisteredWorker, ctx: SchedulerContext): void {
   ctx.note('a worker is lost')
   ctx.close(worker.connection)
   for (const attempt of Object.values(scheduler.attempts))
-    if (attempt.worker === worker.id) release(scheduler, attempt, ctx)
+    if (attempt.worker === worker.id) releaseAttempt(scheduler, attempt, ctx)
   delete scheduler.workers[worker.id]
-  scheduler.total = plus(scheduler.total, worker.capacity, -1)
+  scheduler.total = addResources(scheduler.total, worker.capacity, -1)
   rankAll(scheduler, ctx.options)
   scheduler.machines[worker.machine]!--
   scheduler.lostWorkers++
-  for (const set of Object.values(scheduler.sets)) forgive(scheduler, set)
+  for (const set of Object.values(scheduler.sets)) limitExcludedWorkers(scheduler, set)
 }

@@ -1,10 +1,13 @@
 import type { Disconnected } from '../../node/connection.ts'
 import type { Resources } from './resources.ts'
 
-/** The name of one execution of a task: `a17`. */
+/** The id of one execution of a task, such as `a17`. */
 export type AttemptId = string
 
-/** What a master and its workers say to each other; what tasks and reports are is the framework's matter. */
+/**
+ * The messages between a master and its workers. The framework defines the `task` and `report`
+ * payloads.
+ */
 export type SchedulingMessage =
   | { readonly type: 'register'; readonly capacity: Resources }
   | {
@@ -19,5 +22,8 @@ export type SchedulingMessage =
   | { readonly type: 'pong' }
   | Disconnected
 
-/** How many pings go out within a time-out. They are datagrams, lest they wait behind data, and so some may be lost. */
+/**
+ * The number of pings per worker timeout. Pings are datagrams so that they do not queue behind
+ * data, and may be lost.
+ */
 export const pingsPerTimeout = 3

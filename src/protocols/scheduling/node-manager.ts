@@ -5,15 +5,31 @@ import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import { checkName } from './options.ts'
-import { abandon, finish, loseMaster, register, type TaskRunner, type WorkerSettings } from './worker.ts'
+import {
+  abandonAttempt,
+  finishAttempt,
+  handleLostMaster,
+  register,
+  type TaskRunner,
+  type WorkerSettings,
+} from './worker.ts'
 
-/** What a node manager has, and whom it works for; all of it optional. */
+/** Options for `nodeManager`. */
 export interface NodeManagerOptions {
-  /** The resource manager; `master` unless told. */
+  /**
+   * The resource manager's node id.
+   * @defaultValue 'master'
+   */
   readonly master?: NodeId
-  /** 2 unless told. */
+  /**
+   * The number of CPUs.
+   * @defaultValue 2
+   */
   readonly cpus?: number
-  /** One unit for each CPU unless told. */
+  /**
+   * Units of memory.
+   * @defaultValue one per CPU
+   */
   readonly memory?: number
 }
 
@@ -29,23 +45,26 @@ const node = defineNode<TaskRunner, Message, WorkerSettings, 'register'>('node-m
       ctx.work((task as { readonly duration: Micros }).duration, { type: 'worked', attempt })
     },
     worked(state, { attempt }, ctx) {
-      if (attempt in state.attempts) finish(state, attempt, null, ctx)
+      if (attempt in state.attempts) finishAttempt(state, attempt, null, ctx)
     },
-    kill: abandon,
+    kill: abandonAttempt,
     ping: (_state, _message, ctx) => ctx.reply({ type: 'pong' }),
-    disconnected: (state, _message, ctx) => loseMaster(state, ctx),
+    disconnected: (state, _message, ctx) => handleLostMaster(state, ctx),
   },
   timeout: { register },
   steady: ['register'],
 })
 
-function configured(options: NodeManagerOptions = {}) {
+function createNodeManager(options: NodeManagerOptions = {}) {
   is.options({ master: checkName, cpus: is.integer(), memory: is.integer() })(options, 'nodeManager()')
   const { master = 'master', cpus = 2, memory = cpus } = options
   return node({ master, capacity: { cpus, memory } })
 }
 
-/** A worker that runs the tasks of a resource manager. @throws UsageError for options that make no sense. */
-export const nodeManager: NodeFactory<TaskRunner, NodeManagerOptions> = Object.assign(configured, {
+/**
+ * A worker that runs the tasks of a resource manager.
+ * @throws UsageError for invalid options.
+ */
+export const nodeManager: NodeFactory<TaskRunner, NodeManagerOptions> = Object.assign(createNodeManager, {
   kind: node.kind,
 })

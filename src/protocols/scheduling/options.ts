@@ -5,24 +5,47 @@ import type { Resources } from './resources.ts'
 import { type Rules, rules } from './rules.ts'
 import type { Entitlement } from './shares.ts'
 
-/** Who gets a free worker: the oldest job, the user with the fewest CPUs, or the user with the least dominant share. */
+/**
+ * Who gets a free worker: the oldest job (`fifo`), the user with the fewest CPUs (`fair`), or the
+ * user with the lowest dominant share (`drf`).
+ */
 export type SchedulingPolicy = 'fifo' | 'fair' | 'drf'
 
-/** How tasks are given to workers; all of it optional. */
+/** Options that control how tasks are assigned to workers. */
 export interface SchedulerOptions {
-  /** `fifo` unless told. */
+  /**
+   * The scheduling policy.
+   * @defaultValue 'fifo'
+   */
   readonly policy?: SchedulingPolicy
   /** The weights and minimum shares of users. */
   readonly users?: Readonly<Record<string, Entitlement>>
-  /** How long a job waits for a machine with its data, and then again for such a rack, µs; 3 s unless told. */
+  /**
+   * How long a job waits for a node-local slot, and then again for a rack-local one, in µs.
+   * @defaultValue 3 s
+   */
   readonly localityWait?: Micros
-  /** How long a user stays below its share until tasks of others are killed for it, µs; for ever unless told. */
+  /**
+   * How long a user may stay below its share before other users' tasks are preempted, in µs. By
+   * default there is no preemption.
+   */
   readonly preemptAfter?: Micros
-  /** Whether stragglers get a second attempt on another machine; unless told, only in MapReduce. */
+  /**
+   * Whether stragglers get a backup attempt on another machine.
+   * @defaultValue true in MapReduce, otherwise false
+   */
   readonly speculation?: boolean
-  /** How long a worker may leave pings unanswered, µs; 30 s unless told. One whose connection ends is lost at once. */
+  /**
+   * How long a worker may leave pings unanswered, in µs. A worker whose connection closes is lost
+   * immediately.
+   * @defaultValue 30 s
+   */
   readonly workerTimeout?: Micros
-  /** Whether it measures `job time`, `locality` (1 for a task beside its data, else 0) and Spark's `action time`; not unless told. */
+  /**
+   * Whether to record the metrics `job time`, `locality` (1 for a node-local task, else 0) and
+   * Spark's `action time`.
+   * @defaultValue false
+   */
   readonly measured?: boolean
 }
 
@@ -38,7 +61,7 @@ export const checkName = is.satisfying(
   (value) => typeof value === 'string' && /^[a-z][\w-]*$/i.test(value) && !(value in Object.prototype),
 )
 
-export const schedulerExpectations = {
+export const schedulerOptionChecks = {
   policy: is.oneOf(['fifo', 'fair', 'drf']),
   users: is.record(is.anything),
   localityWait: is.time(undefined, 0),
@@ -48,14 +71,17 @@ export const schedulerExpectations = {
   measured: is.boolean(),
 }
 
-/** The options with what was left open. @throws UsageError for those that make no sense. */
-export function schedulerSettings(options: SchedulerOptions): SchedulerSettings {
+/**
+ * Validates the options and fills in the defaults.
+ * @throws UsageError for invalid options.
+ */
+export function resolveSchedulerSettings(options: SchedulerOptions): SchedulerSettings {
   const { policy = 'fifo', users = {}, preemptAfter = Infinity } = options
   for (const [name, user] of Object.entries(users))
     is.options({ weight: checkFactor, minShare: is.integer(undefined, 0) })(user, `users.${name}`)
   if (policy === 'fifo' && preemptAfter !== Infinity)
     throw new UsageError(
-      "Expected preemptAfter with policy: 'fair' or 'drf', got 'fifo', which knows no shares.",
+      "Expected preemptAfter with policy: 'fair' or 'drf', got 'fifo', which has no shares.",
     )
   const {
     localityWait = seconds(3),
@@ -66,44 +92,53 @@ export function schedulerSettings(options: SchedulerOptions): SchedulerSettings 
   return { policy, users, localityWait, preemptAfter, speculation, workerTimeout, measured, rules }
 }
 
-/** What a scheduler is told of any job. */
+/** The scheduling parameters common to all jobs. */
 export interface Submission {
   readonly name: string
-  /** Whose share it runs on; unless told it has one of its own, under its name. */
+  /**
+   * The user whose share the job runs on.
+   * @defaultValue the job's name
+   */
   readonly user?: string
-  /** When it is submitted, µs; no sooner than at 100 ms, so that workers can register first. */
+  /**
+   * The submission time, in µs. Times below 100 ms are raised to that, so that workers can register
+   * first.
+   */
   readonly at?: Micros
-  /** What each of its tasks needs; one CPU and one unit of memory unless told. */
+  /**
+   * The resources that each task needs.
+   * @defaultValue one CPU and one unit of memory
+   */
   readonly demand?: Resources
 }
 
-export const submissionExpectations = {
+export const submissionOptionChecks = {
   name: checkName,
   user: checkName,
   at: is.time(undefined, 0),
   demand: is.record(is.anything),
 }
 
-export const submittedAt = ({ at = 0 }: Submission): Micros => Math.max(at, ms(100))
+export const getSubmitTime = ({ at = 0 }: Submission): Micros => Math.max(at, ms(100))
 
-/** @throws UsageError for demands that make no sense, names that come twice, and users without a job. */
+/** @throws UsageError for invalid demands, duplicate job names, or users without a job. */
 export function validateSubmissions(
   submissions: readonly Submission[],
   { users = {} }: SchedulerOptions,
 ): void {
-  const known = new Set(submissions.map(({ name, user = name }) => user))
+  const jobUsers = new Set(submissions.map(({ name, user = name }) => user))
   for (const user of Object.keys(users))
-    if (!known.has(user))
+    if (!jobUsers.has(user))
       throw new UsageError(
-        `Expected users to name the users of jobs (${[...known].slice(0, 10).join(', ')}), got '${user}'.`,
+        `Expected users to name the users of jobs (${[...jobUsers].slice(0, 10).join(', ')}), got '${user}'.`,
       )
   const names = new Set<string>()
   for (const { name, user = name, demand } of submissions) {
     // Schedulers keep jobs and users in records, where such a name would always seem to be present.
-    for (const given of [name, user])
+    for (const key of [name, user])
       is.ensure(
-        !(given in Object.prototype),
-        `Expected the name of a job or user not to be a property of every object, got '${given}'. Rename it.`,
+        !(key in Object.prototype),
+        `Expected the name of a job or user not to be a property of every object, got '${key}'. Rename it.`,
       )
     if (names.has(name))
       throw new UsageError(`Expected each job to have a name of its own, got '${name}' twice.`)

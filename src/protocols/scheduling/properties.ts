@@ -8,20 +8,23 @@ import { formatTime, type Micros } from '../../kernel/time.ts'
 import type { NodeKind } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { nodeManager } from './node-manager.ts'
-import { nextSet } from './preemption.ts'
+import { findNextSet } from './preemption.ts'
 import { resourceManager } from './resource-manager.ts'
-import { dominantShare, fits, nothing, plus, type Resources } from './resources.ts'
-import { rounding } from './shares.ts'
+import { addResources, dominantShare, fits, noResources, type Resources } from './resources.ts'
+import { shareEpsilon } from './shares.ts'
 import type { Scheduler, User } from './state.ts'
 import type { TaskRunner } from './worker.ts'
 
-/** No worker of a kind, node managers unless told, runs tasks that need more than it has. */
+/**
+ * No worker runs tasks that need more than its capacity.
+ * @param workers The worker node kind; `nodeManager` by default.
+ */
 export function capacityNeverExceeded(workers: NodeKind<TaskRunner> = nodeManager): Property {
   return always(
     'capacity is never exceeded',
     workers,
     each(({ attempts, capacity }, { id }) => {
-      const used = Object.values(attempts).reduce((all, { demand }) => plus(all, demand), nothing)
+      const used = Object.values(attempts).reduce((all, { demand }) => addResources(all, demand), noResources)
       return (
         fits(used, capacity) ||
         `${id} has ${formatValue(capacity)} and runs tasks that need ${formatValue(used)}`
@@ -37,16 +40,22 @@ export const noJobStarves: Property = eventually(
   each(({ jobsLeft }) => jobsLeft === 0 || `${jobsLeft} of the jobs did not end`),
 )
 
-/** How a scheduler's fairness is judged. */
+/** Options for the fairness properties. */
 export interface FairnessOptions {
-  /** For how long a user may have too little, µs: it takes the end of a task, or `preemptAfter`, to mend that. */
+  /**
+   * How long a user may stay below its fair share, in µs. Allow for a task to finish, or for
+   * `preemptAfter`.
+   */
   readonly within: Micros
-  /** The kind of node that schedules; the resource manager unless told. */
+  /**
+   * The scheduler's node kind.
+   * @defaultValue `resourceManager`
+   */
   readonly of?: NodeKind<{ readonly scheduler: Scheduler }>
 }
 
-/** How a user that waits is wronged, given what it would have with one more task. */
-type Grievance = (user: User, withNext: Resources, scheduler: Scheduler) => string | null
+/** Describes how a waiting user is treated unfairly, or returns `null` if it is not. */
+type UnfairnessCheck = (user: User, usageWithNextTask: Resources, scheduler: Scheduler) => string | null
 
 const checkFairness = is.options<FairnessOptions>(
   {
@@ -56,42 +65,60 @@ const checkFairness = is.options<FairnessOptions>(
   ['within'],
 )
 
-function neverForLong(name: string, options: FairnessOptions, grievance: Grievance): Property {
+function createFairnessProperty(
+  name: string,
+  options: FairnessOptions,
+  findUnfairness: UnfairnessCheck,
+): Property {
   const { within, of = resourceManager } = checkFairness(options, `the property '${name}'`)
   const memory = (): Record<string, Record<string, Micros>> => ({})
-  return alwaysWithMemory(name, of, memory, (wronged, { scheduler }, { id }) => {
+  return alwaysWithMemory(name, of, memory, (unfairSince, { scheduler }, { id }) => {
     const since: Record<string, Micros> = {}
-    for (const [who, user] of Object.entries(scheduler.users)) {
-      const set = nextSet(scheduler, user)
-      const wrong = set && grievance(user, plus(user.used, set.demand), scheduler)
-      if (!wrong) continue
-      since[who] = wronged[id]?.[who] ?? scheduler.busyFor
-      if (scheduler.busyFor - since[who] > within)
-        return `${who} has waited for more than ${formatTime(within)} ${wrong}`
+    for (const [userName, user] of Object.entries(scheduler.users)) {
+      const set = findNextSet(scheduler, user)
+      const unfairness = set && findUnfairness(user, addResources(user.used, set.demand), scheduler)
+      if (!unfairness) continue
+      since[userName] = unfairSince[id]?.[userName] ?? scheduler.busyFor
+      if (scheduler.busyFor - since[userName] > within)
+        return `${userName} has waited for more than ${formatTime(within)} ${unfairness}`
     }
-    wronged[id] = since
+    unfairSince[id] = since
     return true
   })
 }
 
-/** No user waits for long with less than it would have if the cluster were divided among the users, by their weights. */
+/**
+ * Sharing incentive: no user waits longer than `within` with less than it would get from a static,
+ * weighted split of the cluster.
+ */
 export function sharingIncentive(options: FairnessOptions): Property {
-  return neverForLong('sharing incentive', options, ({ used, weight }, withNext, { users, total }) => {
-    const own = weight / Object.values(users).reduce((all, user) => all + user.weight, 0)
-    return dominantShare(withNext, total) <= own + rounding
-      ? `with ${Math.round(100 * dominantShare(used, total))} % of its dominant resource, though ${Math.round(100 * own)} % of the cluster are its own`
-      : null
-  })
+  return createFairnessProperty(
+    'sharing incentive',
+    options,
+    ({ used, weight }, usageWithNextTask, { users, total }) => {
+      const equalShare = weight / Object.values(users).reduce((all, user) => all + user.weight, 0)
+      return dominantShare(usageWithNextTask, total) <= equalShare + shareEpsilon
+        ? `with ${Math.round(100 * dominantShare(used, total))} % of its dominant resource, though ${Math.round(100 * equalShare)} % of the cluster are its own`
+        : null
+    },
+  )
 }
 
-/** No user waits for long while another, above its minimum share, could give it the CPUs of a task and still have as many, by weight. */
+/**
+ * Max-min fairness: no user waits longer than `within` while another could give up one task's CPUs
+ * and still keep its minimum share and at least as many CPUs per unit of weight.
+ */
 export function maxMinFairness(options: FairnessOptions): Property {
-  return neverForLong('max-min fairness', options, ({ used, weight }, withNext, { users }) => {
-    for (const [name, other] of Object.entries(users)) {
-      const left = other.used.cpus - (withNext.cpus - used.cpus)
-      if (left >= other.minShare && left / other.weight >= withNext.cpus / weight)
-        return `with ${used.cpus} CPUs, while ${name} has ${other.used.cpus}`
-    }
-    return null
-  })
+  return createFairnessProperty(
+    'max-min fairness',
+    options,
+    ({ used, weight }, usageWithNextTask, { users }) => {
+      for (const [name, other] of Object.entries(users)) {
+        const remaining = other.used.cpus - (usageWithNextTask.cpus - used.cpus)
+        if (remaining >= other.minShare && remaining / other.weight >= usageWithNextTask.cpus / weight)
+          return `with ${used.cpus} CPUs, while ${name} has ${other.used.cpus}`
+      }
+      return null
+    },
+  )
 }

@@ -1,4 +1,4 @@
-/** What a worker has, or a task needs. */
+/** A worker's capacity or a task's demand. */
 export interface Resources {
   readonly cpus: number
   /** In whole units of any size, the same throughout a cluster. */
@@ -7,17 +7,17 @@ export interface Resources {
 
 export const resourceNames = ['cpus', 'memory'] as const
 
-export const nothing: Resources = Object.freeze({ cpus: 0, memory: 0 })
+export const noResources: Resources = Object.freeze({ cpus: 0, memory: 0 })
 
-export function plus(a: Resources, b: Resources, times = 1): Resources {
-  return { cpus: a.cpus + times * b.cpus, memory: a.memory + times * b.memory }
+export function addResources(a: Resources, b: Resources, factor = 1): Resources {
+  return { cpus: a.cpus + factor * b.cpus, memory: a.memory + factor * b.memory }
 }
 
-export function fits(demand: Resources, room: Resources): boolean {
-  return demand.cpus <= room.cpus && demand.memory <= room.memory
+export function fits(demand: Resources, available: Resources): boolean {
+  return demand.cpus <= available.cpus && demand.memory <= available.memory
 }
 
-/** The largest share that is used of any resource. */
+/** Returns the largest fraction used of any one resource. */
 export function dominantShare(used: Resources, total: Resources): number {
   return Math.max(used.cpus / total.cpus, used.memory / total.memory)
 }

@@ -4,10 +4,12 @@ import { fairShares } from './shares.ts'
 
 /** The rules of scheduling that planted bugs break. */
 export const rules = {
-  /** What DRF compares users by. */
+  /** The measure by which DRF compares users. */
   dominantShare,
   fairShares,
-  /** How many levels of locality a job gives up that has passed over free workers for so long. */
+  /**
+   * The number of locality levels that a job relaxes after skipping free workers for `waited` µs.
+   */
   levelsGivenUp: (waited: Micros, wait: Micros): number => (wait === 0 ? 2 : Math.floor(waited / wait)),
 }
 

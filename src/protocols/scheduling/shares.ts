@@ -1,20 +1,26 @@
-import { dominantShare, nothing, plus, type Resources, resourceNames } from './resources.ts'
+import { addResources, dominantShare, noResources, type Resources, resourceNames } from './resources.ts'
 
-/** What a user is entitled to. */
+/** A user's weight and minimum share. */
 export interface Entitlement {
-  /** Twice the weight gives twice the share; 1 unless told. */
+  /**
+   * Shares are proportional to weights.
+   * @defaultValue 1
+   */
   readonly weight?: number
-  /** How many CPUs the fair scheduler gives the user first; none unless told. */
+  /**
+   * The number of CPUs that the fair scheduler allocates to the user first.
+   * @defaultValue 0
+   */
   readonly minShare?: number
 }
 
-/** What a user asks for, in all. */
+/** A user's entitlement and total demand. */
 export interface Claim<Demand> extends Entitlement {
   readonly demand: Demand
 }
 
-/** Shares that differ by less are the same but for rounding. */
-export const rounding = 1e-9
+/** The tolerance for floating-point error when comparing shares. */
+export const shareEpsilon = 1e-9
 
 const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0)
 
@@ -23,51 +29,57 @@ const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0)
  * and no more than its demand. Minimum shares that exceed the total are scaled down.
  */
 export function fairShares(total: number, claims: readonly Claim<number>[]): number[] {
-  const at = (level: number) =>
+  const sharesAtLevel = (level: number) =>
     claims.map(({ demand, weight = 1, minShare = 0 }) => Math.min(demand, Math.max(minShare, level * weight)))
-  const promised = sum(at(0))
-  if (promised > total) return at(0).map((share) => (share * total) / promised)
+  const minimumTotal = sum(sharesAtLevel(0))
+  if (minimumTotal > total) return sharesAtLevel(0).map((share) => (share * total) / minimumTotal)
   // The sum of the shares is linear between the levels at which a user leaves its minimum or reaches its demand.
-  const bends = claims
+  const breakpoints = claims
     .flatMap(({ demand, weight = 1, minShare = 0 }) => [
       { level: Math.min(minShare, demand, total) / weight, weight },
       { level: Math.min(demand, total) / weight, weight: -weight },
     ])
     .sort((a, b) => a.level - b.level)
-  let [level, slope, left] = [0, 0, total - promised]
-  for (const bend of bends) {
-    const needed = slope * (bend.level - level)
-    if (needed > left) return at(level + left / slope)
-    left -= needed
-    level = bend.level
-    slope += bend.weight
+  let [level, slope, remaining] = [0, 0, total - minimumTotal]
+  for (const breakpoint of breakpoints) {
+    const needed = slope * (breakpoint.level - level)
+    if (needed > remaining) return sharesAtLevel(level + remaining / slope)
+    remaining -= needed
+    level = breakpoint.level
+    slope += breakpoint.weight
   }
-  return at(level)
+  return sharesAtLevel(level)
 }
 
 /**
- * Dominant resource fairness for divisible tasks, by progressive filling: dominant shares rise in proportion to the weights, and a
- * user stops when it has its demand, which is finite, or a resource that it needs runs out.
+ * Dominant resource fairness for divisible tasks, by progressive filling. Dominant shares rise in
+ * proportion to the weights, until a user's demand, which must be finite, is met or a resource that
+ * it needs runs out.
  */
 export function dominantResourceShares(total: Resources, claims: readonly Claim<Resources>[]): Resources[] {
   const users = claims.map(({ demand, weight = 1 }) => ({
     demand,
     satisfiedAt: dominantShare(demand, total) / weight,
-    got: nothing,
+    allocation: noResources,
   }))
   let rising = users.filter(({ satisfiedAt }) => satisfiedAt > 0)
-  let [level, left] = [0, total]
+  let [level, remaining] = [0, total]
   while (rising.length > 0) {
-    const rate = rising.reduce((all, user) => plus(all, user.demand, 1 / user.satisfiedAt), nothing)
-    const endOf = (name: keyof Resources) => (rate[name] > 0 ? level + left[name] / rate[name] : Infinity)
-    const next = Math.min(...resourceNames.map(endOf), ...rising.map((user) => user.satisfiedAt))
-    const spent = resourceNames.filter((name) => endOf(name) <= next)
-    for (const user of rising) user.got = plus(nothing, user.demand, next / user.satisfiedAt)
-    left = plus(left, rate, level - next)
+    const rate = rising.reduce(
+      (all, user) => addResources(all, user.demand, 1 / user.satisfiedAt),
+      noResources,
+    )
+    const exhaustionLevel = (name: keyof Resources) =>
+      rate[name] > 0 ? level + remaining[name] / rate[name] : Infinity
+    const next = Math.min(...resourceNames.map(exhaustionLevel), ...rising.map((user) => user.satisfiedAt))
+    const exhausted = resourceNames.filter((name) => exhaustionLevel(name) <= next)
+    for (const user of rising)
+      user.allocation = addResources(noResources, user.demand, next / user.satisfiedAt)
+    remaining = addResources(remaining, rate, level - next)
     level = next
     rising = rising.filter(
-      (user) => user.satisfiedAt > next && spent.every((name) => user.demand[name] === 0),
+      (user) => user.satisfiedAt > next && exhausted.every((name) => user.demand[name] === 0),
     )
   }
-  return users.map(({ got }) => got)
+  return users.map(({ allocation }) => allocation)
 }

@@ -1,8 +1,11 @@
 import { ms } from '../../kernel/time.ts'
-import type { Choice } from './locality.ts'
+import type { TaskChoice } from './locality.ts'
 import type { RegisteredWorker, Scheduler, SchedulerContext, TaskSet } from './state.ts'
 
-/** Spark's rule: once three quarters of a set are done, whatever has run 1.5 times as long as their median is a straggler. */
+/**
+ * Marks stragglers by Spark's rule: once 75% of a set is complete, any attempt that has run over
+ * 1.5 times the median duration.
+ */
 export function findStragglers(scheduler: Scheduler, ctx: SchedulerContext): void {
   for (const attempt of Object.values(scheduler.attempts)) {
     const { tasks, counts, durations, stragglers } = scheduler.sets[attempt.set]!
@@ -15,16 +18,16 @@ export function findStragglers(scheduler: Scheduler, ctx: SchedulerContext): voi
   }
 }
 
-/** Takes a task whose only attempt straggles on another machine. */
+/** Dequeues a straggling task whose only attempt runs on another machine. */
 export function takeStraggler(
   { attempts, workers }: Scheduler,
   set: TaskSet,
   { machine }: RegisteredWorker,
-): Choice | null {
+): TaskChoice | null {
   set.stragglers = set.stragglers.filter((id) => id in attempts)
-  const at = set.stragglers.findIndex((id) => workers[attempts[id]!.worker]!.machine !== machine)
-  if (at < 0) return null
-  const attempt = attempts[set.stragglers.splice(at, 1)[0]!]!
+  const position = set.stragglers.findIndex((id) => workers[attempts[id]!.worker]!.machine !== machine)
+  if (position < 0) return null
+  const attempt = attempts[set.stragglers.splice(position, 1)[0]!]!
   // It may need another backup, should this one die.
   attempt.isStraggler = false
   return { index: attempt.index, level: null }

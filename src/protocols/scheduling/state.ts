@@ -2,14 +2,14 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import type { SchedulerSettings } from './options.ts'
-import { nothing, type Resources } from './resources.ts'
+import { noResources, type Resources } from './resources.ts'
 
-export interface Place {
+export interface NodeLocation {
   readonly machine: string
   readonly rack: string | null
 }
 
-export interface RegisteredWorker extends Place {
+export interface RegisteredWorker extends NodeLocation {
   readonly id: NodeId
   readonly connection: Connection
   readonly capacity: Resources
@@ -19,25 +19,25 @@ export interface RegisteredWorker extends Place {
 
 export interface Task {
   status: 'idle' | 'inProgress' | 'completed'
-  /** Those that run. */
+  /** The running attempts. */
   attempts: AttemptId[]
-  /** Where its data is. */
-  readonly near: readonly Place[]
+  /** The locations of the task's data. */
+  readonly near: readonly NodeLocation[]
 }
 
 export interface Attempt {
   readonly id: AttemptId
   readonly set: string
-  /** The job of its set, by its place among the submissions. */
+  /** The index of its job among the submissions. */
   readonly job: number
   readonly index: number
   readonly worker: NodeId
   readonly since: Micros
-  /** A second attempt has been asked for. */
+  /** Whether a backup attempt has been requested. */
   isStraggler: boolean
 }
 
-/** Tasks that can run side by side: the maps of a job, or a stage. */
+/** Tasks that can run in parallel: a job's map tasks, or a stage. */
 export interface TaskSet {
   readonly name: string
   readonly job: number
@@ -47,18 +47,20 @@ export interface TaskSet {
   readonly demand: Resources
   readonly tasks: Task[]
   readonly counts: Record<Task['status'], number>
-  /** Stacks of idle tasks by where they like to run; those that are no longer idle go when they come to the top. */
+  /**
+   * Stacks of idle tasks by preferred location. Tasks that are no longer idle are removed lazily.
+   */
   readonly queues: Record<string, number[]>
   stragglers: AttemptId[]
-  /** Of attempts that succeeded, in rising order. */
+  /** The durations of successful attempts, in ascending order. */
   readonly durations: Micros[]
-  /** How far from its data the last task was launched: 0 on its machine, 1 in its rack, 2 anywhere. */
+  /** The locality level of the last launched task: 0 node-local, 1 rack-local, 2 off-rack. */
   level: number
-  /** Since when it passes over free workers. */
+  /** When the set began skipping free workers to wait for locality. */
   skippingSince: Micros | null
-  /** Nothing of it is to be launched for now. */
+  /** Whether launching the set's tasks is on hold. */
   isHeld: boolean
-  /** Workers on which its tasks have failed. */
+  /** Workers excluded because tasks of this set failed on them. */
   shunned: NodeId[]
 }
 
@@ -66,37 +68,39 @@ export interface User {
   readonly weight: number
   readonly minShare: number
   used: Resources
-  /** What its idle tasks need, but for those that are held. */
+  /** The total demand of the user's idle tasks, excluding sets on hold. */
   waiting: Resources
   /** The oldest job first. */
   readonly sets: string[]
   starvedSince: Micros | null
-  /** The lower, the sooner it is served; among equals, who has waited longest. */
+  /**
+   * Users with a lower rank are served first. Ties go to the lower `turn`, i.e. the longest wait.
+   */
   rank: number
   turn: number
 }
 
-/** What a master knows of its workers and their tasks. */
+/** A master's view of its workers and tasks. */
 export interface Scheduler {
   readonly workers: Record<NodeId, RegisteredWorker>
-  /** How many of them each machine has. */
+  /** The number of registered workers on each machine. */
   readonly machines: Record<string, number>
   total: Resources
-  /** Those that have tasks. */
+  /** The users that have open task sets. */
   readonly users: Record<string, User>
   readonly ranking: string[]
   turns: number
   readonly sets: Record<string, TaskSet>
-  /** Those that run, the oldest first. */
+  /** The running attempts, oldest first. */
   readonly attempts: Record<AttemptId, Attempt>
   launched: number
   lostWorkers: number
-  /** The workers for which there may be something new. */
+  /** The workers to consider in the next round of offers. */
   toOffer: NodeId[] | 'all'
-  /** For how long it has had tasks, µs, by its ticks. */
+  /** The total time spent with open tasks, in µs, counted in ticks. */
   busyFor: Micros
   isTicking: boolean
-  /** Why an attempt last failed. */
+  /** The most recent attempt failure. */
   trouble: string | null
 }
 
@@ -110,7 +114,7 @@ export type SchedulerContext = Omit<
 export const newScheduler = (): Scheduler => ({
   workers: {},
   machines: {},
-  total: nothing,
+  total: noResources,
   users: {},
   ranking: [],
   turns: 0,

@@ -3,7 +3,7 @@ import type { Connection, Context, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from './messages.ts'
 import type { Resources } from './resources.ts'
 
-/** What the worker of any framework knows. */
+/** The worker state common to all frameworks. */
 export interface TaskRunner {
   readonly capacity: Resources
   master: Connection | null
@@ -15,7 +15,7 @@ export interface WorkerSettings {
   readonly capacity: Resources
 }
 
-/** The context of a worker, whatever further messages it has. */
+/** A worker's context, independent of the framework's additional messages. */
 type Ctx = Omit<Context<SchedulingMessage, WorkerSettings, 'register'>, 'cancelWork'> &
   Pick<Context, 'cancelWork'>
 
@@ -24,19 +24,23 @@ export function register(state: TaskRunner, ctx: Ctx): void {
   ctx.send(state.master, { type: 'register', capacity: state.capacity })
 }
 
-export function abandon(state: TaskRunner, { attempt }: { readonly attempt: AttemptId }, ctx: Ctx): void {
+export function abandonAttempt(
+  state: TaskRunner,
+  { attempt }: { readonly attempt: AttemptId },
+  ctx: Ctx,
+): void {
   delete state.attempts[attempt]
   ctx.cancelWork((message) => 'attempt' in message && message.attempt === attempt)
 }
 
-export function finish(state: TaskRunner, attempt: AttemptId, report: unknown, ctx: Ctx): void {
+export function finishAttempt(state: TaskRunner, attempt: AttemptId, report: unknown, ctx: Ctx): void {
   delete state.attempts[attempt]
   ctx.send(state.master!, { type: 'statusUpdate', attempt, report })
 }
 
-/** The master gives the tasks to others, so the worker drops them and comes back as a new one. */
-export function loseMaster(state: TaskRunner, ctx: Ctx): void {
+/** The master will reassign the tasks, so the worker drops them and registers again. */
+export function handleLostMaster(state: TaskRunner, ctx: Ctx): void {
   state.master = null
-  for (const attempt of Object.keys(state.attempts)) abandon(state, { attempt }, ctx)
+  for (const attempt of Object.keys(state.attempts)) abandonAttempt(state, { attempt }, ctx)
   ctx.after(seconds(1), 'register')
 }

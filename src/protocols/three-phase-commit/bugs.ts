@@ -20,7 +20,7 @@ export const threePhaseCommitBugs: Readonly<Record<ThreePhaseCommitBug, Mutant<T
   },
   'commits-when-all-are-uncertain': {
     id: '3PC-2',
-    brokenRule: 'the termination protocol commits though everyone who is up is uncertain',
+    brokenRule: 'the termination protocol commits even though all operational sites are uncertain',
     violates: 'AC3 commit only if all voted yes',
     rules: { terminate: () => 'commit' },
   },
@@ -38,13 +38,13 @@ export const threePhaseCommitBugs: Readonly<Record<ThreePhaseCommitBug, Mutant<T
   },
   'decides-without-the-last-to-fail': {
     id: '3PC-5',
-    brokenRule: 'after all have failed, those who recover decide before the last to fail is back',
+    brokenRule: 'after a total failure, recovered sites decide before the last site to fail has recovered',
     violates: 'AC1 agreement',
     rules: { lastToFail: (recovered) => Object.keys(recovered) },
   },
   'counts-everyone-who-recovered': {
     id: '3PC-6',
-    brokenRule: 'when the last to fail are back, the states of those who had failed before count, too',
+    brokenRule: 'after a total failure, the states of sites that failed earlier are counted too',
     violates: 'AC1 agreement',
     rules: {
       lastToFail(recovered, processes) {

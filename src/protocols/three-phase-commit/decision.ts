@@ -5,34 +5,33 @@ import { fixedVote, type TransactionalResource } from '../../problems/transactio
 import type { ThreePhaseCommitMessage } from './messages.ts'
 import {
   type Ctx,
+  getActiveTransaction,
   isOpen,
-  operational,
-  processesOf,
+  listSites,
   type Site,
   type ThreePhaseCommitOptions,
 } from './site.ts'
 
-const always: TransactionalResource = fixedVote('yes')
-const never: TransactionalResource = fixedVote('no')
+const alwaysYes: TransactionalResource = fixedVote('yes')
+const alwaysNo: TransactionalResource = fixedVote('no')
 
-export function resourceOf({ resource, vote }: ThreePhaseCommitOptions): TransactionalResource {
-  return resource ?? (vote === 'no' ? never : always)
+export function getResource({ resource, vote }: ThreePhaseCommitOptions): TransactionalResource {
+  return resource ?? (vote === 'no' ? alwaysNo : alwaysYes)
 }
 
-/** Whether the site can vote yes: it must keep its promise whatever else happens. */
+/** Returns whether the site can vote yes: the locks are free and the work is certain to succeed. */
 export function canPromise({ locks, database }: Site, work: unknown, ctx: Ctx): boolean {
-  const resource = resourceOf(ctx.options)
+  const resource = getResource(ctx.options)
   return (
     resource.locks(work).every((lock) => !Object.hasOwn(locks, lock)) && resource.canPromise(database, work)
   )
 }
 
-/** What the work reads. */
-export function readFor(site: Site, work: unknown, ctx: Ctx): unknown {
-  return resourceOf(ctx.options).read(site.database, work)
+export function readWork(site: Site, work: unknown, ctx: Ctx): unknown {
+  return getResource(ctx.options).read(site.database, work)
 }
 
-/** Takes a yes vote into the state: from here on the site holds what it promised, and waits. */
+/** Applies a yes vote to the state: the transaction becomes uncertain and takes its locks. */
 export function prepare(site: Site, vote: Extract<CommitStep, { type: 'yes' }>, ctx: Ctx): void {
   const { transaction, coordinator, participants, work } = vote
   site.transactions[transaction] = {
@@ -40,56 +39,64 @@ export function prepare(site: Site, vote: Extract<CommitStep, { type: 'yes' }>, 
     coordinator,
     participants,
     work,
-    up: processesOf(vote),
+    up: listSites(vote),
     round: null,
     recovered: null,
   }
   if (!participants.includes(ctx.self)) return
-  for (const lock of resourceOf(ctx.options).locks(work)) setField(site.locks, lock, transaction)
+  for (const lock of getResource(ctx.options).locks(work)) setField(site.locks, lock, transaction)
 }
 
-/** Aborts before voting yes; logged, lest a request that comes late find a site that knows nothing of it. */
-export function refuse(site: Site, transaction: TransactionId): void {
+/** Aborts without having voted yes. This is logged so that a late vote request cannot get a yes. */
+export function voteNo(site: Site, transaction: TransactionId): void {
   site.log.push({ type: 'abort', transaction })
   site.transactions[transaction] = { status: 'abort' }
 }
 
-/** Ends the waiting; who coordinates tells all others, and the client. */
+/** Logs and applies a decision. A coordinator also notifies the other sites and the client. */
 export function decide(site: Site, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
   const open = site.transactions[transaction]
   if (open === undefined || !isOpen(open)) return
   site.log.push({ type: decision, transaction })
   if (decision === 'commit' && open.participants.includes(ctx.self))
-    resourceOf(ctx.options).apply(site.database, open.work)
+    getResource(ctx.options).apply(site.database, open.work)
   const { round } = open
-  const others = processesOf(open).filter((id) => id !== ctx.self)
-  settle(site, transaction, decision, ctx)
+  const others = listSites(open).filter((id) => id !== ctx.self)
+  applyDecision(site, transaction, decision, ctx)
   if (round === null) return
-  spread(site, others, { type: decision, transaction }, ctx)
+  sendToSites(site, others, { type: decision, transaction }, ctx)
   if (round.awaits === 'states' || round.client === null) return
   const results = decision === 'commit' ? round.results : {}
   ctx.replyTo(round.client, { type: 'outcome', transaction, decision, results })
 }
 
-/** Takes a decision into the state. */
-export function settle(site: Site, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
-  const standing = site.transactions[transaction]
-  if (standing !== undefined && isOpen(standing) && standing.participants.includes(ctx.self))
-    for (const lock of resourceOf(ctx.options).locks(standing.work)) delete site.locks[lock]
+/** Records a decision in the volatile state, releasing the transaction's locks and timers. */
+export function applyDecision(site: Site, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
+  const entry = site.transactions[transaction]
+  if (entry !== undefined && isOpen(entry) && entry.participants.includes(ctx.self))
+    for (const lock of getResource(ctx.options).locks(entry.work)) delete site.locks[lock]
   site.transactions[transaction] = { status: decision }
   for (const timeout of ['answers', 'coordinator', 'others'] as const) ctx.cancel(timeout, transaction)
 }
 
-/** Takes a pre-commit: all have voted yes. */
+/** Logs a pre-commit, which means that all sites have voted yes. */
 export function becomeCommittable(site: Site, transaction: TransactionId): void {
-  const open = operational(site, transaction)
+  const open = getActiveTransaction(site, transaction)
   if (open === null || open.status === 'committable') return
   site.log.push({ type: 'committable', transaction })
   open.status = 'committable'
 }
 
-/** Sends a message to several sites, one after another if that takes time: a crash may come between. */
-export function spread(site: Site, to: readonly NodeId[], message: ThreePhaseCommitMessage, ctx: Ctx): void {
+/**
+ * Sends a message to several sites. With `sendingTime`, they are sent one by one, so a crash can
+ * interrupt the broadcast.
+ */
+export function sendToSites(
+  site: Site,
+  to: readonly NodeId[],
+  message: ThreePhaseCommitMessage,
+  ctx: Ctx,
+): void {
   const { sendingTime = 0 } = ctx.options
   if (sendingTime === 0) {
     ctx.broadcast(message, to)
@@ -99,7 +106,7 @@ export function spread(site: Site, to: readonly NodeId[], message: ThreePhaseCom
   if (!site.isSending) sendNext(site, ctx)
 }
 
-/** Sends the next message of the broadcasts under way. */
+/** Sends the next message in the outbox. */
 export function sendNext(site: Site, ctx: Ctx): void {
   const next = site.outbox.shift()
   site.isSending = next !== undefined

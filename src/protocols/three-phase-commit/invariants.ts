@@ -1,7 +1,7 @@
 import { always } from '../../checkers/always.ts'
 import type { Property } from '../../checkers/property.ts'
 import { threePhaseCommitProperties } from './properties.ts'
-import { operational, processesOf } from './site.ts'
+import { getActiveTransaction, listSites } from './site.ts'
 import { threePhaseCommit } from './three-phase-commit.ts'
 
 /**
@@ -15,13 +15,14 @@ export const onlyFailedSitesAreExcluded: Property = always(
   (_sites, nodes) => {
     for (const { id, state } of nodes)
       for (const transaction in state.transactions) {
-        const open = operational(state, transaction)
+        const open = getActiveTransaction(state, transaction)
         if (open === null) continue
-        const excluded = processesOf(open).filter((site) => !open.up.includes(site))
+        const excluded = listSites(open).filter((site) => !open.up.includes(site))
         const running = nodes.find(
-          (node) => node.up && excluded.includes(node.id) && operational(node.state, transaction) !== null,
+          (node) =>
+            node.up && excluded.includes(node.id) && getActiveTransaction(node.state, transaction) !== null,
         )
-        if (running) return `${id} takes ${running.id} for failed during ${transaction}, but it is running`
+        if (running) return `${id} considers ${running.id} failed during ${transaction}, but it is running`
       }
     return true
   },

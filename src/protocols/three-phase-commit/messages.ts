@@ -17,29 +17,32 @@ export type ThreePhaseCommitMessage =
   | { readonly type: 'ack'; readonly transaction: TransactionId }
   | { readonly type: 'commit'; readonly transaction: TransactionId }
   | { readonly type: 'abort'; readonly transaction: TransactionId }
-  /** To the first of those that are up: it is to coordinate. */
+  /** Tells the first site in the sender's UP set that it is the new coordinator. */
   | { readonly type: 'elected'; readonly transaction: TransactionId; readonly up: readonly NodeId[] }
   /** From an elected coordinator. */
   | { readonly type: 'stateReq'; readonly transaction: TransactionId; readonly up: readonly NodeId[] }
   | {
       readonly type: 'state'
       readonly transaction: TransactionId
-      readonly status: Undecided
+      readonly status: UndecidedStatus
       readonly up: readonly NodeId[]
     }
-  /** From a site that was down and does not know the decision: what its log says, and a question to all. */
+  /**
+   * Broadcast by a recovered site that does not know the decision: it reports its logged state and
+   * requests the decision.
+   */
   | {
       readonly type: 'recovered'
       readonly transaction: TransactionId
-      readonly status: Undecided
+      readonly status: UndecidedStatus
       readonly up: readonly NodeId[]
     }
 
 /** Voted yes; `committable` if it also knows that all others did (a pre-commit was received). */
-export type Undecided = 'uncertain' | 'committable'
+export type UndecidedStatus = 'uncertain' | 'committable'
 
-/** What a site says of an undecided transaction. */
-export interface Report {
-  status: Undecided
+/** A site's state for an undecided transaction, as reported to other sites. */
+export interface SiteReport {
+  status: UndecidedStatus
   up: readonly NodeId[]
 }

@@ -1,48 +1,51 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Decision } from '../../problems/atomic-commit.ts'
-import type { Report, Undecided } from './messages.ts'
+import type { SiteReport, UndecidedStatus } from './messages.ts'
 
-/** The rules of three-phase commit that can be broken. */
+/** The rules of three-phase commit that planted bugs override. */
 export interface ThreePhaseCommitRules {
-  /** Whether a coordinator may commit while so many sites have not acknowledged the pre-commit. */
+  /**
+   * Whether a coordinator may commit while `missing` sites have not acknowledged the pre-commit.
+   */
   readonly mayCommit: (missing: number) => boolean
   /** What a coordinator decides when acknowledgements do not come in time. */
   readonly withoutAcks: () => Decision
   /** Whether a participant may abort by itself when its coordinator is silent. */
-  readonly mayAbortAlone: (status: Undecided) => boolean
-  /** Where a transaction goes when nobody who is up has decided. */
-  readonly terminate: (statuses: readonly Undecided[]) => Decision
-  /** Whose reports count after all have failed; `null` while somebody must be waited for. */
+  readonly mayAbortAlone: (status: UndecidedStatus) => boolean
+  /** The termination rule: the decision when no operational site has decided. */
+  readonly terminate: (statuses: readonly UndecidedStatus[]) => Decision
+  /** The sites whose reports count after a total failure, or `null` if more must recover first. */
   readonly lastToFail: (
-    recovered: Readonly<Record<NodeId, Report>>,
+    recovered: Readonly<Record<NodeId, SiteReport>>,
     processes: readonly NodeId[],
   ) => readonly NodeId[] | null
 }
 
 export const rules: ThreePhaseCommitRules = {
   mayCommit: (missing) => missing === 0,
-  // Who did not acknowledge has failed; everyone who is up is committable.
+  // Sites that did not acknowledge have failed, so every operational site is committable.
   withoutAcks: () => 'commit',
   mayAbortAlone: () => false,
   // TR3 and TR4.
   terminate: (statuses) => (statuses.includes('committable') ? 'commit' : 'abort'),
   /**
-   * Either a group that has recovered of which each took exactly that group to be up: they failed after all others, and no
-   * two such groups exist. Or all, and then nobody has decided. It would not do to let whoever has recovered terminate as
-   * soon as all whom they all took to be up are among them: two of them can have heard of different sites, and differ.
+   * Returns a group of recovered sites whose UP sets all equal that group: they were the last to
+   * fail, and the group is unique. Failing that, returns all sites once all have recovered, since
+   * then none has decided. It is unsafe to terminate as soon as the intersection of the known UP
+   * sets has recovered: two sites may have heard from different peers and decide differently.
    */
   lastToFail(recovered, processes) {
-    const isGroup = (up: readonly NodeId[]) =>
-      up.every((id) => recovered[id] !== undefined && sameSites(recovered[id].up, up))
+    const isLastGroup = (up: readonly NodeId[]) =>
+      up.every((id) => recovered[id] !== undefined && areSameSites(recovered[id].up, up))
     for (const id of processes) {
       const up = recovered[id]?.up
-      if (up !== undefined && isGroup(up)) return up
+      if (up !== undefined && isLastGroup(up)) return up
     }
     return processes.every((id) => recovered[id] !== undefined) ? processes : null
   },
 }
 
-/** Both are in the order of coordination. */
-function sameSites(some: readonly NodeId[], others: readonly NodeId[]): boolean {
-  return some.length === others.length && some.every((id, index) => id === others[index])
+/** Both lists are in coordinator order. */
+function areSameSites(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+  return a.length === b.length && a.every((id, index) => id === b[index])
 }

@@ -3,71 +3,88 @@ import type { Caller, Context, NodeId } from '../../node/context.ts'
 import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
 import type { TransactionalResource } from '../../problems/transactional-resource.ts'
 import type { ThreePhaseCommitBug } from './bugs.ts'
-import type { Report, ThreePhaseCommitMessage, Undecided } from './messages.ts'
+import type { SiteReport, ThreePhaseCommitMessage, UndecidedStatus } from './messages.ts'
 
-/** What a site begins, guards and waits for. */
+/** Options for `threePhaseCommit`. */
 export interface ThreePhaseCommitOptions {
-  /** Of the one transaction that the site begins by itself when it first starts; without it, clients begin them. */
+  /**
+   * If set, the site begins one transaction with these participants on its first start. Otherwise
+   * only clients begin transactions.
+   */
   readonly participants?: readonly NodeId[]
-  /** How the site votes when it guards nothing; yes unless told. */
+  /**
+   * The site's vote if it has no `resource`.
+   * @defaultValue 'yes'
+   */
   readonly vote?: 'yes' | 'no'
-  /** What it guards, which then decides its votes. */
+  /** The data that the site manages, which determines its votes. */
   readonly resource?: TransactionalResource
   /**
-   * What every message takes less than, from the decision to send it until it is handled, µs; 10 ms unless told. The
-   * protocol takes a site that is silent for longer to have failed, so it is only as good as this promise.
+   * The assumed upper bound on message delay, from the decision to send until handling, in µs. A
+   * site that is silent for longer is considered failed, so the protocol is safe only if the bound
+   * holds.
+   * @defaultValue 10 ms
    */
   readonly bound?: Micros
-  /** How long it takes to send one message of a broadcast, so that a crash may come between, µs; 0 unless told. */
+  /**
+   * The time to send each message of a broadcast, in µs, so that a crash can interrupt it.
+   * @defaultValue 0
+   */
   readonly sendingTime?: Micros
   readonly bug?: ThreePhaseCommitBug
 }
 
-/** What survives a crash, in the order of writing; on stable storage before anything is sent. */
+/** A record in the site's log, persisted before any message is sent. */
 export type SiteRecord =
   | CommitStep
   | { type: 'committable'; transaction: TransactionId }
-  /** Who else has not failed, as far as the site knows (UP). */
+  /** The UP set: the sites that this one believes have not failed. */
   | { type: 'up'; transaction: TransactionId; up: readonly NodeId[] }
 
 /** What a coordinator is waiting for. */
 export type Round =
   | { awaits: 'votes'; missing: NodeId[]; results: Record<NodeId, unknown>; client: Caller | null }
   | { awaits: 'acks'; missing: NodeId[]; results: Record<NodeId, unknown>; client: Caller | null }
-  | { awaits: 'states'; reports: Record<NodeId, Undecided> }
+  | { awaits: 'states'; reports: Record<NodeId, UndecidedStatus> }
 
 /** A transaction that the site has not decided. */
-export interface Open {
-  status: Undecided
+export interface OpenTransaction {
+  status: UndecidedStatus
   coordinator: NodeId
   participants: readonly NodeId[]
   work: unknown
-  /** Who has not failed, as far as the site knows, in the order in which they coordinate: the first one does now. */
+  /** The UP set, in coordinator order. The first site is the current coordinator. */
   up: NodeId[]
-  /** What it waits for while it coordinates. */
+  /** The responses awaited while this site is the coordinator. */
   round: Round | null
-  /** While it takes part: `null`. After a crash it no longer does, and keeps what others say that had crashed too. */
-  recovered: Record<NodeId, Report> | null
+  /**
+   * `null` unless the site has crashed since voting. After a crash, the reports of the recovered
+   * sites.
+   */
+  recovered: Record<NodeId, SiteReport> | null
 }
 
-export type Standing = Open | { status: Decision }
+export type TransactionState = OpenTransaction | { status: Decision }
 
-/** The state of a site, which may come to coordinate. */
+/** The state of a site. Any site may become the coordinator. */
 export interface Site {
   log: SiteRecord[]
-  /** What it guards, as committed transactions left it. */
+  /** The resource's committed state. */
   database: unknown
-  /** How often it has started; a part of transactions' names, so that no crash lets one be given twice. */
+  /** Incarnation count. Part of transaction ids, so that they stay unique across crashes. */
   lives: number
   /** The latest request of each client. */
   requests: Record<NodeId, number>
-  /** How many transactions it has begun in this life. */
+  /** The number of transactions begun in this incarnation. */
   begun: number
-  /** What its log says of each transaction; it keeps decisions, as others may ask for them. */
-  transactions: Record<TransactionId, Standing>
-  /** What undecided transactions hold. */
+  /**
+   * The state of each transaction, rebuilt from the log. Decisions are kept because other sites may
+   * request them.
+   */
+  transactions: Record<TransactionId, TransactionState>
+  /** The locks held by undecided transactions. */
   locks: Record<string, TransactionId>
-  /** What is left to send of broadcasts under way. */
+  /** The unsent messages of broadcasts in progress. */
   outbox: { to: NodeId; message: ThreePhaseCommitMessage }[]
   isSending: boolean
 }
@@ -75,21 +92,27 @@ export interface Site {
 export type ThreePhaseCommitTimeout = 'answers' | 'coordinator' | 'others' | 'sending'
 export type Ctx = Context<ThreePhaseCommitMessage, ThreePhaseCommitOptions, ThreePhaseCommitTimeout>
 
-/** The transaction, if it is open and the site has not failed since its vote. */
-export function operational({ transactions }: Site, transaction: TransactionId): Open | null {
-  const standing = transactions[transaction]
-  return standing !== undefined && isOpen(standing) && standing.recovered === null ? standing : null
+/**
+ * Returns the transaction if it is undecided and the site has not crashed since voting, or else
+ * `null`.
+ */
+export function getActiveTransaction(
+  { transactions }: Site,
+  transaction: TransactionId,
+): OpenTransaction | null {
+  const entry = transactions[transaction]
+  return entry !== undefined && isOpen(entry) && entry.recovered === null ? entry : null
 }
 
-export function isOpen(standing: Standing): standing is Open {
-  return standing.status === 'uncertain' || standing.status === 'committable'
+export function isOpen(entry: TransactionState): entry is OpenTransaction {
+  return entry.status === 'uncertain' || entry.status === 'committable'
 }
 
 /** All sites of a transaction, in the order in which they coordinate. */
-export function processesOf({
+export function listSites({
   coordinator,
   participants,
-}: Pick<Open, 'coordinator' | 'participants'>): NodeId[] {
+}: Pick<OpenTransaction, 'coordinator' | 'participants'>): NodeId[] {
   return [coordinator, ...participants.filter((id) => id !== coordinator)]
 }
 
@@ -98,12 +121,12 @@ export function isUncertainSite(site: Site): boolean {
   return Object.values(site.transactions).some(({ status }) => status === 'uncertain')
 }
 
-/** Whether the site knows of some transaction that all have voted yes, and not yet that it is committed. */
+/** Whether the site has a pre-committed transaction that it has not yet decided. */
 export function isCommittable(site: Site): boolean {
   return Object.values(site.transactions).some(({ status }) => status === 'committable')
 }
 
-/** Whether the site has decided so on some transaction. */
+/** Whether the site has reached `decision` on any transaction. */
 export function siteHasDecided(site: Site, decision: Decision): boolean {
   return Object.values(site.transactions).some(({ status }) => status === decision)
 }

@@ -2,105 +2,118 @@ import { type Micros, ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { selectRules } from './bugs.ts'
-import { answersTimeout, preCommit } from './coordination.ts'
-import { decide, spread } from './decision.ts'
-import type { Undecided } from './messages.ts'
-import { type Ctx, type Open, operational, type Site, type ThreePhaseCommitOptions } from './site.ts'
+import { getResponseTimeout, startPreCommit } from './coordination.ts'
+import { decide, sendToSites } from './decision.ts'
+import type { UndecidedStatus } from './messages.ts'
+import {
+  type Ctx,
+  getActiveTransaction,
+  type OpenTransaction,
+  type Site,
+  type ThreePhaseCommitOptions,
+} from './site.ts'
 
 /**
- * How long a participant waits for its coordinator, µs. The longest silence is that of an elected coordinator for one
- * that is committable: until all states are in (2 bounds), others have acknowledged (2), and the decision comes (1).
+ * Returns how long a participant waits for its coordinator, in µs. The worst case is a committable
+ * participant of an elected coordinator: 2 bounds to collect states, 2 for acknowledgements, and 1
+ * for the decision.
  */
-export function coordinatorTimeout({ bound = ms(10) }: ThreePhaseCommitOptions): Micros {
+export function getCoordinatorTimeout({ bound = ms(10) }: ThreePhaseCommitOptions): Micros {
   return 5 * bound
 }
 
-/** The coordinator has failed: the next one is told so, or it is this site. */
-export function elect(site: Site, transaction: TransactionId, ctx: Ctx): void {
-  const open = operational(site, transaction)
+/** Drops the failed coordinator from the UP set, and notifies the next site or takes over. */
+export function electNextCoordinator(site: Site, transaction: TransactionId, ctx: Ctx): void {
+  const open = getActiveTransaction(site, transaction)
   if (open === null) return
   ctx.note('a participant gives up waiting for its coordinator')
-  narrow(site, transaction, open, open.up.slice(1))
+  shrinkUpSet(site, transaction, open, open.up.slice(1))
   const next = open.up[0]!
   if (next === ctx.self) {
-    askForStates(site, transaction, open, ctx)
+    requestStates(site, transaction, open, ctx)
     return
   }
   ctx.send(next, { type: 'elected', transaction, up: [...open.up] })
-  ctx.after(coordinatorTimeout(ctx.options), 'coordinator', transaction)
+  ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
 }
 
-/** This site is to coordinate, unless it already does and hears of no more failures. */
-export function beElected(site: Site, transaction: TransactionId, up: readonly NodeId[], ctx: Ctx): void {
-  const open = operational(site, transaction)
+/**
+ * Takes over as coordinator. A site that already coordinates restarts its state request only if it
+ * learns of new failures.
+ */
+export function handleElected(site: Site, transaction: TransactionId, up: readonly NodeId[], ctx: Ctx): void {
+  const open = getActiveTransaction(site, transaction)
   if (open === null || !up.includes(ctx.self)) return
-  const isNews = narrow(site, transaction, open, up)
-  if (open.round === null || (isNews && open.round.awaits === 'states'))
-    askForStates(site, transaction, open, ctx)
+  const hasNewFailures = shrinkUpSet(site, transaction, open, up)
+  if (open.round === null || (hasNewFailures && open.round.awaits === 'states'))
+    requestStates(site, transaction, open, ctx)
 }
 
-function askForStates(site: Site, transaction: TransactionId, open: Open, ctx: Ctx): void {
+function requestStates(site: Site, transaction: TransactionId, open: OpenTransaction, ctx: Ctx): void {
   ctx.note('an elected coordinator asks for states')
   ctx.cancel('coordinator', transaction)
   open.round = { awaits: 'states', reports: {} }
   const others = open.up.filter((id) => id !== ctx.self)
-  spread(site, others, { type: 'stateReq', transaction, up: [...open.up] }, ctx)
-  if (others.length === 0) conclude(site, transaction, open, {}, ctx)
-  else ctx.after(answersTimeout(ctx.options), 'answers', transaction)
+  sendToSites(site, others, { type: 'stateReq', transaction, up: [...open.up] }, ctx)
+  if (others.length === 0) applyTerminationRule(site, transaction, open, {}, ctx)
+  else ctx.after(getResponseTimeout(ctx.options), 'answers', transaction)
 }
 
-export function tellState(site: Site, transaction: TransactionId, up: readonly NodeId[], ctx: Ctx): void {
-  const open = operational(site, transaction)
+export function reportState(site: Site, transaction: TransactionId, up: readonly NodeId[], ctx: Ctx): void {
+  const open = getActiveTransaction(site, transaction)
   if (open === null || open.round !== null || !up.includes(ctx.self) || !open.up.includes(ctx.from)) return
-  narrow(site, transaction, open, up)
+  shrinkUpSet(site, transaction, open, up)
   ctx.reply({ type: 'state', transaction, status: open.status, up: [...open.up] })
-  ctx.after(coordinatorTimeout(ctx.options), 'coordinator', transaction)
+  ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
 }
 
 export function countState(
   site: Site,
   transaction: TransactionId,
-  status: Undecided,
+  status: UndecidedStatus,
   up: readonly NodeId[],
   ctx: Ctx,
 ): void {
-  const open = operational(site, transaction)
+  const open = getActiveTransaction(site, transaction)
   if (open?.round?.awaits !== 'states' || !open.up.includes(ctx.from)) return
-  if (narrow(site, transaction, open, up)) {
-    askForStates(site, transaction, open, ctx)
+  if (shrinkUpSet(site, transaction, open, up)) {
+    requestStates(site, transaction, open, ctx)
     return
   }
-  // An answer to an earlier question: the site has not yet heard of all failures.
+  // A response to an earlier request: the sender does not yet know of all failures.
   if (up.length > open.up.length) return
   const { reports } = open.round
   reports[ctx.from] = status
   if (open.up.every((id) => id === ctx.self || reports[id] !== undefined))
-    conclude(site, transaction, open, { ...reports }, ctx)
+    applyTerminationRule(site, transaction, open, { ...reports }, ctx)
 }
 
 /**
- * Those who did not answer have failed. The others are asked again: nothing is decided before everyone who is up knows
- * who is not, or else the last to fail might, when they recover, count a state that the decision did not.
+ * Drops the sites that did not respond and asks the rest again. All operational sites must share
+ * the same UP set before a decision, or recovery from total failure might count a state that the
+ * decision did not.
  */
-export function askThoseWhoAnswered(site: Site, transaction: TransactionId, ctx: Ctx): void {
-  const open = operational(site, transaction)
+export function retryWithResponders(site: Site, transaction: TransactionId, ctx: Ctx): void {
+  const open = getActiveTransaction(site, transaction)
   if (open?.round?.awaits !== 'states') return
   const { reports } = open.round
-  narrow(
+  shrinkUpSet(
     site,
     transaction,
     open,
     open.up.filter((id) => id === ctx.self || reports[id] !== undefined),
   )
-  askForStates(site, transaction, open, ctx)
+  requestStates(site, transaction, open, ctx)
 }
 
-/** The rules TR3 and TR4; TR1 and TR2 are applied as soon as somebody answers with a decision. */
-function conclude(
+/**
+ * Termination rules TR3 and TR4. TR1 and TR2 apply as soon as any site responds with a decision.
+ */
+function applyTerminationRule(
   site: Site,
   transaction: TransactionId,
-  open: Open,
-  reports: Readonly<Record<NodeId, Undecided>>,
+  open: OpenTransaction,
+  reports: Readonly<Record<NodeId, UndecidedStatus>>,
   ctx: Ctx,
 ): void {
   if (selectRules(ctx.options.bug).terminate([open.status, ...Object.values(reports)]) === 'abort') {
@@ -110,14 +123,19 @@ function conclude(
   }
   const missing = open.up.filter((id) => reports[id] === 'uncertain')
   if (missing.length > 0) ctx.note('who is committable makes the uncertain so')
-  preCommit(site, transaction, open, { awaits: 'acks', missing, results: {}, client: null }, ctx)
+  startPreCommit(site, transaction, open, { awaits: 'acks', missing, results: {}, client: null }, ctx)
 }
 
-/** Takes over that others have failed; true if that was news. */
-function narrow(site: Site, transaction: TransactionId, open: Open, up: readonly NodeId[]): boolean {
-  const left = open.up.filter((id) => up.includes(id))
-  if (left.length === open.up.length) return false
-  site.log.push({ type: 'up', transaction, up: [...left] })
-  open.up = left
+/** Intersects the UP set with `up` and logs any change. Returns whether it changed. */
+function shrinkUpSet(
+  site: Site,
+  transaction: TransactionId,
+  open: OpenTransaction,
+  up: readonly NodeId[],
+): boolean {
+  const remaining = open.up.filter((id) => up.includes(id))
+  if (remaining.length === open.up.length) return false
+  site.log.push({ type: 'up', transaction, up: [...remaining] })
+  open.up = remaining
   return true
 }

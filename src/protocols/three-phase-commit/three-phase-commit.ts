@@ -1,38 +1,38 @@
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
 import { checkResource } from '../../problems/transactional-resource.ts'
 import { selectRules, threePhaseCommitBugs } from './bugs.ts'
-import { begin, countAck, countVote } from './coordination.ts'
+import { beginTransaction, countAck, countVote } from './coordination.ts'
 import {
   becomeCommittable,
   canPromise,
   decide,
+  getResource,
   prepare,
-  readFor,
-  refuse,
-  resourceOf,
+  readWork,
   sendNext,
+  voteNo,
 } from './decision.ts'
 import type { ThreePhaseCommitMessage } from './messages.ts'
-import { askAll, hearOf, recover } from './recovery.ts'
+import { recordRecoveredSite, recover, requestDecision } from './recovery.ts'
 import {
   type Ctx,
+  getActiveTransaction,
   isOpen,
-  operational,
   type Site,
   type ThreePhaseCommitOptions,
   type ThreePhaseCommitTimeout,
 } from './site.ts'
 import {
-  askThoseWhoAnswered,
-  beElected,
-  coordinatorTimeout,
   countState,
-  elect,
-  tellState,
+  electNextCoordinator,
+  getCoordinatorTimeout,
+  handleElected,
+  reportState,
+  retryWithResponders,
 } from './termination.ts'
 
 const definition = defineNode<
@@ -43,7 +43,7 @@ const definition = defineNode<
 >('three-phase-commit', {
   initial: (options) => ({
     log: [],
-    database: resourceOf(options).initial(),
+    database: getResource(options).initial(),
     lives: 0,
     requests: {},
     begun: 0,
@@ -59,31 +59,32 @@ const definition = defineNode<
     recover(site, ctx)
     const { participants } = ctx.options
     if (site.lives > 1 || participants === undefined) return
-    begin(site, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
+    beginTransaction(site, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
   },
   on: {
     begin(site, { request, work }, ctx) {
       if (request <= (site.requests[ctx.from] ?? 0)) return
       site.requests[ctx.from] = request
-      begin(site, work, ctx.caller, ctx)
+      beginTransaction(site, work, ctx.caller, ctx)
     },
     voteReq(site, { transaction, participants, work }, ctx) {
-      if (site.transactions[transaction] === undefined) vote(site, transaction, participants, work, ctx)
+      if (site.transactions[transaction] === undefined) castVote(site, transaction, participants, work, ctx)
       else if (site.transactions[transaction].status === 'abort') ctx.reply({ type: 'no', transaction })
     },
     yes(site, { transaction, result }, ctx) {
-      if (!answer(site, transaction, ctx)) countVote(site, transaction, result, ctx)
+      if (!replyIfDecided(site, transaction, ctx)) countVote(site, transaction, result, ctx)
     },
     no(site, { transaction }, ctx) {
-      if (operational(site, transaction)?.round?.awaits === 'votes') decide(site, transaction, 'abort', ctx)
+      if (getActiveTransaction(site, transaction)?.round?.awaits === 'votes')
+        decide(site, transaction, 'abort', ctx)
     },
     preCommit(site, { transaction }, ctx) {
-      const open = operational(site, transaction)
-      // Who is taken to have failed is not listened to.
+      const open = getActiveTransaction(site, transaction)
+      // Ignore a sender that is not the current coordinator.
       if (open === null || open.up[0] !== ctx.from) return
       becomeCommittable(site, transaction)
       ctx.reply({ type: 'ack', transaction })
-      ctx.after(coordinatorTimeout(ctx.options), 'coordinator', transaction)
+      ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
     },
     ack(site, { transaction }, ctx) {
       countAck(site, transaction, ctx)
@@ -92,38 +93,39 @@ const definition = defineNode<
       decide(site, transaction, 'commit', ctx)
     },
     abort(site, { transaction }, ctx) {
-      // It may overtake the request to vote.
-      if (site.transactions[transaction] === undefined) refuse(site, transaction)
+      // An abort may overtake the vote request.
+      if (site.transactions[transaction] === undefined) voteNo(site, transaction)
       else decide(site, transaction, 'abort', ctx)
     },
     elected(site, { transaction, up }, ctx) {
-      if (!answer(site, transaction, ctx)) beElected(site, transaction, up, ctx)
+      if (!replyIfDecided(site, transaction, ctx)) handleElected(site, transaction, up, ctx)
     },
     stateReq(site, { transaction, up }, ctx) {
-      if (!answer(site, transaction, ctx)) tellState(site, transaction, up, ctx)
+      if (!replyIfDecided(site, transaction, ctx)) reportState(site, transaction, up, ctx)
     },
     state(site, { transaction, status, up }, ctx) {
-      if (!answer(site, transaction, ctx)) countState(site, transaction, status, up, ctx)
+      if (!replyIfDecided(site, transaction, ctx)) countState(site, transaction, status, up, ctx)
     },
     recovered(site, { transaction, status, up }, ctx) {
-      if (!answer(site, transaction, ctx)) hearOf(site, transaction, { status, up: [...up] }, ctx)
+      if (!replyIfDecided(site, transaction, ctx))
+        recordRecoveredSite(site, transaction, { status, up: [...up] }, ctx)
     },
   },
   timeout: {
     answers(site, ctx, transaction) {
-      const awaits = operational(site, transaction)?.round?.awaits
+      const awaits = getActiveTransaction(site, transaction)?.round?.awaits
       if (awaits === 'votes') decide(site, transaction, 'abort', ctx)
       else if (awaits === 'acks') decide(site, transaction, selectRules(ctx.options.bug).withoutAcks(), ctx)
-      else if (awaits === 'states') askThoseWhoAnswered(site, transaction, ctx)
+      else if (awaits === 'states') retryWithResponders(site, transaction, ctx)
     },
     coordinator(site, ctx, transaction) {
-      const open = operational(site, transaction)
+      const open = getActiveTransaction(site, transaction)
       if (open === null) return
       if (selectRules(ctx.options.bug).mayAbortAlone(open.status)) decide(site, transaction, 'abort', ctx)
-      else elect(site, transaction, ctx)
+      else electNextCoordinator(site, transaction, ctx)
     },
     others(site, ctx, transaction) {
-      askAll(site, transaction, ctx)
+      requestDecision(site, transaction, ctx)
     },
     sending(site, ctx) {
       sendNext(site, ctx)
@@ -141,16 +143,16 @@ const checkOptions = is.options<ThreePhaseCommitOptions>({
 })
 
 /**
- * A site of three-phase commit (Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5): a
- * participant of what it is asked to vote on, and the coordinator of what it begins. It decides as
- * long as one site does not fail, but needs a network that loses nothing and delays no message
- * beyond `bound`.
+ * A site of three-phase commit (Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5). It
+ * coordinates the transactions that it begins, and participates in others. It reaches a decision as
+ * long as one site stays up, but needs a network that loses nothing and delays no message beyond
+ * `bound`.
  */
-export const threePhaseCommit = configured(definition, (options: ThreePhaseCommitOptions) =>
+export const threePhaseCommit = withParsedOptions(definition, (options: ThreePhaseCommitOptions) =>
   checkOptions(options, 'threePhaseCommit()'),
 )
 
-function vote(
+function castVote(
   site: Site,
   transaction: TransactionId,
   participants: readonly NodeId[],
@@ -158,7 +160,7 @@ function vote(
   ctx: Ctx,
 ): void {
   if (!canPromise(site, work, ctx)) {
-    refuse(site, transaction)
+    voteNo(site, transaction)
     ctx.reply({ type: 'no', transaction })
     return
   }
@@ -171,20 +173,23 @@ function vote(
   } as const
   site.log.push(yes)
   prepare(site, yes, ctx)
-  ctx.reply({ type: 'yes', transaction, result: readFor(site, work, ctx) })
-  ctx.after(coordinatorTimeout(ctx.options), 'coordinator', transaction)
+  ctx.reply({ type: 'yes', transaction, result: readWork(site, work, ctx) })
+  ctx.after(getCoordinatorTimeout(ctx.options), 'coordinator', transaction)
 }
 
-/** Tells whoever writes about a decided transaction how it ended; who has not voted aborts, and is bound by that. */
-function answer(site: Site, transaction: TransactionId, ctx: Ctx): boolean {
-  if (site.transactions[transaction] === undefined) refuse(site, transaction)
-  const standing = site.transactions[transaction]!
-  if (isOpen(standing)) return false
-  ctx.reply({ type: standing.status, transaction })
+/**
+ * Replies with the decision, if there is one, and returns whether it did. A site that has not voted
+ * aborts first.
+ */
+function replyIfDecided(site: Site, transaction: TransactionId, ctx: Ctx): boolean {
+  if (site.transactions[transaction] === undefined) voteNo(site, transaction)
+  const entry = site.transactions[transaction]!
+  if (isOpen(entry)) return false
+  ctx.reply({ type: entry.status, transaction })
   return true
 }
 
-/** The site as the properties of atomic commitment read it. */
+/** Adapts sites to the atomic commitment properties. */
 export const siteProcess = commitProcess(threePhaseCommit, ({ log }) => ({
   length: log.length,
   at(index) {

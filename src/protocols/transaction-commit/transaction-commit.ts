@@ -1,6 +1,6 @@
 import { always } from '../../checkers/always.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -16,12 +16,18 @@ export interface ResourceManager {
   state: 'working' | 'prepared' | 'committed' | 'aborted'
 }
 
-/** When a resource manager prepares or aborts. */
+/** Options for `resourceManager`. */
 export interface ResourceManagerOptions {
   readonly transactionManager: NodeId
-  /** When it is ready to commit, drawn anew, µs; after 10–50 ms unless told. */
+  /**
+   * The range of the random delay before preparing, in µs.
+   * @defaultValue 10–50 ms
+   */
   readonly prepareAfter?: readonly [min: Micros, max: Micros]
-  /** When it loses patience, drawn anew, µs; after 40–400 ms unless told. */
+  /**
+   * The range of the random delay before aborting if still unprepared, in µs.
+   * @defaultValue 40–400 ms
+   */
   readonly abortAfter?: readonly [min: Micros, max: Micros]
 }
 
@@ -62,8 +68,8 @@ const checkResourceManagerOptions = is.options<ResourceManagerOptions>(
   ['transactionManager'],
 )
 
-/** Prepares, or chooses to abort as long as it has not. */
-export const resourceManager = configured(resourceManagerNode, (options: ResourceManagerOptions) =>
+/** A resource manager node. It either prepares or, before that, spontaneously aborts. */
+export const resourceManager = withParsedOptions(resourceManagerNode, (options: ResourceManagerOptions) =>
   checkResourceManagerOptions(options, 'resourceManager()'),
 )
 
@@ -84,12 +90,18 @@ export interface TransactionManager {
   prepared: Record<NodeId, true>
 }
 
-/** For whom a transaction manager waits, and how long. */
+/** Options for `transactionManager`. */
 export interface TransactionManagerOptions {
   readonly resourceManagers: readonly NodeId[]
-  /** How long it waits for all to be prepared, drawn anew, µs; 100–200 ms unless told. */
+  /**
+   * The range of the random timeout for all resource managers to prepare, in µs.
+   * @defaultValue 100–200 ms
+   */
   readonly abortAfter?: readonly [min: Micros, max: Micros]
-  /** How long it takes to decide, µs; 1–5 ms unless told. */
+  /**
+   * The range of the random delay before committing once all are prepared, in µs.
+   * @defaultValue 1–5 ms
+   */
   readonly commitAfter?: readonly [min: Micros, max: Micros]
 }
 
@@ -125,9 +137,13 @@ const checkTransactionManagerOptions = is.options<TransactionManagerOptions>(
   ['resourceManagers'],
 )
 
-/** Commits once all are prepared, or aborts before. */
-export const transactionManager = configured(transactionManagerNode, (options: TransactionManagerOptions) =>
-  checkTransactionManagerOptions(options, 'transactionManager()'),
+/**
+ * A transaction manager node. It commits once all resource managers are prepared, or aborts on a
+ * timeout.
+ */
+export const transactionManager = withParsedOptions(
+  transactionManagerNode,
+  (options: TransactionManagerOptions) => checkTransactionManagerOptions(options, 'transactionManager()'),
 )
 
 function decide(

@@ -1,5 +1,5 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -9,9 +9,12 @@ import { type DtLog, write } from './log.ts'
 import type { TwoPhaseCommitMessage } from './messages.ts'
 import type { CoordinatorRecord } from './rules.ts'
 
-/** What a coordinator begins, and how long it waits. */
+/** Options for `coordinator`. */
 export interface CoordinatorOptions {
-  /** Of the one transaction that it begins by itself when it first starts; without it, clients begin them. */
+  /**
+   * If set, the coordinator begins one transaction with these participants on its first start.
+   * Otherwise only clients begin transactions.
+   */
   readonly participants?: readonly NodeId[]
   /**
    * How long to wait for votes, and for acknowledgements before a commit is sent again, in µs.
@@ -21,7 +24,7 @@ export interface CoordinatorOptions {
   readonly bug?: TwoPhaseCommitBug
 }
 
-interface Voting {
+interface VoteCollection {
   participants: readonly NodeId[]
   yes: NodeId[]
   results: Record<NodeId, unknown>
@@ -30,21 +33,21 @@ interface Voting {
 
 /** The state of a coordinator. */
 export interface Coordinator extends DtLog<CoordinatorRecord> {
-  /** How often it has started; a part of transactions' names, so that no crash lets one be given twice. */
+  /** Incarnation count. Part of transaction ids, so that they stay unique across crashes. */
   lives: number
   /** The latest request of each client. */
   requests: Record<NodeId, number>
-  /** How many transactions it has begun in this life. */
+  /** The number of transactions begun in this incarnation. */
   begun: number
   /** Transactions whose votes are not all in. */
-  voting: Record<TransactionId, Voting>
-  /** Of committed transactions, who has not acknowledged; then the transaction is forgotten. */
+  voting: Record<TransactionId, VoteCollection>
+  /** For each committed transaction, the participants that have not yet acknowledged. */
   committed: Record<TransactionId, NodeId[]>
 }
 
 type Ctx = Context<TwoPhaseCommitMessage, CoordinatorOptions, 'votes' | 'acks'>
 
-const usualTimeout = ms(200)
+const defaultTimeout = ms(200)
 
 const definition = defineNode<Coordinator, TwoPhaseCommitMessage, CoordinatorOptions, 'votes' | 'acks'>(
   'coordinator',
@@ -57,18 +60,18 @@ const definition = defineNode<Coordinator, TwoPhaseCommitMessage, CoordinatorOpt
       recover(state, ctx)
       const { participants } = ctx.options
       if (state.lives > 1 || participants === undefined) return
-      begin(state, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
+      beginTransaction(state, Object.fromEntries(participants.map((id) => [id, null])), null, ctx)
     },
     on: {
       begin(state, { request, work }, ctx) {
         if (request <= (state.requests[ctx.from] ?? 0)) return
         state.requests[ctx.from] = request
-        begin(state, work, ctx.caller, ctx)
+        beginTransaction(state, work, ctx.caller, ctx)
       },
       yes(state, { transaction, result }, ctx) {
         const voting = state.voting[transaction]
         if (voting === undefined) {
-          answer(state, transaction, ctx)
+          replyWithDecision(state, transaction, ctx)
           return
         }
         if (voting.yes.includes(ctx.from)) return
@@ -83,10 +86,10 @@ const definition = defineNode<Coordinator, TwoPhaseCommitMessage, CoordinatorOpt
         const missing = state.committed[transaction]?.filter((id) => id !== ctx.from)
         if (missing === undefined) return
         state.committed[transaction] = missing
-        if (missing.length === 0) end(state, transaction, ctx)
+        if (missing.length === 0) endTransaction(state, transaction, ctx)
       },
       decisionReq(state, { transaction }, ctx) {
-        if (state.voting[transaction] === undefined) answer(state, transaction, ctx)
+        if (state.voting[transaction] === undefined) replyWithDecision(state, transaction, ctx)
       },
     },
     timeout: {
@@ -96,7 +99,7 @@ const definition = defineNode<Coordinator, TwoPhaseCommitMessage, CoordinatorOpt
       },
       acks(state, ctx, transaction) {
         const missing = state.committed[transaction]
-        if (missing !== undefined) spreadCommit(transaction, missing, ctx)
+        if (missing !== undefined) broadcastCommit(transaction, missing, ctx)
       },
     },
   },
@@ -111,21 +114,36 @@ const checkOptions = is.options<CoordinatorOptions>({
 /**
  * The coordinator of two-phase commit with presumed abort (Bernstein, Hadzilacos & Goodman 1987,
  * §7.4, Figure 7-3).
+ * @throws UsageError for invalid options.
+ * @example
+ * scenario({
+ *   title: 'Two participants commit',
+ *   nodes: {
+ *     coordinator: coordinator({ participants: ['alice', 'bob'] }),
+ *     alice: participant(),
+ *     bob: participant(),
+ *   },
+ *   until: seconds(5),
+ *   holds: [...twoPhaseCommitInvariants],
+ * })
  */
-export const coordinator = configured(definition, (options: CoordinatorOptions) =>
+export const coordinator = withParsedOptions(definition, (options: CoordinatorOptions) =>
   checkOptions(options, 'coordinator()'),
 )
 
-/** Recovery (§7.4): what has a commit record and no end record is sent out again; of the rest, nothing is known. */
+/**
+ * Recovery (§7.4): resends each commit that has no end record. All other transactions are presumed
+ * aborted.
+ */
 function recover(state: Coordinator, ctx: Ctx): void {
   for (const record of state.log)
     if (record.type === 'commit') state.committed[record.transaction] = [...record.participants]
     else delete state.committed[record.transaction]
   for (const [transaction, missing] of Object.entries(state.committed))
-    spreadCommit(transaction, missing, ctx)
+    broadcastCommit(transaction, missing, ctx)
 }
 
-function begin(
+function beginTransaction(
   state: Coordinator,
   work: Readonly<Record<NodeId, unknown>>,
   client: Caller | null,
@@ -135,10 +153,10 @@ function begin(
   const participants = Object.keys(work)
   state.voting[transaction] = { participants, yes: [], results: {}, client }
   for (const id of participants) ctx.send(id, { type: 'voteReq', transaction, participants, work: work[id] })
-  ctx.after(ctx.options.timeout ?? usualTimeout, 'votes', transaction)
+  ctx.after(ctx.options.timeout ?? defaultTimeout, 'votes', transaction)
 }
 
-function commit(state: Coordinator, transaction: TransactionId, voting: Voting, ctx: Ctx): void {
+function commit(state: Coordinator, transaction: TransactionId, voting: VoteCollection, ctx: Ctx): void {
   const participants = [...voting.participants]
   selectRules(ctx.options.bug).logCommit(state, { type: 'commit', transaction, participants })
   const { client, results } = voting
@@ -146,15 +164,18 @@ function commit(state: Coordinator, transaction: TransactionId, voting: Voting, 
   delete state.voting[transaction]
   ctx.cancel('votes', transaction)
   state.committed[transaction] = [...participants]
-  spreadCommit(transaction, participants, ctx)
+  broadcastCommit(transaction, participants, ctx)
 }
 
-function spreadCommit(transaction: TransactionId, to: readonly NodeId[], ctx: Ctx): void {
+function broadcastCommit(transaction: TransactionId, to: readonly NodeId[], ctx: Ctx): void {
   ctx.broadcast({ type: 'commit', transaction }, to)
-  ctx.after(ctx.options.timeout ?? usualTimeout, 'acks', transaction)
+  ctx.after(ctx.options.timeout ?? defaultTimeout, 'acks', transaction)
 }
 
-/** Neither forced nor acknowledged, and forgotten at once: who asks later is told so because nothing is known. */
+/**
+ * Presumed abort: the record is not forced, no acknowledgements are awaited, and the transaction is
+ * forgotten immediately.
+ */
 function abort(state: Coordinator, transaction: TransactionId, ctx: Ctx): void {
   const voting = state.voting[transaction]
   if (voting === undefined) return
@@ -166,20 +187,23 @@ function abort(state: Coordinator, transaction: TransactionId, ctx: Ctx): void {
   ctx.cancel('votes', transaction)
 }
 
-function end(state: Coordinator, transaction: TransactionId, ctx: Ctx): void {
+function endTransaction(state: Coordinator, transaction: TransactionId, ctx: Ctx): void {
   write(state, { type: 'end', transaction })
   delete state.committed[transaction]
   ctx.cancel('acks', transaction)
 }
 
-/** Tells a participant how a transaction ended that is not voted on. */
-function answer(state: Coordinator, transaction: TransactionId, ctx: Ctx): void {
+/**
+ * Replies with the outcome of a transaction whose voting is over. An unknown transaction is
+ * presumed aborted.
+ */
+function replyWithDecision(state: Coordinator, transaction: TransactionId, ctx: Ctx): void {
   const isCommitted = state.committed[transaction] !== undefined
   if (!isCommitted) ctx.note('the coordinator presumes abort')
   ctx.reply({ type: isCommitted ? 'commit' : 'abort', transaction })
 }
 
-/** The coordinator as the properties of atomic commitment read it. */
+/** Adapts the coordinator to the atomic commitment properties. */
 export const coordinatorProcess = commitProcess(coordinator, ({ log, tail }) => ({
   length: log.length + tail.length,
   at(index) {

@@ -50,8 +50,8 @@ export const abortsAreJustified: Property = always(
 )
 
 function hasAbortedAfterYes({ transactions }: Participant, transaction: TransactionId): boolean {
-  const standing = transactions[transaction]
-  return standing?.status === 'abort' && standing.coordinator !== null
+  const entry = transactions[transaction]
+  return entry?.status === 'abort' && entry.coordinator !== null
 }
 
 /** Reads the log, because a participant that is down has no `transactions`. */

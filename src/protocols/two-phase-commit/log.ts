@@ -2,11 +2,14 @@
 export interface DtLog<LogRecord> {
   /** What is on stable storage. */
   log: LogRecord[]
-  /** What was written but not forced; it reaches stable storage with the next forced record, and a crash takes it. */
+  /** Records written but not forced. The next forced write flushes them; a crash loses them. */
   tail: LogRecord[]
 }
 
-/** Writes a record and has it, and all before it, on stable storage before anything is sent (Mohan et al. 1986, §2). */
+/**
+ * Force-writes a record: it and all earlier records are durable before any message is sent (Mohan
+ * et al. 1986, §2).
+ */
 export function force<LogRecord>(site: DtLog<LogRecord>, record: LogRecord): void {
   site.log.push(...site.tail, record)
   site.tail = []

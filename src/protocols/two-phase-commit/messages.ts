@@ -17,5 +17,5 @@ export type TwoPhaseCommitMessage =
   | { readonly type: 'abort'; readonly transaction: TransactionId }
   /** Only commits are acknowledged. */
   | { readonly type: 'ack'; readonly transaction: TransactionId }
-  /** Who is uncertain asks the coordinator and the other participants. */
+  /** From an uncertain participant to the coordinator and the other participants. */
   | { readonly type: 'decisionReq'; readonly transaction: TransactionId }

@@ -1,6 +1,6 @@
 import { setField } from '../../data/kind.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -19,36 +19,45 @@ import { checkBug, selectRules, type TwoPhaseCommitBug } from './bugs.ts'
 import { type DtLog, force, write } from './log.ts'
 import type { TwoPhaseCommitMessage } from './messages.ts'
 
-/** What a participant guards, and how it votes. */
+/** Options for `participant`. */
 export interface ParticipantOptions {
-  /** How it votes when it guards nothing. @defaultValue 'yes' */
+  /**
+   * The participant's vote if it has no `resource`.
+   * @defaultValue 'yes'
+   */
   readonly vote?: 'yes' | 'no'
-  /** What it guards, which then decides its votes. */
+  /** The data that the participant manages, which determines its votes. */
   readonly resource?: TransactionalResource
-  /** How long to be uncertain before asking, and asking again, in µs. @defaultValue 200 ms */
+  /**
+   * How long an uncertain participant waits before each request for the decision, in µs.
+   * @defaultValue 200 ms
+   */
   readonly timeout?: Micros
   readonly bug?: TwoPhaseCommitBug
 }
 
-/** A transaction, as far as the participant knows. */
-type Standing =
+/** A participant's state for one transaction. */
+type TransactionState =
   | { status: 'uncertain'; coordinator: NodeId; participants: readonly NodeId[]; work: unknown }
   | { status: Decision; coordinator: NodeId | null }
 
 /** The state of a participant. */
 export interface Participant extends DtLog<CommitStep> {
-  /** What it guards, as committed transactions left it. */
+  /** The resource's committed state. */
   database: unknown
-  /** What its log says of each transaction; it keeps decisions, as others may ask for them. */
-  transactions: Record<TransactionId, Standing>
-  /** What uncertain transactions hold. */
+  /**
+   * The state of each transaction, rebuilt from the log. Decisions are kept because other
+   * participants may request them.
+   */
+  transactions: Record<TransactionId, TransactionState>
+  /** The locks held by uncertain transactions. */
   locks: Record<string, TransactionId>
 }
 
 type Ctx = Context<TwoPhaseCommitMessage, ParticipantOptions, 'decision'>
 
-const always: TransactionalResource = fixedVote('yes')
-const never: TransactionalResource = fixedVote('no')
+const alwaysYes: TransactionalResource = fixedVote('yes')
+const alwaysNo: TransactionalResource = fixedVote('no')
 
 const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOptions, 'decision'>(
   'participant',
@@ -56,7 +65,7 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
     initial: (options) => ({
       log: [],
       tail: [],
-      database: resourceOf(options).initial(),
+      database: getResource(options).initial(),
       transactions: {},
       locks: {},
     }),
@@ -65,27 +74,27 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
     boot: recover,
     on: {
       voteReq(state, { transaction, participants, work }, ctx) {
-        const standing = state.transactions[transaction]
-        if (standing === undefined && canPromise(state, work, ctx)) {
+        const entry = state.transactions[transaction]
+        if (entry === undefined && canPromise(state, work, ctx)) {
           const vote: CommitStep = { type: 'yes', transaction, coordinator: ctx.from, participants, work }
           selectRules(ctx.options.bug).logYes(state, vote)
           prepare(state, vote, ctx)
-          ctx.after(ctx.options.timeout ?? usualTimeout, 'decision', transaction)
-        } else if (standing === undefined) refuse(state, transaction, ctx)
-        sayVote(state, transaction, ctx)
+          ctx.after(ctx.options.timeout ?? defaultTimeout, 'decision', transaction)
+        } else if (entry === undefined) voteNo(state, transaction, ctx)
+        sendVote(state, transaction, ctx)
       },
       commit(state, { transaction }, ctx) {
         decide(state, transaction, 'commit', ctx)
-        const standing = state.transactions[transaction]
-        if (standing?.status === 'commit' && standing.coordinator !== null)
-          ctx.send(standing.coordinator, { type: 'ack', transaction })
+        const entry = state.transactions[transaction]
+        if (entry?.status === 'commit' && entry.coordinator !== null)
+          ctx.send(entry.coordinator, { type: 'ack', transaction })
       },
       abort(state, { transaction }, ctx) {
         decide(state, transaction, 'abort', ctx)
       },
       decisionReq(state, { transaction }, ctx) {
-        // Who has not voted may still decide: the answer binds it.
-        if (state.transactions[transaction] === undefined) refuse(state, transaction, ctx)
+        // A participant that has not voted may abort unilaterally.
+        if (state.transactions[transaction] === undefined) voteNo(state, transaction, ctx)
         const { status } = state.transactions[transaction]!
         if (status !== 'uncertain') ctx.reply({ type: status, transaction })
       },
@@ -93,7 +102,7 @@ const definition = defineNode<Participant, TwoPhaseCommitMessage, ParticipantOpt
     timeout: {
       decision(state, ctx, transaction) {
         if (selectRules(ctx.options.bug).mayAbortAlone()) decide(state, transaction, 'abort', ctx)
-        else ask(state, transaction, ctx)
+        else requestDecision(state, transaction, ctx)
       },
     },
   },
@@ -108,24 +117,32 @@ const checkOptions = is.options<ParticipantOptions>({
 
 /**
  * A participant of two-phase commit with the cooperative termination protocol (Bernstein,
- * Hadzilacos & Goodman 1987, §7.4). The vote request carries the work, so nothing precedes it.
+ * Hadzilacos & Goodman 1987, §7.4). The vote request carries the work, so there is no separate
+ * execution phase.
+ * @throws UsageError for invalid options.
+ * @example
+ * const alice = participant({ resource: ledger({ savings: 100 }) }) // votes no on an overdraft
+ * const bob = participant({ vote: 'no' }) // always votes no
  */
-export const participant = configured(definition, (options: ParticipantOptions) =>
+export const participant = withParsedOptions(definition, (options: ParticipantOptions) =>
   checkOptions(options, 'participant()'),
 )
 
-const usualTimeout = ms(200)
+const defaultTimeout = ms(200)
 
-/** The log is read again; what is uncertain holds its locks as before, and asks at once (§7.4). */
+/**
+ * Replays the log. Uncertain transactions reacquire their locks and request the decision
+ * immediately (§7.4).
+ */
 function recover(state: Participant, ctx: Ctx): void {
   for (const record of state.log)
     if (record.type === 'yes') prepare(state, record, ctx)
-    else settle(state, record.transaction, record.type, ctx)
-  for (const transaction of uncertain(state)) ask(state, transaction, ctx)
+    else applyDecision(state, record.transaction, record.type, ctx)
+  for (const transaction of listUncertainTransactions(state)) requestDecision(state, transaction, ctx)
 }
 
 function canPromise({ locks, database }: Participant, work: unknown, ctx: Ctx): boolean {
-  const resource = resourceOf(ctx.options)
+  const resource = getResource(ctx.options)
   return (
     resource.locks(work).every((lock) => !Object.hasOwn(locks, lock)) && resource.canPromise(database, work)
   )
@@ -134,74 +151,80 @@ function canPromise({ locks, database }: Participant, work: unknown, ctx: Ctx): 
 function prepare(state: Participant, vote: Extract<CommitStep, { type: 'yes' }>, ctx: Ctx): void {
   const { transaction, coordinator, participants, work } = vote
   state.transactions[transaction] = { status: 'uncertain', coordinator, participants, work }
-  for (const lock of resourceOf(ctx.options).locks(work)) setField(state.locks, lock, transaction)
+  for (const lock of getResource(ctx.options).locks(work)) setField(state.locks, lock, transaction)
 }
 
-/** Aborts before voting yes; forced, lest a request that comes late find a participant that knows nothing of it. */
-function refuse(state: Participant, transaction: TransactionId, ctx: Ctx): void {
+/**
+ * Aborts without having voted yes. The record is forced so that a late vote request cannot get a
+ * yes.
+ */
+function voteNo(state: Participant, transaction: TransactionId, ctx: Ctx): void {
   force(state, { type: 'abort', transaction })
-  settle(state, transaction, 'abort', ctx)
+  applyDecision(state, transaction, 'abort', ctx)
 }
 
-function sayVote(state: Participant, transaction: TransactionId, ctx: Ctx): void {
-  const standing = state.transactions[transaction]!
-  if (standing.status === 'uncertain') {
-    const result = resourceOf(ctx.options).read(state.database, standing.work)
+function sendVote(state: Participant, transaction: TransactionId, ctx: Ctx): void {
+  const entry = state.transactions[transaction]!
+  if (entry.status === 'uncertain') {
+    const result = getResource(ctx.options).read(state.database, entry.work)
     ctx.reply({ type: 'yes', transaction, result })
-  } else if (standing.status === 'abort') ctx.reply({ type: 'no', transaction })
+  } else if (entry.status === 'abort') ctx.reply({ type: 'no', transaction })
 }
 
-/** Ends the uncertainty; a commit is forced and acknowledged, an abort neither. */
+/** Logs and applies a decision. A commit is forced and acknowledged; an abort is neither. */
 function decide(state: Participant, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
-  const standing = state.transactions[transaction]
-  if (standing?.status !== 'uncertain') return
-  if (ctx.from !== standing.coordinator && ctx.from !== ctx.self)
+  const entry = state.transactions[transaction]
+  if (entry?.status !== 'uncertain') return
+  if (ctx.from !== entry.coordinator && ctx.from !== ctx.self)
     ctx.note('a participant learns the decision from another')
   if (decision === 'abort') write(state, { type: 'abort', transaction })
   else {
     force(state, { type: 'commit', transaction })
-    resourceOf(ctx.options).apply(state.database, standing.work)
+    getResource(ctx.options).apply(state.database, entry.work)
   }
-  settle(state, transaction, decision, ctx)
+  applyDecision(state, transaction, decision, ctx)
 }
 
-function settle(state: Participant, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
-  const standing = state.transactions[transaction]
-  if (standing?.status === 'uncertain')
-    for (const lock of resourceOf(ctx.options).locks(standing.work)) delete state.locks[lock]
-  state.transactions[transaction] = { status: decision, coordinator: standing?.coordinator ?? null }
+function applyDecision(state: Participant, transaction: TransactionId, decision: Decision, ctx: Ctx): void {
+  const entry = state.transactions[transaction]
+  if (entry?.status === 'uncertain')
+    for (const lock of getResource(ctx.options).locks(entry.work)) delete state.locks[lock]
+  state.transactions[transaction] = { status: decision, coordinator: entry?.coordinator ?? null }
   ctx.cancel('decision', transaction)
 }
 
-/** The cooperative termination protocol (§7.4): anyone who has decided, or has not voted, can help. */
-function ask(state: Participant, transaction: TransactionId, ctx: Ctx): void {
-  const standing = state.transactions[transaction]
-  if (standing?.status !== 'uncertain') return
+/**
+ * The cooperative termination protocol (§7.4): any participant that has decided, or has not voted,
+ * can supply the decision.
+ */
+function requestDecision(state: Participant, transaction: TransactionId, ctx: Ctx): void {
+  const entry = state.transactions[transaction]
+  if (entry?.status !== 'uncertain') return
   ctx.note('an uncertain participant asks for the decision')
-  const others = standing.participants.filter((id) => id !== ctx.self)
-  ctx.broadcast({ type: 'decisionReq', transaction }, [standing.coordinator, ...others])
-  ctx.after(ctx.options.timeout ?? usualTimeout, 'decision', transaction)
+  const others = entry.participants.filter((id) => id !== ctx.self)
+  ctx.broadcast({ type: 'decisionReq', transaction }, [entry.coordinator, ...others])
+  ctx.after(ctx.options.timeout ?? defaultTimeout, 'decision', transaction)
 }
 
-function resourceOf({ resource, vote }: ParticipantOptions): TransactionalResource {
-  return resource ?? (vote === 'no' ? never : always)
+function getResource({ resource, vote }: ParticipantOptions): TransactionalResource {
+  return resource ?? (vote === 'no' ? alwaysNo : alwaysYes)
 }
 
-function uncertain({ transactions }: Participant): TransactionId[] {
+function listUncertainTransactions({ transactions }: Participant): TransactionId[] {
   return Object.keys(transactions).filter((id) => transactions[id]!.status === 'uncertain')
 }
 
 /** Whether it has voted yes on some transaction and does not know its outcome. */
 export function isUncertain(participant: Participant): boolean {
-  return uncertain(participant).length > 0
+  return listUncertainTransactions(participant).length > 0
 }
 
-/** Whether it has decided so on some transaction. */
+/** Whether the participant has reached `decision` on any transaction. */
 export function hasDecided(participant: Participant, decision: Decision): boolean {
   return Object.values(participant.transactions).some(({ status }) => status === decision)
 }
 
-/** The participant as the properties of atomic commitment read it. */
+/** Adapts participants to the atomic commitment properties. */
 export const participantProcess = commitProcess(participant, ({ log, tail }) => ({
   length: log.length + tail.length,
   at: (index) => (index < log.length ? log[index] : tail[index - log.length])!,

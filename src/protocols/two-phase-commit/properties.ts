@@ -1,23 +1,23 @@
 import { eventually } from '../../checkers/eventually.ts'
-import { type NodeView, ofKind, type Property, remembering } from '../../checkers/property.ts'
+import { createMemoryProperty, filterByKind, type NodeView, type Property } from '../../checkers/property.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { TransactionId } from '../../problems/atomic-commit.ts'
 import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
 import { onlyUndecidedHoldLocks } from '../../problems/commit-locks.ts'
 import { requestsBeginOnce } from '../../problems/commit-requests.ts'
-import { votesBind } from '../../problems/commit-votes.ts'
+import { votesAreBinding } from '../../problems/commit-votes.ts'
 import type { Balances } from '../../problems/machines/bank.ts'
 import { type Coordinator, coordinator, coordinatorProcess } from './coordinator.ts'
 import { type Participant, participant, participantProcess } from './participant.ts'
 
 /**
- * The properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1987, §7.3), for two-phase commit; it has all of
- * them but `nonBlocking`.
+ * The properties of atomic commitment (Bernstein, Hadzilacos & Goodman 1987, §7.3) for two-phase
+ * commit. All of them hold except `nonBlocking`.
  */
 export const twoPhaseCommitProperties = {
-  ...atomicCommitProperties([coordinatorProcess, participantProcess], balancesOf),
+  ...atomicCommitProperties([coordinatorProcess, participantProcess], getBalances),
   onlyUndecidedHoldLocks: onlyUndecidedHoldLocks(participant),
-  votesBind: votesBind(participant),
+  votesBind: votesAreBinding(participant),
   requestsBeginOnce: requestsBeginOnce(coordinator),
   commitsAreRemembered: commitsAreRemembered(),
   /** The coordinator forgets a commit that all have acknowledged (Mohan, Lindsay & Obermarck 1986, §3.1). */
@@ -28,22 +28,26 @@ export const twoPhaseCommitProperties = {
 }
 
 /**
- * The coordinator knows of a commit until all participants do, over crashes too: of what it does not know it presumes that it was
- * aborted (Mohan, Lindsay & Obermarck 1986, §3.1).
+ * The coordinator remembers a commit, even across crashes, until all participants have logged it.
+ * Otherwise it would wrongly presume an abort (Mohan, Lindsay & Obermarck 1986, §3.1).
  */
 function commitsAreRemembered(): Property {
-  return remembering('commits are remembered', [coordinator.kind], {
-    /** The participants of what each coordinator knows to be committed. */
+  return createMemoryProperty('commits are remembered', [coordinator.kind], {
+    /**
+     * For each coordinator, the participants of each transaction that it remembers as committed.
+     */
     memory: () => ({}) as Record<NodeId, Record<TransactionId, readonly NodeId[]>>,
     observer(nodes) {
-      const participants = ofKind(nodes, participant)
+      const participants = filterByKind(nodes, participant)
       return (memory, state, { id, up }) => {
         if (!up) return null
         const { committed } = state as Coordinator
         const commits = (memory[id] ??= {})
-        for (const [transaction, concerned] of Object.entries(commits)) {
+        for (const [transaction, participantIds] of Object.entries(commits)) {
           if (committed[transaction] !== undefined) continue
-          const unaware = participants.find((one) => concerned.includes(one.id) && !knows(one, transaction))
+          const unaware = participants.find(
+            (node) => participantIds.includes(node.id) && !hasLoggedCommit(node, transaction),
+          )
           if (unaware)
             return `${id} has forgotten that ${transaction} is committed, and ${unaware.id} has not heard`
           delete commits[transaction]
@@ -55,12 +59,11 @@ function commitsAreRemembered(): Property {
   })
 }
 
-/** Whether it has the commit in its log. */
-function knows({ state: { log } }: NodeView<Participant>, transaction: TransactionId): boolean {
+function hasLoggedCommit({ state: { log } }: NodeView<Participant>, transaction: TransactionId): boolean {
   return log.findLastIndex((step) => step.type === 'commit' && step.transaction === transaction) >= 0
 }
 
-function balancesOf({ state }: NodeView): Balances | null {
+function getBalances({ state }: NodeView): Balances | null {
   const { database } = state as Partial<Participant>
   return database === undefined ? null : (database as Balances)
 }

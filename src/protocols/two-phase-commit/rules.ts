@@ -6,16 +6,16 @@ import { type DtLog, force } from './log.ts'
 export type CoordinatorRecord =
   | { type: 'commit'; transaction: TransactionId; participants: readonly NodeId[] }
   | { type: 'abort'; transaction: TransactionId }
-  /** All participants have acknowledged the commit: nobody will ask any more. */
+  /** All participants have acknowledged the commit, so the transaction can be forgotten. */
   | { type: 'end'; transaction: TransactionId }
 
-/** The rules of two-phase commit that can be broken. */
+/** The rules of two-phase commit that planted bugs override. */
 export interface TwoPhaseCommitRules {
   /** The decision to commit is on stable storage before it is sent. */
   readonly logCommit: (site: DtLog<CoordinatorRecord>, record: CoordinatorRecord) => void
   /** A yes vote is on stable storage before it is sent. */
   readonly logYes: (site: DtLog<CommitStep>, record: CommitStep) => void
-  /** Who has voted yes may decide on its own. */
+  /** Whether a participant that has voted yes may abort unilaterally. */
   readonly mayAbortAlone: () => boolean
 }
 

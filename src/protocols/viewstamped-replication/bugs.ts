@@ -1,7 +1,7 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Viewstamped replication with one rule broken, by the names that the option `bug` takes. */
+/** Planted bugs, keyed by the `bug` option of `viewstampedReplication`. */
 export const viewstampedReplicationBugs = {
   'takes-part-without-its-log': {
     id: 'V1',

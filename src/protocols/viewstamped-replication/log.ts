@@ -1,12 +1,12 @@
 import { clone } from '../../data/clone.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import { applyOnce } from '../../problems/sessions.ts'
-import type { LogPart } from './messages.ts'
+import type { LogSuffix } from './messages.ts'
 import { serveReads } from './reads.ts'
-import { type Ctx, opNumberOf, type ViewstampedReplica } from './state.ts'
+import { type Ctx, getOpNumber, type ViewstampedReplica } from './state.ts'
 
-/** The log after an operation, to be sent. */
-export function logAfter({ checkpoint, log }: ViewstampedReplica, opNumber: number): LogPart {
+/** Returns the log after `opNumber`, with the checkpoint if some of it has been compacted. */
+export function getLogSuffix({ checkpoint, log }: ViewstampedReplica, opNumber: number): LogSuffix {
   const after = Math.max(opNumber, checkpoint.opNumber)
   return {
     checkpoint: opNumber < checkpoint.opNumber ? { ...checkpoint, replica: clone(checkpoint.replica) } : null,
@@ -15,14 +15,14 @@ export function logAfter({ checkpoint, log }: ViewstampedReplica, opNumber: numb
   }
 }
 
-/** The number of the last operation in a part of a log. */
-export function endOf({ after, entries }: LogPart): number {
+/** Returns the op-number of the last operation in a log suffix. */
+export function getSuffixEnd({ after, entries }: LogSuffix): number {
   return after + entries.length
 }
 
-/** Puts the log of a primary in place of what is not committed. */
-export function replaceLog(state: ViewstampedReplica, part: LogPart, ctx: Ctx): void {
-  const { checkpoint, after, entries } = part
+/** Replaces the uncommitted part of the log with a primary's log. */
+export function replaceLog(state: ViewstampedReplica, suffix: LogSuffix, ctx: Ctx): void {
+  const { checkpoint, after, entries } = suffix
   if (checkpoint !== null && checkpoint.opNumber > state.commitNumber) {
     state.checkpoint = checkpoint
     state.replica = clone(checkpoint.replica)
@@ -35,11 +35,11 @@ export function replaceLog(state: ViewstampedReplica, part: LogPart, ctx: Ctx): 
   state.log = [...committed, ...entries.slice(Math.max(0, state.commitNumber - after))]
 }
 
-/** Executes what is committed, in the order of the log, and answers who waits for it. */
+/** Executes the committed operations in log order, and responds to the waiting clients. */
 export function commitUpTo(state: ViewstampedReplica, opNumber: number, ctx: Ctx): void {
   const { status } = state
   const { machine = keyValueStore, checkpointEvery = 100 } = ctx.options
-  const last = Math.min(opNumber, opNumberOf(state))
+  const last = Math.min(opNumber, getOpNumber(state))
   while (state.commitNumber < last) {
     const entry = state.log[state.commitNumber - state.checkpoint.opNumber]!
     const committed = ++state.commitNumber

@@ -2,22 +2,22 @@ import type { MessagesByType } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
 
-/** The log up to an operation, as what it comes to (§5.1). */
+/** The replica state after executing the log up to `opNumber` (§5.1). */
 export interface Checkpoint {
   readonly opNumber: number
   readonly replica: Replica
 }
 
-/** A log from one operation on to its end. */
-export interface LogPart {
-  /** In place of operations that the sender has forgotten one by one. */
+/** The log from some operation to its end. */
+export interface LogSuffix {
+  /** Covers the operations that the sender has compacted. */
   readonly checkpoint: Checkpoint | null
   /** The number of the operation before the first entry. */
   readonly after: number
   readonly entries: readonly LoggedCommand[]
 }
 
-interface OfView {
+interface WithViewNumber {
   readonly viewNumber: number
 }
 
@@ -25,41 +25,50 @@ interface OfView {
 export type ViewstampedReplicationMessage =
   | LogRequest
   | LogResponse
-  /** An operation has a place in the log of the view (§4.1). */
-  | (OfView & {
+  /** Assigns an operation its op-number in the view (§4.1). */
+  | (WithViewNumber & {
       readonly type: 'prepare'
       readonly command: LoggedCommand
       readonly opNumber: number
       readonly commitNumber: number
     })
   /** The sender has all operations up to `opNumber`; `round` is that of the Commit which this answers, or 0. */
-  | (OfView & { readonly type: 'prepareOk'; readonly opNumber: number; readonly round: number })
-  /** The primary lives; answers of a majority to its `round` confirm that it still is the primary. */
-  | (OfView & {
+  | (WithViewNumber & { readonly type: 'prepareOk'; readonly opNumber: number; readonly round: number })
+  /**
+   * The primary's heartbeat. A majority of responses to its `round` confirms that it is still the
+   * primary.
+   */
+  | (WithViewNumber & {
       readonly type: 'commit'
       readonly opNumber: number
       readonly commitNumber: number
       readonly round: number
     })
-  | (OfView & { readonly type: 'startViewChange' })
-  /** For the primary of the new view: what the sender has, and in which view it had it (§4.2). */
-  | (OfView & {
+  | (WithViewNumber & { readonly type: 'startViewChange' })
+  /**
+   * To the new view's primary: the sender's log, and the last view in which its status was normal
+   * (§4.2).
+   */
+  | (WithViewNumber & {
       readonly type: 'doViewChange'
       readonly lastNormalView: number
-      readonly log: LogPart
+      readonly log: LogSuffix
       readonly commitNumber: number
     })
-  | (OfView & { readonly type: 'startView'; readonly log: LogPart; readonly commitNumber: number })
-  /** A replica that lags asks for what comes after an operation (§5.2). */
-  | (OfView & { readonly type: 'getState'; readonly opNumber: number })
-  | (OfView & { readonly type: 'newState'; readonly log: LogPart; readonly commitNumber: number })
-  /** A replica that has restarted asks for everything (§4.3); it must not end up before `viewNumber`. */
-  | (OfView & { readonly type: 'recovery'; readonly nonce: number })
+  | (WithViewNumber & { readonly type: 'startView'; readonly log: LogSuffix; readonly commitNumber: number })
+  /** A lagging replica requests the log after `opNumber` (§5.2). */
+  | (WithViewNumber & { readonly type: 'getState'; readonly opNumber: number })
+  | (WithViewNumber & { readonly type: 'newState'; readonly log: LogSuffix; readonly commitNumber: number })
+  /**
+   * A restarted replica requests the full state (§4.3). It must not recover into a view before
+   * `viewNumber`.
+   */
+  | (WithViewNumber & { readonly type: 'recovery'; readonly nonce: number })
   /** Only the primary sends its log. */
-  | (OfView & {
+  | (WithViewNumber & {
       readonly type: 'recoveryResponse'
       readonly nonce: number
-      readonly log: LogPart | null
+      readonly log: LogSuffix | null
       readonly commitNumber: number
     })
 

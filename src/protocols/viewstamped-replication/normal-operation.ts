@@ -1,56 +1,56 @@
-import { type LogRequest, loggedCommand } from '../../problems/replicated-log.ts'
+import { type LogRequest, toLoggedCommand } from '../../problems/replicated-log.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo } from './log.ts'
 import type { Messages } from './messages.ts'
-import { refuse, sendCommit } from './reads.ts'
+import { redirectClient, sendCommit } from './reads.ts'
 import {
   type Ctx,
-  heartbeatOf,
+  getHeartbeatInterval,
+  getOpNumber,
   isMajority,
-  opNumberOf,
   type Primary,
   type ViewstampedReplica,
 } from './state.ts'
 
-/** Waits for signs of the primary, and at last wants another view. */
-export function awaitPrimary(ctx: Ctx): void {
+/** Restarts the timer whose expiry triggers a view change. */
+export function resetPrimaryTimer(ctx: Ctx): void {
   ctx.after(ctx.options.primaryTimeout ?? [150_000, 300_000], 'primary')
 }
 
-/** Begins to order the operations of the view, after those that its log has already. */
+/** Becomes the primary of the current view. */
 export function serveAsPrimary(state: ViewstampedReplica, ctx: Ctx): void {
-  const barrier = opNumberOf(state)
+  const barrier = getOpNumber(state)
   state.status = { type: 'primary', prepared: {}, waiting: [], barrier, round: 0, heard: {}, reads: [] }
   state.lastNormalView = state.viewNumber
   ctx.cancel('primary')
-  ctx.after(heartbeatOf(ctx.options), 'commit')
+  ctx.after(getHeartbeatInterval(ctx.options), 'commit')
 }
 
-/** A client's command, or its wish for a session (§4.1, steps 2 and 3). */
-export function request(
+/** Handles a client's command or session registration (§4.1, steps 2 and 3). */
+export function handleRequest(
   state: ViewstampedReplica,
   message: Extract<LogRequest, { type: 'register' | 'command' }>,
   ctx: Ctx,
 ): void {
   const { status, viewNumber, commitNumber } = state
   if (status.type !== 'primary') {
-    refuse(state, ctx)
+    redirectClient(state, ctx)
     return
   }
   if (message.type === 'command') {
     const latest = state.replica.sessions[message.session]
     if (latest !== undefined && message.sequence <= latest.sequence) {
-      // An older one is of no interest to its client any more.
+      // The client is no longer waiting for an older command.
       if (message.sequence === latest.sequence) ctx.reply({ type: 'result', output: latest.output })
       return
     }
   }
   let opNumber = findUncommitted(state, message, ctx)
   const isNew = opNumber === null
-  opNumber ??= opNumberOf(state) + 1
+  opNumber ??= getOpNumber(state) + 1
   status.waiting.push({ opNumber, caller: ctx.caller })
   if (!isNew) return
-  const command = loggedCommand(message)
+  const command = toLoggedCommand(message)
   state.log.push(command)
   ctx.broadcast({ type: 'prepare', viewNumber, command, opNumber, commitNumber })
   commitPrepared(state, status, ctx)
@@ -74,48 +74,54 @@ function findUncommitted(
 
 /** An operation is committed once f backups have it and all before it (§4.1, step 5). */
 function commitPrepared(state: ViewstampedReplica, { prepared }: Primary, ctx: Ctx): void {
-  let opNumber = opNumberOf(state)
+  let opNumber = getOpNumber(state)
   const hasMajority = () =>
     isMajority(1 + ctx.peers.filter((peer) => (prepared[peer] ?? 0) >= opNumber).length, ctx)
   while (opNumber > state.commitNumber && !hasMajority()) opNumber--
   commitUpTo(state, opNumber, ctx)
 }
 
-/** Whether it is a backup of the sender's view; for a later view than its own, it asks for the log first (§5.2). */
-function follows(state: ViewstampedReplica, viewNumber: number, ctx: Ctx): boolean {
+/**
+ * Returns whether this replica is a backup in the sender's view. If not, it requests a state
+ * transfer (§5.2).
+ */
+function acceptFromPrimary(state: ViewstampedReplica, viewNumber: number, ctx: Ctx): boolean {
   if (viewNumber === state.viewNumber && state.status.type === 'backup') {
-    awaitPrimary(ctx)
+    resetPrimaryTimer(ctx)
     return true
   }
   ctx.reply({ type: 'getState', viewNumber, opNumber: state.commitNumber })
   return false
 }
 
-/** Tells the primary how far its log has come, asks for what is missing, and executes what is committed. */
-function keepUp(
+/**
+ * Acknowledges the log so far, requests any missing operations, and executes the committed ones.
+ */
+function acknowledgeAndCommit(
   state: ViewstampedReplica,
   { opNumber, commitNumber }: Messages['prepare' | 'commit'],
   round: number,
   ctx: Ctx,
 ): void {
   const { viewNumber } = state
-  const own = opNumberOf(state)
-  if (own < opNumber) {
+  const ownOpNumber = getOpNumber(state)
+  if (ownOpNumber < opNumber) {
     ctx.note('a replica lags behind')
     ctx.reply({ type: 'getState', viewNumber, opNumber: state.commitNumber })
   }
-  ctx.reply({ type: 'prepareOk', viewNumber, opNumber: own, round })
+  ctx.reply({ type: 'prepareOk', viewNumber, opNumber: ownOpNumber, round })
   commitUpTo(state, commitNumber, ctx)
 }
 
 export const normalHandlers = {
   prepare(state: ViewstampedReplica, message: Messages['prepare'], ctx: Ctx): void {
-    if (!follows(state, message.viewNumber, ctx)) return
-    if (message.opNumber === opNumberOf(state) + 1) state.log.push(message.command)
-    keepUp(state, message, 0, ctx)
+    if (!acceptFromPrimary(state, message.viewNumber, ctx)) return
+    if (message.opNumber === getOpNumber(state) + 1) state.log.push(message.command)
+    acknowledgeAndCommit(state, message, 0, ctx)
   },
   commit(state: ViewstampedReplica, message: Messages['commit'], ctx: Ctx): void {
-    if (follows(state, message.viewNumber, ctx)) keepUp(state, message, message.round, ctx)
+    if (acceptFromPrimary(state, message.viewNumber, ctx))
+      acknowledgeAndCommit(state, message, message.round, ctx)
   },
   prepareOk(
     state: ViewstampedReplica,
@@ -130,9 +136,9 @@ export const normalHandlers = {
   },
 }
 
-/** Shows backups that the primary lives, and what they may lack. */
-export function beat(state: ViewstampedReplica, ctx: Ctx): void {
+/** Sends a Commit message as a heartbeat. */
+export function handleHeartbeatTimeout(state: ViewstampedReplica, ctx: Ctx): void {
   if (state.status.type !== 'primary') return
   sendCommit(state, state.status, ctx)
-  ctx.after(heartbeatOf(ctx.options), 'commit')
+  ctx.after(getHeartbeatInterval(ctx.options), 'commit')
 }

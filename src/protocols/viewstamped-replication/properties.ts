@@ -6,57 +6,57 @@ import { formatValue } from '../../data/format.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { isSameEntry, sameLogSameState, stateMachineSafety } from '../../problems/replicated-log.ts'
-import { opNumberOf, type ViewstampedReplica } from './state.ts'
+import { getOpNumber, type ViewstampedReplica } from './state.ts'
 import { viewstampedReplication } from './viewstamped-replication.ts'
 
-/** No two replicas execute different operations at one place of the log. */
+/** No two replicas execute different operations at the same op-number. */
 export const viewstampedStateMachineSafety = stateMachineSafety(viewstampedReplication, {
   lastApplied: ({ commitNumber }) => commitNumber,
   entry: ({ checkpoint, log }, opNumber) => log[opNumber - checkpoint.opNumber - 1],
 })
 
-/** Replicas that have executed the same operations have come to the same state. */
+/** Replicas that have executed the same operations have the same state. */
 export const viewstampedStatesAgree = sameLogSameState(viewstampedReplication, {
   lastApplied: ({ commitNumber }) => commitNumber,
   applied: ({ replica }) => replica,
 })
 
-/** A view has one order of operations, its primary's; told before any of them is committed (§4.1). */
+/** All replicas in a view have a prefix of the primary's log, committed or not (§4.1). */
 export const oneLogPerView = alwaysWithMemory(
   'a view has one log',
   viewstampedReplication,
   () => ({
     /** By view, and then by the number of the operation. */
     logs: {} as Record<number, unknown[]>,
-    /** How far the log of each replica was looked at, and in which view. */
+    /** The view and op-number up to which each replica's log has been checked. */
     seen: [] as { view: number; opNumber: number }[],
   }),
   ({ logs, seen }, state, { id, index }) => {
     const { lastNormalView: view, status, checkpoint, log } = state
     if (status.type !== 'primary' && status.type !== 'backup') return true
-    const opNumber = opNumberOf(state)
+    const opNumber = getOpNumber(state)
     const before = seen[index]
     if (before?.view === view && before.opNumber === opNumber) return true
     seen[index] = { view, opNumber }
-    const known = (logs[view] ??= [])
+    const viewLog = (logs[view] ??= [])
     const first = before?.view === view ? Math.min(before.opNumber, opNumber) : 0
-    for (let place = Math.max(first, checkpoint.opNumber) + 1; place <= opNumber; place++) {
-      const entry = log[place - checkpoint.opNumber - 1]
-      known[place] ??= entry
-      if (!isSameEntry(known[place], entry))
-        return `in view ${view} ${id} has ${formatValue(entry)} as operation ${place}, where another has ${formatValue(known[place])}`
+    for (let op = Math.max(first, checkpoint.opNumber) + 1; op <= opNumber; op++) {
+      const entry = log[op - checkpoint.opNumber - 1]
+      viewLog[op] ??= entry
+      if (!isSameEntry(viewLog[op], entry))
+        return `in view ${view} ${id} has ${formatValue(entry)} as operation ${op}, where another has ${formatValue(viewLog[op])}`
     }
     return true
   },
 )
 
-/** Who has left a view never takes part in it again, after a crash neither. */
+/** A replica's view number never decreases, even across crashes. */
 export const viewsAreLeftForGood = alwaysStep(
   'views are left for good',
   viewstampedReplication,
   ({ viewNumber }) => viewNumber,
   (before, after, { id, state }) =>
-    after >= before || `${id} had come to view ${before}, and is ${state.status.type} in view ${after}`,
+    after >= before || `${id} had reached view ${before}, and is ${state.status.type} in view ${after}`,
 )
 
 /** A replica enters a view only with every operation committed in earlier views (§4.2). */
@@ -77,9 +77,9 @@ export const viewCompleteness: Property = alwaysWithMemory(
     checkedView[id] = viewNumber
     for (const [view, { opNumber, entry }] of Object.entries(committed)) {
       if (Number(view) >= viewNumber) continue
-      const own = findEntry(state, opNumber)
-      const differs = own !== null && entry !== null && !isSameEntry(own, entry)
-      if (differs || opNumberOf(state) < opNumber)
+      const ownEntry = findEntry(state, opNumber)
+      const differs = ownEntry !== null && entry !== null && !isSameEntry(ownEntry, entry)
+      if (differs || getOpNumber(state) < opNumber)
         return `${id} enters view ${viewNumber} without operation ${opNumber}, committed in view ${view}`
     }
     return true
@@ -93,13 +93,13 @@ export const preparedOperationsAreKept: Property = alwaysWithMemory(
   () => ({}) as Record<NodeId, { viewNumber: number; opNumber: number }>,
   (prepared, state, { id, up }) => {
     if (!up || !isNormal(state)) return true
-    const now = { viewNumber: state.viewNumber, opNumber: opNumberOf(state) }
-    const before = prepared[id] ?? now
-    prepared[id] = now
+    const current = { viewNumber: state.viewNumber, opNumber: getOpNumber(state) }
+    const before = prepared[id] ?? current
+    prepared[id] = current
     return (
-      before.viewNumber !== now.viewNumber ||
-      before.opNumber <= now.opNumber ||
-      `${id} had ${before.opNumber} operations in view ${now.viewNumber}, and takes part with ${now.opNumber}`
+      before.viewNumber !== current.viewNumber ||
+      before.opNumber <= current.opNumber ||
+      `${id} had ${before.opNumber} operations in view ${current.viewNumber}, and takes part with ${current.opNumber}`
     )
   },
 )
@@ -122,7 +122,9 @@ export const viewstampedInvariants: readonly Property[] = [
   preparedOperationsAreKept,
 ]
 
-/** Progress: once a majority is up and messages arrive, all take part in one view. */
+/**
+ * Liveness: once a majority is up and messages arrive, all running replicas are in the same view.
+ */
 export function viewstampedPrimary(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'a primary is followed',

@@ -1,20 +1,20 @@
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
 import type { Messages } from './messages.ts'
-import { type Ctx, isMajority, type Primary, primaryOf, type ViewstampedReplica } from './state.ts'
+import { type Ctx, getPrimary, isMajority, type Primary, type ViewstampedReplica } from './state.ts'
 
-/** Tells a client who may serve it. */
-export function refuse({ status, viewNumber }: ViewstampedReplica, ctx: Ctx): void {
-  ctx.reply({ type: 'notLeader', leader: status.type === 'backup' ? primaryOf(viewNumber, ctx) : null })
+/** Replies `notLeader`, naming the primary if it is known. */
+export function redirectClient({ status, viewNumber }: ViewstampedReplica, ctx: Ctx): void {
+  ctx.reply({ type: 'notLeader', leader: status.type === 'backup' ? getPrimary(viewNumber, ctx) : null })
 }
 
 /**
- * A read takes no place in the log. The paper has the primary answer under leases (§6.3); this one asks a majority, after the
- * read came, whether they are still in its view, and so needs no clocks.
+ * Queues a read, which bypasses the log. The paper uses leases (§6.3). This implementation instead
+ * has a majority confirm the view after the read arrives, and so needs no clocks.
  */
-export function query(state: ViewstampedReplica, { command }: Messages['query'], ctx: Ctx): void {
+export function handleQuery(state: ViewstampedReplica, { command }: Messages['query'], ctx: Ctx): void {
   const { status, commitNumber } = state
   if (status.type !== 'primary') {
-    refuse(state, ctx)
+    redirectClient(state, ctx)
     return
   }
   const opNumber = Math.max(status.barrier, commitNumber)
@@ -22,7 +22,7 @@ export function query(state: ViewstampedReplica, { command }: Messages['query'],
   sendCommit(state, status, ctx)
 }
 
-/** Shows that the primary lives, and asks whether it still is the primary. */
+/** Starts a round of Commit messages, which serves as a heartbeat and confirms the view. */
 export function sendCommit(state: ViewstampedReplica, primary: Primary, ctx: Ctx): void {
   const { viewNumber, commitNumber, checkpoint, log } = state
   const round = ++primary.round
@@ -31,7 +31,7 @@ export function sendCommit(state: ViewstampedReplica, primary: Primary, ctx: Ctx
   serveReads(state, primary, ctx)
 }
 
-/** Answers the reads that are confirmed and whose operations are executed, in the order in which they came. */
+/** Serves, in arrival order, the reads whose round is confirmed and whose op-number is executed. */
 export function serveReads(state: ViewstampedReplica, primary: Primary, ctx: Ctx): void {
   const { machine = keyValueStore } = ctx.options
   for (let read = primary.reads[0]; read !== undefined; read = primary.reads[0]) {

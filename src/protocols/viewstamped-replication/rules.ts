@@ -1,4 +1,4 @@
-/** What decides which log a new view starts with. */
+/** The fields that determine which log a new view starts with. */
 export interface LogSummary {
   readonly lastNormalView: number
   readonly opNumber: number
@@ -6,12 +6,12 @@ export interface LogSummary {
 
 /** The rules of a replica that planted bugs break. */
 export const rules = {
-  /** Of two logs, the one of the later view has all that is committed, and of one view the longer (§4.2, step 3). */
+  /** The log from the later normal view wins, and within one view the longer log (§4.2, step 3). */
   isBetterLog: (a: LogSummary, b: LogSummary): boolean =>
     a.lastNormalView === b.lastNormalView ? a.opNumber > b.opNumber : a.lastNormalView > b.lastNormalView,
-  /** Whoever has started before has lost its log, and takes part once it has that of others (§4.3). */
+  /** A restarted replica has lost its log, and must recover it before taking part (§4.3). */
   mustRecover: (starts: number): boolean => starts > 1,
-  /** The earliest view into which a replica may recover that had come to this one. */
+  /** The earliest view that a replica may recover into, given the view that it had reached. */
   earliestView: (viewNumber: number): number => viewNumber,
   /** Sequence numbers identify a command only within a session; `''` means that there is none. */
   recognizesRetries: (session: string): boolean => session !== '',

@@ -25,14 +25,14 @@ export interface ViewstampedReplicationOptions {
 /** The replica that orders the operations of its view. */
 export interface Primary {
   readonly type: 'primary'
-  /** Up to which operation each backup has the log. */
+  /** The highest op-number that each backup has acknowledged. */
   readonly prepared: Record<NodeId, number>
-  /** Who waits for which operation. */
+  /** The clients waiting for their operations to commit. */
   waiting: { readonly opNumber: number; readonly caller: Caller }[]
-  /** What was committed in earlier views stands up to this operation. */
+  /** The op-number at the start of the view. Earlier views committed nothing above it. */
   readonly barrier: number
   round: number
-  /** The latest round of Commit messages that each backup has answered. */
+  /** The latest round of Commit messages that each backup has acknowledged. */
   readonly heard: Record<NodeId, number>
   readonly reads: {
     readonly caller: Caller
@@ -47,7 +47,7 @@ export interface ViewChange {
   readonly type: 'viewChange'
   readonly startedBy: NodeId[]
   hasSentLog: boolean
-  /** At the primary of the new view. */
+  /** The DoViewChange messages received. Used only by the new view's primary. */
   readonly logs: (Messages['doViewChange'] & { readonly from: NodeId })[]
 }
 
@@ -57,19 +57,19 @@ export interface Recovering {
   responses: (Messages['recoveryResponse'] & { readonly from: NodeId })[]
 }
 
-/** A replica; its log is in memory alone. */
+/** The state of a replica. Its log is kept only in memory. */
 export interface ViewstampedReplica {
-  /** How often it has started; on stable storage, as the view is. It tells a restart, and the answers to it. */
+  /** Incarnation count, also used as the recovery nonce. Persistent, like `viewNumber`. */
   starts: number
   viewNumber: number
-  /** The latest view in which it had the log of the primary. */
+  /** The latest view in which the replica's status was normal. */
   lastNormalView: number
   /** The operations after the checkpoint. */
   log: LoggedCommand[]
   checkpoint: Checkpoint
   /** The last operation executed. */
   commitNumber: number
-  /** The state machine, and the client-table, as sessions. */
+  /** The state machine, with sessions as the paper's client table. */
   replica: Replica
   status: Primary | { readonly type: 'backup' } | ViewChange | Recovering
 }
@@ -78,12 +78,12 @@ export type Timeout = 'primary' | 'commit' | 'recovery'
 
 export type Ctx = Context<ViewstampedReplicationMessage, ViewstampedReplicationOptions, Timeout>
 
-export function heartbeatOf({ heartbeat = ms(50) }: ViewstampedReplicationOptions): Micros {
+export function getHeartbeatInterval({ heartbeat = ms(50) }: ViewstampedReplicationOptions): Micros {
   return heartbeat
 }
 
-/** The primary of a view: all take their turns (§4). */
-export function primaryOf(viewNumber: number, ctx: Ctx): NodeId {
+/** Returns a view's primary, chosen round-robin (§4). */
+export function getPrimary(viewNumber: number, ctx: Ctx): NodeId {
   const replicas = ctx.nodes.filter((id) => id === ctx.self || ctx.peers.includes(id))
   return replicas[viewNumber % replicas.length]!
 }
@@ -93,7 +93,7 @@ export function isMajority(count: number, ctx: Ctx): boolean {
 }
 
 /** The number of the last operation in the log. */
-export function opNumberOf({ checkpoint, log }: Pick<ViewstampedReplica, 'checkpoint' | 'log'>): number {
+export function getOpNumber({ checkpoint, log }: Pick<ViewstampedReplica, 'checkpoint' | 'log'>): number {
   return checkpoint.opNumber + log.length
 }
 

@@ -1,4 +1,4 @@
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { keyValueStore } from '../../problems/machines/key-value-store.ts'
@@ -6,11 +6,17 @@ import { newReplica } from '../../problems/sessions.ts'
 import { checkStateMachine } from '../../problems/state-machine.ts'
 import { selectRules, viewstampedReplicationBugs } from './bugs.ts'
 import type { ViewstampedReplicationMessage } from './messages.ts'
-import { awaitPrimary, beat, normalHandlers, request, serveAsPrimary } from './normal-operation.ts'
-import { query } from './reads.ts'
+import {
+  handleHeartbeatTimeout,
+  handleRequest,
+  normalHandlers,
+  resetPrimaryTimer,
+  serveAsPrimary,
+} from './normal-operation.ts'
+import { handleQuery } from './reads.ts'
 import { recover, recoveryHandlers } from './recovery.ts'
 import {
-  primaryOf,
+  getPrimary,
   type Timeout,
   unlessStale,
   type ViewstampedReplica,
@@ -43,8 +49,8 @@ const replica = defineNode<
     if (selectRules(ctx.options.bug).mustRecover(state.starts)) {
       state.status = { type: 'recovering', responses: [] }
       recover(state, ctx)
-    } else if (primaryOf(state.viewNumber, ctx) === ctx.self) serveAsPrimary(state, ctx)
-    else awaitPrimary(ctx)
+    } else if (getPrimary(state.viewNumber, ctx) === ctx.self) serveAsPrimary(state, ctx)
+    else resetPrimaryTimer(ctx)
   },
   on: {
     prepare: unlessStale(normalHandlers.prepare),
@@ -56,13 +62,13 @@ const replica = defineNode<
     getState: unlessStale(stateTransferHandlers.getState),
     newState: unlessStale(stateTransferHandlers.newState),
     ...recoveryHandlers,
-    query,
-    register: request,
-    command: request,
+    query: handleQuery,
+    register: handleRequest,
+    command: handleRequest,
   },
   timeout: {
     primary: (state, ctx) => changeView(state, state.viewNumber + 1, ctx),
-    commit: beat,
+    commit: handleHeartbeatTimeout,
     recovery: recover,
   },
 })
@@ -81,6 +87,6 @@ const checkOptions = is.options<ViewstampedReplicationOptions>({
  * is fixed in advance, so there are no elections.
  * @throws UsageError for invalid options.
  */
-export const viewstampedReplication = configured(replica, (options: ViewstampedReplicationOptions) =>
+export const viewstampedReplication = withParsedOptions(replica, (options: ViewstampedReplicationOptions) =>
   checkOptions(options, 'viewstampedReplication()'),
 )

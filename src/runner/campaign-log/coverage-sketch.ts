@@ -1,40 +1,42 @@
 import { mix } from '../../kernel/mix.ts'
 
-/** Up to so many situations are counted exactly; more with a standard error of one in its root. */
-const kept = 4_096
+/** The count is exact up to this size, and has a relative standard error of 1/√size beyond it. */
+const SKETCH_SIZE = 4_096
 
 /**
- * How many different situations were reached. A night of Raft has too many to write down, so only the least hashes are kept:
- * the closer these stand, the more there are (k minimum values).
+ * Estimates the number of distinct coverage points with a k-minimum-values sketch. A night of Raft
+ * reaches too many to store, so only the k smallest hashes are kept; their density gives the total.
  */
-export class Coverage {
-  private readonly least: number[] = []
+export class CoverageSketch {
+  private readonly smallestHashes: number[] = []
 
   constructor(entries: readonly { readonly situations: readonly number[] }[] = []) {
     for (const { situations } of entries) this.add(situations)
   }
 
-  /** Returns those that changed the count: they alone give the same again. */
+  /** Returns the points that changed the sketch. Adding only those rebuilds the same sketch. */
   add(situations: readonly number[]): number[] {
-    return situations.filter((situation) => this.insert(mix(situation) >>> 0))
+    return situations.filter((point) => this.insert(mix(point) >>> 0))
   }
 
   get size(): number {
-    const { least } = this
-    return least.length < kept ? least.length : Math.round(((kept - 1) * 2 ** 32) / least.at(-1)!)
+    const { smallestHashes } = this
+    return smallestHashes.length < SKETCH_SIZE
+      ? smallestHashes.length
+      : Math.round(((SKETCH_SIZE - 1) * 2 ** 32) / smallestHashes.at(-1)!)
   }
 
   private insert(hash: number): boolean {
-    const { least } = this
-    let [low, high] = [0, least.length]
+    const { smallestHashes } = this
+    let [low, high] = [0, smallestHashes.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if (least[middle]! < hash) low = middle + 1
+      if (smallestHashes[middle]! < hash) low = middle + 1
       else high = middle
     }
-    if (low === kept || least[low] === hash) return false
-    least.splice(low, 0, hash)
-    if (least.length > kept) least.pop()
+    if (low === SKETCH_SIZE || smallestHashes[low] === hash) return false
+    smallestHashes.splice(low, 0, hash)
+    if (smallestHashes.length > SKETCH_SIZE) smallestHashes.pop()
     return true
   }
 }

@@ -6,24 +6,24 @@ import { detectEncoding } from '../../corpus/text-file.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'
-import { fromJson, glimpse, linesOf } from '../distributed/json-lines.ts'
+import { excerpt, fromJson, readLines } from '../distributed/json-lines.ts'
 
 const format = 'lightcone-ledger/1'
 const recordStart = `{"format":"${format}"`
 
-/** A property that did not hold in so many runs, and the first of them. */
-export interface NotedFailure {
+/** A violated property, the number of runs that violated it, and the first such seed. */
+export interface LoggedFailure {
   readonly property: string
   readonly seed: string
   readonly count: number
 }
 
-/** In the place of a seed, for what fails of a run as a whole. */
-export const allSeeds = 'all'
+/** Placeholder seed for a failure that spans all seeds. */
+export const ALL_SEEDS = 'all'
 
-/** A line of the ledger: what was tried of one scenario since its line before. */
-export interface Entry {
-  /** When its run began, and when it was written; ISO 8601. */
+/** One line of the campaign log: a scenario's results since its previous line. */
+export interface LogEntry {
+  /** Start time of the run, in ISO 8601. `at` is the time at which the entry was written. */
   readonly run: string
   readonly at: string
   readonly scenario: string
@@ -36,13 +36,13 @@ export interface Entry {
   readonly events: number
   readonly failed: number
   readonly hash: string
-  readonly failures: readonly NotedFailure[]
-  /** Those that added to the scenario's coverage. */
+  readonly failures: readonly LoggedFailure[]
+  /** Hashes of the coverage points that changed the scenario's coverage sketch. */
   readonly situations: readonly number[]
 }
 
-/** Where the ledger stands unless told, seen from where the command runs. */
-export function usualLedger(): string {
+/** Returns the default path of the campaign log, relative to the working directory. */
+export function defaultLogPath(): string {
   return relative(process.cwd(), join(projectFolder(), 'ledger.jsonl'))
 }
 
@@ -52,73 +52,74 @@ const isText = (value: unknown) => typeof value === 'string'
 const isCount = (value: unknown) => Number.isSafeInteger(value) && (value as number) >= 0
 const text: Rule = ['a string', isText]
 const count: Rule = ['a whole number', isCount]
-const moment: Rule = [
+const timestamp: Rule = [
   'a time with its zone, such as "2030-01-31T22:00:00Z"',
   (value) =>
     isText(value) && /^\d{4}-.*(?:Z|[+-]\d\d:?\d\d)$/.test(value) && !Number.isNaN(Date.parse(value)),
 ]
 
-function listOf<Item>(expected: string, fits: (item: Item) => boolean): Rule {
+function listOf<Item>(expected: string, isValid: (item: Item) => boolean): Rule {
   return [
     `a list of ${expected}`,
-    (value) => Array.isArray(value) && value.every((item) => item !== null && fits(item)),
+    (value) => Array.isArray(value) && value.every((item) => item !== null && isValid(item)),
   ]
 }
 
-const rules: Readonly<Record<Exclude<keyof Entry, 'until'>, Rule>> = {
-  ...{ run: moment, at: moment, scenario: text, code: text, engine: text, strategy: text, hash: text },
+const rules: Readonly<Record<Exclude<keyof LogEntry, 'until'>, Rule>> = {
+  ...{ run: timestamp, at: timestamp, scenario: text, code: text, engine: text, strategy: text, hash: text },
   ...{ games: count, events: count, failed: count },
   seeds: listOf<SeedRange>(
     '{ first, last }',
     ({ first, last }) => isCount(first) && isCount(last) && first <= last,
   ),
-  failures: listOf<NotedFailure>(
+  failures: listOf<LoggedFailure>(
     '{ property, seed, count }',
-    (one) => isText(one.property) && isText(one.seed) && isCount(one.count),
+    (failure) => isText(failure.property) && isText(failure.seed) && isCount(failure.count),
   ),
   situations: listOf('numbers', Number.isFinite),
 }
 
 /**
- * The entries of a ledger by time, each once, also where copies of it were put together.
- * @param note told of lines that a killed run left unfinished, whose seeds count as not tried
- * @throws UsageError for any other line that is no entry.
+ * Reads the campaign log. Entries are sorted by time and deduplicated, so copies of a log can be
+ * concatenated.
+ * @param warn called for each line that a killed run left incomplete; its seeds count as not run
+ * @throws UsageError for any other invalid line.
  */
-export async function readLedger(path: string, note: (text: string) => void): Promise<Entry[]> {
-  const what = 'a ledger that run --for wrote'
-  const entries = new Map<string, Entry>()
-  for await (const { text, where } of readRecords(path, what)) {
-    const line = fromJson<Entry & Record<string, unknown>>(text)
+export async function readCampaignLog(path: string, warn: (text: string) => void): Promise<LogEntry[]> {
+  const description = 'a ledger that run --for wrote'
+  const entries = new Map<string, LogEntry>()
+  for await (const { text, location } of readRecords(path, description)) {
+    const line = fromJson<LogEntry & Record<string, unknown>>(text)
     if (line === null && recordStart.startsWith(text.slice(0, recordStart.length))) {
-      note(`${where} is cut off or damaged, and is left out.`)
+      warn(`${location} is cut off or damaged, and is left out.`)
       continue
     }
     if (line?.format !== format)
       throw new UsageError(
-        `${where}: expected ${what} (${format}, one JSON object a line), got ${glimpse(text)}.`,
+        `${location}: expected ${description} (${format}, one JSON object a line), got ${excerpt(text)}.`,
       )
-    for (const [field, [expected, fits]] of Object.entries(rules))
-      if (!fits(line[field]))
+    for (const [field, [expected, isValid]] of Object.entries(rules))
+      if (!isValid(line[field]))
         throw new UsageError(
-          `${where}: expected "${field}" to be ${expected}, got ${field in line ? glimpse(JSON.stringify(line[field])) : 'none'}; mend the line, or remove it.`,
+          `${location}: expected "${field}" to be ${expected}, got ${field in line ? excerpt(JSON.stringify(line[field])) : 'none'}; fix the line, or remove it.`,
         )
     entries.set(`${line.at} ${line.scenario} ${line.hash}`, line)
   }
   return [...entries.values()].sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
 }
 
-/** The records of a ledger. One that follows a torn record on the same line is separated from it. */
-async function* readRecords(path: string, what: string): ReturnType<typeof linesOf> {
-  for await (const { text, where } of linesOf(path, what, readRepaired)) {
+/** Yields the log's records, separating one that follows a torn record on the same line. */
+async function* readRecords(path: string, description: string): ReturnType<typeof readLines> {
+  for await (const { text, location } of readLines(path, description, readRepaired)) {
     const [first = '', ...others] = text.split(recordStart)
-    if (first !== '') yield { text: first, where }
-    for (const rest of others) yield { text: recordStart + rest, where }
+    if (first !== '') yield { text: first, location }
+    for (const rest of others) yield { text: recordStart + rest, location }
   }
 }
 
 /**
- * The bytes of a ledger without the debris of torn writes that is not text: the zeros that a file
- * system leaves after a power cut, and half a character at the end of a record.
+ * Reads the log without the non-text remains of torn writes: zeros left by the file system after a
+ * power cut, and a partial UTF-8 character at the end of a record.
  */
 async function* readRepaired(path: string): AsyncGenerator<Uint8Array> {
   const bytes = await readFile(path)
@@ -132,8 +133,11 @@ async function* readRepaired(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** Adds entries on lines of their own, and puts them on the disk; makes the file if need be. @throws UsageError when it can't. */
-export function appendEntries(path: string, entries: readonly Entry[]): void {
+/**
+ * Appends entries, one per line, and fsyncs. Creates the file if necessary.
+ * @throws UsageError if that fails.
+ */
+export function appendEntries(path: string, entries: readonly LogEntry[]): void {
   try {
     const file = openSync(path, 'a+')
     try {
@@ -150,16 +154,19 @@ export function appendEntries(path: string, entries: readonly Entry[]): void {
     }
   } catch (error) {
     throw new UsageError(
-      `Expected to add to the ledger '${path}', but: ${(error as Error).message}; mend that, or name another with --ledger.`,
+      `Expected to add to the ledger '${path}', but: ${(error as Error).message}; fix that, or name another with --ledger.`,
     )
   }
 }
 
-/** The entries that have the same key, in their order. */
-export function groupedBy<Key>(entries: readonly Entry[], keyOf: (entry: Entry) => Key): Map<Key, Entry[]> {
-  const groups = new Map<Key, Entry[]>()
+/** Groups entries by key, preserving their order. */
+export function groupEntries<Key>(
+  entries: readonly LogEntry[],
+  getKey: (entry: LogEntry) => Key,
+): Map<Key, LogEntry[]> {
+  const groups = new Map<Key, LogEntry[]>()
   for (const entry of entries) {
-    const key = keyOf(entry)
+    const key = getKey(entry)
     if (groups.has(key)) groups.get(key)!.push(entry)
     else groups.set(key, [entry])
   }

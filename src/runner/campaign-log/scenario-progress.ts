@@ -1,91 +1,97 @@
-import { type Batch, firstFailures, verdictOf } from '../../explore/batch.ts'
+import { type Batch, evaluateBatch, firstFailures } from '../../explore/batch.ts'
 import { DigestSum } from '../../kernel/trace-hash.ts'
 import type { ScenarioOutcome } from '../campaign/campaign.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'
-import { type Generation, generationLength, laterGeneration } from '../campaign/generations.ts'
-import { joined, type SeedRange } from '../campaign/seed-range.ts'
-import type { Trouble } from '../workers/run-worker.ts'
-import { Coverage } from './coverage-sketch.ts'
-import { allSeeds, type Entry, type NotedFailure } from './log-file.ts'
+import { createLaterGeneration, type Generation, SEEDS_PER_GENERATION } from '../campaign/generations.ts'
+import { mergeRanges, type SeedRange } from '../campaign/seed-range.ts'
+import type { RunError } from '../workers/run-worker.ts'
+import { CoverageSketch } from './coverage-sketch.ts'
+import { ALL_SEEDS, type LogEntry, type LoggedFailure } from './log-file.ts'
 
-/** What all entries of a scenario in one run have in common. */
-type Heading = Pick<Entry, 'run' | 'scenario' | 'code' | 'engine' | 'strategy' | 'until'>
+/** The fields shared by all of a scenario's entries in one run. */
+type EntryHeader = Pick<LogEntry, 'run' | 'scenario' | 'code' | 'engine' | 'strategy' | 'until'>
 
-/** How many seeds a scenario has at its first turn: few, so that a short run comes to all scenarios. */
-export const firstTurn = 100
+/** Kept small so that even a short run reaches every scenario. */
+export const FIRST_GENERATION_SIZE = 100
 
-/** Troubles, as the properties that they are noted as. */
-const asProperty: Readonly<Record<Trouble['type'], string>> = {
+/** The pseudo-properties under which run errors are logged. */
+const RUN_ERROR_PROPERTIES: Readonly<Record<RunError['type'], string>> = {
   stuck: 'every run comes to its end',
   difference: 'a seed always goes the same way',
 }
 
-/** A scenario's account in the ledger: which seeds come next, and what is still to be written. */
-export class Account {
-  private readonly heading: Heading
-  private readonly reached: Coverage
+/** Tracks one scenario in the campaign log: its next seeds, and the results not yet written. */
+export class ScenarioLog {
+  private readonly header: EntryHeader
+  private readonly coverage: CoverageSketch
   nextSeed: number
-  private length = firstTurn
-  private unwritten = nothingYet()
+  private generationSize = FIRST_GENERATION_SIZE
+  private pending = createPendingEntry()
 
-  /** @param before the scenario's entries so far, of whichever code: new code gets new seeds, too */
-  constructor(heading: Heading, before: readonly Entry[]) {
-    this.heading = heading
-    this.reached = new Coverage(before)
-    this.nextSeed = (joined(before.flatMap(({ seeds }) => seeds)).at(-1)?.last ?? 0) + 1
+  /**
+   * @param previousEntries the scenario's entries for all code versions, so changed code also gets
+   *   new seeds
+   */
+  constructor(header: EntryHeader, previousEntries: readonly LogEntry[]) {
+    this.header = header
+    this.coverage = new CoverageSketch(previousEntries)
+    this.nextSeed = (mergeRanges(previousEntries.flatMap(({ seeds }) => seeds)).at(-1)?.last ?? 0) + 1
   }
 
   nextGeneration(): Generation {
     const first = this.nextSeed
-    this.nextSeed += this.length
-    this.length = Math.min(generationLength, 2 * this.length)
-    return laterGeneration({ first, last: this.nextSeed - 1 })
+    this.nextSeed += this.generationSize
+    this.generationSize = Math.min(SEEDS_PER_GENERATION, 2 * this.generationSize)
+    return createLaterGeneration({ first, last: this.nextSeed - 1 })
   }
 
-  /** @param batch what counts of these seeds and their games */
-  add({ done, discoveries }: RangeFindings, batch: Batch, trouble: Trouble | null): void {
-    const { unwritten, reached } = this
-    unwritten.seeds.push(...done)
-    unwritten.hash.merge(batch.hash)
-    for (const figure of ['games', 'events', 'failed'] as const) unwritten[figure] += batch[figure]
+  /** @param batch the results of these seeds and their guided runs that the campaign counted */
+  add({ done, discoveries }: RangeFindings, batch: Batch, trouble: RunError | null): void {
+    const { pending, coverage } = this
+    pending.seeds.push(...done)
+    pending.hash.merge(batch.hash)
+    for (const counter of ['games', 'events', 'failed'] as const) pending[counter] += batch[counter]
     for (const { property, seed } of firstFailures(batch)) {
       const count =
         batch.properties[property]?.violated ??
-        batch.failures.filter((one) => one.property === property).length
-      const before = unwritten.failures.get(property) ?? { property, seed, count: 0 }
-      unwritten.failures.set(property, { ...before, count: before.count + count })
+        batch.failures.filter((failure) => failure.property === property).length
+      const previous = pending.failures.get(property) ?? { property, seed, count: 0 }
+      pending.failures.set(property, { ...previous, count: previous.count + count })
     }
     if (trouble !== null) {
-      const property = asProperty[trouble.type]
+      const property = RUN_ERROR_PROPERTIES[trouble.type]
       const seed = `${trouble.type === 'stuck' && trouble.areGames ? 'game ' : ''}${trouble.seed}`
-      unwritten.failures.set(property, { property, seed, count: 1 })
-      unwritten.failed++
+      pending.failures.set(property, { property, seed, count: 1 })
+      pending.failed++
     }
-    for (const { situations } of discoveries) unwritten.situations.push(...reached.add(situations))
+    for (const { situations } of discoveries) pending.situations.push(...coverage.add(situations))
   }
 
-  /** Adds what no single run shows: distributions, and what some seed had to violate or to reach. */
+  /**
+   * Adds failures that span all seeds: statistical properties, missing expected violations and
+   * unreached `sometimes` properties.
+   */
   addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
     if (!complete) return
-    const { violated, judgements, notShown, notReached } = verdictOf(scenario, batch)
+    const { violated, judgements, notShown, notReached } = evaluateBatch(scenario, batch)
     const broken = [
       ...violated.filter((name) => name in judgements),
       ...notShown.map((name) => `some seed violates ${name}`),
       ...notReached.map((name) => `some seed reaches ${name}`),
     ]
     for (const property of broken)
-      this.unwritten.failures.set(property, { property, seed: allSeeds, count: 0 })
+      this.pending.failures.set(property, { property, seed: ALL_SEEDS, count: 0 })
   }
 
-  /** The entry of what was added since the last; `null` if nothing was. */
-  close(at: string): Entry | null {
-    const { seeds, hash, failures, situations, ...counts } = this.unwritten
+  /** Returns the results added since the last flush as an entry, or `null` if there are none. */
+  flush(at: string): LogEntry | null {
+    const { seeds, hash, failures, situations, ...counts } = this.pending
     if (seeds.length + failures.size === 0) return null
-    this.unwritten = nothingYet()
+    this.pending = createPendingEntry()
     return {
       at,
-      ...this.heading,
-      seeds: joined(seeds),
+      ...this.header,
+      seeds: mergeRanges(seeds),
       ...counts,
       hash: hash.digest(),
       failures: [...failures.values()],
@@ -94,8 +100,8 @@ export class Account {
   }
 }
 
-function nothingYet() {
-  const failures = new Map<string, NotedFailure>()
+function createPendingEntry() {
+  const failures = new Map<string, LoggedFailure>()
   return {
     seeds: [] as SeedRange[],
     games: 0,

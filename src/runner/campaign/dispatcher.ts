@@ -1,133 +1,148 @@
-import { type Batch, emptyBatch, merged } from '../../explore/batch.ts'
+import { type Batch, emptyBatch, mergeBatches } from '../../explore/batch.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import type { Findings, RunAnswer, RunOrder } from '../workers/run-worker.ts'
-import { countOf, joined, type SeedRange } from './seed-range.ts'
+import type { Findings, WorkItem, WorkResult } from '../workers/run-worker.ts'
+import { countSeeds, mergeRanges, type SeedRange } from './seed-range.ts'
 
-/** Who runs seeds: the threads of this process, or the workers of a queue. */
+/** Executes seeds, either on this process's threads or on the workers of a queue. */
 export interface Workers {
-  /** How many tasks they are given at once, as of now. */
+  /** Current number of tasks that may run concurrently. */
   readonly jobs: number
-  /** Whether one thread does these one after the other, as of now. */
-  readonly takeTurns?: boolean
-  /** How long a task should take, ms. */
-  readonly taskLength: number
-  /** How many generations may be begun before the oldest has ended. */
-  readonly ahead: number
+  /** True while a single thread executes the tasks sequentially. */
+  readonly isSingleThreaded?: boolean
+  /** Target duration of one task. */
+  readonly targetTaskMs: number
+  /** Number of generations that may start before the oldest one finishes. */
+  readonly maxGenerationsAhead: number
   /** Rejects once the signal is aborted. */
-  run(order: RunOrder, signal: AbortSignal): Promise<RunAnswer>
-  /** As many workers of one job each, where it can be chosen who runs what. */
-  apart?(): Workers[]
+  run(order: WorkItem, signal: AbortSignal): Promise<WorkResult>
+  /**
+   * Returns one single-job `Workers` per job. Present only if tasks can be assigned to specific
+   * workers.
+   */
+  splitIntoSingleWorkers?(): Workers[]
 }
 
-/** What came of a range of seeds or games. */
+/** The results of a range of seeds or guided runs. */
 export interface RangeFindings extends Findings {
-  /** Which of them were run: all, unless there was trouble or it was stopped. */
+  /** The subranges that ran: all of them, unless the range hit an error or was aborted. */
   readonly done: readonly SeedRange[]
 }
 
-/** How many seeds the first task has, as nothing is known of how long they take. */
-const firstSeeds = 5
+/** Number of seeds in the first task, before any timing is known. */
+const INITIAL_TASK_SIZE = 5
 
-/** Cuts ranges into tasks, one range after the other, whenever the workers have room for one. */
+/** Splits ranges into tasks and dispatches them in order as workers become free. */
 export class Dispatcher {
   readonly workers: Workers
-  private underWay = 0
-  private onRoom: (() => void) | null = null
-  /** Settles when all ranges so far are given out. */
-  private turn: Promise<void> = Promise.resolve()
-  private readonly perTask = new WeakMap<Scenario, { seeds: number; games: number }>()
+  private inFlight = 0
+  private onSlotFree: (() => void) | null = null
+  /** Resolves when all ranges submitted so far have been dispatched. */
+  private dispatchQueue: Promise<void> = Promise.resolve()
+  private readonly taskSizes = new WeakMap<Scenario, { seeds: number; games: number }>()
 
   constructor(workers: Workers) {
     this.workers = workers
   }
 
-  /** Settles when all that was asked for so far is given out, and there is room for more. */
-  hungry(): Promise<void> {
-    this.turn = this.turn.then(() => this.room())
-    return this.turn
+  /** Resolves when all submitted work has been dispatched and a worker is free. */
+  waitForCapacity(): Promise<void> {
+    this.dispatchQueue = this.dispatchQueue.then(() => this.waitForSlot())
+    return this.dispatchQueue
   }
 
-  /** All seeds or games of an order; those that were done, if it is stopped. */
+  /** Runs all seeds or guided runs of a request. If aborted, returns the completed part. */
   async run(
     scenario: Scenario,
-    order: RunOrder,
+    order: WorkItem,
     signal: AbortSignal,
-    progress: (more: Batch) => void,
+    progress: (increment: Batch) => void,
   ): Promise<RangeFindings> {
     const kind = order.areGames ? 'games' : 'seeds'
-    const perTask = this.perTask.get(scenario) ?? { seeds: firstSeeds, games: firstSeeds }
-    this.perTask.set(scenario, perTask)
-    const stops = new Map<number, AbortController>()
+    const taskSizes = this.taskSizes.get(scenario) ?? { seeds: INITIAL_TASK_SIZE, games: INITIAL_TASK_SIZE }
+    this.taskSizes.set(scenario, taskSizes)
+    const controllers = new Map<number, AbortController>()
     const tasks: Promise<RangeFindings[]>[] = []
     const errors: unknown[] = []
     let last = signal.aborted ? -1 : order.seeds.last
-    const endWith = (seed: number) => {
+    const stopAfter = (seed: number) => {
       last = Math.min(last, seed)
-      for (const [first, stop] of stops) if (first > last) stop.abort()
+      for (const [first, controller] of controllers) if (first > last) controller.abort()
     }
-    const end = () => endWith(-1)
-    const task = async (seeds: SeedRange): Promise<RangeFindings[]> => {
-      const stop = new AbortController()
-      stops.set(seeds.first, stop)
-      this.underWay++
+    const abortAll = () => stopAfter(-1)
+    const runTask = async (seeds: SeedRange): Promise<RangeFindings[]> => {
+      const controller = new AbortController()
+      controllers.set(seeds.first, controller)
+      this.inFlight++
       try {
-        const { batch, discoveries, trouble, took } = await this.workers.run({ ...order, seeds }, stop.signal)
-        perTask[kind] = Math.ceil((countOf(seeds) * this.workers.taskLength) / Math.max(took, 1))
-        // The trouble of the least seed is told, whoever is first: so tasks of lesser seeds come to their end.
-        if (trouble !== null) endWith(trouble.seed)
+        const { batch, discoveries, trouble, took } = await this.workers.run(
+          { ...order, seeds },
+          controller.signal,
+        )
+        taskSizes[kind] = Math.ceil((countSeeds(seeds) * this.workers.targetTaskMs) / Math.max(took, 1))
+        // Report the error of the lowest seed regardless of timing, so let tasks with lower seeds
+        // finish.
+        if (trouble !== null) stopAfter(trouble.seed)
         progress(batch)
         const done = batch[kind] === 0 ? [] : [{ first: seeds.first, last: seeds.first + batch[kind] - 1 }]
         return [{ batch, discoveries, trouble, done }]
       } catch (error) {
-        if (stop.signal.aborted) return []
+        if (controller.signal.aborted) return []
         errors.push(error)
-        end()
+        abortAll()
         return []
       } finally {
-        stops.delete(seeds.first)
-        this.underWay--
-        this.onRoom?.()
+        controllers.delete(seeds.first)
+        this.inFlight--
+        this.onSlotFree?.()
       }
     }
-    signal.addEventListener('abort', end)
-    this.turn = this.turn.then(async () => {
+    signal.addEventListener('abort', abortAll)
+    this.dispatchQueue = this.dispatchQueue.then(async () => {
       for (let first = order.seeds.first; first <= last; ) {
-        await this.room()
+        await this.waitForSlot()
         if (first > last) break
-        const count = Math.min(perTask[kind], this.shareOf(last - first + 1))
-        tasks.push(task({ first, last: first + count - 1 }))
+        const count = Math.min(taskSizes[kind], this.maxTaskSize(last - first + 1))
+        tasks.push(runTask({ first, last: first + count - 1 }))
         first += count
       }
     })
-    await this.turn
-    const found = await Promise.all(tasks)
-    signal.removeEventListener('abort', end)
+    await this.dispatchQueue
+    const results = await Promise.all(tasks)
+    signal.removeEventListener('abort', abortAll)
     if (errors.length > 0) throw errors[0]
-    return inSequence(scenario, found.flat())
+    return concatFindings(scenario, results.flat())
   }
 
-  /** Where nothing else is begun meanwhile, ever fewer towards the end, so that no thread waits long for the last one. */
-  private shareOf(left: number): number {
-    const { ahead, jobs, takeTurns } = this.workers
-    return ahead > 1 || jobs === 1 || takeTurns ? left : Math.ceil(left / (2 * jobs))
+  /**
+   * If no other range can overlap this one, tasks get smaller toward its end so that no thread
+   * idles for long.
+   */
+  private maxTaskSize(remaining: number): number {
+    const { maxGenerationsAhead, jobs, isSingleThreaded } = this.workers
+    return maxGenerationsAhead > 1 || jobs === 1 || isSingleThreaded
+      ? remaining
+      : Math.ceil(remaining / (2 * jobs))
   }
 
-  private async room(): Promise<void> {
-    while (this.underWay >= this.workers.jobs)
+  private async waitForSlot(): Promise<void> {
+    while (this.inFlight >= this.workers.jobs)
       await new Promise<void>((resolve) => {
-        this.onRoom = resolve
+        this.onSlotFree = resolve
       })
   }
 }
 
-/** Findings of ranges that follow each other, as one who runs them in their order has them: up to the first trouble. */
-export function inSequence(scenario: Scenario, all: readonly RangeFindings[]): RangeFindings {
-  const troubled = all.findIndex(({ trouble }) => trouble !== null)
-  const counted = troubled === -1 ? all : all.slice(0, troubled + 1)
+/**
+ * Merges the results of consecutive ranges up to the first error, as a sequential run would produce
+ * them.
+ */
+export function concatFindings(scenario: Scenario, all: readonly RangeFindings[]): RangeFindings {
+  const errorIndex = all.findIndex(({ trouble }) => trouble !== null)
+  const counted = errorIndex === -1 ? all : all.slice(0, errorIndex + 1)
   return {
-    batch: merged(emptyBatch(scenario), ...counted.map(({ batch }) => batch)),
+    batch: mergeBatches(emptyBatch(scenario), ...counted.map(({ batch }) => batch)),
     discoveries: counted.flatMap(({ discoveries }) => discoveries),
-    trouble: all[troubled]?.trouble ?? null,
-    done: joined(counted.flatMap(({ done }) => done)),
+    trouble: all[errorIndex]?.trouble ?? null,
+    done: mergeRanges(counted.flatMap(({ done }) => done)),
   }
 }

@@ -3,52 +3,64 @@ import type { Micros } from '../../kernel/time.ts'
 import { type Plan, planOf } from '../../simulation/plan.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { type LoadedScenario, untouchedScenario } from '../loader/scenario-loader.ts'
-import { doneHere } from '../threads/main-thread.ts'
-import { inThread } from '../threads/thread-task.ts'
-import type { ReplayAnswer, ReplayTask } from '../workers/replay-worker.ts'
+import { type LoadedScenario, loadFreshScenario } from '../loader/scenario-loader.ts'
+import { runWithTimeout } from '../threads/main-thread.ts'
+import { runInWorker } from '../threads/thread-task.ts'
+import type { ReplayResult, ReplayTask } from '../workers/replay-worker.ts'
 
-type Ended = Pick<Run, 'hash' | 'violations'>
+type RunSummary = Pick<Run, 'hash' | 'violations'>
 
-interface RepeatOptions {
-  /** Where the run was told to end, µs. */
+interface ReproduceOptions {
+  /** The run's end time override, in µs. */
   readonly until: Micros | undefined
-  /** How long a handler may take, ms of real time. */
+  /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
 }
 
 /**
- * Runs a failure again where no run has been before; a sentence that says why, if it goes
- * another way there, and else `null`.
+ * Reruns a failure with fresh module state. Returns `null` if it reproduces, and otherwise a
+ * message with the likely cause.
  */
-export async function whyNotRepeated(
+export async function checkReproducible(
   { file, scenario }: LoadedScenario,
   { seed, property, at, hash, plan }: Failure,
-  { until, stall }: RepeatOptions,
+  { until, stall }: ReproduceOptions,
 ): Promise<string | null> {
-  const made = { ...(plan ?? planOf(scenario, seed)), ...(until !== undefined && { until }) }
-  const violationIn = ({ violations }: Ended) => violations.find((one) => one.property === property)
-  const isSame = (run: Ended) => run.hash === hash && violationIn(run)?.at === at
-  const here = await runOfCopy(file, made)
-  if (here !== null && isSame(here)) return null
-  const task = { file, seed, failure: null, made, until: null, exportTo: null, transcript: false }
-  const runAlone = () =>
-    inThread<ReplayTask, string, ReplayAnswer>('replay-worker', task, {
+  const explicitPlan = { ...(plan ?? planOf(scenario, seed)), ...(until !== undefined && { until }) }
+  const findViolation = ({ violations }: RunSummary) =>
+    violations.find((violation) => violation.property === property)
+  const isSame = (run: RunSummary) => run.hash === hash && findViolation(run)?.at === at
+  const inlineRun = await runFreshCopy(file, explicitPlan)
+  if (inlineRun !== null && isSame(inlineRun)) return null
+  const task: ReplayTask = {
+    file,
+    seed,
+    failure: null,
+    explicitPlan,
+    until: null,
+    exportTo: null,
+    transcript: false,
+  }
+  const runIsolated = () =>
+    runInWorker<ReplayTask, string, ReplayResult>('replay-worker', task, {
       stall,
       nodes: Object.keys(scenario.nodes),
     })
-  const alone = await runAlone()
-  if (isSame(alone)) return null
-  const how = violationIn(alone) === undefined ? `${property} holds` : 'it goes another way'
-  const isSteady = (await runAlone()).hash === alone.hash
-  return isSteady
-    ? `This does not replay: in a run by itself, ${how}. So the protocol keeps something outside its state, such as a counter, a cache or a Set in a module, which each run finds as the one before has left it. Keep it in the state that initial returns; run --check-determinism names the first difference.`
-    : `This does not replay: in a run by itself, ${how}, and a second such run is another again. Unless a handler reads what changes outside of the run, such as a file, this is a mistake of lightcone's own: please report it.`
+  const isolatedRun = await runIsolated()
+  if (isSame(isolatedRun)) return null
+  const difference = findViolation(isolatedRun) === undefined ? `${property} holds` : 'the trace differs'
+  const isStable = (await runIsolated()).hash === isolatedRun.hash
+  return isStable
+    ? `This does not replay: in an isolated run, ${difference}. So the protocol keeps something outside its state, such as a counter, a cache or a Set in a module, which carries over from one run to the next. Keep it in the state that initial returns; run --check-determinism names the first difference.`
+    : `This does not replay: in an isolated run, ${difference}, and a second such run differs again. Unless a handler reads what changes outside of the run, such as a file, this is a bug in lightcone: please report it.`
 }
 
-/** Most failures repeat, which this shows long before another thread has loaded the engine. */
-async function runOfCopy(file: ScenarioFile, plan: Plan): Promise<Ended | null> {
-  const copy = await untouchedScenario(file)
+/**
+ * Fast path: most failures reproduce, and this confirms it long before a worker thread could load
+ * the engine.
+ */
+async function runFreshCopy(file: ScenarioFile, plan: Plan): Promise<RunSummary | null> {
+  const copy = await loadFreshScenario(file)
   if (copy === null) return null
-  return doneHere(() => new Simulation(copy, { plan, record: true }).run())?.answer ?? null
+  return runWithTimeout(() => new Simulation(copy, { plan, record: true }).run())?.answer ?? null
 }

@@ -1,24 +1,29 @@
-import { partsOf, type SeedRange } from './seed-range.ts'
+import { type SeedRange, splitRange } from './seed-range.ts'
 
-/** Seeds after which an adversary plays the games that they alone have earned: it needs to know nothing of other generations. */
+/**
+ * A block of seeds followed by the adversary's guided runs. Their budget depends only on these
+ * seeds, so generations are independent.
+ */
 export interface Generation {
   readonly seeds: SeedRange
-  /** The number of its first game; `null` where none is played. */
+  /** Index of the first guided run; `null` if there are none. */
   readonly firstGame: number | null
 }
 
-/** How many seeds a generation has. */
-export const generationLength = 1_000
+export const SEEDS_PER_GENERATION = 1_000
 
-/** The generations of a run. A single seed is meant by itself, and earns no games. */
-export function* generationsOf(all: SeedRange, length = generationLength): Generator<Generation> {
-  for (const seeds of partsOf(all, length))
+/** Splits a seed range into generations. A range of one seed gets no guided runs. */
+export function* splitIntoGenerations(all: SeedRange, length = SEEDS_PER_GENERATION): Generator<Generation> {
+  for (const seeds of splitRange(all, length))
     yield seeds.first > all.first
-      ? laterGeneration(seeds)
+      ? createLaterGeneration(seeds)
       : { seeds, firstGame: all.first < all.last ? all.first : null }
 }
 
-/** One whose games are none of those before it: each seed has a thousand numbers for them, which stay safe integers. */
-export function laterGeneration(seeds: SeedRange): Generation {
+/**
+ * Creates a generation after the first. Each seed reserves 1,000 guided run indices, so generations
+ * never overlap; the modulus keeps the indices safe integers.
+ */
+export function createLaterGeneration(seeds: SeedRange): Generation {
   return { seeds, firstGame: (seeds.first % 1e12) * 1_000 }
 }

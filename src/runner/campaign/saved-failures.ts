@@ -1,17 +1,17 @@
-import { commandText } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
 import { type SavedFailure, saveFailure } from '../../corpus/corpus.ts'
-import { failsStill, type SavedOutcome, unanswered } from '../../corpus/replay-saved.ts'
+import { createInconclusiveOutcome, isStillFailing, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { version } from '../../corpus/version.ts'
 import { type Failure, firstFailures } from '../../explore/batch.ts'
-import { failureOf } from '../../explore/replay/failure-of.ts'
+import { createFailureRecord } from '../../explore/replay/failure-of.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { planOf } from '../../simulation/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
-import { soonOrInThread } from '../threads/main-thread.ts'
+import { runInlineOrInWorker } from '../threads/main-thread.ts'
 import type { CorpusTask } from '../workers/corpus-worker.ts'
 import type { ScenarioOutcome } from './campaign.ts'
 
-/** Runs the saved failures of a scenario again; `stall` as in `run`, ms of real time. */
+/** Replays a scenario's saved failures. `stall` is the watchdog timeout in wall-clock ms. */
 export async function replaySavedFailures(
   { file, scenario }: LoadedScenario,
   saved: readonly SavedFailure[],
@@ -19,27 +19,28 @@ export async function replaySavedFailures(
 ): Promise<SavedOutcome[]> {
   const outcomes: SavedOutcome[] = []
   while (outcomes.length < saved.length) {
-    const left = saved.slice(outcomes.length)
-    const told: SavedOutcome[] = []
+    const remaining = saved.slice(outcomes.length)
+    const completed: SavedOutcome[] = []
     try {
-      const answer = await soonOrInThread<CorpusTask, SavedOutcome, readonly SavedOutcome[]>(
+      const results = await runInlineOrInWorker<CorpusTask, SavedOutcome, readonly SavedOutcome[]>(
         'corpus-worker',
-        { file, saved: left },
-        { stall, nodes: Object.keys(scenario.nodes), onNote: (outcome) => told.push(outcome) },
+        { file, saved: remaining },
+        { stall, nodes: Object.keys(scenario.nodes), onProgress: (outcome) => completed.push(outcome) },
       )
-      outcomes.push(...answer)
+      outcomes.push(...results)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
-      // The one after those that are told of never came to its end; the others are run without it.
-      outcomes.push(...told, unanswered(left[told.length]!, 'undecided', error))
+      // The replay after the completed ones did not finish. Mark it undecided and continue with the
+      // rest.
+      outcomes.push(...completed, createInconclusiveOutcome(remaining[completed.length]!, 'undecided', error))
     }
   }
   return outcomes
 }
 
 /**
- * Saves the first failing seed of each violation that no scenario declares, unless one that is saved already shows the
- * same; says where.
+ * Saves the first failing seed of each unexpected violation, unless the corpus already reproduces
+ * it. Returns the lines to print.
  */
 export function saveFailures(
   outcomes: readonly ScenarioOutcome[],
@@ -51,12 +52,14 @@ export function saveFailures(
   )
 }
 
-/** Whether a failure that is saved already shows that this property does not hold. */
+/** Returns true if a saved failure already violates this property. */
 export function isKnown(replayed: readonly SavedOutcome[], scenario: string, property: string): boolean {
-  return replayed.some((one) => one.scenario === scenario && one.property === property && failsStill(one))
+  return replayed.some(
+    (entry) => entry.scenario === scenario && entry.property === property && isStillFailing(entry),
+  )
 }
 
-/** Saves one failure, unless it is known; says where. */
+/** Saves a failure unless the corpus already reproduces it. Returns the lines to print. */
 export function saveIfNew(
   { file, scenario }: LoadedScenario,
   { seed, property, plan }: Failure,
@@ -66,12 +69,12 @@ export function saveIfNew(
   if (isKnown(replayed, file.name, property)) return []
   const names = { engine: version, scenario: file.name }
   try {
-    const failure = failureOf(scenario, plan ?? planOf(scenario, seed), property, names)
+    const failure = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, names)
     const { path, isNew } = saveFailure(folder, failure)
-    const commands = plan ? ['replay', 'explain'].map((name) => `  ${commandText(name, path)}`) : []
+    const commands = plan ? ['replay', 'explain'].map((name) => `  ${formatCommand(name, path)}`) : []
     return isNew ? ['', `Saved as ${path}, to be replayed first from now on.`, ...commands] : commands
   } catch (error) {
-    // It failed in a worker and does not here: the scenario is no function of its seed.
+    // The seed failed in a worker but passes here, so the scenario is nondeterministic.
     if (!(error instanceof UsageError)) throw error
     return [`Seed ${seed} of ${file.name} is not saved: ${error.message}`]
   }

@@ -1,76 +1,81 @@
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
-import { Campaign, type CampaignOptions, type Harvest, type ScenarioOutcome } from './campaign.ts'
+import { Campaign, type CampaignOptions, type GenerationResult, type ScenarioOutcome } from './campaign.ts'
 import { Dispatcher, type Workers } from './dispatcher.ts'
-import { type Generation, generationLength, generationsOf } from './generations.ts'
-import { countOf, type SeedRange } from './seed-range.ts'
+import { type Generation, SEEDS_PER_GENERATION, splitIntoGenerations } from './generations.ts'
+import { countSeeds, type SeedRange } from './seed-range.ts'
 
 export interface RunOptions extends CampaignOptions {
   readonly workers: Workers
   readonly seeds: SeedRange
 }
 
-/** A generation that is to be run, and whose it is. */
-export interface Turn {
+/** A generation and the campaign that it belongs to. */
+export interface ScheduledGeneration {
   readonly campaign: Campaign
   readonly generation: Generation
 }
 
-/** After how many seeds it is asked whether to stop, where that is to be asked. */
-const generationToWatch = 100
+/**
+ * The generation size with `--until-quiet`. The stop condition is checked after each generation.
+ */
+const SEEDS_PER_SATURATION_CHECK = 100
 
-/** Runs scenario after scenario over the seeds. */
+/** Runs each scenario over the seeds and yields the outcomes in order. */
 export async function* runScenarios(
   scenarios: readonly LoadedScenario[],
   options: RunOptions,
 ): AsyncGenerator<ScenarioOutcome> {
   const { seeds, signal, untilQuiet } = options
   const dispatcher = new Dispatcher(options.workers)
-  function* turns(): Generator<Turn> {
+  function* generations(): Generator<ScheduledGeneration> {
     for (const loaded of scenarios) {
       const campaign = new Campaign(loaded, dispatcher, options)
-      for (const generation of generationsOf(
+      for (const generation of splitIntoGenerations(
         seeds,
-        untilQuiet === null ? generationLength : generationToWatch,
+        untilQuiet === null ? SEEDS_PER_GENERATION : SEEDS_PER_SATURATION_CHECK,
       )) {
-        if (campaign.isOver) break
+        if (campaign.isFinished) break
         yield { campaign, generation }
       }
     }
   }
   let unfinished: Campaign | null = null
-  for await (const { campaign, generation, harvest } of harvested(turns(), dispatcher, signal)) {
-    campaign.add(harvest)
-    unfinished = campaign.isOver || generation.seeds.last === seeds.last ? null : campaign
-    if (unfinished === null) yield await campaign.outcome(countOf(seeds))
+  for await (const { campaign, generation, result } of runGenerations(generations(), dispatcher, signal)) {
+    campaign.add(result)
+    unfinished = campaign.isFinished || generation.seeds.last === seeds.last ? null : campaign
+    if (unfinished === null) yield await campaign.outcome(countSeeds(seeds))
   }
-  if (unfinished !== null) yield await unfinished.outcome(countOf(seeds))
+  if (unfinished !== null) yield await unfinished.outcome(countSeeds(seeds))
 }
 
-/** What comes of the turns that still count, in their order; later ones are begun while workers have nothing else to do. */
-export async function* harvested(
-  turns: Iterator<Turn>,
+/**
+ * Yields results in order, skipping those of finished campaigns. Later generations start early if
+ * workers are idle.
+ */
+export async function* runGenerations(
+  generations: Iterator<ScheduledGeneration>,
   dispatcher: Dispatcher,
   signal: AbortSignal,
-): AsyncGenerator<Turn & { readonly harvest: Harvest }> {
-  const begun: (Turn & { readonly coming: Promise<Harvest> })[] = []
-  let areMore = true
-  while (areMore || begun.length > 0) {
-    const [oldest] = begun
-    const mayBegin = areMore && begun.length < dispatcher.workers.ahead
-    const harvest =
-      oldest && (await Promise.race([oldest.coming, ...(mayBegin ? [dispatcher.hungry()] : [])]))
-    if (oldest && harvest) {
-      begun.shift()
-      if (!oldest.campaign.isOver) yield { ...oldest, harvest }
+): AsyncGenerator<ScheduledGeneration & { readonly result: GenerationResult }> {
+  const running: (ScheduledGeneration & { readonly pending: Promise<GenerationResult> })[] = []
+  let hasMore = true
+  while (hasMore || running.length > 0) {
+    const [oldest] = running
+    const canStart = hasMore && running.length < dispatcher.workers.maxGenerationsAhead
+    const result =
+      oldest && (await Promise.race([oldest.pending, ...(canStart ? [dispatcher.waitForCapacity()] : [])]))
+    if (oldest && result) {
+      running.shift()
+      if (!oldest.campaign.isFinished) yield { ...oldest, result }
       continue
     }
-    const next = turns.next()
-    if (next.done || signal.aborted) areMore = false
+    const next = generations.next()
+    if (next.done || signal.aborted) hasMore = false
     else {
-      const coming = next.value.campaign.run(next.value.generation)
-      // What it throws is thrown when its turn has come.
-      coming.catch(() => undefined)
-      begun.push({ ...next.value, coming })
+      const pending = next.value.campaign.run(next.value.generation)
+      // Avoid an unhandled rejection. The error is rethrown when this generation is awaited.
+      pending.catch(() => undefined)
+      running.push({ ...next.value, pending })
     }
   }
 }

@@ -3,32 +3,35 @@ import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import type { ScenarioOutcome } from './campaign.ts'
 import type { Workers } from './dispatcher.ts'
 import { type RunOptions, runScenarios } from './scenario-runner.ts'
-import { countOf } from './seed-range.ts'
+import { countSeeds } from './seed-range.ts'
 
-/** Up to so many seeds, compiling a protocol is a large part of running it. */
-const fewSeeds = 100
-/** From so many folders for each thread on, none is likely to wait long for the last. */
-const manyFolders = 4
+/** Up to this many seeds, JIT compilation is a large part of a protocol's run time. */
+const MAX_SEEDS_FOR_FOLDER_MODE = 100
+/** With this many folders per thread, no thread is likely to idle for long at the end. */
+const MIN_FOLDERS_PER_THREAD = 4
 
 /**
- * The outcomes of `runScenarios`, in the same order. Each thread compiles what it runs for itself; so where there are few
- * seeds of many folders, threads take whole folders, whose scenarios mostly share their code, instead of sharing the seeds.
+ * Yields the same outcomes as `runScenarios`, in the same order. Each thread JIT-compiles its own
+ * code, and scenarios in one folder share most of theirs. So with few seeds and many folders, the
+ * work is divided by folder instead of by seed.
  */
 export async function* runFolders(
   scenarios: readonly LoadedScenario[],
   options: RunOptions,
 ): AsyncGenerator<ScenarioOutcome> {
   const { workers, seeds } = options
-  const folders = byFolder(scenarios)
-  const isWide =
-    workers.jobs > 1 && countOf(seeds) <= fewSeeds && folders.length >= manyFolders * workers.jobs
-  const idle = isWide ? workers.apart?.() : undefined
+  const folders = groupByFolder(scenarios)
+  const splitByFolder =
+    workers.jobs > 1 &&
+    countSeeds(seeds) <= MAX_SEEDS_FOR_FOLDER_MODE &&
+    folders.length >= MIN_FOLDERS_PER_THREAD * workers.jobs
+  const idle = splitByFolder ? workers.splitIntoSingleWorkers?.() : undefined
   if (idle === undefined) return yield* runScenarios(scenarios, options)
 
-  const over = new AbortController()
-  const signal = AbortSignal.any([options.signal, over.signal])
+  const finished = new AbortController()
+  const signal = AbortSignal.any([options.signal, finished.signal])
   const waiting: ((thread: Workers) => void)[] = []
-  const coming = folders.map(async (folder) => {
+  const pending = folders.map(async (folder) => {
     const thread = idle.pop() ?? (await new Promise<Workers>((resolve) => waiting.push(resolve)))
     const outcomes: ScenarioOutcome[] = []
     for await (const outcome of runScenarios(folder, { ...options, workers: thread, signal }))
@@ -36,22 +39,22 @@ export async function* runFolders(
     waiting.shift()?.(thread)
     return outcomes
   })
-  // What one throws is thrown when its turn has come.
-  for (const outcomes of coming) outcomes.catch(() => undefined)
+  // Avoid unhandled rejections. Errors are rethrown in order below.
+  for (const outcomes of pending) outcomes.catch(() => undefined)
   try {
-    for (const outcomes of coming) yield* await outcomes
+    for (const outcomes of pending) yield* await outcomes
   } finally {
-    over.abort()
+    finished.abort()
   }
 }
 
-/** Scenarios that follow each other and whose names begin with the same folder, as those of `raft/` and `raft/bugs/` do. */
-function byFolder(scenarios: readonly LoadedScenario[]): LoadedScenario[][] {
-  const folderOf = ({ file }: LoadedScenario) => dirname(file.name).split('/')[0]
+/** Groups consecutive scenarios by top-level folder, so `raft/` and `raft/bugs/` form one group. */
+function groupByFolder(scenarios: readonly LoadedScenario[]): LoadedScenario[][] {
+  const getTopFolder = ({ file }: LoadedScenario) => dirname(file.name).split('/')[0]
   const folders: LoadedScenario[][] = []
   for (const loaded of scenarios) {
     const last = folders.at(-1)
-    if (last !== undefined && folderOf(last[0]!) === folderOf(loaded)) last.push(loaded)
+    if (last !== undefined && getTopFolder(last[0]!) === getTopFolder(loaded)) last.push(loaded)
     else folders.push([loaded])
   }
   return folders

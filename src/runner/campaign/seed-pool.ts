@@ -2,107 +2,120 @@ import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
 import type { Tinypool } from 'tinypool'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { doneHere } from '../threads/main-thread.ts'
-import { isTimeForThreads } from '../threads/thread-policy.ts'
+import { runWithTimeout } from '../threads/main-thread.ts'
+import { shouldUseWorkerThreads } from '../threads/thread-policy.ts'
 import { createThreadPool, restoreUsageError } from '../threads/thread-pool.ts'
-import { createPulse, isDebugging, watchPulse } from '../threads/watchdog.ts'
-import { type RunAnswer, type RunOrder, type RunTask, runTask, type Trouble } from '../workers/run-worker.ts'
+import { createWatchdogBuffer, isDebugging, startWatchdog } from '../threads/watchdog.ts'
+import {
+  type RunError,
+  type RunTask,
+  runTask,
+  type WorkItem,
+  type WorkResult,
+} from '../workers/run-worker.ts'
 import type { Workers } from './dispatcher.ts'
-import { countOf, type SeedRange } from './seed-range.ts'
+import { countSeeds, type SeedRange } from './seed-range.ts'
 
-/** Runs seeds: in this thread until others would be faster, and then in those, which are started anew after they had to be killed. */
-export class RunWorkers implements Workers {
-  /** How many threads: no more than there are seeds, as each takes a while to load. */
+/**
+ * Runs seeds on the main thread until worker threads would be faster, then on a thread pool. Killed
+ * threads are replaced.
+ */
+export class LocalWorkers implements Workers {
+  /** Number of threads. Capped at the number of seeds, because threads are slow to start. */
   readonly jobs: number
-  /** So short that Ctrl-C and progress are prompt, so long that messages cost nothing. */
-  readonly taskLength = 50
-  readonly ahead = 1
+  /** Short enough for prompt Ctrl-C and progress updates, long enough to amortize messaging. */
+  readonly targetTaskMs = 50
+  readonly maxGenerationsAhead = 1
   private pool: Promise<Tinypool> | null = null
-  private isHere: boolean
+  private useMainThread: boolean
   private readonly lastSeed: number
-  /** ms. */
-  private spentHere = 0
-  private readonly filesHere = new Set<RunOrder['file']>()
-  private singles: readonly RunWorkers[] = []
+  private mainThreadMs = 0
+  private readonly mainThreadFiles = new Set<WorkItem['file']>()
+  private singleWorkers: readonly LocalWorkers[] = []
 
   /**
-   * @param jobs what was given as `--jobs`: several threads that were asked for run all seeds
-   * @param seeds `null` where it is not known which are to come: then none is run in this thread
+   * @param jobs the value of `--jobs`; if it is above 1, the main thread runs no seeds
+   * @param seeds `null` if not known in advance, in which case the main thread runs none
    */
   constructor(jobs: number | undefined, seeds: SeedRange | null) {
     const threads = jobs ?? availableParallelism()
-    this.jobs = seeds === null ? threads : Math.min(threads, countOf(seeds))
-    this.isHere = seeds !== null && (jobs === undefined || this.jobs === 1)
+    this.jobs = seeds === null ? threads : Math.min(threads, countSeeds(seeds))
+    this.useMainThread = seeds !== null && (jobs === undefined || this.jobs === 1)
     this.lastSeed = seeds?.last ?? 0
   }
 
-  get takeTurns(): boolean {
-    return this.isHere && this.filesHere.size === 1
+  get isSingleThreaded(): boolean {
+    return this.useMainThread && this.mainThreadFiles.size === 1
   }
 
-  async run(order: RunOrder, signal: AbortSignal): Promise<RunAnswer> {
+  async run(order: WorkItem, signal: AbortSignal): Promise<WorkResult> {
     signal.throwIfAborted()
     const { seeds, areGames, stall, nodes } = order
-    const pulse = createPulse()
-    const stop = new AbortController()
-    const onAbort = () => stop.abort()
+    const watchdogBuffer = createWatchdogBuffer()
+    const controller = new AbortController()
+    const onAbort = () => controller.abort()
     signal.addEventListener('abort', onAbort)
-    let stuck: Trouble | undefined
-    const stopWatching = watchPulse(pulse, stall, nodes, ({ runs, message }) => {
+    let stuck: RunError | undefined
+    const stopWatching = startWatchdog(watchdogBuffer, stall, nodes, ({ runs, message }) => {
       stuck = { type: 'stuck', seed: seeds.first + runs - 1, areGames, sentence: message }
-      stop.abort()
+      controller.abort()
     })
     try {
-      return await this.runSomewhere({ ...order, pulse }, stop.signal)
+      return await this.dispatch({ ...order, watchdogBuffer }, controller.signal)
     } catch (error) {
       if (stuck === undefined) throw restoreUsageError(error)
     } finally {
       stopWatching()
       signal.removeEventListener('abort', onAbort)
     }
-    // The seeds before it went with the thread, and how many count must not depend on where the task began.
+    // The results of earlier seeds were lost with the thread. Rerun them, so that the count does
+    // not depend on task boundaries.
     const before = await this.run({ ...order, seeds: { first: seeds.first, last: stuck.seed - 1 } }, signal)
     return { ...before, trouble: before.trouble ?? stuck }
   }
 
-  private async runSomewhere(task: RunTask, signal: AbortSignal): Promise<RunAnswer> {
-    // Where a protocol keeps something outside its state, this shows only where nothing has been run before.
-    if (this.isHere && !task.checkDeterminism) {
-      // Between tasks, Ctrl-C is heard.
+  private async dispatch(task: RunTask, signal: AbortSignal): Promise<WorkResult> {
+    // The determinism check needs a fresh thread to detect state that is kept outside the nodes.
+    if (this.useMainThread && !task.checkDeterminism) {
+      // Yield between tasks so that Ctrl-C is handled.
       await setImmediate(undefined, { signal })
-      const answer = this.isHere ? await this.runHere(task) : null
-      if (answer !== null) return answer
+      const result = this.useMainThread ? await this.runOnMainThread(task) : null
+      if (result !== null) return result
     }
     this.pool ??= createThreadPool('run-worker', this.jobs)
     return (await this.pool).run(task, { signal })
   }
 
-  apart(): Workers[] {
-    this.singles = Array.from({ length: this.jobs }, () => new RunWorkers(1, null))
-    return [...this.singles]
+  splitIntoSingleWorkers(): Workers[] {
+    this.singleWorkers = Array.from({ length: this.jobs }, () => new LocalWorkers(1, null))
+    return [...this.singleWorkers]
   }
 
   async end(): Promise<void> {
     const { pool } = this
     this.pool = null
     await (await pool)?.destroy()
-    await Promise.all(this.singles.map((single) => single.end()))
+    await Promise.all(this.singleWorkers.map((single) => single.end()))
   }
 
-  /** `null` when it takes too long, or for ever: then another thread has to do it from the beginning. */
-  private async runHere(task: RunTask): Promise<RunAnswer | null> {
+  /** Returns `null` on timeout, in which case a worker thread must redo the whole task. */
+  private async runOnMainThread(task: RunTask): Promise<WorkResult | null> {
     const scenario = await loadScenario(task.file)
-    const answer = doneHere(() => runTask(scenario, task))?.answer ?? null
-    if (answer === null) new Int32Array(task.pulse).fill(0)
-    if (answer === null || this.isTimeForThreads(task, answer)) this.isHere = false
-    return answer
+    const result = runWithTimeout(() => runTask(scenario, task))?.answer ?? null
+    if (result === null) new Int32Array(task.watchdogBuffer).fill(0)
+    if (result === null || this.recordAndCheckHandoff(task, result)) this.useMainThread = false
+    return result
   }
 
-  private isTimeForThreads({ file, seeds, areGames }: RunTask, { took }: RunAnswer): boolean {
-    this.spentHere += took
-    const scenarios = this.filesHere.add(file).size
-    const left = areGames ? 0 : ((this.lastSeed - seeds.last) * took) / countOf(seeds)
+  private recordAndCheckHandoff({ file, seeds, areGames }: RunTask, { took }: WorkResult): boolean {
+    this.mainThreadMs += took
+    const scenarios = this.mainThreadFiles.add(file).size
+    const left = areGames ? 0 : ((this.lastSeed - seeds.last) * took) / countSeeds(seeds)
     // Time spent at a breakpoint says nothing about the work that is left.
-    return this.jobs > 1 && !isDebugging() && isTimeForThreads({ spent: this.spentHere, left, scenarios })
+    return (
+      this.jobs > 1 &&
+      !isDebugging() &&
+      shouldUseWorkerThreads({ elapsedMs: this.mainThreadMs, remainingMs: left, scenarios })
+    )
   }
 }

@@ -4,32 +4,32 @@ import { version } from '../../corpus/version.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { sourceDigest } from '../loader/source-digest.ts'
-import { importedModules, ownModule } from '../package-paths.ts'
+import { publicModules, resolveLibraryModule } from '../package-paths.ts'
 
-/** By what two machines know that they run the same. */
+/** Lets two machines confirm that they run the same code. */
 export interface CodeVersion {
   /** lightcone's version, and the hash of its build. */
   readonly engine: string
-  /** Each with the hash of its file and all that this imports. */
+  /** `code` is the hash of the scenario's file and its imports. */
   readonly scenarios: readonly { readonly name: string; readonly code: string }[]
 }
 
-const digits = 16
+const HASH_DIGITS = 16
 
-export async function codeVersionOf(files: readonly ScenarioFile[]): Promise<CodeVersion> {
+export async function computeCodeVersion(files: readonly ScenarioFile[]): Promise<CodeVersion> {
   const scenarios = []
-  for (const file of files) scenarios.push({ name: file.name, code: await codeOf(file) })
+  for (const file of files) scenarios.push({ name: file.name, code: await hashScenario(file) })
   return { engine: engineVersion(), scenarios }
 }
 
 /**
- * The files on this machine that have that very code, in its order.
- * @param named the files that a name may mean; it throws if there is none
- * @throws UsageError naming the first thing that differs.
+ * Returns the local files whose hashes match a code version, in its order.
+ * @param findCandidates returns the files that a name may refer to; throws if there are none
+ * @throws UsageError describing the first mismatch.
  */
-export async function filesWith(
+export async function findMatchingFiles(
   { engine, scenarios }: CodeVersion,
-  named: (name: string) => readonly ScenarioFile[],
+  findCandidates: (name: string) => readonly ScenarioFile[],
 ): Promise<ScenarioFile[]> {
   if (engine !== engineVersion())
     throw new UsageError(
@@ -37,26 +37,29 @@ export async function filesWith(
     )
   const files = []
   for (const { name, code } of scenarios) {
-    const candidates = named(name)
-    const codes = await Promise.all(candidates.map(codeOf))
-    const same = candidates[codes.indexOf(code)]
-    if (same === undefined)
+    const candidates = findCandidates(name)
+    const hashes = await Promise.all(candidates.map(hashScenario))
+    const match = candidates[hashes.indexOf(code)]
+    if (match === undefined)
       throw new UsageError(
-        `Expected the code of '${name}' to have the hash ${code}, as the run has it, got ${codes[0]}; check out the same commit everywhere.`,
+        `Expected the code of '${name}' to have the hash ${code}, as the run has it, got ${hashes[0]}; check out the same commit everywhere.`,
       )
-    files.push({ name, path: same.path })
+    files.push({ name, path: match.path })
   }
   return files
 }
 
-async function codeOf(file: ScenarioFile): Promise<string> {
-  return (await sourceDigest(file)).slice(0, digits)
+async function hashScenario(file: ScenarioFile): Promise<string> {
+  return (await sourceDigest(file)).slice(0, HASH_DIGITS)
 }
 
-/** Two commits of one version have other protocols. Entry points import the rest by names that are hashes of its text. */
+/**
+ * Includes a build hash, because two commits can share a version number. Hashing the entry points
+ * suffices: they import the other chunks by content hash.
+ */
 function engineVersion(): string {
   const hash = createHash('sha256')
-  for (const name of ['cli/main', 'runner/workers/run-worker', ...Object.values(importedModules).sort()])
-    hash.update(readFileSync(ownModule(name)))
-  return `${version}+${hash.digest('hex').slice(0, digits)}`
+  for (const name of ['cli/main', 'runner/workers/run-worker', ...Object.values(publicModules).sort()])
+    hash.update(readFileSync(resolveLibraryModule(name)))
+  return `${version}+${hash.digest('hex').slice(0, HASH_DIGITS)}`
 }

@@ -1,11 +1,11 @@
 import type { Failure } from '../../explore/batch.ts'
 
-/** `seed 17`, or `game 3`. */
-export function runName(seed: string | number): string {
+/** Returns `seed 17` for a seed, or the label of a guided run (`game 3`) unchanged. */
+export function formatRunName(seed: string | number): string {
   return /^\d+$/.test(`${seed}`) ? `seed ${seed}` : `${seed}`
 }
 
-/** A failure in one line, for who should not have to wait for the report. */
-export function failureLine(scenario: string, { seed, property }: Failure): string {
-  return `✗ ${scenario}, ${runName(seed)}: ${property} does not hold`
+/** Formats a failure as one line, for printing before the final report. */
+export function formatFailureLine(scenario: string, { seed, property }: Failure): string {
+  return `✗ ${scenario}, ${formatRunName(seed)}: ${property} does not hold`
 }

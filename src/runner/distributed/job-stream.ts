@@ -1,175 +1,216 @@
 import type { ChainableCommander, Redis } from 'ioredis'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import type { RunAnswer, RunOrder } from '../workers/run-worker.ts'
+import type { WorkItem, WorkResult } from '../workers/run-worker.ts'
 import type { CodeVersion } from './code-version.ts'
 import { fromJson, toJson } from './json-lines.ts'
 
-export interface ShrinkOrder extends Pick<RunOrder, 'stall' | 'nodes'> {
+export interface ShrinkRequest extends Pick<WorkItem, 'stall' | 'nodes'> {
   readonly failure: FailureRecord
-  /** ms of real time. */
+  /** Shrinking budget, in wall-clock ms. */
   readonly budget: number
 }
 
-/** A failure in its short form, and its story; without the first, why there is none. */
-export interface Shrunk {
+/** A shrunk failure and its explanation. If `failure` is `null`, `text` says why. */
+export interface ShrinkResult {
   readonly failure: FailureRecord | null
   readonly text: string
 }
 
-export type Work = { readonly run: Omit<RunOrder, 'file'> } | { readonly shrink: ShrinkOrder }
+export type Work = { readonly run: Omit<WorkItem, 'file'> } | { readonly shrink: ShrinkRequest }
 
-/** Its scenario is an index into those of the run: no path and no code comes through the queue. */
+/** `scenario` is an index into the run's scenarios, so no paths or code pass through the queue. */
 export type Job = Work & { readonly number: number; readonly scenario: number }
 
-/** A job in a worker's hands, by its entry in the stream. */
-export interface Taken {
+/** A job claimed by a worker, and the ID of its stream entry. */
+export interface ClaimedJob {
   readonly entry: string
   readonly job: Job
 }
 
-/** What workers tell a run. */
+/** A message from a worker to the coordinator. */
 export type Message =
   | { readonly type: 'alive'; readonly worker: string; readonly threads: number }
   | { readonly type: 'refusal'; readonly worker: string; readonly reason: string }
   | { readonly type: 'takeover'; readonly job: number }
-  | { readonly type: 'answer'; readonly job: number; readonly answer: RunAnswer | Shrunk }
+  | { readonly type: 'answer'; readonly job: number; readonly answer: WorkResult | ShrinkResult }
 
-/** How often a run and its workers show that they are alive, ms. */
-export const heartbeat = 1_000
-/** After how long without that a worker's jobs go to others, ms. */
-export const lease = 10_000
-/** After how long Redis forgets a run that was killed, ms. */
-const retention = 60_000
+/** Heartbeat interval of the coordinator and its workers. */
+export const HEARTBEAT_MS = 1_000
+/** A worker's jobs are reassigned after this long without a heartbeat. */
+export const LEASE_MS = 10_000
+/** Redis expires the keys of a killed run after this long. */
+const RETENTION_MS = 60_000
 
-const runs = 'lightcone:runs'
-const group = 'workers'
+const RUNS_KEY = 'lightcone:runs'
+const CONSUMER_GROUP = 'workers'
 
-type Entries = [entry: string, fields: [name: string, job: string]][]
+type StreamEntries = [entry: string, fields: [name: string, job: string]][]
 
-/** The ids of the runs that want workers. */
-export function openRuns(redis: Redis): Promise<string[]> {
-  return redis.smembers(runs)
+/** Returns the IDs of the runs that need workers. */
+export function listOpenRuns(redis: Redis): Promise<string[]> {
+  return redis.smembers(RUNS_KEY)
 }
 
 /**
- * All that Redis holds of one run. Jobs are a stream with a consumer group, which is Redis's own work queue: it gives each
- * to one worker, and to another when that one falls silent. Methods that wait take a connection of their own.
+ * The Redis state of one run. Jobs are entries of a stream with a consumer group, so Redis delivers
+ * each job to one worker and lets another claim it when its lease expires. Blocking methods take a
+ * dedicated connection.
  */
 export class JobStream {
   readonly id: string
   private readonly redis: Redis
-  private readonly code: string
-  private readonly jobs: string
-  private readonly messages: string
-  /** Where the search for abandoned jobs goes on. */
+  private readonly codeKey: string
+  private readonly jobsKey: string
+  private readonly messagesKey: string
+  /** The XAUTOCLAIM cursor for the next scan for expired leases. */
   private cursor = '0-0'
 
   constructor(redis: Redis, id: string) {
     this.id = id
     this.redis = redis
-    this.code = `lightcone:${id}:code`
-    this.jobs = `lightcone:${id}:jobs`
-    this.messages = `lightcone:${id}:messages`
+    this.codeKey = `lightcone:${id}:code`
+    this.jobsKey = `lightcone:${id}:jobs`
+    this.messagesKey = `lightcone:${id}:messages`
   }
 
-  // The run's side
+  // Coordinator side
 
-  /** Makes these the run's jobs, whatever Redis has or has lost. */
+  /** Replaces the run's jobs, regardless of what Redis currently holds. */
   async publish(code: CodeVersion, jobs: readonly Job[]): Promise<void> {
-    const all = this.redis.multi().del(this.jobs).xgroup('CREATE', this.jobs, group, '0', 'MKSTREAM')
-    for (const job of jobs) all.xadd(this.jobs, '*', 'job', toJson(job))
-    await executed(this.retaining(all.set(this.code, toJson(code))))
+    const transaction = this.redis
+      .multi()
+      .del(this.jobsKey)
+      .xgroup('CREATE', this.jobsKey, CONSUMER_GROUP, '0', 'MKSTREAM')
+    for (const job of jobs) transaction.xadd(this.jobsKey, '*', 'job', toJson(job))
+    await execute(this.withExpiry(transaction.set(this.codeKey, toJson(code))))
   }
 
   async add(job: Job): Promise<void> {
-    await this.redis.xadd(this.jobs, 'NOMKSTREAM', '*', 'job', toJson(job))
+    await this.redis.xadd(this.jobsKey, 'NOMKSTREAM', '*', 'job', toJson(job))
   }
 
-  /** Keeps the run from being forgotten. How many jobs are not answered; `null` when it is forgotten already. */
-  async keep(): Promise<number | null> {
-    const [keys, length] = await executed(
-      this.retaining(this.redis.multi().exists(this.code, this.jobs).xlen(this.jobs)),
+  /**
+   * Extends the expiry of the run's keys. Returns the number of unfinished jobs, or `null` if the
+   * keys are gone.
+   */
+  async refreshExpiry(): Promise<number | null> {
+    const [keys, length] = await execute(
+      this.withExpiry(this.redis.multi().exists(this.codeKey, this.jobsKey).xlen(this.jobsKey)),
     )
     return keys === 2 ? (length as number) : null
   }
 
-  /** What workers have told, after waiting a while for the first. */
-  async hear(waiting: Redis): Promise<Message[]> {
-    const popped = await waiting.blmpop(heartbeat / 1000, 1, this.messages, 'LEFT', 'COUNT', 100)
+  /** Returns the workers' messages, blocking for up to one heartbeat if there are none. */
+  async receiveMessages(blockingConnection: Redis): Promise<Message[]> {
+    const popped = await blockingConnection.blmpop(
+      HEARTBEAT_MS / 1000,
+      1,
+      this.messagesKey,
+      'LEFT',
+      'COUNT',
+      100,
+    )
     return (popped?.[1] ?? []).flatMap((text) => fromJson<Message>(text) ?? [])
   }
 
   async remove(): Promise<void> {
-    await executed(this.redis.multi().srem(runs, this.id).del(this.code, this.jobs, this.messages))
+    await execute(
+      this.redis.multi().srem(RUNS_KEY, this.id).del(this.codeKey, this.jobsKey, this.messagesKey),
+    )
   }
 
-  private retaining(commands: ChainableCommander): ChainableCommander {
+  private withExpiry(commands: ChainableCommander): ChainableCommander {
     return commands
-      .pexpire(this.code, retention)
-      .pexpire(this.jobs, retention)
-      .sadd(runs, this.id)
-      .pexpire(runs, retention)
+      .pexpire(this.codeKey, RETENTION_MS)
+      .pexpire(this.jobsKey, RETENTION_MS)
+      .sadd(RUNS_KEY, this.id)
+      .pexpire(RUNS_KEY, RETENTION_MS)
   }
 
-  // The workers' side
+  // Worker side
 
-  /** Whether the run is still there; one that was killed is struck from the list. */
+  /** Returns whether the run still exists. Removes an expired run from the set of open runs. */
   async isOpen(): Promise<boolean> {
-    if (await this.redis.exists(this.code)) return true
-    await this.redis.srem(runs, this.id)
+    if (await this.redis.exists(this.codeKey)) return true
+    await this.redis.srem(RUNS_KEY, this.id)
     return false
   }
 
   async codeVersion(): Promise<CodeVersion | null> {
-    return fromJson((await this.redis.get(this.code)) ?? '')
+    return fromJson((await this.redis.get(this.codeKey)) ?? '')
   }
 
-  /** Jobs that nobody has had, after waiting a while for the first. */
-  async take(waiting: Redis, worker: string, count: number): Promise<Taken[]> {
-    const read = await waiting.xreadgroup(
+  /** Claims undelivered jobs, blocking for up to one heartbeat if there are none. */
+  async claimNew(blockingConnection: Redis, worker: string, count: number): Promise<ClaimedJob[]> {
+    const read = await blockingConnection.xreadgroup(
       'GROUP',
-      group,
+      CONSUMER_GROUP,
       worker,
       'COUNT',
       count,
       'BLOCK',
-      heartbeat,
+      HEARTBEAT_MS,
       'STREAMS',
-      this.jobs,
+      this.jobsKey,
       '>',
     )
-    return takenOf((read as [string, Entries][] | null)?.[0]?.[1] ?? [])
+    return parseEntries((read as [string, StreamEntries][] | null)?.[0]?.[1] ?? [])
   }
 
-  /** Jobs whose lease has run out. */
-  async takeOver(worker: string, count: number): Promise<Taken[]> {
-    const claimed = await this.redis.xautoclaim(this.jobs, group, worker, lease, this.cursor, 'COUNT', count)
-    const [cursor, entries] = claimed as [string, Entries]
+  /** Claims jobs whose lease has expired. */
+  async claimExpired(worker: string, count: number): Promise<ClaimedJob[]> {
+    const claimed = await this.redis.xautoclaim(
+      this.jobsKey,
+      CONSUMER_GROUP,
+      worker,
+      LEASE_MS,
+      this.cursor,
+      'COUNT',
+      count,
+    )
+    const [cursor, entries] = claimed as [string, StreamEntries]
     this.cursor = cursor
-    return takenOf(entries)
+    return parseEntries(entries)
   }
 
-  /** Lets the leases of jobs last so many ms from now. */
-  async hold(worker: string, entries: readonly string[], time: number): Promise<void> {
+  /** Sets the leases of the given entries to expire `durationMs` from now. */
+  async setLease(worker: string, entries: readonly string[], durationMs: number): Promise<void> {
     if (entries.length > 0)
-      await this.redis.xclaim(this.jobs, group, worker, 0, ...entries, 'IDLE', lease - time, 'JUSTID')
+      await this.redis.xclaim(
+        this.jobsKey,
+        CONSUMER_GROUP,
+        worker,
+        0,
+        ...entries,
+        'IDLE',
+        LEASE_MS - durationMs,
+        'JUSTID',
+      )
   }
 
-  /** @param answered the entry of the job that is done with this very message */
-  async tell(message: Message, answered?: string): Promise<void> {
-    const all = this.redis.multi().rpush(this.messages, toJson(message)).pexpire(this.messages, retention)
-    await executed(
-      answered === undefined ? all : all.xack(this.jobs, group, answered).xdel(this.jobs, answered),
+  /** @param completedEntry a job's entry to acknowledge and delete in the same transaction */
+  async sendMessage(message: Message, completedEntry?: string): Promise<void> {
+    const transaction = this.redis
+      .multi()
+      .rpush(this.messagesKey, toJson(message))
+      .pexpire(this.messagesKey, RETENTION_MS)
+    await execute(
+      completedEntry === undefined
+        ? transaction
+        : transaction.xack(this.jobsKey, CONSUMER_GROUP, completedEntry).xdel(this.jobsKey, completedEntry),
     )
   }
 }
 
-function takenOf(entries: Entries): Taken[] {
+function parseEntries(entries: StreamEntries): ClaimedJob[] {
   return entries.map(([entry, [, text]]) => ({ entry, job: fromJson<Job>(text)! }))
 }
 
-/** The results of a transaction. @throws what the first command that failed was told. */
-async function executed(commands: ChainableCommander): Promise<unknown[]> {
+/**
+ * Executes a transaction and returns its results.
+ * @throws the error of the first command that failed.
+ */
+async function execute(commands: ChainableCommander): Promise<unknown[]> {
   const results = await commands.exec().catch((error: Error & { readonly previousErrors?: Error[] }) => {
     throw error.previousErrors?.[0] ?? error
   })

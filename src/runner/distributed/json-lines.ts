@@ -4,16 +4,16 @@ import { Readable } from 'node:stream'
 import { isFile } from '../../corpus/project.ts'
 import { fromJsonValue, toJsonValue } from '../../data/serialize.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { textOf } from '../text-stream.ts'
+import { decodeText } from '../text-stream.ts'
 
-/** Serialized data, except that the stored formats write infinities and NaN as `{ $number }`. */
+/** Serializes a value. The stored formats encode infinities and NaN as `{ $number }`. */
 export function toJson(value: unknown): string {
   return JSON.stringify(toJsonValue(value), (_, part) =>
     part?.$lightcone === 'number' ? { $number: part.value } : part,
   )
 }
 
-/** What {@link toJson} wrote; `null` for all that is no JSON object. */
+/** The inverse of {@link toJson}. Returns `null` if the text is not a JSON object. */
 export function fromJson<Value extends object>(text: string): Value | null {
   try {
     const value = text.includes('"$number"')
@@ -26,31 +26,33 @@ export function fromJson<Value extends object>(text: string): Value | null {
 }
 
 /**
- * The lines of a file that are not blank, each with its place for a sentence.
- * @param what what it should be, for a sentence: 'a ledger'
- * @param read gives the bytes of the file
- * @throws UsageError when it is no file of text that can be read.
+ * Yields a file's non-blank lines, each with its location for error messages.
+ * @param description the expected kind of file, such as 'a ledger'
+ * @param read opens the file as a byte stream
+ * @throws UsageError if the file is not readable text.
  */
-export async function* linesOf(
+export async function* readLines(
   path: string,
-  what: string,
+  description: string,
   read: (path: string) => AsyncIterable<Uint8Array> = createReadStream,
-): AsyncGenerator<{ readonly text: string; readonly where: string }> {
-  if (!isFile(path)) throw new UsageError(`Expected ${what}, got '${path}', which is no file.`)
-  const input = Readable.from(textOf(read(path)))
+): AsyncGenerator<{ readonly text: string; readonly location: string }> {
+  if (!isFile(path)) throw new UsageError(`Expected ${description}, got '${path}', which is no file.`)
+  const input = Readable.from(decodeText(read(path)))
   let number = 0
   try {
     for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
       number++
       const text = line.trim()
-      if (text !== '') yield { text, where: `${path}, line ${number}` }
+      if (text !== '') yield { text, location: `${path}, line ${number}` }
     }
   } catch (error) {
-    throw new UsageError(`Expected ${what}, got '${path}', which can't be read: ${(error as Error).message}`)
+    throw new UsageError(
+      `Expected ${description}, got '${path}', which can't be read: ${(error as Error).message}`,
+    )
   }
 }
 
-/** The beginning of a line, for a sentence. */
-export function glimpse(text: string): string {
+/** Quotes the start of a line for an error message. */
+export function excerpt(text: string): string {
   return `'${text.length > 60 ? `${text.slice(0, 60)}…` : text}'`
 }

@@ -1,33 +1,33 @@
 import { randomBytes } from 'node:crypto'
 import type { Redis } from 'ioredis'
-import { commandText } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
 import { firstFailures } from '../../explore/batch.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Workers } from '../campaign/dispatcher.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import type { RunAnswer, RunOrder } from '../workers/run-worker.ts'
-import { type CodeVersion, codeVersionOf } from './code-version.ts'
-import { failureLine } from './failure-line.ts'
+import type { WorkItem, WorkResult } from '../workers/run-worker.ts'
+import { type CodeVersion, computeCodeVersion } from './code-version.ts'
+import { formatFailureLine } from './failure-line.ts'
 import {
-  heartbeat,
+  HEARTBEAT_MS,
   type Job,
   JobStream,
-  lease,
+  LEASE_MS,
   type Message,
-  type ShrinkOrder,
-  type Shrunk,
+  type ShrinkRequest,
+  type ShrinkResult,
   type Work,
 } from './job-stream.ts'
-import { complainer, connected, repeat, shownAddress } from './redis.ts'
+import { connectToRedis, createErrorReporter, redactUrl, repeat } from './redis.ts'
 
 interface QueueOptions {
   readonly url: string
   readonly files: readonly ScenarioFile[]
-  /** After how long without any worker to give up, ms. */
+  /** Give up after this long without any worker, in ms. */
   readonly wait: number
   readonly session: {
     /** Reports progress. */
-    note(message: string): void
+    warn(message: string): void
     /** Aborts the run, which then counts as unsuccessful. */
     giveUp(reason: string): void
   }
@@ -35,55 +35,59 @@ interface QueueOptions {
 
 interface OpenJob {
   readonly job: Job
-  readonly resolve: (answer: RunAnswer | Shrunk) => void
+  readonly resolve: (result: WorkResult | ShrinkResult) => void
   takeovers: number
 }
 
-/** A job that so many workers did not survive is what ends them. */
-const mostTakeovers = 10
-/** After so many heartbeats, what is missing is not merely on its way. */
-const patience = 3
+/** A job that has been taken over this many times is assumed to crash its workers. */
+const MAX_TAKEOVERS = 10
+/** After this many heartbeats, a missing job or worker is no longer assumed to be in transit. */
+const GRACE_HEARTBEATS = 3
 
 /**
- * The workers of a queue, as a run sees them. The run alone knows which jobs are open: Redis may lose them, and then they
- * are published again; one may be done twice, and then the first answer counts.
+ * The coordinator's side of the Redis queue. The coordinator is the source of truth for open jobs:
+ * if Redis loses them, it publishes them again. A job may therefore run twice, and the first result
+ * wins.
  */
 export class QueueWorkers implements Workers {
-  /** So long that Redis costs nothing, so short that a failure is heard of at once. */
-  readonly taskLength = 500
+  /** Long enough to amortize Redis round trips, short enough to report failures promptly. */
+  readonly targetTaskMs = 500
   private readonly options: QueueOptions
   private readonly code: CodeVersion
   private readonly connections: readonly Redis[]
   private readonly stream: JobStream
   private readonly loops: readonly Promise<void>[]
   private readonly ended = new AbortController()
-  private readonly complain: (error: Error) => void
-  private readonly open = new Map<number, OpenJob>()
-  /** Times are counts of heartbeats: while this process is busy or suspended, nobody is late. */
-  private readonly workers = new Map<string, { readonly threads: number; readonly heardAt: number }>()
-  private readonly toldFailures = new Set<string>()
+  private readonly reportError: (error: Error) => void
+  private readonly openJobs = new Map<number, OpenJob>()
+  /**
+   * Times count the coordinator's heartbeats, so workers do not time out while this process is busy
+   * or suspended.
+   */
+  private readonly workers = new Map<string, { readonly threads: number; readonly lastHeartbeatAt: number }>()
+  private readonly reportedFailures = new Set<string>()
   private now = 0
-  private attendedAt = 0
-  /** When Redis last had a job or an answer. */
-  private busyAt = 0
+  private lastWorkerSeenAt = 0
+  /** The last time at which Redis held a job or delivered a result. */
+  private lastActivityAt = 0
   private threads = 0
   private nextJob = 0
-  private mayHaveLost = false
+  private mayHaveLostJobs = false
 
-  /** @throws UsageError when the queue can't be reached, or does not take the run. */
+  /** @throws UsageError if Redis is unreachable or rejects the run. */
   static async open(options: QueueOptions): Promise<QueueWorkers> {
-    const code = await codeVersionOf(options.files)
-    const redis = await connected(options.url)
+    const code = await computeCodeVersion(options.files)
+    const redis = await connectToRedis(options.url)
     const stream = new JobStream(redis, randomBytes(6).toString('hex'))
     try {
       const major = /redis_version:(\d+)/.exec(await redis.info('server'))?.[1]
       if (Number(major) < 7) throw new Error(`version ${major}`)
       await stream.publish(code, [])
-      return new QueueWorkers(options, code, stream, redis, await connected(options.url))
+      return new QueueWorkers(options, code, stream, redis, await connectToRedis(options.url))
     } catch (error) {
       redis.disconnect()
       throw new UsageError(
-        `Expected ${shownAddress(options.url)} to be a single Redis 7 or newer, where keys lightcone:* can be written, got: ${(error as Error).message}`,
+        `Expected ${redactUrl(options.url)} to be a single Redis 7 or newer, where keys lightcone:* can be written, got: ${(error as Error).message}`,
       )
     }
   }
@@ -93,130 +97,133 @@ export class QueueWorkers implements Workers {
     code: CodeVersion,
     stream: JobStream,
     redis: Redis,
-    waiting: Redis,
+    blockingConnection: Redis,
   ) {
     this.options = options
     this.code = code
     this.stream = stream
-    this.connections = [redis, waiting]
-    this.complain = complainer(options.url, (text) => options.session.note(text))
+    this.connections = [redis, blockingConnection]
+    this.reportError = createErrorReporter(options.url, (text) => options.session.warn(text))
     const { signal } = this.ended
-    const hear = async () => {
-      for (const message of await stream.hear(waiting)) this.heard(message)
+    const receive = async () => {
+      for (const message of await stream.receiveMessages(blockingConnection)) this.handleMessage(message)
     }
     this.loops = [
-      repeat(signal, 0, hear, this.failed),
-      repeat(signal, heartbeat, () => this.keep(), this.failed),
-      repeat(signal, heartbeat, async () => this.callRoll(), this.failed),
+      repeat(signal, 0, receive, this.onRedisError),
+      repeat(signal, HEARTBEAT_MS, () => this.republishIfLost(), this.onRedisError),
+      repeat(signal, HEARTBEAT_MS, async () => this.checkWorkers(), this.onRedisError),
     ]
   }
 
-  /** More than are being done, so that whoever is done or joins finds one. */
+  /** More jobs than threads, so that an idle or new worker always finds one. */
   get jobs(): number {
     return 3 * this.threads + 2
   }
 
-  /** So many that the others have work until the lease of a dead worker has run out. */
-  get ahead(): number {
+  /** Enough to keep the other workers busy until a dead worker's lease expires. */
+  get maxGenerationsAhead(): number {
     return 16 * this.jobs
   }
 
-  async run({ file, ...run }: RunOrder, signal: AbortSignal): Promise<RunAnswer> {
-    const answer = (await this.ask(file, { run }, signal)) as RunAnswer
-    for (const failure of firstFailures(answer.batch)) {
+  async run({ file, ...run }: WorkItem, signal: AbortSignal): Promise<WorkResult> {
+    const result = (await this.submit(file, { run }, signal)) as WorkResult
+    for (const failure of firstFailures(result.batch)) {
       const key = `${file.path} ${failure.property}`
-      if (!this.toldFailures.has(key)) this.options.session.note(failureLine(file.name, failure))
-      this.toldFailures.add(key)
+      if (!this.reportedFailures.has(key)) this.options.session.warn(formatFailureLine(file.name, failure))
+      this.reportedFailures.add(key)
     }
-    return answer
+    return result
   }
 
-  async shrink(file: ScenarioFile, shrink: ShrinkOrder, signal: AbortSignal): Promise<Shrunk> {
-    return (await this.ask(file, { shrink }, signal)) as Shrunk
+  async shrink(file: ScenarioFile, shrink: ShrinkRequest, signal: AbortSignal): Promise<ShrinkResult> {
+    return (await this.submit(file, { shrink }, signal)) as ShrinkResult
   }
 
   async end(): Promise<void> {
     this.ended.abort()
-    // What can't be removed now expires.
+    // If removal fails, the keys expire.
     await this.stream.remove().catch(() => undefined)
     for (const connection of this.connections) connection.disconnect()
     await Promise.all(this.loops)
   }
 
-  private ask(file: ScenarioFile, work: Work, signal: AbortSignal): Promise<RunAnswer | Shrunk> {
+  private submit(file: ScenarioFile, work: Work, signal: AbortSignal): Promise<WorkResult | ShrinkResult> {
     signal.throwIfAborted()
     const job = { ...work, number: this.nextJob++, scenario: this.options.files.indexOf(file) }
     return new Promise((resolve, reject) => {
-      this.open.set(job.number, { job, resolve, takeovers: 0 })
+      this.openJobs.set(job.number, { job, resolve, takeovers: 0 })
       signal.addEventListener('abort', () => {
-        this.open.delete(job.number)
+        this.openJobs.delete(job.number)
         reject(signal.reason)
       })
-      this.stream.add(job).catch(this.failed)
+      this.stream.add(job).catch(this.onRedisError)
     })
   }
 
-  private readonly failed = (error: Error): void => {
-    this.mayHaveLost = true
-    this.complain(error)
+  private readonly onRedisError = (error: Error): void => {
+    this.mayHaveLostJobs = true
+    this.reportError(error)
   }
 
-  private heard(message: Message): void {
+  private handleMessage(message: Message): void {
     const { session, files } = this.options
     if (message.type === 'alive') {
       const { worker, threads } = message
       if (!this.workers.has(worker)) {
-        session.note(`Worker ${worker} joins with ${threads} ${threads === 1 ? 'thread' : 'threads'}.`)
+        session.warn(`Worker ${worker} joins with ${threads} ${threads === 1 ? 'thread' : 'threads'}.`)
         this.threads += threads
       }
-      this.workers.set(worker, { threads, heardAt: this.now })
-      this.attendedAt = this.now
-    } else if (message.type === 'refusal') this.part(message.worker, `takes no part: ${message.reason}`)
+      this.workers.set(worker, { threads, lastHeartbeatAt: this.now })
+      this.lastWorkerSeenAt = this.now
+    } else if (message.type === 'refusal')
+      this.removeWorker(message.worker, `left the run: ${message.reason}`)
     else if (message.type === 'answer') {
-      this.busyAt = this.now
-      this.open.get(message.job)?.resolve(message.answer)
-      this.open.delete(message.job)
+      this.lastActivityAt = this.now
+      this.openJobs.get(message.job)?.resolve(message.answer)
+      this.openJobs.delete(message.job)
     } else {
-      const open = this.open.get(message.job)
-      if (open === undefined || ++open.takeovers !== mostTakeovers) return
-      const { job } = open
-      const what =
+      const openJob = this.openJobs.get(message.job)
+      if (openJob === undefined || ++openJob.takeovers !== MAX_TAKEOVERS) return
+      const { job } = openJob
+      const description =
         'run' in job
           ? `${job.run.areGames ? 'games' : 'seeds'} ${job.run.seeds.first}..${job.run.seeds.last}`
           : 'a failure'
       session.giveUp(
-        `Giving up: ${mostTakeovers} workers ended while they had ${what} of ${files[job.scenario]!.name}; do they run out of memory?`,
+        `Giving up: ${MAX_TAKEOVERS} workers ended while they had ${description} of ${files[job.scenario]!.name}; do they run out of memory?`,
       )
     }
   }
 
-  private part(worker: string, why: string): void {
+  private removeWorker(worker: string, reason: string): void {
     this.threads -= this.workers.get(worker)?.threads ?? 0
     this.workers.delete(worker)
-    this.options.session.note(`Worker ${worker} ${why}`)
+    this.options.session.warn(`Worker ${worker} ${reason}`)
   }
 
-  private async keep(): Promise<void> {
-    const unanswered = await this.stream.keep()
-    if (unanswered !== 0 || this.open.size === 0) this.busyAt = this.now
-    const isLost = unanswered === null || this.mayHaveLost || this.now - this.busyAt >= patience
+  private async republishIfLost(): Promise<void> {
+    const unfinished = await this.stream.refreshExpiry()
+    if (unfinished !== 0 || this.openJobs.size === 0) this.lastActivityAt = this.now
+    const isLost =
+      unfinished === null || this.mayHaveLostJobs || this.now - this.lastActivityAt >= GRACE_HEARTBEATS
     if (!isLost || this.ended.signal.aborted) return
-    this.mayHaveLost = false
-    const jobs = [...this.open.values()].map(({ job }) => job)
+    this.mayHaveLostJobs = false
+    const jobs = [...this.openJobs.values()].map(({ job }) => job)
     await this.stream.publish(this.code, jobs)
-    this.options.session.note(`The queue has the ${jobs.length} open jobs again.`)
+    this.options.session.warn(`Republished ${jobs.length} open jobs to the queue.`)
   }
 
-  private callRoll(): void {
+  private checkWorkers(): void {
     const { session, url, wait } = this.options
-    for (const [worker, { heardAt }] of this.workers)
-      if ((this.now - heardAt) * heartbeat >= lease) this.part(worker, 'is silent; its jobs go to others.')
-    const alone = this.now++ - this.attendedAt
-    if (alone === patience && this.workers.size === 0)
-      session.note(
-        `Waiting for workers. In a checkout of the same code:\n  ${commandText('worker', shownAddress(url))}`,
+    for (const [worker, { lastHeartbeatAt }] of this.workers)
+      if ((this.now - lastHeartbeatAt) * HEARTBEAT_MS >= LEASE_MS)
+        this.removeWorker(worker, 'is silent; its jobs go to others.')
+    const ticksWithoutWorker = this.now++ - this.lastWorkerSeenAt
+    if (ticksWithoutWorker === GRACE_HEARTBEATS && this.workers.size === 0)
+      session.warn(
+        `Waiting for workers. In a checkout of the same code:\n  ${formatCommand('worker', redactUrl(url))}`,
       )
-    if (alone === Math.ceil(wait / heartbeat) + 1)
+    if (ticksWithoutWorker === Math.ceil(wait / HEARTBEAT_MS) + 1)
       session.giveUp(`Giving up: no worker for ${wait / 1000} s. Start some, or allow more time with --wait.`)
   }
 }

@@ -2,8 +2,11 @@ import { setTimeout } from 'node:timers/promises'
 import type { Redis } from 'ioredis'
 import { UsageError } from '../../kernel/errors.ts'
 
-/** The address for a sentence, without a password. @throws UsageError unless it is one of a Redis. */
-export function shownAddress(url: string): string {
+/**
+ * Returns the URL without credentials, for use in messages.
+ * @throws UsageError if it is not a Redis URL.
+ */
+export function redactUrl(url: string): string {
   const parsed = URL.canParse(url) ? new URL(url) : null
   if (
     parsed &&
@@ -18,11 +21,13 @@ export function shownAddress(url: string): string {
 }
 
 /**
- * A connection that is made anew whenever it breaks. Commands fail meanwhile, and none is sent twice.
- * @throws UsageError when the client is not installed, or there is no Redis there that lets us in.
+ * Opens a connection that reconnects automatically. Commands fail while it is down and are never
+ * resent.
+ * @throws UsageError if ioredis is not installed, or the server is unreachable or rejects the
+ *   login.
  */
-export async function connected(url: string): Promise<Redis> {
-  const address = shownAddress(url)
+export async function connectToRedis(url: string): Promise<Redis> {
+  const address = redactUrl(url)
   const { Redis } = await import('ioredis').catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error
     throw new UsageError(
@@ -34,7 +39,7 @@ export async function connected(url: string): Promise<Redis> {
     enableOfflineQueue: false,
     maxRetriesPerRequest: 0,
     retryStrategy: (attempt) => Math.min(100 * attempt, 2_000),
-    // After a fail-over, the name leads to another server.
+    // After a failover, the host name resolves to the new primary.
     reconnectOnError: ({ message }) => message.startsWith('READONLY'),
     socketTimeout: 20_000,
     disconnectTimeout: 100,
@@ -47,36 +52,39 @@ export async function connected(url: string): Promise<Redis> {
   if (cause === undefined) return redis
   redis.disconnect()
   throw new UsageError(
-    `Expected a Redis at ${address}, got: ${cause.message || (cause as NodeJS.ErrnoException).code}\nStart it, or mend the address; a password stands in it as in redis://:password@queue:6379.`,
+    `Expected a Redis at ${address}, got: ${cause.message || (cause as NodeJS.ErrnoException).code}\nStart it, or fix the address; include a password as in redis://:password@queue:6379.`,
   )
 }
 
-/** Does a step again and again, with a pause of so many ms, until the signal is aborted; one that fails is tried again soon. */
+/**
+ * Repeats `step` until the signal aborts, pausing between steps. A failed step is retried after a
+ * short delay.
+ */
 export async function repeat(
   signal: AbortSignal,
-  pause: number,
+  pauseMs: number,
   step: () => Promise<void>,
   onError: (error: Error) => void,
 ): Promise<void> {
-  const rest = (time: number) => setTimeout(time, undefined, { signal }).catch(() => undefined)
+  const sleep = (time: number) => setTimeout(time, undefined, { signal }).catch(() => undefined)
   while (!signal.aborted)
     try {
       await step()
-      if (pause > 0) await rest(pause)
+      if (pauseMs > 0) await sleep(pauseMs)
     } catch (error) {
       if (!signal.aborted) onError(error as Error)
-      await rest(250)
+      await sleep(250)
     }
 }
 
-/** What tells of a queue that fails, but not of each attempt. */
-export function complainer(url: string, note: (text: string) => void): (error: Error) => void {
+/** Returns an error handler that reports each Redis outage once instead of on every retry. */
+export function createErrorReporter(url: string, warn: (text: string) => void): (error: Error) => void {
   let failedAt = Number.NEGATIVE_INFINITY
   return ({ name, message }) => {
-    // Jobs that are gone are about to be published again, or their run has ended.
+    // The stream is gone: it is about to be republished, or its run has ended.
     if (/^(?:NOGROUP|UNBLOCKED)/.test(message)) return
-    const how = name === 'ReplyError' ? `says "${message}"` : 'does not answer'
-    if (performance.now() - failedAt > 5_000) note(`${shownAddress(url)} ${how}; trying again.`)
+    const problem = name === 'ReplyError' ? `says "${message}"` : 'does not answer'
+    if (performance.now() - failedAt > 5_000) warn(`${redactUrl(url)} ${problem}; trying again.`)
     failedAt = performance.now()
   }
 }

@@ -3,14 +3,14 @@ import { fingerprint } from '../../data/fingerprint.ts'
 import type { StrategyName } from '../../explore/search/strategy-names.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
-import type { Harvest } from '../campaign/campaign.ts'
+import type { GenerationResult } from '../campaign/campaign.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'
 import type { CodeVersion } from './code-version.ts'
-import { fromJson, glimpse, linesOf, toJson } from './json-lines.ts'
+import { excerpt, fromJson, readLines, toJson } from './json-lines.ts'
 
 const format = 'lightcone-part/1'
 
-/** What all shards of a run have in common. */
+/** The configuration that all shards of a run must share. */
 export interface ShardedRun extends CodeVersion {
   readonly shards: number
   readonly seeds: SeedRange
@@ -20,118 +20,125 @@ export interface ShardedRun extends CodeVersion {
   readonly strict: boolean
 }
 
-/** What came of the seeds from `first` on, of the scenario with that index. */
+/** The result of the seeds starting at `first`, for the scenario at index `scenario`. */
 export interface Slice {
   readonly scenario: number
   readonly first: number
-  readonly harvest: Harvest
+  readonly harvest: GenerationResult
 }
 
-/** The first line of a part; so many slices follow. */
-interface Heading {
+/** The first line of a shard's result. `slices` is the number of lines that follow. */
+interface ShardHeader {
   readonly shard: number
   readonly run: ShardedRun
   readonly slices: number
 }
 
-type Line = { readonly format: string; readonly check: string; readonly data: Heading | Slice }
+type Line = { readonly format: string; readonly check: string; readonly data: ShardHeader | Slice }
 
-/** The lines of a shard's file, each with a hash of what it says: a verdict hangs on files that went through many hands. */
-export function partLines(run: ShardedRun, shard: number, slices: readonly Slice[]): string[] {
+/**
+ * Returns the lines of a shard's result file. Each has a checksum, because the verdict depends on
+ * files copied between machines.
+ */
+export function serializeShardResult(run: ShardedRun, shard: number, slices: readonly Slice[]): string[] {
   return [{ shard, run, slices: slices.length }, ...slices].map(
-    (data) => `${toJson({ format, check: checkOf(data), data } satisfies Line)}\n`,
+    (data) => `${toJson({ format, check: computeChecksum(data), data } satisfies Line)}\n`,
   )
 }
 
-function checkOf(data: unknown): string {
+function computeChecksum(data: unknown): string {
   return createHash('sha256')
     .update(fingerprint(JSON.parse(toJson(data ?? null)), () => 'a part'))
     .digest('hex')
     .slice(0, 16)
 }
 
-/** What tells a slice from all others of its run. */
+/** Returns a key that identifies a slice within its run. */
 export function sliceKey(scenario: number, first: number): string {
   return `${scenario} ${first}`
 }
 
-interface Part extends Heading {
+interface ShardResult extends ShardHeader {
   readonly path: string
-  readonly harvests: Map<string, Harvest>
+  readonly results: Map<string, GenerationResult>
 }
 
 /**
- * A run, and its slices by their keys. A shard that was run twice counts once.
- * @throws UsageError unless the files have all parts of one run, whole and unchanged.
+ * Reads the shards' results, keyed by {@link sliceKey}. A shard that ran twice counts once.
+ * @throws UsageError unless the files hold every shard of one run, complete and unmodified.
  */
-export async function readParts(
+export async function readShardResults(
   paths: readonly string[],
-): Promise<{ readonly run: ShardedRun; readonly harvests: ReadonlyMap<string, Harvest> }> {
-  const byShard = new Map<number, Part>()
-  let first: Part | undefined
+): Promise<{ readonly run: ShardedRun; readonly results: ReadonlyMap<string, GenerationResult> }> {
+  const byShard = new Map<number, ShardResult>()
+  let first: ShardResult | undefined
   for (const path of paths)
-    for (const part of await partsIn(path)) {
-      first ??= part
-      requireSameRun(first, part)
-      const twin = byShard.get(part.shard)
-      if (twin !== undefined && hashesOf(twin) !== hashesOf(part))
+    for (const shardResult of await readResultFile(path)) {
+      first ??= shardResult
+      requireSameRun(first, shardResult)
+      const duplicate = byShard.get(shardResult.shard)
+      if (duplicate !== undefined && joinHashes(duplicate) !== joinHashes(shardResult))
         throw new UsageError(
-          `Expected ${twin.path} and ${path}, which are both shard ${part.shard}, to have the same runs, got others; run --check-determinism looks for why.`,
+          `Expected ${duplicate.path} and ${path}, which are both shard ${shardResult.shard}, to have the same runs, got others; run --check-determinism looks for why.`,
         )
-      byShard.set(part.shard, part)
+      byShard.set(shardResult.shard, shardResult)
     }
   const { run } = first!
-  const missing = Array.from({ length: run.shards }, (_, at) => at + 1).filter((shard) => !byShard.has(shard))
+  const missing = Array.from({ length: run.shards }, (_, index) => index + 1).filter(
+    (shard) => !byShard.has(shard),
+  )
   if (missing.length > 0)
     throw new UsageError(
       `Expected the parts of all ${run.shards} shards, got none of ${missing.slice(0, 10).join(', ')}${missing.length > 10 ? ', …' : ''}; name their files too, or run them again, as with --shard ${missing[0]}/${run.shards}.`,
     )
-  return { run, harvests: new Map([...byShard.values()].flatMap(({ harvests }) => [...harvests])) }
+  return { run, results: new Map([...byShard.values()].flatMap(({ results }) => [...results])) }
 }
 
-function hashesOf({ harvests }: Part): string {
-  return [...harvests.values()].map(({ seeds }) => seeds.batch.hash).join()
+function joinHashes({ results }: ShardResult): string {
+  return [...results.values()].map(({ seeds }) => seeds.batch.hash).join()
 }
 
-/** Several, where files were put behind each other. */
-async function partsIn(path: string): Promise<Part[]> {
-  const what = 'a part that run --shard wrote'
-  const again = 'fetch the file again, or run its shard again'
-  const parts: Part[] = []
-  for await (const { text, where } of linesOf(path, what)) {
+/** A file holds several results if files were concatenated. */
+async function readResultFile(path: string): Promise<ShardResult[]> {
+  const description = 'a part that run --shard wrote'
+  const advice = 'fetch the file again, or run its shard again'
+  const shardResults: ShardResult[] = []
+  for await (const { text, location } of readLines(path, description)) {
     const line = fromJson<Line>(text)
     if (line?.format !== format && !text.startsWith(`{"format":"${format}"`))
       throw new UsageError(
-        `${where}: expected ${what} (${format}, one JSON object a line), got ${glimpse(text)}.`,
+        `${location}: expected ${description} (${format}, one JSON object a line), got ${excerpt(text)}.`,
       )
-    if (line === null || line.check !== checkOf(line.data))
+    if (line === null || line.check !== computeChecksum(line.data))
       throw new UsageError(
-        `${where}: expected the line as it was written, got one that is cut off or changed; ${again}.`,
+        `${location}: expected the line as it was written, got one that is cut off or changed; ${advice}.`,
       )
     const { data } = line
-    if ('run' in data) parts.push({ ...data, path, harvests: new Map() })
-    else if (parts.length > 0) parts.at(-1)!.harvests.set(sliceKey(data.scenario, data.first), data.harvest)
-    else throw new UsageError(`${where}: expected the first line of a part, got a later one; ${again}.`)
+    if ('run' in data) shardResults.push({ ...data, path, results: new Map() })
+    else if (shardResults.length > 0)
+      shardResults.at(-1)!.results.set(sliceKey(data.scenario, data.first), data.harvest)
+    else throw new UsageError(`${location}: expected the first line of a part, got a later one; ${advice}.`)
   }
-  if (parts.length === 0) throw new UsageError(`Expected ${what}, got '${path}', which is empty; ${again}.`)
-  for (const { shard, slices, harvests } of parts)
-    if (harvests.size !== slices)
+  if (shardResults.length === 0)
+    throw new UsageError(`Expected ${description}, got '${path}', which is empty; ${advice}.`)
+  for (const { shard, slices, results } of shardResults)
+    if (results.size !== slices)
       throw new UsageError(
-        `${path}: expected ${slices + 1} lines of shard ${shard}, got ${harvests.size + 1}; ${again}.`,
+        `${path}: expected ${slices + 1} lines of shard ${shard}, got ${results.size + 1}; ${advice}.`,
       )
-  return parts
+  return shardResults
 }
 
-function requireSameRun(a: Part, b: Part): void {
-  const [ours, theirs] = [inWords(a.run), inWords(b.run)]
-  const at = ours.findIndex((words, index) => words !== theirs[index])
-  if (at !== -1)
+function requireSameRun(a: ShardResult, b: ShardResult): void {
+  const [ours, theirs] = [describeRun(a.run), describeRun(b.run)]
+  const index = ours.findIndex((fact, index) => fact !== theirs[index])
+  if (index !== -1)
     throw new UsageError(
-      `Expected parts of one run, but ${a.path} has ${ours[at]} and ${b.path} has ${theirs[at]}; run all shards with the same code and options, and remove parts of earlier runs.`,
+      `Expected parts of one run, but ${a.path} has ${ours[index]} and ${b.path} has ${theirs[index]}; run all shards with the same code and options, and remove parts of earlier runs.`,
     )
 }
 
-function inWords(run: ShardedRun): string[] {
+function describeRun(run: ShardedRun): string[] {
   return [
     `lightcone ${run.engine}`,
     `${run.shards} shards`,

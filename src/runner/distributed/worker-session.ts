@@ -2,21 +2,21 @@ import { setMaxListeners } from 'node:events'
 import type { Redis } from 'ioredis'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
-import { explainedFailureOf } from '../../explore/replay/failure-of.ts'
-import { RunWorkers } from '../campaign/seed-pool.ts'
+import { recordFromExplanation } from '../../explore/replay/failure-of.ts'
+import { LocalWorkers } from '../campaign/seed-pool.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { inThread } from '../threads/thread-task.ts'
-import type { ExplainNote, ExplainTask } from '../workers/explain-worker.ts'
-import type { RunAnswer } from '../workers/run-worker.ts'
-import { type CodeVersion, filesWith } from './code-version.ts'
+import { runInWorker } from '../threads/thread-task.ts'
+import type { ExplainTask, ShrinkProgress } from '../workers/explain-worker.ts'
+import type { WorkResult } from '../workers/run-worker.ts'
+import { type CodeVersion, findMatchingFiles } from './code-version.ts'
 import {
-  heartbeat,
+  type ClaimedJob,
+  HEARTBEAT_MS,
   type Job,
   type JobStream,
-  lease,
-  type ShrinkOrder,
-  type Shrunk,
-  type Taken,
+  LEASE_MS,
+  type ShrinkRequest,
+  type ShrinkResult,
 } from './job-stream.ts'
 import { repeat } from './redis.ts'
 
@@ -25,141 +25,159 @@ interface Worker {
   readonly threads: number
   /** Reports progress. */
   readonly log: (message: string) => void
-  readonly complain: (error: Error) => void
-  /** Looks which files it has now, to be asked for by name. */
-  readonly offered: () => (name: string) => readonly ScenarioFile[]
+  readonly reportError: (error: Error) => void
+  /** Scans the scenario files that are currently available and returns a lookup by name. */
+  readonly scanScenarios: () => (name: string) => readonly ScenarioFile[]
 }
 
-/** A worker's work for one run, in threads of its own: no code of an earlier run is left in them. */
-export class Shift {
+/**
+ * A worker's participation in one run. It has its own threads, so no code from an earlier run
+ * remains loaded.
+ */
+export class WorkerSession {
   private readonly worker: Worker
   private readonly stream: JobStream
   private readonly code: CodeVersion
-  private readonly waiting: Redis
-  private readonly threads: RunWorkers
-  private readonly stop = new AbortController()
-  /** The jobs in hand, by their entries. */
-  private readonly held = new Map<string, Promise<void>>()
+  private readonly blockingConnection: Redis
+  private readonly threads: LocalWorkers
+  private readonly controller = new AbortController()
+  /** The jobs in progress, by stream entry ID. */
+  private readonly activeJobs = new Map<string, Promise<void>>()
   private files: readonly ScenarioFile[] = []
-  /** Settles when all code that threads have read is known to be the same; no answer overtakes that. */
+  /**
+   * Resolves once all code loaded so far matches the run's version. No result is sent before that.
+   */
   private verified: Promise<unknown> = Promise.resolve()
-  private searchedAt = Number.NEGATIVE_INFINITY
-  private done = 0
+  private lastClaimScanAt = Number.NEGATIVE_INFINITY
+  private completedJobs = 0
 
-  /** @param waiting a connection that is the shift's, to wait on and to close */
-  constructor(worker: Worker, stream: JobStream, code: CodeVersion, waiting: Redis) {
+  /**
+   * @param blockingConnection a connection for blocking reads, which the session owns and closes
+   */
+  constructor(worker: Worker, stream: JobStream, code: CodeVersion, blockingConnection: Redis) {
     this.worker = worker
     this.stream = stream
     this.code = code
-    this.waiting = waiting
-    this.threads = new RunWorkers(worker.threads, null)
-    setMaxListeners(0, this.stop.signal)
+    this.blockingConnection = blockingConnection
+    this.threads = new LocalWorkers(worker.threads, null)
+    setMaxListeners(0, this.controller.signal)
     this.work().catch((error: Error) => this.end(error.message))
   }
 
-  get isOver(): boolean {
-    return this.stop.signal.aborted
+  get isFinished(): boolean {
+    return this.controller.signal.aborted
   }
 
-  /** @param reason why it leaves a run that goes on; its jobs are then free for others at once */
+  /**
+   * @param reason set when leaving a run that continues; the session's jobs are then released
+   *   immediately
+   */
   async end(reason?: string): Promise<void> {
-    if (this.isOver) return
+    if (this.isFinished) return
     const { stream, worker } = this
-    const entries = [...this.held.keys()]
-    this.stop.abort()
-    this.waiting.disconnect()
+    const entries = [...this.activeJobs.keys()]
+    this.controller.abort()
+    this.blockingConnection.disconnect()
     worker.log(
-      `Run ${stream.id}: ${this.done} jobs done.${reason === undefined ? '' : ` Takes no part: ${reason}`}`,
+      `Run ${stream.id}: ${this.completedJobs} jobs done.${reason === undefined ? '' : ` Left the run: ${reason}`}`,
     )
     if (reason !== undefined)
       await Promise.allSettled([
-        stream.hold(worker.name, entries, 0),
-        stream.tell({ type: 'refusal', worker: worker.name, reason }),
+        stream.setLease(worker.name, entries, 0),
+        stream.sendMessage({ type: 'refusal', worker: worker.name, reason }),
       ])
     await this.threads.end()
   }
 
   private async work(): Promise<void> {
-    const { stream, held } = this
-    const { name, threads, complain, offered } = this.worker
-    this.files = await filesWith(this.code, offered())
+    const { stream, activeJobs } = this
+    const { name, threads, reportError, scanScenarios } = this.worker
+    this.files = await findMatchingFiles(this.code, scanScenarios())
     this.worker.log(`Run ${stream.id}: the code is the same; working.`)
-    const beat = async () => {
+    const sendHeartbeat = async () => {
       await Promise.all([
-        stream.tell({ type: 'alive', worker: name, threads }),
-        stream.hold(name, [...held.keys()], lease),
+        stream.sendMessage({ type: 'alive', worker: name, threads }),
+        stream.setLease(name, [...activeJobs.keys()], LEASE_MS),
       ])
     }
-    const { signal } = this.stop
+    const { signal } = this.controller
     await Promise.all([
-      repeat(signal, heartbeat, beat, complain),
-      repeat(signal, 0, () => this.takeJobs(), complain),
+      repeat(signal, HEARTBEAT_MS, sendHeartbeat, reportError),
+      repeat(signal, 0, () => this.takeJobs(), reportError),
     ])
   }
 
   private async takeJobs(): Promise<void> {
-    const { held, stream, worker } = this
-    // One more than there are threads, so that none waits for the network.
-    const room = worker.threads + 1 - held.size
-    if (room <= 0) return await Promise.race(held.values())
-    const abandoned = await this.abandoned(room)
-    for (const taken of abandoned.length > 0 ? abandoned : await stream.take(this.waiting, worker.name, room))
-      if (!held.has(taken.entry))
-        held.set(
-          taken.entry,
-          this.answer(taken).finally(() => held.delete(taken.entry)),
+    const { activeJobs, stream, worker } = this
+    // Hold one job more than there are threads, so that no thread waits for the network.
+    const freeSlots = worker.threads + 1 - activeJobs.size
+    if (freeSlots <= 0) return await Promise.race(activeJobs.values())
+    const abandoned = await this.claimAbandoned(freeSlots)
+    for (const claimed of abandoned.length > 0
+      ? abandoned
+      : await stream.claimNew(this.blockingConnection, worker.name, freeSlots))
+      if (!activeJobs.has(claimed.entry))
+        activeJobs.set(
+          claimed.entry,
+          this.processJob(claimed).finally(() => activeJobs.delete(claimed.entry)),
         )
   }
 
-  private async abandoned(count: number): Promise<Taken[]> {
-    if (performance.now() - this.searchedAt < heartbeat) return []
-    const all = await this.stream.takeOver(this.worker.name, count)
-    if (all.length === 0) this.searchedAt = performance.now()
-    for (const { job } of all) await this.stream.tell({ type: 'takeover', job: job.number })
+  private async claimAbandoned(count: number): Promise<ClaimedJob[]> {
+    if (performance.now() - this.lastClaimScanAt < HEARTBEAT_MS) return []
+    const all = await this.stream.claimExpired(this.worker.name, count)
+    if (all.length === 0) this.lastClaimScanAt = performance.now()
+    for (const { job } of all) await this.stream.sendMessage({ type: 'takeover', job: job.number })
     return all
   }
 
-  private async answer({ entry, job }: Taken): Promise<void> {
+  private async processJob({ entry, job }: ClaimedJob): Promise<void> {
     try {
-      const answer = await this.answerTo(job)
-      if (this.isOver) return
-      // If this is lost, the job's lease runs out.
-      await this.stream.tell({ type: 'answer', job: job.number, answer }, entry).catch(this.worker.complain)
-      this.done++
+      const result = await this.execute(job)
+      if (this.isFinished) return
+      // If this message is lost, the job's lease expires and it runs again.
+      await this.stream
+        .sendMessage({ type: 'answer', job: job.number, answer: result }, entry)
+        .catch(this.worker.reportError)
+      this.completedJobs++
     } catch (error) {
-      // What is wrong with this machine is no finding, and another may be able to.
+      // An error on this machine is not a finding. Leave, so that another worker can take the job.
       await this.end(error instanceof Error ? error.message : String(error))
     }
   }
 
-  private async answerTo(job: Job): Promise<RunAnswer | Shrunk> {
+  private async execute(job: Job): Promise<WorkResult | ShrinkResult> {
     const file = this.files[job.scenario]!
-    const { signal } = this.stop
-    const answer = await ('run' in job
+    const { signal } = this.controller
+    const result = await ('run' in job
       ? this.threads.run({ ...job.run, file }, signal)
-      : shrunk(file, job.shrink, signal))
-    // Threads read a scenario when they first need it, and somebody may have pulled other code since the shift began.
-    if ('text' in answer || answer.hasLoaded) {
+      : shrinkFailure(file, job.shrink, signal))
+    // Threads load a scenario lazily, and the checkout may have changed since the session started.
+    if ('text' in result || result.hasLoaded) {
       const code = { ...this.code, scenarios: [this.code.scenarios[job.scenario]!] }
-      this.verified = this.verified.then(() => filesWith(code, () => [file]))
+      this.verified = this.verified.then(() => findMatchingFiles(code, () => [file]))
     }
     await this.verified
-    return answer
+    return result
   }
 }
 
-async function shrunk(file: ScenarioFile, order: ShrinkOrder, kill: AbortSignal): Promise<Shrunk> {
-  const { failure, budget, stall, nodes } = order
+async function shrinkFailure(
+  file: ScenarioFile,
+  request: ShrinkRequest,
+  kill: AbortSignal,
+): Promise<ShrinkResult> {
+  const { failure, budget, stall, nodes } = request
   const { engine, scenario, property } = failure
   const task = { file, seed: null, failure, property, also: [], alone: true, budget }
   try {
-    const explanation = await inThread<ExplainTask, ExplainNote, Explanation>('explain-worker', task, {
+    const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>('explain-worker', task, {
       stall,
       nodes,
       kill,
     })
     return {
-      failure: explainedFailureOf(explanation, { engine, scenario }),
+      failure: recordFromExplanation(explanation, { engine, scenario }),
       text: explanationText(explanation, { full: false }),
     }
   } catch (error) {

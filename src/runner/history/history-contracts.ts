@@ -1,38 +1,37 @@
 import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
-import type { Judgement } from '../../checkers/judgement.ts'
+import type { HistoryVerdict } from '../../checkers/judgement.ts'
 import { LOG_ANOMALIES, type LogAnomalyName } from '../../checkers/logs/anomalies.ts'
-import { checkLogs, wordsOfAnomalies } from '../../checkers/logs/check.ts'
+import { checkLogs, formatAnomalies } from '../../checkers/logs/check.ts'
 import { checkOrderedSequential } from '../../checkers/ordered-sequential/check.ts'
 import { checkConvergence } from '../../checkers/replicas/check-convergence.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
-import { inWordsOf } from './history-vocabulary.ts'
+import { normalizeHistory } from './history-vocabulary.ts'
 
-/** What may be said of a contract besides its name. */
-export interface ContractQuestion {
-  /** As it was read from the command line. */
+/** Command-line options that parameterize a contract. */
+export interface ContractOptions {
+  /** The parsed value of `--initial`. */
   readonly initial: unknown
   readonly assume: readonly string[]
 }
 
 export interface Contract {
-  /** The options of the command line that it takes. */
-  readonly takes: readonly ('initial' | 'assume')[]
-  /** @throws UsageError for what can't be assumed. */
-  judge(question: ContractQuestion): (history: History<ReadOperation, unknown>) => Judgement
+  readonly supportedOptions: readonly ('initial' | 'assume')[]
+  /** @throws UsageError for an unknown assumption. */
+  createChecker(options: ContractOptions): (history: History<ReadOperation, unknown>) => HistoryVerdict
 }
 
-/** What systems promise to their clients, by the names of the command line. */
+/** The client-visible guarantees of specific systems, keyed by `--model` name. */
 export const contracts: Readonly<Record<string, Contract>> = {
   kafka: {
-    takes: ['assume'],
-    judge({ assume }) {
+    supportedOptions: ['assume'],
+    createChecker({ assume }) {
       const known = ['drained', ...Object.keys(LOG_ANOMALIES)]
       for (const name of assume)
         if (!known.includes(name))
           throw new UsageError(
-            `Expected --assume with --model kafka to be drained, or anomalies that may be (${Object.keys(LOG_ANOMALIES).join(', ')}), got '${name}'.${didYouMean(name, known)}`,
+            `Expected --assume with --model kafka to be drained, or anomalies to allow (${Object.keys(LOG_ANOMALIES).join(', ')}), got '${name}'.${didYouMean(name, known)}`,
           )
       const options = {
         drained: assume.includes('drained'),
@@ -40,34 +39,36 @@ export const contracts: Readonly<Record<string, Contract>> = {
       }
       const functions = ['send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions']
       return (history) => {
-        const words = { functions, microOperations: ['send', 'poll'] }
-        const { verdict, anomalies } = checkLogs(inWordsOf('kafka', words, history), options)
+        const vocabulary = { functions, microOperations: ['send', 'poll'] }
+        const { verdict, anomalies } = checkLogs(normalizeHistory('kafka', vocabulary, history), options)
         return {
           verdict,
-          explanation: explanationOf(verdict, wordsOfAnomalies(anomalies)),
+          explanation: formatExplanation(verdict, formatAnomalies(anomalies)),
           details: { anomalies },
         }
       }
     },
   },
   zookeeper: {
-    takes: ['initial'],
-    judge:
+    supportedOptions: ['initial'],
+    createChecker:
       ({ initial }) =>
       (history) => {
         const functions = ['read', 'write', 'cas', 'multi', 'sync']
         const { verdict, examples, count } = checkOrderedSequential(
-          inWordsOf('zookeeper', { functions }, history),
+          normalizeHistory('zookeeper', { functions }, history),
           { initial },
         )
-        return { verdict, explanation: explanationOf(verdict, examples), details: { count } }
+        return { verdict, explanation: formatExplanation(verdict, examples), details: { count } }
       },
   },
-  convergence: { takes: [], judge: () => checkConvergence },
+  convergence: { supportedOptions: [], createChecker: () => checkConvergence },
 }
 
-function explanationOf(verdict: Judgement['verdict'], found: readonly string[]): string {
+function formatExplanation(verdict: HistoryVerdict['verdict'], findings: readonly string[]): string {
   if (verdict === 'unknown')
-    return ['Nobody read anything, so this history could not have shown a violation.', ...found].join('\n')
-  return verdict === 'valid' ? ['The contract was kept.', ...found].join('\n') : found.join('\n')
+    return ['There were no reads, so this history could not have shown a violation.', ...findings].join('\n')
+  return verdict === 'valid'
+    ? ['The history satisfies the contract.', ...findings].join('\n')
+    : findings.join('\n')
 }

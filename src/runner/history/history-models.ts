@@ -1,12 +1,12 @@
 import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
-import { type ConsistencyModel, consistencyModel } from '../../checkers/isolation/consistency-model.ts'
+import { type ConsistencyModel, parseConsistencyModel } from '../../checkers/isolation/consistency-model.ts'
 import type { IsolationResult } from '../../checkers/isolation/findings.ts'
 import { checkListAppend } from '../../checkers/isolation/list-append.ts'
 import { checkReadWriteRegister, type RegisterOptions } from '../../checkers/isolation/read-write-register.ts'
 import { checkBank } from '../../checkers/jepsen/bank.ts'
 import { checkSetFull } from '../../checkers/jepsen/set-full.ts'
-import type { Judgement } from '../../checkers/judgement.ts'
+import type { HistoryVerdict } from '../../checkers/judgement.ts'
 import { checkLinearizability } from '../../checkers/linearizability/check.ts'
 import type { Model } from '../../checkers/linearizability/model.ts'
 import { casRegister } from '../../checkers/models/cas-register.ts'
@@ -20,10 +20,10 @@ import { set } from '../../checkers/models/set.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import { type Contract, contracts } from './history-contracts.ts'
-import { inWordsOf, type Vocabulary } from './history-vocabulary.ts'
+import { normalizeHistory, type Vocabulary } from './history-vocabulary.ts'
 
-/** What is asked of a history. */
-export interface HistoryQuestion {
+/** The command-line options that select the model to check a history against. */
+export interface HistoryCheckOptions {
   readonly model?: string
   readonly initial?: string
   readonly failures: string
@@ -31,60 +31,70 @@ export interface HistoryQuestion {
   readonly assume?: string
 }
 
-export interface JudgeLimits {
-  /** Asked now and then; true ends the search for an answer. */
+export interface CheckerHooks {
+  /** Polled periodically. Returning true aborts the search. */
   readonly stop: () => boolean
-  /** Called with what is certain while its explanation is still looked for. */
-  readonly onCertain: (judgement: Judgement) => void
+  /** Called when the verdict is known but its explanation is still being computed. */
+  readonly onEarlyVerdict: (result: HistoryVerdict) => void
 }
 
-export type Judge = (history: History<ReadOperation, unknown>, limits: JudgeLimits) => Judgement
+export type HistoryChecker = (history: History<ReadOperation, unknown>, hooks: CheckerHooks) => HistoryVerdict
 
-interface ModelChoice extends Vocabulary {
+interface ModelEntry extends Vocabulary {
   readonly make: (initial: unknown, failures: 'ignored' | 'observed') => Model<never, never, never>
 }
 
-/** A model whose inputs were read from a file: their functions are checked before it sees them. */
-function choice<State, Input, Output>(
+/**
+ * Erases the model's types. Operations come from a file and are validated against `functions`
+ * before the model sees them.
+ */
+function defineModelEntry<State, Input, Output>(
   functions: readonly string[],
   make: (initial: unknown, failures: 'ignored' | 'observed') => Model<State, Input, Output>,
   microOperations?: readonly string[],
-): ModelChoice {
+): ModelEntry {
   return {
     functions,
-    make: make as unknown as ModelChoice['make'],
+    make: make as unknown as ModelEntry['make'],
     ...(microOperations && { microOperations }),
   }
 }
 
-const given = (initial: unknown) => (initial === undefined ? {} : { initial })
+const initialOption = (initial: unknown) => (initial === undefined ? {} : { initial })
 
-const models: Readonly<Record<string, ModelChoice>> = {
-  register: choice(['read', 'write'], (initial) => register(given(initial))),
+const models: Readonly<Record<string, ModelEntry>> = {
+  register: defineModelEntry(['read', 'write'], (initial) => register(initialOption(initial))),
   'cas-register': {
-    ...choice(['read', 'write', 'cas'], (initial, failures) => casRegister({ ...given(initial), failures })),
+    ...defineModelEntry(['read', 'write', 'cas'], (initial, failures) =>
+      casRegister({ ...initialOption(initial), failures }),
+    ),
     argumentRules: { cas: ['[from, to]', (value) => Array.isArray(value) && value.length === 2] },
   },
-  'key-value': choice(['read', 'write', 'append'], (initial) => keyValue(given(initial) as object)),
-  'multi-register': choice(['txn'], (initial) => multiRegister(given(initial) as object), ['r', 'w']),
+  'key-value': defineModelEntry(['read', 'write', 'append'], (initial) =>
+    keyValue(initialOption(initial) as object),
+  ),
+  'multi-register': defineModelEntry(['txn'], (initial) => multiRegister(initialOption(initial) as object), [
+    'r',
+    'w',
+  ]),
   counter: {
-    ...choice(['read', 'add'], (initial) => counter(given(initial) as object)),
+    ...defineModelEntry(['read', 'add'], (initial) => counter(initialOption(initial) as object)),
     argumentRules: { add: ['a number', Number.isFinite] },
   },
-  queue: choice(['enqueue', 'dequeue'], (_, failures) => queue({ failures })),
-  set: choice(['add', 'remove', 'contains', 'read'], () => set()),
-  mutex: choice(['acquire', 'release'], (_, failures) => mutex({ failures })),
+  queue: defineModelEntry(['enqueue', 'dequeue'], (_, failures) => queue({ failures })),
+  set: defineModelEntry(['add', 'remove', 'contains', 'read'], () => set()),
+  mutex: defineModelEntry(['acquire', 'release'], (_, failures) => mutex({ failures })),
 }
 
-interface IsolationChoice extends Vocabulary {
+interface IsolationEntry extends Vocabulary {
   readonly check: (history: History, options: RegisterOptions) => IsolationResult
-  /** What it has to satisfy by default. */
+  /** The default consistency level. */
   readonly level: ConsistencyModel
 }
 
 const registers = { check: checkReadWriteRegister, functions: ['txn'], microOperations: ['r', 'w'] }
 
-const isolationModels: Readonly<Record<string, IsolationChoice>> = {
+const isolationModels: Readonly<Record<string, IsolationEntry>> = {
   'list-append': {
     check: checkListAppend,
     functions: ['txn'],
@@ -92,21 +102,24 @@ const isolationModels: Readonly<Record<string, IsolationChoice>> = {
     level: 'strict-serializable',
   },
   'rw-register': { ...registers, level: 'strict-serializable' },
-  // Reads that saw two writes in either order (Jepsen's `jepsen.tests.long-fork`) are what snapshot isolation adds to the
-  // parallel one.
+  // Long fork (`jepsen.tests.long-fork`: two reads see two writes in opposite orders) is allowed by
+  // parallel snapshot isolation but not by snapshot isolation.
   'long-fork': { ...registers, level: 'snapshot-isolation' },
 }
 
-/** What may be assumed of single registers, by the names of the command line. */
+/** Per-register assumptions, keyed by `--assume` value. */
 const assumptions = {
   'writes-follow-reads': { writesFollowReads: true },
   'sequential-keys': { sequentialKeys: true },
   'linearizable-keys': { linearizableKeys: true },
 } as const satisfies Record<string, RegisterOptions>
 
-/** Settles everything about the question before any history is read. @throws UsageError saying what to write instead. */
-export function judgeFor(question: HistoryQuestion): Judge {
-  const { model: name = '', consistency, initial, assume } = question
+/**
+ * Validates the options and creates the checker, before any history is read.
+ * @throws UsageError for invalid options.
+ */
+export function createHistoryChecker(checkOptions: HistoryCheckOptions): HistoryChecker {
+  const { model: name = '', consistency, initial, assume } = checkOptions
   const names = [
     ...Object.keys(models),
     ...Object.keys(isolationModels),
@@ -119,8 +132,8 @@ export function judgeFor(question: HistoryQuestion): Judge {
       `Expected --model to be one of ${names.join(', ')}, got ${name === '' ? 'none' : `'${name}'`}.${didYouMean(name, names)}`,
     )
   const contract = contracts[name]
-  if (contract !== undefined) return ofContract(name, contract, question)
-  const failures = oneOf('--failures', question.failures, ['ignored', 'observed'] as const)
+  if (contract !== undefined) return createContractChecker(name, contract, checkOptions)
+  const failures = parseChoice('--failures', checkOptions.failures, ['ignored', 'observed'] as const)
   if (assume !== undefined && name !== 'rw-register' && name !== 'bank')
     throw new UsageError(
       `Expected --assume with --model rw-register or bank only, got it with ${name}, which needs no assumptions.`,
@@ -129,17 +142,17 @@ export function judgeFor(question: HistoryQuestion): Judge {
   if (isolation !== undefined) {
     if (initial !== undefined)
       throw new UsageError(`Expected no --initial with --model ${name}, whose objects all begin empty.`)
-    const level = consistencyModel(consistency ?? isolation.level)
+    const level = parseConsistencyModel(consistency ?? isolation.level)
     const assumed = (assume?.split(',') ?? []).map(
-      (each) => assumptions[oneOf('--assume', each.trim(), Object.keys(assumptions) as never[])],
+      (item) => assumptions[parseChoice('--assume', item.trim(), Object.keys(assumptions) as never[])],
     )
     const options: RegisterOptions = Object.assign({ level }, ...assumed)
-    return (history, { onCertain }) => {
-      const transactions = inWordsOf(name, isolation, history)
+    return (history, { onEarlyVerdict }) => {
+      const transactions = normalizeHistory(name, isolation, history)
       const result = isolation.check(transactions, options)
-      if (result.verdict !== 'unknown' || result.complete) return isolationJudgement(result)
-      onCertain(isolationJudgement(result))
-      return isolationJudgement(
+      if (result.verdict !== 'unknown' || result.complete) return summarizeIsolationResult(result)
+      onEarlyVerdict(summarizeIsolationResult(result))
+      return summarizeIsolationResult(
         isolation.check(transactions, { ...options, effort: Number.MAX_SAFE_INTEGER }),
       )
     }
@@ -147,9 +160,10 @@ export function judgeFor(question: HistoryQuestion): Judge {
   if (name === 'bank') {
     if (consistency !== undefined)
       throw new UsageError('Expected no --consistency with --model bank, whose reads have to show one total.')
-    if (assume !== undefined) oneOf('--assume', assume, ['negative-balances'])
+    if (assume !== undefined) parseChoice('--assume', assume, ['negative-balances'])
     const options = { initial: parseInitial(initial), negativeBalances: assume !== undefined }
-    return (history) => checkBank(inWordsOf(name, { functions: ['read', 'transfer'] }, history), options)
+    return (history) =>
+      checkBank(normalizeHistory(name, { functions: ['read', 'transfer'] }, history), options)
   }
   if (consistency !== undefined && consistency !== 'linearizable')
     throw new UsageError(
@@ -158,47 +172,45 @@ export function judgeFor(question: HistoryQuestion): Judge {
   if (name === 'set-full') {
     const linearizable = consistency !== undefined
     return (history) =>
-      checkSetFull(inWordsOf(name, { functions: ['add', 'read'] }, history), { linearizable })
+      checkSetFull(normalizeHistory(name, { functions: ['add', 'read'] }, history), { linearizable })
   }
-  const { make, ...words } = models[name]!
+  const { make, ...vocabulary } = models[name]!
   const model = make(parseInitial(initial), failures)
-  return (history, limits) => linearizabilityJudgement(inWordsOf(name, words, history), model, limits)
+  return (history, hooks) => checkLinearizable(normalizeHistory(name, vocabulary, history), model, hooks)
 }
 
-/** @throws UsageError for an option that says nothing to the contract. */
-function ofContract(
+/** @throws UsageError for an option that the contract does not support. */
+function createContractChecker(
   name: string,
   contract: Contract,
-  { initial, assume, consistency }: HistoryQuestion,
-): Judge {
+  { initial, assume, consistency }: HistoryCheckOptions,
+): HistoryChecker {
   for (const [option, value] of Object.entries({ initial, assume, consistency }))
-    if (value !== undefined && !contract.takes.some((taken) => taken === option))
-      throw new UsageError(
-        `Expected no --${option} with --model ${name}, which knows what the system promises.`,
-      )
-  return contract.judge({
+    if (value !== undefined && !contract.supportedOptions.some((supported) => supported === option))
+      throw new UsageError(`Expected no --${option} with --model ${name}, whose guarantees are fixed.`)
+  return contract.createChecker({
     initial: parseInitial(initial),
-    assume: assume?.split(',').map((each) => each.trim()) ?? [],
+    assume: assume?.split(',').map((item) => item.trim()) ?? [],
   })
 }
 
-function linearizabilityJudgement(
+function checkLinearizable(
   history: History<ReadOperation, unknown>,
   model: Model<never, never, never>,
-  { stop, onCertain }: JudgeLimits,
-): Judgement {
-  const unexplained: Judgement = {
+  { stop, onEarlyVerdict }: CheckerHooks,
+): HistoryVerdict {
+  const unexplained: HistoryVerdict = {
     verdict: 'invalid',
-    explanation: 'The history is not linearizable; a larger --budget may tell why.',
+    explanation: 'The history is not linearizable; a larger --budget may find the cause.',
     details: {},
   }
-  const answer = checkLinearizability(history as History<never, never>, model, {
+  const result = checkLinearizability(history as History<never, never>, model, {
     budget: Number.MAX_SAFE_INTEGER,
     stop,
-    onViolation: () => onCertain(unexplained),
+    onViolation: () => onEarlyVerdict(unexplained),
   })
-  const { steps } = answer
-  switch (answer.verdict) {
+  const { steps } = result
+  switch (result.verdict) {
     case 'linearizable':
       if (history.some(({ outcome }) => outcome === 'ok'))
         return { verdict: 'valid', explanation: 'The history is linearizable.', details: { steps } }
@@ -208,21 +220,21 @@ function linearizabilityJudgement(
         details: { steps },
       }
     case 'not-linearizable': {
-      if (answer.violation === undefined) return { ...unexplained, details: { steps } }
-      const { stuck, minimal, explanation } = answer.violation
+      if (result.violation === undefined) return { ...unexplained, details: { steps } }
+      const { stuck, minimal, explanation } = result.violation
       return { verdict: 'invalid', explanation, details: { steps, stuck, minimal, explanation } }
     }
     case 'unknown': {
-      const undecided = answer.undecided.map((key) => key ?? null)
+      const undecided = result.undecided.map((key) => key ?? null)
       const explanation = 'Not decided within the budget; a larger --budget may help.'
       return { verdict: 'unknown', explanation, details: { steps, undecided } }
     }
     default:
-      return answer satisfies never
+      return result satisfies never
   }
 }
 
-function isolationJudgement(result: IsolationResult): Judgement {
+function summarizeIsolationResult(result: IsolationResult): HistoryVerdict {
   const { verdict, reason, level, counts, ruledOut, strongestLeft, anomalies } = result
   const shown = anomalies.filter(({ forbidden }) => forbidden).slice(0, 3)
   const explanation = [
@@ -239,7 +251,7 @@ function isolationJudgement(result: IsolationResult): Judgement {
   return { verdict, explanation, details }
 }
 
-/** Clojure's `nil`, or JSON; what is neither is taken for a text. */
+/** Parses Clojure's `nil` or JSON. Anything else is treated as a string. */
 function parseInitial(text: string | undefined): unknown {
   if (text === undefined) return undefined
   if (text === 'nil') return null
@@ -250,8 +262,15 @@ function parseInitial(text: string | undefined): unknown {
   }
 }
 
-/** The name that an option was given. @throws UsageError naming all that it may be. */
-export function oneOf<const Name extends string>(option: string, text: string, names: readonly Name[]): Name {
+/**
+ * Validates an option's value.
+ * @throws UsageError listing the allowed values.
+ */
+export function parseChoice<const Name extends string>(
+  option: string,
+  text: string,
+  names: readonly Name[],
+): Name {
   const found = names.find((name) => name === text)
   if (found === undefined)
     throw new UsageError(

@@ -1,22 +1,22 @@
 import { stripVTControlCharacters } from 'node:util'
 import type { Position } from '../../compiler/source-map.ts'
 
-/** What the bundler throws. */
+/** The shape of an error thrown by the bundler. */
 export interface BuildError {
   readonly message: string
   readonly errors?: readonly {
     readonly message: string
-    /** The file. */
+    /** Path of the file that contains the error. */
     readonly id?: string
     readonly loc?: { readonly line: number; readonly column: number }
   }[]
 }
 
 /**
- * The first mistake and its position, without colours and without the excerpt of code.
- * @param findSource maps a position in what a plugin has compiled to the source
+ * Formats the first error and its position, without colours or the code excerpt.
+ * @param findSource maps a position in a plugin's output back to the source
  */
-export function sentenceOf(
+export function formatBuildError(
   { message, errors }: BuildError,
   findSource = (_path: string, position: Position) => position,
 ): string {

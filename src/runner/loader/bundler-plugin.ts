@@ -5,11 +5,11 @@ import { compileCached } from '../../compiler/compile.ts'
 import { isTypeScript } from '../../compiler/files.ts'
 import { type Aliases, resolveInProject } from '../../compiler/resolve.ts'
 import { type Position, PositionMap } from '../../compiler/source-map.ts'
-import { ownFolder } from '../package-paths.ts'
+import { libraryRoot } from '../package-paths.ts'
 
 /**
- * Makes a bundle of users' files mean what the files do when they are run: their TypeScript goes
- * through the same compiler and resolver, not through the bundler's own. List it last.
+ * Compiles and resolves user files with lightcone's compiler instead of the bundler's, so that
+ * bundled code behaves like loaded code. Must be the last plugin.
  */
 export function createCompilerPlugin(): Plugin {
   const aliases = new Map<string, Aliases | null>()
@@ -37,5 +37,5 @@ export function findBundledSource(path: string, position: Position): Position {
 }
 
 function isCompiled(path: string): boolean {
-  return isAbsolute(path) && isTypeScript(path) && !path.startsWith(ownFolder)
+  return isAbsolute(path) && isTypeScript(path) && !path.startsWith(libraryRoot)
 }

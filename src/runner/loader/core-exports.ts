@@ -1,4 +1,5 @@
-// What most scenarios import of `lightcone`, and a run needs anyway or hardly feels. Any other name loads the rest.
+// The `lightcone` exports that most scenarios use and that are cheap to load. Importing any other
+// name loads the full library.
 export { always } from '../../checkers/always.ts'
 export { alwaysStep } from '../../checkers/always-step.ts'
 export { alwaysWithMemory } from '../../checkers/always-with-memory.ts'

@@ -1,13 +1,13 @@
 import { Session } from 'node:inspector'
 import { fileURLToPath } from 'node:url'
-import { WrittenPlaces } from './source-locations.ts'
+import { SourceMapper } from './source-locations.ts'
 import { findSourcePosition } from './stack-traces.ts'
 
-/** Finds out where functions are written; V8 alone knows, and tells debuggers. */
-export class SourceLines {
+/** Finds the source location of a function. V8 exposes it only through the inspector. */
+export class SourceLocator {
   private readonly session = new Session()
   private readonly scripts = new Map<string, string>()
-  private readonly written = new WrittenPlaces()
+  private readonly sourceMapper = new SourceMapper()
 
   constructor() {
     this.session.connect()
@@ -17,12 +17,15 @@ export class SourceLines {
     this.session.post('Debugger.enable')
   }
 
-  /** `lock.ts:12`, seen from where the command runs; `null` when nothing is known. */
-  of(handler: unknown): string | null {
-    const world = globalThis as { lightconeHandler?: unknown }
-    world.lightconeHandler = handler
-    let place: string | null = null
-    // Within one thread the answers come before `post` returns.
+  /**
+   * Returns a location such as `lock.ts:12`, relative to the working directory, or `null` if it is
+   * unknown.
+   */
+  locate(handler: unknown): string | null {
+    const globals = globalThis as { lightconeHandler?: unknown }
+    globals.lightconeHandler = handler
+    let result: string | null = null
+    // In a same-thread session, the callbacks run before `post` returns.
     this.session.post('Runtime.evaluate', { expression: 'lightconeHandler' }, (_error, found) => {
       const objectId = found?.result.objectId
       if (objectId === undefined) return
@@ -36,11 +39,11 @@ export class SourceLines {
           line: found.lineNumber + 1,
           column: found.columnNumber + 1,
         })
-        place = this.written.of(path, line - 1, column - 1)
+        result = this.sourceMapper.formatLocation(path, line - 1, column - 1)
       })
     })
-    delete world.lightconeHandler
-    return place
+    delete globals.lightconeHandler
+    return result
   }
 
   close(): void {
@@ -50,8 +53,8 @@ export class SourceLines {
 
 interface Location {
   readonly scriptId: string
-  /** From 0. */
+  /** Zero-based. */
   readonly lineNumber: number
-  /** From 0. */
+  /** Zero-based. */
   readonly columnNumber: number
 }

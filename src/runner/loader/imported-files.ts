@@ -1,15 +1,18 @@
 import { dirname, isAbsolute, resolve } from 'node:path'
 import { findFolderWith } from '../../compiler/files.ts'
 import { createCompilerPlugin } from './bundler-plugin.ts'
-import { packedOwnCode } from './user-bundle.ts'
+import { bundleUserCode } from './user-bundle.ts'
 
-/** A file, and all of the user's own that it imports or runs as programs, as far as they can be read; also those that are missing. */
-export async function importedFiles(path: string): Promise<string[]> {
+/**
+ * Returns `path` and the user files that it imports or runs as programs, including missing ones.
+ * Best effort if the code does not compile.
+ */
+export async function findImportedFiles(path: string): Promise<string[]> {
   const files = new Set([path])
   const programs = new Set([path])
   const project = findFolderWith('tsconfig.json', path)
   if (project !== null) files.add(resolve(project, 'tsconfig.json'))
-  const noted = {
+  const collectorPlugin = {
     name: 'lightcone-imported-files',
     resolveId(id: string, importer: string | undefined) {
       if (importer !== undefined && id.startsWith('.')) files.add(resolve(dirname(importer), id))
@@ -26,9 +29,10 @@ export async function importedFiles(path: string): Promise<string[]> {
     },
   }
   try {
-    for (const program of programs) await packedOwnCode(program, { plugins: [noted, createCompilerPlugin()] })
+    for (const program of programs)
+      await bundleUserCode(program, { plugins: [collectorPlugin, createCompilerPlugin()] })
   } catch {
-    // What is wrong with the code is told where it is run.
+    // Compile errors are reported when the scenario is loaded.
   }
   return [...files].filter((file) => isAbsolute(file) && !file.includes('node_modules'))
 }

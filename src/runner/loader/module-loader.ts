@@ -9,11 +9,11 @@ import { pathToFileURL } from 'node:url'
 import { isModuleNamespaceObject } from 'node:util/types'
 import { runInThisContext } from 'node:vm'
 import { type CompiledFile, CompileError, compileCached } from '../../compiler/compile.ts'
-import { isInstalled, isTypeScript, ownRequire } from '../../compiler/files.ts'
+import { isInstalled, isTypeScript, libraryRequire } from '../../compiler/files.ts'
 import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
 import { type ImportKind, resolveInProject, resolveModule } from '../../compiler/resolve.ts'
 import { findPosition, PositionMap } from '../../compiler/source-map.ts'
-import { withAmbient } from '../../simulation/ambient-guard.ts'
+import { withoutDeterminismGuard } from '../../simulation/ambient-guard.ts'
 import { importLightcone } from './library-imports.ts'
 import { findSourcePosition, registerSourceMap } from './stack-traces.ts'
 
@@ -32,17 +32,17 @@ export interface LoadedModule {
 
 type Body = Generator<string, void, unknown> | AsyncGenerator<string, void, unknown>
 
-/** Where a specifier leads: to a file that is compiled here, or to one that Node loads. */
+/** A resolved specifier. `isNative` is true if Node.js loads the file instead of this loader. */
 interface Target {
   readonly path: string
   readonly isNative: boolean
 }
 
-/** Runs each file once. Another loader runs it again. */
+/** Evaluates each file at most once. A new loader starts with fresh module state. */
 export class ModuleLoader {
   private readonly modules: Record<string, LoadedModule | undefined>
 
-  /** @param modules where loaded files are kept, by path */
+  /** @param modules the module cache, by path */
   constructor(modules: Record<string, LoadedModule | undefined> = Object.create(null)) {
     this.modules = modules
   }
@@ -61,14 +61,14 @@ export class ModuleLoader {
 
   /** @param importer the module that waits for this one in a static import */
   private async evaluate(path: string, importer: LoadedModule | null): Promise<LoadedModule> {
-    const known = this.modules[path]
-    const module = known ?? this.create(path)
-    // In a cycle, the importer goes on with the exports that exist so far.
-    for (let other = known; other !== undefined; other = other.waitingFor)
+    const cached = this.modules[path]
+    const module = cached ?? this.create(path)
+    // In an import cycle, the importer continues with the exports defined so far.
+    for (let other = cached; other !== undefined; other = other.waitingFor)
       if (other === importer) return module
     if (importer !== null) importer.waitingFor = module
     try {
-      if (known === undefined) module.evaluation = this.runAsync(module)
+      if (cached === undefined) module.evaluation = this.runAsync(module)
       await module.evaluation
     } finally {
       if (importer !== null) importer.waitingFor = undefined
@@ -93,8 +93,8 @@ export class ModuleLoader {
   }
 
   private evaluateSync(path: string): LoadedModule {
-    const known = this.modules[path]
-    if (known !== undefined) return known
+    const cached = this.modules[path]
+    if (cached !== undefined) return cached
     const module = this.create(path)
     try {
       if (module.compiled.hasTopLevelAwait)
@@ -113,8 +113,8 @@ export class ModuleLoader {
 
   private async importAsync(specifier: string, from: LoadedModule, isStatic: boolean): Promise<[Exports]> {
     const names = isStatic ? listUsedNames(specifier, from.compiled) : null
-    const own = importLightcone(specifier, names)
-    if (own !== undefined) return [own]
+    const lightconeExports = importLightcone(specifier, names)
+    if (lightconeExports !== undefined) return [lightconeExports]
     const { path, isNative } = findTarget(specifier, from, 'import')
     const { honoursEsModule } = from.compiled
     if (!isNative)
@@ -124,37 +124,37 @@ export class ModuleLoader {
     if (/\.(json|node)$/.test(path)) return [this.importSync(specifier, from)]
     const namespace = await import(/* @vite-ignore */ path === specifier ? path : pathToFileURL(path).href)
     // Node finds the named exports of CommonJS by a scan of its text, which misses some.
-    const script = ownRequire.cache[path]
+    const script = libraryRequire.cache[path]
     const isScript = script !== undefined && !isModuleNamespaceObject(script.exports)
     return [isScript ? wrapCommonJs(script.exports, honoursEsModule) : namespace]
   }
 
   private importSync(specifier: string, from: LoadedModule): Exports {
     const names = listUsedNames(specifier, from.compiled)
-    const own = importLightcone(specifier, names)
-    if (own !== undefined) return own
+    const lightconeExports = importLightcone(specifier, names)
+    if (lightconeExports !== undefined) return lightconeExports
     const { path, isNative } = findTarget(specifier, from, 'import')
     const { honoursEsModule } = from.compiled
     if (!isNative) return getNamespace(this.evaluateSync(path), names === null, honoursEsModule)
-    const exports = ownRequire(path)
+    const exports = libraryRequire(path)
     return isModuleNamespaceObject(exports) ? exports : wrapCommonJs(exports, honoursEsModule)
   }
 
   private require(specifier: string, from: LoadedModule): unknown {
-    const own = importLightcone(specifier, listUsedNames(specifier, from.compiled))
-    if (own !== undefined) return own
+    const lightconeExports = importLightcone(specifier, listUsedNames(specifier, from.compiled))
+    if (lightconeExports !== undefined) return lightconeExports
     const { path, isNative } = findTarget(specifier, from, 'require')
-    return isNative ? ownRequire(path) : this.evaluateSync(path).exports
+    return isNative ? libraryRequire(path) : this.evaluateSync(path).exports
   }
 
   /** A static import in CommonJS: a `require` that can wait for a top-level await. */
   private async requireAsync(specifier: string, from: LoadedModule): Promise<[unknown]> {
-    const own = importLightcone(specifier, listUsedNames(specifier, from.compiled))
-    if (own !== undefined) return [own]
+    const lightconeExports = importLightcone(specifier, listUsedNames(specifier, from.compiled))
+    if (lightconeExports !== undefined) return [lightconeExports]
     const { path, isNative } = findTarget(specifier, from, 'require')
     if (!isNative) return [(await this.evaluate(path, from)).exports]
     try {
-      return [ownRequire(path)]
+      return [libraryRequire(path)]
     } catch (error) {
       if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_REQUIRE_ASYNC_MODULE') throw error
       return [createNamespace(await import(/* @vite-ignore */ pathToFileURL(path).href))]
@@ -162,13 +162,16 @@ export class ModuleLoader {
   }
 
   private create(filename: string): LoadedModule {
-    const compiled = withAmbient(() => compileCached(filename, 'yield'))
+    const compiled = withoutDeterminismGuard(() => compileCached(filename, 'yield'))
     const module = { filename, compiled, exports: {}, loaded: false }
     this.modules[filename] = module
     return module
   }
 
-  /** Returns the generator of a file that is one; runs any other file to its end. */
+  /**
+   * Starts a module. Returns its generator if it has static imports or is an ES module, and
+   * otherwise runs it to completion.
+   */
   private start(module: LoadedModule): Body | undefined {
     const { filename, exports, compiled } = module
     const resolve = (specifier: string, kind: ImportKind) => findTarget(specifier, module, kind).path
@@ -208,7 +211,7 @@ function isGenerator({ isModule, staticImports }: CompiledFile): boolean {
   return isModule || staticImports.length > 0
 }
 
-/** The code is in a function of its own, so that it may declare any of the parameters again. */
+/** Wraps the code in an inner function, so that it may redeclare any of the parameters. */
 function createFunction(
   { filename, compiled }: LoadedModule,
   parameters: readonly string[],
@@ -220,8 +223,8 @@ function createFunction(
   try {
     return runInThisContext(`(${parameters}) => ${keyword} () {${code}\n}\n${map.toComment()}`, { filename })
   } catch (error) {
-    // A mistake that only the engine finds, such as a duplicate declaration. Node puts the line
-    // number, the line and a marker below it before the stack.
+    // An error that only V8 detects, such as a duplicate declaration. Node.js prefixes the stack
+    // with the line number, the line and a caret.
     const [, line, indent] = /^.*:(\d+)\n.*\n(\s*)\^/.exec((error as Error).stack ?? '') ?? []
     if (line === undefined) throw error
     const position = map.find({ line: Number(line), column: indent!.length + 1 })
@@ -229,12 +232,12 @@ function createFunction(
   }
 }
 
-/** @throws Error if the specifier leads nowhere. */
+/** @throws Error if the specifier cannot be resolved. */
 function findTarget(specifier: string, { filename, compiled }: LoadedModule, kind: ImportKind): Target {
   if (Module.isBuiltin(specifier) || specifier.startsWith('data:')) return { path: specifier, isNative: true }
   const importer = { path: filename, aliases: compiled.aliases }
-  const own = resolveInProject(specifier, importer)
-  const path = own ?? resolveModule(specifier, importer, kind)
+  const projectPath = resolveInProject(specifier, importer)
+  const path = projectPath ?? resolveModule(specifier, importer, kind)
   if (path === null) {
     const code = `${kind === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`
     const error = Object.assign(new Error(`Cannot find module '${specifier}'`), { code })
@@ -246,8 +249,9 @@ function findTarget(specifier: string, { filename, compiled }: LoadedModule, kin
     }
     throw error
   }
-  const isOwn = (own !== null || specifier.startsWith('#')) && (!isInstalled(path) || isInstalled(filename))
-  return { path, isNative: !isTypeScript(path) && !(isOwn && /\.([cm]?js|json)$/.test(path)) }
+  const isProjectFile =
+    (projectPath !== null || specifier.startsWith('#')) && (!isInstalled(path) || isInstalled(filename))
+  return { path, isNative: !isTypeScript(path) && !(isProjectFile && /\.([cm]?js|json)$/.test(path)) }
 }
 
 /** The imported names that are left once types are removed; `null` if any name may be used. */
@@ -256,11 +260,14 @@ function listUsedNames(specifier: string, { importedNames, code }: CompiledFile)
   return names?.filter((name) => new RegExp(`\\.${name.replace(/\W/g, '.')}\\b`).test(code)) ?? null
 }
 
-/** @param isWhole whether the importer can see the keys, and not only read some of them */
-function getNamespace(module: LoadedModule, isWhole: boolean, honoursEsModule: boolean): Exports {
+/**
+ * @param needsAllKeys whether the importer may enumerate the exports, rather than only read known
+ *   names
+ */
+function getNamespace(module: LoadedModule, needsAllKeys: boolean, honoursEsModule: boolean): Exports {
   const { exports, compiled, loaded } = module
   if (!compiled?.isModule || !Object(exports).__esModule) return wrapCommonJs(exports, honoursEsModule)
-  if (!isWhole || !loaded) return exports
+  if (!needsAllKeys || !loaded) return exports
   module.namespace ??= createNamespace(exports)
   return module.namespace
 }

@@ -1,60 +1,64 @@
 import { readFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
-import { shellWord } from '../../corpus/command-text.ts'
+import { quoteShellArgument } from '../../corpus/command-text.ts'
 import { isFile } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 import { withParameters } from '../../simulation/parameters.ts'
 import { isScenario, type Scenario } from '../../simulation/scenario.ts'
-import { importedModules, ownFolder } from '../package-paths.ts'
+import { libraryRoot, publicModules } from '../package-paths.ts'
 import { ModuleLoader } from './module-loader.ts'
-import { oneScenarioFile, type ScenarioFile } from './scenario-files.ts'
+import { findSingleScenarioFile, type ScenarioFile } from './scenario-files.ts'
 import { isSelfContained, sharedLoader } from './shared-loader.ts'
-import { giveUsersTheirOwn } from './user-console.ts'
+import { redirectUserConsole } from './user-console.ts'
 
 export interface LoadedScenario {
   readonly file: ScenarioFile
   readonly scenario: Scenario
 }
 
-/** The scenario that a file exports by default. @throws UsageError when it has none, or does not load. */
+/**
+ * Loads a file's default-exported scenario.
+ * @throws UsageError if there is none or the file fails to load.
+ */
 export async function loadScenario(file: ScenarioFile, loader = sharedLoader): Promise<Scenario> {
   const path = relative(process.cwd(), file.path)
-  if (isTest(file.path, textOf(file)))
+  if (isTest(file.path, readSource(file)))
     throw new UsageError(
-      `Expected a scenario, got the test ${path}, which vitest runs:\n  npx vitest run ${shellWord(path)}`,
+      `Expected a scenario, got the test ${path}, which vitest runs:\n  npx vitest run ${quoteShellArgument(path)}`,
     )
-  const exported = await defaultOf(file, loader)
-  if (isScenario(exported)) return varied(exported, file)
+  const exported = await importDefault(file, loader)
+  if (isScenario(exported)) return applyParameters(exported, file)
   throw new UsageError(
     `Expected ${path} to have 'export default scenario({ … })', got ${typeof exported} by default export (as '${file.name}').`,
   )
 }
 
-/** A copy of a loaded scenario in which no run has left anything; `null` where only another thread can have one. */
-export async function untouchedScenario(file: ScenarioFile): Promise<Scenario | null> {
+/** Reloads a scenario with fresh module state. Returns `null` if that requires a new thread. */
+export async function loadFreshScenario(file: ScenarioFile): Promise<Scenario | null> {
   try {
     return isSelfContained(file.path) ? await loadScenario(file, new ModuleLoader()) : null
   } catch {
-    // The file has been broken since it was loaded: that thread will report how.
+    // The file has changed and no longer loads. The worker thread will report the error.
     return null
   }
 }
 
-function varied(scenario: Scenario, { parameters }: ScenarioFile): Scenario {
+function applyParameters(scenario: Scenario, { parameters }: ScenarioFile): Scenario {
   return parameters === undefined ? scenario : withParameters(scenario, parameters)
 }
 
 /**
- * The scenario of a file that was found in a folder; `null` when it is a test, or has none. What neither makes a scenario
- * nor exports anything by default is not even run.
- * @throws UsageError when it imports lightcone and does not load: a scenario with a typo must not go unseen.
+ * Loads a file found in a folder. Returns `null` for tests and files without a scenario. A file
+ * with neither a `scenario(` call nor a default export is not executed.
+ * @throws UsageError if the file imports lightcone but fails to load, so that a broken scenario is
+ *   not silently skipped.
  */
-export async function scenarioIfAny(file: ScenarioFile): Promise<Scenario | null> {
-  const text = textOf(file)
+export async function tryLoadScenario(file: ScenarioFile): Promise<Scenario | null> {
+  const text = readSource(file)
   if (isTest(file.path, text) || !(/\bscenario\s*\(/.test(text) || exportsByDefault(text))) return null
   try {
-    const exported = await defaultOf(file)
+    const exported = await importDefault(file)
     return isScenario(exported) ? exported : null
   } catch (error) {
     if (/['"]lightcone(\/[\w-]+)?['"]/.test(text)) throw error
@@ -63,7 +67,7 @@ export async function scenarioIfAny(file: ScenarioFile): Promise<Scenario | null
 }
 
 /** @throws UsageError when it cannot be read. */
-function textOf({ path }: ScenarioFile): string {
+function readSource({ path }: ScenarioFile): string {
   try {
     return readFileSync(path, 'utf8')
   } catch (error) {
@@ -73,7 +77,10 @@ function textOf({ path }: ScenarioFile): string {
   }
 }
 
-/** Whether a test runner is to run a file: it is imported, or the file has its name from it and nothing for others. */
+/**
+ * Returns true if the file imports a test runner, or is named like a test and has no default
+ * export.
+ */
 function isTest(path: string, text: string): boolean {
   if (/\bfrom\s*['"](?:vitest|node:test)['"]/.test(text)) return true
   return /\.(?:test|spec)\.m?[jt]s$/.test(path) && !exportsByDefault(text)
@@ -83,35 +90,41 @@ function exportsByDefault(text: string): boolean {
   return /\bexport\s+default\b|\bas\s+default\b|\bmodule\.exports\b/.test(text)
 }
 
-async function defaultOf({ path }: ScenarioFile, loader = sharedLoader): Promise<unknown> {
-  giveUsersTheirOwn()
+async function importDefault({ path }: ScenarioFile, loader = sharedLoader): Promise<unknown> {
+  redirectUserConsole()
   try {
     return (await loader.importFile(path)).default
   } catch (error) {
-    // What the file did wrong, in its own words: a scenario that does not fit together, a typo, a missing import.
-    const found = placeOf(error)
-    const place = found ? ` (line:column ${found.place})` : ''
-    const said = wordsOfMissingEntry(error) ?? firstLine(error)
-    throw new UsageError(`In ${relative(process.cwd(), found?.file ?? path)}: ${said}${place}`)
+    // Report the user's own error: an invalid scenario, a typo or a missing import.
+    const found = findUserSourceLocation(error)
+    const position = found ? ` (line:column ${found.position})` : ''
+    const reason = describeMissingEntryPoint(error) ?? firstLine(error)
+    throw new UsageError(`In ${relative(process.cwd(), found?.file ?? path)}: ${reason}${position}`)
   }
 }
 
-/** The one scenario that an argument means. @throws UsageError when it means none, or several. */
-export async function oneScenario(given: string): Promise<LoadedScenario> {
-  const file = oneScenarioFile(given)
+/**
+ * Loads the single scenario that an argument names.
+ * @throws UsageError if it matches none or several.
+ */
+export async function loadSingleScenario(argument: string): Promise<LoadedScenario> {
+  const file = findSingleScenarioFile(argument)
   return { file, scenario: await loadScenario(file) }
 }
 
-/** What to say where a file imports an entry point that lightcone does not have; Node names its file where that is installed. */
-function wordsOfMissingEntry(error: unknown): string | null {
+/**
+ * Explains an import of an unknown lightcone entry point. In an installed package, Node.js reports
+ * the resolved path instead of the specifier.
+ */
+function describeMissingEntryPoint(error: unknown): string | null {
   const entry = /^Cannot find module '(?:lightcone\/|.*[\\/]dist[\\/]entries[\\/])([\w-]+)(?:\.js)?'/
   const name = entry.exec(firstLine(error))?.[1]
   if (name === undefined) return null
-  const known = Object.keys(importedModules)
+  const known = Object.keys(publicModules)
   return `Expected to import from ${known.join(', ')}, got 'lightcone/${name}'.${didYouMean(`lightcone/${name}`, known)}`
 }
 
-/** The first line of what it says. */
+/** Returns the first non-empty line of an error's message. */
 function firstLine(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   return (
@@ -122,13 +135,13 @@ function firstLine(error: unknown): string {
   )
 }
 
-/** The innermost place in the user's code that an error tells. */
-function placeOf(error: unknown): { readonly file: string; readonly place: string } | null {
-  const told = error instanceof Error ? `${error.message}\n${error.stack}` : ''
-  for (const [, path, place] of told.matchAll(/((?:\/|[A-Z]:\\)[^()\n]+?):(\d+:\d+)\)?$/gm)) {
+/** Returns the innermost location in user code that appears in an error's message or stack. */
+function findUserSourceLocation(error: unknown): { readonly file: string; readonly position: string } | null {
+  const errorText = error instanceof Error ? `${error.message}\n${error.stack}` : ''
+  for (const [, path, position] of errorText.matchAll(/((?:\/|[A-Z]:\\)[^()\n]+?):(\d+:\d+)\)?$/gm)) {
     const file = resolve(path!)
-    if (isFile(file) && !file.startsWith(ownFolder) && !file.includes('node_modules'))
-      return { file, place: place! }
+    if (isFile(file) && !file.startsWith(libraryRoot) && !file.includes('node_modules'))
+      return { file, position: position! }
   }
   return null
 }

@@ -10,9 +10,9 @@ import { createCompilerPlugin } from './bundler-plugin.ts'
 import { ModuleLoader } from './module-loader.ts'
 import type { ScenarioFile } from './scenario-files.ts'
 import { loadScenario } from './scenario-loader.ts'
-import { packedOwnCode } from './user-bundle.ts'
+import { bundleUserCode } from './user-bundle.ts'
 
-/** Code with these may run files that a bundler cannot see. */
+/** Matches code that may load files that a bundler cannot see. */
 const loadsAtRunTime = /["'`]lightcone\/(host|maelstrom)["'`]|\bimport\(/
 
 /** A call of the function that `createRequire` returns, with a relative path. */
@@ -49,8 +49,8 @@ export async function sourceDigest(file: ScenarioFile): Promise<string> {
   return hash.digest('hex')
 }
 
-/** The digest in checkpoints of 0.1.0, whose TypeScript the bundler compiled by itself. */
-export async function bundlerDigest(file: ScenarioFile): Promise<string> {
+/** The digest used in checkpoints from version 0.1.0, where the bundler compiled the TypeScript. */
+export async function legacySourceDigest(file: ScenarioFile): Promise<string> {
   return createHash('sha256')
     .update(await bundle(file, false))
     .digest('hex')
@@ -59,7 +59,7 @@ export async function bundlerDigest(file: ScenarioFile): Promise<string> {
 async function bundle({ path, name }: ScenarioFile, usesCompiler: boolean): Promise<string> {
   try {
     const plugins = usesCompiler ? [requiredFilesPlugin, createCompilerPlugin()] : []
-    return await packedOwnCode(realpathSync(path), { minify: true, plugins })
+    return await bundleUserCode(realpathSync(path), { minify: true, plugins })
   } catch (error) {
     throw new UsageError(
       `Expected code that can be bundled, to compute the hash of '${name}', but: ${error instanceof Error ? error.message : String(error)}`,
@@ -67,9 +67,7 @@ async function bundle({ path, name }: ScenarioFile, usesCompiler: boolean): Prom
   }
 }
 
-/**
- * The hashes of the programs of a scenario, with each value of each parameter that a seed may draw.
- */
+/** Hashes a scenario's Node.js programs, for every value of every swarm parameter. */
 function hashPrograms(scenario: Scenario): string[] {
   const variants = Object.entries(scenario.swarm ?? {}).flatMap(([name, values]) =>
     values.map((value) => withParameters(scenario, { [name]: value })),

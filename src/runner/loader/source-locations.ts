@@ -1,27 +1,26 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { SourceMap, type SourceMapPayload } from 'node:module'
 import { dirname, relative, resolve } from 'node:path'
-import { ownFolder, resolvePackagePath } from '../package-paths.ts'
+import { libraryRoot, resolvePackagePath } from '../package-paths.ts'
 
-/** Tells where code is written. */
-export class WrittenPlaces {
-  /** Of lightcone's own modules, by their paths; `null` of one that is not built. */
+/** Formats code positions, applying source maps to lightcone's own modules. */
+export class SourceMapper {
+  /** Source maps by module path; `null` for a module that has none. */
   private readonly maps = new Map<string, SourceMap | null>()
 
   /**
-   * `lock.ts:12`, seen from where the command runs.
-   * @param line from 0
-   * @param column from 0
+   * Returns a location such as `lock.ts:12`, relative to the working directory. `line` and `column`
+   * are zero-based.
    */
-  of(path: string, line: number, column: number): string {
-    if (!path.startsWith(ownFolder)) return `${relative(process.cwd(), path)}:${line + 1}`
-    const source = this.mapOf(path)?.findEntry(line, column)
+  formatLocation(path: string, line: number, column: number): string {
+    if (!path.startsWith(libraryRoot)) return `${relative(process.cwd(), path)}:${line + 1}`
+    const source = this.loadSourceMap(path)?.findEntry(line, column)
     return source !== undefined && 'originalSource' in source
-      ? `lightcone/${relative(sources, resolve(dirname(path), source.originalSource))}:${source.originalLine + 1}`
-      : `lightcone/${relative(ownFolder, path)}:${line + 1}`
+      ? `lightcone/${relative(sourceRoot, resolve(dirname(path), source.originalSource))}:${source.originalLine + 1}`
+      : `lightcone/${relative(libraryRoot, path)}:${line + 1}`
   }
 
-  private mapOf(path: string): SourceMap | null {
+  private loadSourceMap(path: string): SourceMap | null {
     let map = this.maps.get(path)
     if (map === undefined) {
       const file = `${path}.map`
@@ -34,4 +33,4 @@ export class WrittenPlaces {
   }
 }
 
-const sources = resolvePackagePath('src')
+const sourceRoot = resolvePackagePath('src')

@@ -1,10 +1,10 @@
 import { type InputOptions, type OutputOptions, rolldown } from 'rolldown'
 
 /**
- * A user's file with all of the user's own that it imports, as one module.
- * @throws Error when the code cannot be packed.
+ * Bundles a user's file and its imports, except lightcone and Node.js built-ins, into one module.
+ * @throws Error if bundling fails.
  */
-export async function packedOwnCode(
+export async function bundleUserCode(
   path: string,
   { plugins, minify = false }: Pick<InputOptions, 'plugins'> & Pick<OutputOptions, 'minify'>,
 ): Promise<string> {

@@ -1,9 +1,9 @@
 import { Console } from 'node:console'
 
 /**
- * Sends to standard error what handlers and scenarios print, in this thread: it is no part of what a command prints, and
- * `--json` stays JSON.
+ * Redirects this thread's global console to standard error, so that logging in user code cannot
+ * corrupt command output such as `--json`.
  */
-export function giveUsersTheirOwn(): void {
+export function redirectUserConsole(): void {
   Object.assign(globalThis.console, new Console(process.stderr))
 }

@@ -1,55 +1,65 @@
 import { dirname } from 'node:path'
 import { UsageError } from '../../kernel/errors.ts'
-import { type FoundFile, foundFiles, projectFiles, type ScenarioFile } from '../loader/scenario-files.ts'
-import { scenarioIfAny } from '../loader/scenario-loader.ts'
-import { type PlantedCode, plantedCode } from './instrumented-bundle.ts'
-import { importedBy } from './transitive-imports.ts'
+import {
+  type FoundFile,
+  listProjectFiles,
+  resolveArguments,
+  type ScenarioFile,
+} from '../loader/scenario-files.ts'
+import { tryLoadScenario } from '../loader/scenario-loader.ts'
+import { type InstrumentedCode, instrumentScenarios } from './instrumented-bundle.ts'
+import { collectTransitiveImports } from './transitive-imports.ts'
 
-/** What is mutated, and the scenarios that judge it. */
-export interface Experiment extends PlantedCode {
+/** The instrumented code and the scenarios that test it. */
+export interface MutationTarget extends InstrumentedCode {
   readonly scenarios: readonly ScenarioFile[]
 }
 
 /**
- * The experiment that arguments ask for. Scenarios judge all protocols that they import, the user's own before lightcone's; a file
- * that has no scenario is a protocol, and judged by the project's scenarios that import it.
- * @throws UsageError for an argument that means no file, and for a protocol that no scenario imports.
+ * Resolves the arguments of `mutate`. For a scenario, the protocols it imports are mutated: the
+ * user's if any, else the built-in ones. Any other file is a protocol, and is tested by the
+ * project's scenarios that import it.
+ * @throws UsageError if an argument matches no file, or no scenario imports a protocol.
  */
-export async function experimentOf(given: readonly string[]): Promise<Experiment> {
-  const named = foundFiles(given)
-  const scenarios = await withScenario(named)
-  const isProtocol = ({ path, isNamed }: FoundFile) => isNamed && scenarios.every((one) => one.path !== path)
+export async function resolveMutationTarget(args: readonly string[]): Promise<MutationTarget> {
+  const named = resolveArguments(args)
+  const scenarios = await filterScenarioFiles(named)
+  const isProtocol = ({ path, isNamed }: FoundFile) =>
+    isNamed && scenarios.every((scenario) => scenario.path !== path)
   const protocols = named.filter(isProtocol).map(({ path }) => path)
-  if (scenarios.length > 0) return await experiment(scenarios, protocols)
-  const neighbours = foundFiles(protocols.map((path) => dirname(path)))
-  const others = [...neighbours, ...projectFiles()].filter(({ path }) => !protocols.includes(path))
-  const candidates = await withScenario(others)
-  const { imports } = await plantedCode(candidates, { isMutated: () => false, ownProtocols: false })
-  const judges = candidates.filter(({ path }) => {
-    const imported = importedBy(path, imports)
+  if (scenarios.length > 0) return await instrumentTarget(scenarios, protocols)
+  const neighbours = resolveArguments(protocols.map((path) => dirname(path)))
+  const others = [...neighbours, ...listProjectFiles()].filter(({ path }) => !protocols.includes(path))
+  const candidates = await filterScenarioFiles(others)
+  const { imports } = await instrumentScenarios(candidates, {
+    isMutated: () => false,
+    mutatesBuiltIns: false,
+  })
+  const importers = candidates.filter(({ path }) => {
+    const imported = collectTransitiveImports(path, imports)
     return protocols.some((protocol) => imported.has(protocol))
   })
-  if (judges.length > 0) return await experiment(judges, protocols)
+  if (importers.length > 0) return await instrumentTarget(importers, protocols)
   throw new UsageError(
-    `Expected a scenario, or a protocol that a scenario beside it or of the project imports, got ${given.join(', ')}.`,
+    `Expected a scenario, or a protocol that a scenario beside it or of the project imports, got ${args.join(', ')}.`,
   )
 }
 
-/** @param protocols what is mutated; all that there are when empty */
-async function experiment(
+/** @param protocols the files to mutate; empty for all */
+async function instrumentTarget(
   scenarios: readonly ScenarioFile[],
   protocols: readonly string[],
-): Promise<Experiment> {
+): Promise<MutationTarget> {
   const isMutated = (path: string) => protocols.length === 0 || protocols.includes(path)
-  const planted = await plantedCode(scenarios, { isMutated, ownProtocols: false })
-  if (planted.planting.definesNodes || protocols.length > 0) return { scenarios, ...planted }
-  return { scenarios, ...(await plantedCode(scenarios, { isMutated, ownProtocols: true })) }
+  const instrumented = await instrumentScenarios(scenarios, { isMutated, mutatesBuiltIns: false })
+  if (instrumented.instrumenter.definesNodes || protocols.length > 0) return { scenarios, ...instrumented }
+  return { scenarios, ...(await instrumentScenarios(scenarios, { isMutated, mutatesBuiltIns: true })) }
 }
 
-/** Those of the files that have a scenario, none twice. */
-async function withScenario(files: readonly FoundFile[]): Promise<ScenarioFile[]> {
+/** Returns the files that export a scenario, without duplicates. */
+async function filterScenarioFiles(files: readonly FoundFile[]): Promise<ScenarioFile[]> {
   const found = new Map<string, ScenarioFile>()
   for (const { name, path } of files)
-    if (!found.has(path) && (await scenarioIfAny({ name, path })) !== null) found.set(path, { name, path })
+    if (!found.has(path) && (await tryLoadScenario({ name, path })) !== null) found.set(path, { name, path })
   return [...found.values()]
 }

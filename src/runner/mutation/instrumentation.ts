@@ -1,124 +1,143 @@
-import { asksWhetherToTell, type Changes, changesOf, nameOf, type Place } from './mutation-operators.ts'
-import { partsOf, type SyntaxNode, statementsOf } from './syntax.ts'
+import {
+  findMutations,
+  getIdentifierName,
+  isNoteOnlyIf,
+  type Mutations,
+  type SyntaxPath,
+} from './mutation-operators.ts'
+import { getChildren, parseStatements, type SyntaxNode } from './syntax.ts'
 
-/** A protocol with one small change. */
+/** One small change to a protocol. */
 export interface Mutant {
-  /** The file, and where in its text the change is. */
+  /** The file that contains the change, at offset `start`. */
   readonly path: string
   readonly start: number
   readonly original: string
   readonly changed: string
-  /** The declaration in which it is, by its place among all. */
+  /** Index of the enclosing declaration. */
   readonly declaration: number
 }
 
-/** What stands by itself in a file, or defines a kind of node. */
+/** A top-level statement or a node definition. */
 export interface Declaration {
   readonly path: string
-  /** The names that it gives, and all that it uses: what a node calls is found by them. */
+  /** The names it declares. Together with `uses`, they give the reference graph. */
   readonly names: readonly string[]
   readonly uses: ReadonlySet<string>
 }
 
-/** The function by which planted code asks whether the mutant of a number is the one to be. */
-export const switchName = 'lightconeMutant'
+/** The global function that instrumented code calls to ask whether a mutant is active. */
+export const MUTANT_SWITCH_NAME = 'lightconeMutant'
 
-interface Site extends Changes {
+interface MutationSite extends Mutations {
   readonly start: number
   readonly end: number
-  /** Whether it is one of the parts that a kind of node is defined by. */
-  readonly isOfDefinition: boolean
-  /** The number of the first of its mutants. */
-  readonly first: number
+  /** True for a property passed directly to `defineNode` or `defineProgram`. */
+  readonly isDefinitionProperty: boolean
+  /** ID of the site's first mutant. */
+  readonly firstId: number
 }
 
-/** Mutants by their numbers, from 1, all of them in the code at once: each is switched on where it is asked for. */
-export class Planting {
+/**
+ * Compiles all mutants into the code at once, each behind a run-time switch (mutant schemata). IDs
+ * start at 1.
+ */
+export class Instrumenter {
   readonly mutants: Mutant[] = []
   readonly declarations: Declaration[] = []
-  /** Whether a file defines nodes of the system under test, and not only its clients. */
+  /** True once a file defines a node that is not a client. */
   definesNodes = false
 
-  /** The text of a file with its mutants. */
-  plant(path: string, text: string): string {
-    const sites: Site[] = []
-    for (const statement of statementsOf(path, text)) this.declare(statement, { path, text, sites })
-    // What holds others before these.
-    return withSwitches(
+  /** Returns a file's text with its mutants inserted. */
+  instrument(path: string, text: string): string {
+    const sites: MutationSite[] = []
+    for (const statement of parseStatements(path, text)) this.declare(statement, { path, text, sites })
+    // Sort enclosing sites before the sites they contain.
+    return insertSwitches(
       text,
       sites.sort((a, b) => a.start - b.start || b.end - a.end),
     )
   }
 
-  private declare(root: SyntaxNode, file: { path: string; text: string; sites: Site[] }): void {
+  private declare(root: SyntaxNode, file: { path: string; text: string; sites: MutationSite[] }): void {
     const declaration = this.declarations.length
     const uses = new Set<string>()
-    this.declarations.push({ path: file.path, names: namesOf(root), uses })
-    const visit = (node: SyntaxNode, place: Place | null, isInFunction: boolean) => {
-      const name = nameOf(node)
-      if (name !== null && !isField(place)) uses.add(name)
+    this.declarations.push({ path: file.path, names: getDeclaredNames(root), uses })
+    const visit = (node: SyntaxNode, path: SyntaxPath | null, isInFunction: boolean) => {
+      const name = getIdentifierName(node)
+      if (name !== null && !isField(path)) uses.add(name)
       if (node !== root && isDefinition(node)) {
         if (!/\bclient: true\b/.test(file.text.slice(node.start, node.end))) this.definesNodes = true
         this.declare(node, file)
         return
       }
-      const changes = place && changesOf(node, place, file.text)
-      // What runs once, as a module is loaded, is no part of what nodes do; which fields are persistent is asked as they start.
-      if (changes && (isInFunction || changes.form === 'property')) {
+      const mutations = path && findMutations(node, path, file.text)
+      // Skip code that runs at module load, which is not node behaviour. The exception is
+      // `persistent`, which is read when a node starts.
+      if (mutations && (isInFunction || mutations.form === 'property')) {
         const { start, end } = node
-        const isOfDefinition = isDefinition(place!.above?.parent)
-        file.sites.push({ ...changes, start, end, isOfDefinition, first: this.mutants.length + 1 })
+        const isDefinitionProperty = isDefinition(path!.parentPath?.parent)
+        file.sites.push({ ...mutations, start, end, isDefinitionProperty, firstId: this.mutants.length + 1 })
         const original = file.text.slice(start, end)
-        for (const changed of changes.texts)
+        for (const changed of mutations.replacements)
           this.mutants.push({ path: file.path, start, original, changed, declaration })
       }
       const isFunction = isInFunction || /Function/.test(node.type)
-      if (asksWhetherToTell(node)) return
-      for (const { part, field } of partsOf(node))
-        visit(part, { parent: node, field, above: place }, isFunction)
+      if (isNoteOnlyIf(node)) return
+      for (const { child, field } of getChildren(node))
+        visit(child, { parent: node, field, parentPath: path }, isFunction)
     }
     visit(root, null, false)
   }
 }
 
 function isDefinition(node: SyntaxNode | undefined): boolean {
-  return node?.type === 'CallExpression' && /^define(Node|Program)$/.test(nameOf(node.callee) ?? '')
+  return (
+    node?.type === 'CallExpression' && /^define(Node|Program)$/.test(getIdentifierName(node.callee) ?? '')
+  )
 }
 
-/** Whether a name is that of a field, as `log` in `server.log` and `{ log: [] }`. */
-function isField(place: Place | null): boolean {
-  return (place?.field === 'property' || place?.field === 'key') && place.parent.computed !== true
+/** Returns true for a property name, such as `log` in `server.log` or `{ log: [] }`. */
+function isField(path: SyntaxPath | null): boolean {
+  return (path?.field === 'property' || path?.field === 'key') && path.parent.computed !== true
 }
 
-/** What a statement declares. */
-function namesOf(statement: SyntaxNode): string[] {
+function getDeclaredNames(statement: SyntaxNode): string[] {
   const { id, declaration, declarations } = statement
-  const parts = [id, ...((declarations as readonly SyntaxNode[] | undefined) ?? []).map((one) => one.id)]
-  const own = parts.flatMap((part) => nameOf(part) ?? [])
-  return declaration ? [...own, ...namesOf(declaration as SyntaxNode)] : own
+  const parts = [
+    id,
+    ...((declarations as readonly SyntaxNode[] | undefined) ?? []).map((declarator) => declarator.id),
+  ]
+  const names = parts.flatMap((child) => getIdentifierName(child) ?? [])
+  return declaration ? [...names, ...getDeclaredNames(declaration as SyntaxNode)] : names
 }
 
-function withSwitches(text: string, sites: readonly Site[]): string {
+function insertSwitches(text: string, sites: readonly MutationSite[]): string {
   let next = 0
-  const planted = (start: number, end: number): string => {
-    let [code, at] = ['', start]
+  const render = (start: number, end: number): string => {
+    let [code, offset] = ['', start]
     for (let site = sites[next]; site !== undefined && site.start < end; site = sites[next]) {
       next++
-      code += text.slice(at, site.start) + switched(site, planted(site.start, site.end))
-      at = site.end
+      code += text.slice(offset, site.start) + renderSwitch(site, render(site.start, site.end))
+      offset = site.end
     }
-    return code + text.slice(at, end)
+    return code + text.slice(offset, end)
   }
-  return planted(0, text.length)
+  return render(0, text.length)
 }
 
-function switched({ form, texts, first, isOfDefinition }: Site, original: string): string {
-  // In braces, so that an `else` stays where it belongs.
-  if (form === 'statement') return `{ if (!${switchName}(${first})) { ${original} } }`
+function renderSwitch(
+  { form, replacements, firstId, isDefinitionProperty }: MutationSite,
+  original: string,
+): string {
+  // The braces keep a following `else` attached to its own `if`.
+  if (form === 'statement') return `{ if (!${MUTANT_SWITCH_NAME}(${firstId})) { ${original} } }`
   const isProperty = form === 'property'
   const value = (text: string) => (isProperty ? `({ ${text} }).persistent` : text)
-  const choices = texts.map((text, index) => `${switchName}(${first + index}) ? ${value(text)} : `)
+  const choices = replacements.map(
+    (text, index) => `${MUTANT_SWITCH_NAME}(${firstId + index}) ? ${value(text)} : `,
+  )
   const choice = `(${choices.join('')}${value(original)})`
   if (!isProperty) return choice
-  return isOfDefinition ? `persistent: () => ${choice}` : `get persistent() { return ${choice} }`
+  return isDefinitionProperty ? `persistent: () => ${choice}` : `get persistent() { return ${choice} }`
 }

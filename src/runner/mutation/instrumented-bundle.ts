@@ -4,43 +4,42 @@ import { rolldown } from 'rolldown'
 import { UsageError } from '../../kernel/errors.ts'
 import { createCompilerPlugin } from '../loader/bundler-plugin.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { importedModules, ownModule, portableModules } from '../package-paths.ts'
-import { Planting } from './instrumentation.ts'
+import { browserModules, publicModules, resolveLibraryModule } from '../package-paths.ts'
+import { Instrumenter } from './instrumentation.ts'
 
-/** Scenarios with their protocols, and all mutants of these, as one module. */
-export interface PlantedCode {
-  /** It exports the list `scenarios`. */
+/** One module that contains the scenarios, their protocols and all mutants. */
+export interface InstrumentedCode {
+  /** The module's source. It exports the array `scenarios`. */
   readonly code: string
-  readonly planting: Planting
-  /** What each file imports, by their paths. */
+  readonly instrumenter: Instrumenter
+  /** Each file's direct imports, by path. */
   readonly imports: ReadonlyMap<string, readonly string[]>
 }
 
-/** Which files get mutants. */
-export interface Mutated {
-  /** Of the user's files. */
+/** Selects the files to mutate. */
+export interface MutationScope {
+  /** Selects among the user's files. */
   readonly isMutated: (path: string) => boolean
-  /** Whether the protocols that come with lightcone do. */
-  readonly ownProtocols: boolean
+  /** Whether to mutate lightcone's built-in protocols. */
+  readonly mutatesBuiltIns: boolean
 }
 
 const entry = '\0lightcone-mutants'
-/** Where its modules are. */
-const home = `${dirname(ownModule('index'))}${sep}`
+const libraryRoot = `${dirname(resolveLibraryModule('index'))}${sep}`
 
 /**
- * Packs scenario files with all they import, and plants mutants in the files that are asked for. The engine is no part of it:
- * scenarios get the very one that runs them.
+ * Bundles scenario files with their imports and inserts mutants into the selected files. The engine
+ * stays external, so scenarios use the instance that runs them.
  *
- * Stryker's instrumenter would plant mutants as well, but brings Babel to all users, and none of its mutants forgets a persistent
- * field or leaves out a call; rolldown is here, and reads TypeScript.
- * @throws UsageError when the code cannot be packed.
+ * Stryker's instrumenter is not used: it would add Babel to every install, and has no mutants that
+ * drop a persistent field or a call.
+ * @throws UsageError if bundling fails.
  */
-export async function plantedCode(
+export async function instrumentScenarios(
   files: readonly ScenarioFile[],
-  { isMutated, ownProtocols }: Mutated,
-): Promise<PlantedCode> {
-  const planting = new Planting()
+  { isMutated, mutatesBuiltIns }: MutationScope,
+): Promise<InstrumentedCode> {
+  const instrumenter = new Instrumenter()
   const imports = new Map<string, readonly string[]>()
   const names = files.map((_, index) => `scenario${index}`)
   const code = [
@@ -56,22 +55,22 @@ export async function plantedCode(
           name: 'lightcone-mutants',
           async resolveId(id, importer) {
             if (id === entry) return entry
-            if (id in importedModules) {
-              if (!(id in portableModules))
+            if (id in publicModules) {
+              if (!(id in browserModules))
                 throw new UsageError(
                   `${importer} runs real programs, in which no mutants are planted; leave it out.`,
                 )
-              const own = ownModule(importedModules[id]!)
-              return ownProtocols ? own : external(own)
+              const libraryModule = resolveLibraryModule(publicModules[id]!)
+              return mutatesBuiltIns ? libraryModule : external(libraryModule)
             }
-            if (!importer?.startsWith(home)) return null
+            if (!importer?.startsWith(libraryRoot)) return null
             const found = await this.resolve(id, importer, { skipSelf: true })
             return found && !isProtocol(found.id) ? external(found.id) : found
           },
           load: (id) => (id === entry ? code : null),
           transform(text, path) {
-            const isPlanted = path.startsWith(home) ? isProtocol(path) : isMutated(path)
-            return (isPlanted ? planting.plant(path, text) : text)
+            const isInstrumented = path.startsWith(libraryRoot) ? isProtocol(path) : isMutated(path)
+            return (isInstrumented ? instrumenter.instrument(path, text) : text)
               .replaceAll('import.meta.url', JSON.stringify(`${pathToFileURL(path)}`))
               .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
           },
@@ -85,26 +84,26 @@ export async function plantedCode(
     })
     try {
       const { output } = await build.generate({ format: 'es', codeSplitting: false })
-      return { code: output[0].code, planting, imports }
+      return { code: output[0].code, instrumenter, imports }
     } finally {
       await build.close()
     }
   } catch (error) {
-    const refusal = /UsageError: (.*)/.exec(String(error))?.[1]
-    if (refusal !== undefined)
-      throw new UsageError(`Expected protocols that are written for lightcone, but ${refusal}`)
+    const usageMessage = /UsageError: (.*)/.exec(String(error))?.[1]
+    if (usageMessage !== undefined)
+      throw new UsageError(`Expected protocols that are written for lightcone, but ${usageMessage}`)
     throw new UsageError(
       `Expected the code to be such as can be packed, as mutants are planted in it, but: ${error instanceof Error ? error.message : String(error)}`,
     )
   }
 }
 
-/** A module that is loaded as it is, and once only. */
+/** Marks a module as external, so that it is loaded once and unmodified. */
 function external(path: string) {
   return { id: `${pathToFileURL(path)}`, external: true }
 }
 
-/** Whether it is one of the protocols that come with lightcone, or a pack of them. */
+/** Returns true for a built-in protocol, or a build chunk of them. */
 function isProtocol(path: string): boolean {
-  return path.startsWith(home) && path.includes(`${sep}protocols${sep}`)
+  return path.startsWith(libraryRoot) && path.includes(`${sep}protocols${sep}`)
 }

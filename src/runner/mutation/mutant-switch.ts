@@ -1,75 +1,79 @@
 import type { NodeDefinition, NodeSpec } from '../../node/definition.ts'
 import type { Scenario, Variable } from '../../simulation/scenario.ts'
-import { switchName } from './instrumentation.ts'
+import { MUTANT_SWITCH_NAME } from './instrumentation.ts'
 
-type Work = (...given: never[]) => unknown
+type AnyFunction = (...args: never[]) => unknown
 
 /**
- * Switches mutants on, and sees which of them are asked for. Only while a node of the system under test is at work: properties
- * and clients may use the same code, and see it as it is written.
+ * Enables one mutant and records which mutants are covered. Mutants apply only while a handler of
+ * the system under test runs, so properties and clients that share code with it see the original.
  */
-export class Switch {
-  /** By the numbers of mutants: 1 of those whose code nodes have run. */
+export class MutantSwitch {
+  /** Indexed by mutant ID: 1 if a node has executed the mutant's site. */
   readonly reached: Uint8Array
-  /** The number of the mutant that is on; 0 for none. */
-  on = 0
-  private isAtWork = false
+  /** The enabled mutant's ID; 0 for none. */
+  activeMutant = 0
+  private isInHandler = false
 
   constructor(mutants: number) {
     this.reached = new Uint8Array(mutants + 1)
-    const world = globalThis as { [switchName]?: (mutant: number) => boolean }
-    world[switchName] = (mutant) => {
-      if (!this.isAtWork) return false
+    const globals = globalThis as { [MUTANT_SWITCH_NAME]?: (mutant: number) => boolean }
+    globals[MUTANT_SWITCH_NAME] = (mutant) => {
+      if (!this.isInHandler) return false
       this.reached[mutant] = 1
-      return mutant === this.on
+      return mutant === this.activeMutant
     }
   }
 
-  /** The scenario with nodes that mutants can be seen in. */
-  watching(scenario: Scenario): Scenario {
-    const ofNode = (spec: NodeSpec) =>
-      spec.definition.client ? spec : { ...spec, definition: this.defined(spec.definition) }
-    const ofNodes = (nodes: Scenario['nodes']) =>
-      Object.fromEntries(Object.entries(nodes).map(([id, spec]) => [id, ofNode(spec)]))
+  /**
+   * Returns the scenario with its non-client nodes wrapped so that mutants apply in their handlers.
+   */
+  wrapScenario(scenario: Scenario): Scenario {
+    const wrapNode = (spec: NodeSpec) =>
+      spec.definition.client ? spec : { ...spec, definition: this.wrapDefinition(spec.definition) }
+    const wrapNodes = (nodes: Scenario['nodes']) =>
+      Object.fromEntries(Object.entries(nodes).map(([id, spec]) => [id, wrapNode(spec)]))
     const { nodes, versions, variable } = scenario
-    const watched = { nodes: ofNodes(nodes), versions: ofNodes(versions) }
-    if (variable === null) return { ...scenario, ...watched }
-    const build: Variable['build'] = (parameters) => this.watching(variable.build(parameters))
-    const original = { ...variable.original, ...watched }
-    return { ...scenario, ...watched, variable: { ...variable, build, original } }
+    const wrapped = { nodes: wrapNodes(nodes), versions: wrapNodes(versions) }
+    if (variable === null) return { ...scenario, ...wrapped }
+    const build: Variable['build'] = (parameters) => this.wrapScenario(variable.build(parameters))
+    const original = { ...variable.original, ...wrapped }
+    return { ...scenario, ...wrapped, variable: { ...variable, build, original } }
   }
 
-  private defined(definition: NodeDefinition): NodeDefinition {
-    const table = <Handler extends Work>(handlers: ReadonlyMap<string, Handler>) =>
-      new Map([...handlers].map(([name, handler]) => [name, this.atWork(handler)]))
+  private wrapDefinition(definition: NodeDefinition): NodeDefinition {
+    const wrapHandlers = <Handler extends AnyFunction>(handlers: ReadonlyMap<string, Handler>) =>
+      new Map([...handlers].map(([name, handler]) => [name, this.wrapHandler(handler)]))
     const { initial, persistent, boot, on, timeout, disk, corrupted, run } = definition
     return {
       ...definition,
-      initial: this.atWork(initial),
-      persistent: this.atWork(persistent),
-      boot: boot && this.atWork(boot),
-      on: table(on),
-      timeout: table(timeout),
-      disk: table(disk),
-      corrupted: corrupted && this.atWork(corrupted),
-      run: run && ((state, ctx) => this.program(run(state, ctx))),
+      initial: this.wrapHandler(initial),
+      persistent: this.wrapHandler(persistent),
+      boot: boot && this.wrapHandler(boot),
+      on: wrapHandlers(on),
+      timeout: wrapHandlers(timeout),
+      disk: wrapHandlers(disk),
+      corrupted: corrupted && this.wrapHandler(corrupted),
+      run: run && ((state, ctx) => this.wrapGenerator(run(state, ctx))),
     }
   }
 
-  private atWork<Handler extends Work>(handler: Handler): Handler {
-    const working = (...given: never[]) => {
-      this.isAtWork = true
+  private wrapHandler<Handler extends AnyFunction>(handler: Handler): Handler {
+    const wrapper = (...args: never[]) => {
+      this.isInHandler = true
       try {
-        return handler(...given)
+        return handler(...args)
       } finally {
-        this.isAtWork = false
+        this.isInHandler = false
       }
     }
-    return working as Handler
+    return wrapper as Handler
   }
 
-  private program<Yielded>(program: Generator<Yielded, void, unknown>): Generator<Yielded, void, unknown> {
-    program.next = this.atWork(program.next.bind(program))
-    return program
+  private wrapGenerator<Yielded>(
+    wrapGenerator: Generator<Yielded, void, unknown>,
+  ): Generator<Yielded, void, unknown> {
+    wrapGenerator.next = this.wrapHandler(wrapGenerator.next.bind(wrapGenerator))
+    return wrapGenerator
   }
 }

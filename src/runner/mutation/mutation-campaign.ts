@@ -2,58 +2,61 @@ import { setMaxListeners } from 'node:events'
 import type { Tinypool } from 'tinypool'
 import type { SeedRange } from '../campaign/seed-range.ts'
 import { createThreadPool } from '../threads/thread-pool.ts'
-import { createPulse, pulseLayout, watchPulse } from '../threads/watchdog.ts'
-import type { MutantTask, OriginalTask } from '../workers/mutate-worker.ts'
-import type { PlantedCode } from './instrumented-bundle.ts'
-import type { Fate, Original, Outset } from './trial.ts'
+import { createWatchdogBuffer, startWatchdog, watchdogLayout } from '../threads/watchdog.ts'
+import type { BaselineTask, MutantTask } from '../workers/mutate-worker.ts'
+import type { InstrumentedCode } from './instrumented-bundle.ts'
+import type { Baseline, BaselineRun, MutantResult } from './trial.ts'
 
-export interface CampaignOptions {
+export interface MutationOptions {
   readonly jobs: number
   readonly seeds: SeedRange
-  /** Whether an adversary plays after the seeds. */
-  readonly plays: boolean
-  /** How long a handler may take, ms of real time. */
+  /** Whether adversary-guided runs follow the seeds. */
+  readonly useAdversary: boolean
+  /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
   readonly signal: AbortSignal
 }
 
-/** Threads that try mutants. */
-export class Campaign {
-  private readonly planted: PlantedCode
-  private readonly options: CampaignOptions
+/** Runs the baselines and the mutants on a thread pool. */
+export class MutationCampaign {
+  private readonly instrumented: InstrumentedCode
+  private readonly options: MutationOptions
   private readonly pool: Promise<Tinypool>
 
-  constructor(planted: PlantedCode, options: CampaignOptions) {
-    this.planted = planted
+  constructor(instrumented: InstrumentedCode, options: MutationOptions) {
+    this.instrumented = instrumented
     this.options = options
-    // Every scenario listens while it waits for its turn.
+    // Every queued scenario adds an abort listener.
     setMaxListeners(0, options.signal)
     this.pool = createThreadPool('mutate-worker', options.jobs)
   }
 
-  /** What a scenario comes to before anything is changed. */
-  async outsetOf(scenario: number): Promise<Outset> {
-    const { seeds, plays } = this.options
-    const task = { scenario, seeds, plays }
-    const outset = await this.run<Omit<OriginalTask, keyof Common>, Outset>(task)
-    if (!('lost' in outset)) return outset
-    const { lost, begun } = outset
-    const number = seeds.first + begun - 1
-    return { originals: [], betrayal: lost === null ? null : { scenario, type: 'seed', number, by: lost } }
+  /** Runs a scenario without mutations. */
+  async runBaseline(scenario: number): Promise<Baseline> {
+    const { seeds, useAdversary } = this.options
+    const task = { scenario, seeds, useAdversary }
+    const baseline = await this.run<Omit<BaselineTask, keyof CommonTaskFields>, Baseline>(task)
+    if (!('abortReason' in baseline)) return baseline
+    const { abortReason, runsStarted } = baseline
+    const number = seeds.first + runsStarted - 1
+    return {
+      runs: [],
+      failure: abortReason === null ? null : { scenario, type: 'seed', number, reason: abortReason },
+    }
   }
 
-  /** What comes of each mutant, as it is known; in no order. */
-  async fates(
+  /** Runs the mutants concurrently and reports each result as it arrives. */
+  async runMutants(
     mutants: readonly number[],
-    originals: readonly Original[],
-    told: (mutant: number, fate: Fate) => void,
+    originals: readonly BaselineRun[],
+    onResult: (mutant: number, result: MutantResult) => void,
   ): Promise<void> {
-    const left = mutants.values()
+    const remaining = mutants.values()
     const work = async () => {
-      for (const mutant of left) {
+      for (const mutant of remaining) {
         if (this.options.signal.aborted) return
-        const fate = await this.fateOf(mutant, originals)
-        if (fate !== null) told(mutant, fate)
+        const result = await this.runMutant(mutant, originals)
+        if (result !== null) onResult(mutant, result)
       }
     }
     await Promise.all(Array.from({ length: this.options.jobs }, work))
@@ -63,45 +66,52 @@ export class Campaign {
     await (await this.pool).destroy()
   }
 
-  private async fateOf(mutant: number, originals: readonly Original[]): Promise<Fate | null> {
-    const others = originals.filter(({ reached }) => reached[mutant] === 0)
-    const concerned = originals.filter(({ reached }) => reached[mutant] === 1)
-    if (concerned.length === 0) return { type: 'never ran' }
-    const elsewhere = new Set(
-      others.flatMap(({ scenario, shows }) => shows.map((name) => `${scenario} ${name}`)),
+  private async runMutant(mutant: number, originals: readonly BaselineRun[]): Promise<MutantResult | null> {
+    const notCovering = originals.filter(({ reached }) => reached[mutant] === 0)
+    const covering = originals.filter(({ reached }) => reached[mutant] === 1)
+    if (covering.length === 0) return { type: 'never ran' }
+    const reachedElsewhere = new Set(
+      notCovering.flatMap(({ scenario, reachedProperties }) =>
+        reachedProperties.map((name) => `${scenario} ${name}`),
+      ),
     )
-    const mustShow = concerned.flatMap(({ scenario, type, number, shows }) =>
-      shows
-        .filter((name) => !elsewhere.has(`${scenario} ${name}`))
+    const expectedProperties = covering.flatMap(({ scenario, type, number, reachedProperties }) =>
+      reachedProperties
+        .filter((name) => !reachedElsewhere.has(`${scenario} ${name}`))
         .map((name) => ({ scenario, type, number, name })),
     )
-    const trials = concerned.map(({ scenario, type, number, hash }) => ({ scenario, type, number, hash }))
-    const fate = await this.run<Omit<MutantTask, keyof Common>, Fate>({ mutant, trials, mustShow })
-    if (!('lost' in fate)) return fate
-    if (fate.lost === null) return null
-    const { scenario, type, number } = trials[fate.begun - 1] ?? trials[0]!
-    return { type: 'killed', betrayal: { scenario, type, number, by: fate.lost } }
+    const trials = covering.map(({ scenario, type, number, hash }) => ({ scenario, type, number, hash }))
+    const result = await this.run<Omit<MutantTask, keyof CommonTaskFields>, MutantResult>({
+      mutant,
+      trials,
+      expectedProperties,
+    })
+    if (!('abortReason' in result)) return result
+    if (result.abortReason === null) return null
+    const { scenario, type, number } = trials[result.runsStarted - 1] ?? trials[0]!
+    return { type: 'killed', failure: { scenario, type, number, reason: result.abortReason } }
   }
 
-  private async run<Task, Answer>(task: Task): Promise<Answer | Lost> {
-    const { code, planting } = this.planted
+  private async run<Task, Result>(task: Task): Promise<Result | AbortedTask> {
+    const { code, instrumenter } = this.instrumented
     const { stall, signal } = this.options
-    const pulse = createPulse()
-    const stop = new AbortController()
-    const onAbort = () => stop.abort()
+    const watchdogBuffer = createWatchdogBuffer()
+    const controller = new AbortController()
+    const onAbort = () => controller.abort()
     signal.addEventListener('abort', onAbort)
-    let lost: string | null = null
-    const stopWatching = watchPulse(pulse, stall, [], ({ message }) => {
-      lost = message
-      stop.abort()
+    let abortReason: string | null = null
+    const stopWatching = startWatchdog(watchdogBuffer, stall, [], ({ message }) => {
+      abortReason = message
+      controller.abort()
     })
     try {
-      const whole = { ...task, code, mutants: planting.mutants.length, pulse }
-      return await (await this.pool).run(whole, { signal: stop.signal })
+      const fullTask = { ...task, code, mutants: instrumenter.mutants.length, watchdogBuffer }
+      return await (await this.pool).run(fullTask, { signal: controller.signal })
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY') lost = 'it takes all memory'
-      else if (!stop.signal.aborted) throw error
-      return { lost, begun: new Int32Array(pulse)[pulseLayout.runsAt]! }
+      if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY')
+        abortReason = 'it takes all memory'
+      else if (!controller.signal.aborted) throw error
+      return { abortReason, runsStarted: new Int32Array(watchdogBuffer)[watchdogLayout.runsAt]! }
     } finally {
       stopWatching()
       signal.removeEventListener('abort', onAbort)
@@ -109,13 +119,11 @@ export class Campaign {
   }
 }
 
-/** What all tasks have. */
-type Common = Pick<OriginalTask, 'code' | 'mutants' | 'pulse'>
+type CommonTaskFields = Pick<BaselineTask, 'code' | 'mutants' | 'watchdogBuffer'>
 
-/** A thread that had to be ended. */
-interface Lost {
-  /** Why, in a sentence; `null` if it was by Ctrl-C. */
-  readonly lost: string | null
-  /** How many runs had begun. */
-  readonly begun: number
+/** A task whose thread had to be terminated. */
+interface AbortedTask {
+  /** `null` if the user pressed Ctrl-C. */
+  readonly abortReason: string | null
+  readonly runsStarted: number
 }

@@ -1,72 +1,80 @@
-import { isSyntax, type SyntaxNode } from './syntax.ts'
+import { isSyntaxNode, type SyntaxNode } from './syntax.ts'
 
-/** What a piece of code can be changed into. */
-export interface Changes {
-  /** An expression or a property has another in its place, a statement is left out. */
+/** The mutations that apply to one syntax node. */
+export interface Mutations {
+  /** Expressions and properties are replaced; statements are removed. */
   readonly form: 'expression' | 'statement' | 'property'
-  readonly texts: readonly string[]
+  readonly replacements: readonly string[]
 }
-
-/** Where a piece of code stands: in which part of what, and where that does. */
-export interface Place {
-  readonly parent: SyntaxNode
-  readonly field: string
-  readonly above: Place | null
-}
-
-/** How a statement that is left out is shown, and what stands for the value of a call that is. */
-export const leftOut = 'undefined'
 
 /**
- * The small changes that a mistake in a protocol looks like. Not those that others outdo: where a whole condition is made
- * true and false, it need not be turned as well.
+ * A node's position in the syntax tree: its parent, the parent's field that holds it, and the
+ * parent's own path.
  */
-export function changesOf(node: SyntaxNode, place: Place, source: string): Changes | null {
-  const { parent, field } = place
-  const text = (part: unknown) => {
+export interface SyntaxPath {
+  readonly parent: SyntaxNode
+  readonly field: string
+  readonly parentPath: SyntaxPath | null
+}
+
+/** The replacement text for a removed statement or call. */
+export const REMOVED = 'undefined'
+
+/**
+ * Returns the mutations of a node, modelled on typical protocol bugs. Omits subsumed ones: a
+ * condition that is replaced by `true` and `false` is not also negated.
+ */
+export function findMutations(node: SyntaxNode, path: SyntaxPath, source: string): Mutations | null {
+  const { parent, field } = path
+  const getText = (part: unknown) => {
     const { start, end } = part as SyntaxNode
     return source.slice(start, end)
   }
   const isCondition = field === 'test'
-  const texts = isCondition ? conditionsOf(parent) : []
+  const replacements = isCondition ? getConstantConditions(parent) : []
   switch (node.type) {
     case 'ExpressionStatement':
-      return isOnlyTold(node.expression) ? null : { form: 'statement', texts: [leftOut] }
+      return isNoteCall(node.expression) ? null : { form: 'statement', replacements: [REMOVED] }
     case 'Property':
-      return nameOf(node.key) === 'persistent' ? withoutEach(node.value as SyntaxNode, text) : null
+      return getIdentifierName(node.key) === 'persistent'
+        ? mutatePersistentFields(node.value as SyntaxNode, getText)
+        : null
     case 'BinaryExpression': {
       const { operator, left, right } = node as SyntaxNode & { readonly operator: string }
-      const other = turned[operator] ?? (isText(left) || isText(right) ? undefined : reckoned[operator])
-      if (other !== undefined && !(isCondition && isNegation(operator)))
-        texts.push(`${text(left)} ${other} ${text(right)}`)
+      const mutated =
+        COMPARISON_MUTATIONS[operator] ??
+        (isStringExpression(left) || isStringExpression(right) ? undefined : ARITHMETIC_MUTATIONS[operator])
+      if (mutated !== undefined && !(isCondition && isEqualityOperator(operator)))
+        replacements.push(`${getText(left)} ${mutated} ${getText(right)}`)
       break
     }
     case 'LogicalExpression':
-      texts.push(text(node.left), text(node.right))
+      replacements.push(getText(node.left), getText(node.right))
       break
     case 'UnaryExpression':
-      if (node.operator === '!' && !isCondition) texts.push(text(node.argument))
+      if (node.operator === '!' && !isCondition) replacements.push(getText(node.argument))
       break
     case 'Literal':
-      if (typeof node.value === 'boolean' && !isCondition) texts.push(`${!node.value}`)
+      if (typeof node.value === 'boolean' && !isCondition) replacements.push(`${!node.value}`)
       break
     case 'AssignmentExpression': {
-      const other = assigned[node.operator as string]
-      if (other !== undefined) texts.push(`${text(node.left)} ${other} ${text(node.right)}`)
-      if (isHandler(place)) texts.push(leftOut)
+      const mutated = ASSIGNMENT_MUTATIONS[node.operator as string]
+      if (mutated !== undefined) replacements.push(`${getText(node.left)} ${mutated} ${getText(node.right)}`)
+      if (isHandlerBody(path)) replacements.push(REMOVED)
       break
     }
     case 'CallExpression':
-      // In `log?.filter(f).length` nothing can be put around the call: it ends where there is no log.
-      if (!isInnerLink(place)) texts.push(...callsLike(node, text))
-      if (isHandler(place) && !isOnlyTold(node)) texts.push(leftOut)
+      // A call inside an optional chain such as `log?.filter(f).length` cannot be wrapped without
+      // breaking the short circuit.
+      if (!isInsideOptionalChain(path)) replacements.push(...mutateCall(node, getText))
+      if (isHandlerBody(path) && !isNoteCall(node)) replacements.push(REMOVED)
       break
   }
-  const others = texts.filter((other) => other !== text(node))
-  return others.length === 0 ? null : { form: 'expression', texts: others }
+  const changed = replacements.filter((mutated) => mutated !== getText(node))
+  return changed.length === 0 ? null : { form: 'expression', replacements: changed }
 }
 
-const turned: Readonly<Record<string, string>> = {
+const COMPARISON_MUTATIONS: Readonly<Record<string, string>> = {
   '<': '<=',
   '<=': '<',
   '>': '>=',
@@ -77,9 +85,9 @@ const turned: Readonly<Record<string, string>> = {
   '!=': '==',
 }
 
-const reckoned: Readonly<Record<string, string>> = { '+': '-', '-': '+', '*': '/', '/': '*' }
+const ARITHMETIC_MUTATIONS: Readonly<Record<string, string>> = { '+': '-', '-': '+', '*': '/', '/': '*' }
 
-const assigned: Readonly<Record<string, string>> = {
+const ASSIGNMENT_MUTATIONS: Readonly<Record<string, string>> = {
   '??=': '=',
   '||=': '=',
   '&&=': '=',
@@ -87,71 +95,80 @@ const assigned: Readonly<Record<string, string>> = {
   '-=': '+=',
 }
 
-/** A loop whose condition is always true would only be stopped, after a while. */
-function conditionsOf({ type }: SyntaxNode): string[] {
+/** Loop conditions are not replaced by `true`, which would only trigger the watchdog. */
+function getConstantConditions({ type }: SyntaxNode): string[] {
   if (type === 'IfStatement' || type === 'ConditionalExpression') return ['true', 'false']
   return type === 'WhileStatement' || type === 'ForStatement' ? ['false'] : []
 }
 
-function isNegation(operator: string): boolean {
+function isEqualityOperator(operator: string): boolean {
   return /^[!=]==?$/.test(operator)
 }
 
-/** `Math.max(a, b)` without one of them, `every` for `some`, no `filter`. */
-function callsLike(node: SyntaxNode, text: (part: unknown) => string): string[] {
+/** Replaces `Math.max(a, b)` by one argument, swaps `every` and `some`, and removes `filter`. */
+function mutateCall(node: SyntaxNode, getText: (part: unknown) => string): string[] {
   const callee = node.callee as SyntaxNode
-  const given = node.arguments as readonly SyntaxNode[]
+  const args = node.arguments as readonly SyntaxNode[]
   if (callee.type !== 'MemberExpression' || callee.computed === true) return []
-  const name = nameOf(callee.property)
-  if (nameOf(callee.object) === 'Math' && (name === 'max' || name === 'min'))
-    return given.length < 2 || given.some(({ type }) => type === 'SpreadElement') ? [] : given.map(text)
-  if (name === 'filter') return [text(callee.object)]
-  const other = name === 'every' ? 'some' : name === 'some' ? 'every' : null
-  if (other === null) return []
+  const name = getIdentifierName(callee.property)
+  if (getIdentifierName(callee.object) === 'Math' && (name === 'max' || name === 'min'))
+    return args.length < 2 || args.some(({ type }) => type === 'SpreadElement') ? [] : args.map(getText)
+  if (name === 'filter') return [getText(callee.object)]
+  const mutated = name === 'every' ? 'some' : name === 'some' ? 'every' : null
+  if (mutated === null) return []
   const { end } = callee.property as SyntaxNode
-  const rest = text({ start: end, end: node.end })
-  return [`${text({ start: node.start, end: (callee.property as SyntaxNode).start })}${other}${rest}`]
+  const rest = getText({ start: end, end: node.end })
+  return [`${getText({ start: node.start, end: (callee.property as SyntaxNode).start })}${mutated}${rest}`]
 }
 
-/** The list of persistent fields without each of them in turn. */
-function withoutEach({ type, elements }: SyntaxNode, text: (part: unknown) => string): Changes | null {
+/** Returns one mutation per persistent field, each omitting that field. */
+function mutatePersistentFields(
+  { type, elements }: SyntaxNode,
+  getText: (part: unknown) => string,
+): Mutations | null {
   if (type !== 'ArrayExpression') return null
-  const fields = (elements as readonly unknown[]).map(text)
-  const texts = fields.map((left) => `persistent: [${fields.filter((field) => field !== left).join(', ')}]`)
-  return texts.length === 0 ? null : { form: 'property', texts }
+  const fields = (elements as readonly unknown[]).map(getText)
+  const replacements = fields.map(
+    (omitted) => `persistent: [${fields.filter((field) => field !== omitted).join(', ')}]`,
+  )
+  return replacements.length === 0 ? null : { form: 'property', replacements }
 }
 
-function isInnerLink({ field, above }: Place): boolean {
+function isInsideOptionalChain({ field, parentPath }: SyntaxPath): boolean {
   if (field !== 'object' && field !== 'callee') return false
-  return above !== null && (above.parent.type === 'ChainExpression' || isInnerLink(above))
+  return (
+    parentPath !== null && (parentPath.parent.type === 'ChainExpression' || isInsideOptionalChain(parentPath))
+  )
 }
 
-/** Whether the value of an arrow function is what a handler does: `boot: (_state, ctx) => ctx.after(…)`. */
-function isHandler({ parent, field, above }: Place): boolean {
-  return parent.type === 'ArrowFunctionExpression' && field === 'body' && above?.field === 'value'
+/**
+ * Returns true for the expression body of a handler, as in `boot: (_state, ctx) => ctx.after(…)`.
+ */
+function isHandlerBody({ parent, field, parentPath }: SyntaxPath): boolean {
+  return parent.type === 'ArrowFunctionExpression' && field === 'body' && parentPath?.field === 'value'
 }
 
-/** `ctx.note(…)` is for those who watch, and no part of what a node does. */
-function isOnlyTold(node: unknown): boolean {
+/** `ctx.note(…)` only annotates the trace, so it is not mutated. */
+function isNoteCall(node: unknown): boolean {
   const callee = (node as SyntaxNode).callee
-  return isSyntax(callee) && nameOf(callee.property) === 'note'
+  return isSyntaxNode(callee) && getIdentifierName(callee.property) === 'note'
 }
 
-/** Whether a statement asks only whether something is to be told: `if (…) ctx.note(…)`. */
-export function asksWhetherToTell({ type, consequent, alternate }: SyntaxNode): boolean {
+/** Returns true for an `if` whose body has only `ctx.note(…)` calls. */
+export function isNoteOnlyIf({ type, consequent, alternate }: SyntaxNode): boolean {
   if (type !== 'IfStatement' || alternate) return false
   const { type: form, expression, body } = consequent as SyntaxNode
-  const told =
-    form === 'BlockStatement' ? (body as readonly SyntaxNode[]).map((one) => one.expression) : [expression]
-  return told.every((one) => isSyntax(one) && isOnlyTold(one))
+  const expressions =
+    form === 'BlockStatement' ? (body as readonly SyntaxNode[]).map((item) => item.expression) : [expression]
+  return expressions.every((item) => isSyntaxNode(item) && isNoteCall(item))
 }
 
-function isText(node: unknown): boolean {
+function isStringExpression(node: unknown): boolean {
   const { type, value, left, right } = node as SyntaxNode
-  if (type === 'BinaryExpression') return isText(left) || isText(right)
+  if (type === 'BinaryExpression') return isStringExpression(left) || isStringExpression(right)
   return type === 'TemplateLiteral' || (type === 'Literal' && typeof value === 'string')
 }
 
-export function nameOf(node: unknown): string | null {
-  return isSyntax(node) && typeof node.name === 'string' ? node.name : null
+export function getIdentifierName(node: unknown): string | null {
+  return isSyntaxNode(node) && typeof node.name === 'string' ? node.name : null
 }

@@ -1,29 +1,29 @@
 import type { Declaration } from './instrumentation.ts'
-import type { PlantedCode } from './instrumented-bundle.ts'
-import { importedBy } from './transitive-imports.ts'
-import type { Original } from './trial.ts'
+import type { InstrumentedCode } from './instrumented-bundle.ts'
+import { collectTransitiveImports } from './transitive-imports.ts'
+import type { BaselineRun } from './trial.ts'
 
 /**
- * The numbers of the mutants that are in the code of nodes: in what some node ran, and in all that this uses. The rest of a file
- * are its properties, and whatever else looks at nodes.
+ * Returns the IDs of the mutants in node code: the declarations that some node executed and those
+ * they reference. This excludes properties and other observers in the same file.
  */
-export function mutantsOfNodes(
-  { planting: { mutants, declarations }, imports }: Pick<PlantedCode, 'planting' | 'imports'>,
-  originals: readonly Original[],
+export function findNodeMutants(
+  { instrumenter: { mutants, declarations }, imports }: Pick<InstrumentedCode, 'instrumenter' | 'imports'>,
+  baselineRuns: readonly BaselineRun[],
 ): number[] {
   const byName = new Map<string, Declaration[]>()
   for (const declaration of declarations)
     for (const name of declaration.names) byName.set(name, [...(byName.get(name) ?? []), declaration])
   const numbers = mutants.map((_, index) => index + 1)
-  const ofNodes = new Set(
+  const nodeDeclarations = new Set(
     numbers
-      .filter((number) => originals.some(({ reached }) => reached[number] === 1))
+      .filter((number) => baselineRuns.some(({ reached }) => reached[number] === 1))
       .map((number) => declarations[mutants[number - 1]!.declaration]!),
   )
-  // What is found on the way is gone through as well.
-  for (const { path, uses } of ofNodes)
+  // Iteration also visits the declarations added along the way.
+  for (const { path, uses } of nodeDeclarations)
     for (const name of uses)
       for (const declaration of byName.get(name) ?? [])
-        if (importedBy(path, imports).has(declaration.path)) ofNodes.add(declaration)
-  return numbers.filter((number) => ofNodes.has(declarations[mutants[number - 1]!.declaration]!))
+        if (collectTransitiveImports(path, imports).has(declaration.path)) nodeDeclarations.add(declaration)
+  return numbers.filter((number) => nodeDeclarations.has(declarations[mutants[number - 1]!.declaration]!))
 }

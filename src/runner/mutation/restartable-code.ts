@@ -1,49 +1,51 @@
-import { giveUsersTheirOwn } from '../loader/user-console.ts'
-import { nameOf } from './mutation-operators.ts'
-import { isSyntax, type SyntaxNode, statementsOf } from './syntax.ts'
+import { redirectUserConsole } from '../loader/user-console.ts'
+import { getIdentifierName } from './mutation-operators.ts'
+import { isSyntaxNode, parseStatements, type SyntaxNode } from './syntax.ts'
 
 type Exports = Readonly<Record<string, unknown>>
 
 /**
- * Code that stands in no file, to be run from its beginning as often as wanted. Modules are only ever run once, and what they keep
- * for later, such as what they have worked out before, would be that of another mutant.
- * @param code an ES module that exports by a list at its end, as packed code does
+ * Turns a bundled module into a function that evaluates it from scratch on each call. A real ES
+ * module is evaluated only once, so its caches would leak from one mutant to the next.
+ * @param code an ES module with a single export list at the end, as the bundler emits
  */
-export async function restartableCode(code: string): Promise<() => Promise<Exports>> {
-  giveUsersTheirOwn()
+export async function createReloadableModule(code: string): Promise<() => Promise<Exports>> {
+  redirectUserConsole()
   const imported: unknown[] = []
-  let [body, at] = ['', 0]
-  for (const statement of statementsOf('mutants.js', code)) {
+  let [body, offset] = ['', 0]
+  for (const statement of parseStatements('mutants.js', code)) {
     const { type, start, end, source, specifiers } = statement
     if (type !== 'ImportDeclaration' && type !== 'ExportNamedDeclaration') continue
     const names = specifiers as readonly SyntaxNode[]
-    body += code.slice(at, start)
-    at = end
+    body += code.slice(offset, start)
+    offset = end
     if (type === 'ImportDeclaration') {
-      const place = `${importedModules}[${imported.length}]`
+      const moduleExpression = `${IMPORTS_PARAMETER}[${imported.length}]`
       imported.push(await import(/* @vite-ignore */ (source as { readonly value: string }).value))
-      body += names.map((name) => `const ${text(name.local)} = ${place}${partOf(name)};`).join(' ')
+      body += names
+        .map((name) => `const ${getName(name.local)} = ${moduleExpression}${getImportAccessor(name)};`)
+        .join(' ')
     } else
-      body += `return { ${names.map(({ exported, local }) => `${text(exported)}: ${text(local)}`).join(', ')} }`
+      body += `return { ${names.map(({ exported, local }) => `${getName(exported)}: ${getName(local)}`).join(', ')} }`
   }
-  const run = new AsyncFunction(importedModules, `'use strict';\n${body}${code.slice(at)}`)
+  const run = new AsyncFunction(IMPORTS_PARAMETER, `'use strict';\n${body}${code.slice(offset)}`)
   return () => run(imported)
 }
 
-const importedModules = 'lightconeImported'
+const IMPORTS_PARAMETER = 'lightconeImported'
 
 const AsyncFunction = (async () => undefined).constructor as new (
   parameter: string,
   body: string,
 ) => (imported: readonly unknown[]) => Promise<Exports>
 
-/** What of a module an import takes; nothing for all of it. */
-function partOf({ type, imported }: SyntaxNode): string {
+/** Returns the property access for an import specifier; empty for a namespace import. */
+function getImportAccessor({ type, imported }: SyntaxNode): string {
   if (type === 'ImportNamespaceSpecifier') return ''
-  return type === 'ImportDefaultSpecifier' ? '.default' : `[${JSON.stringify(text(imported))}]`
+  return type === 'ImportDefaultSpecifier' ? '.default' : `[${JSON.stringify(getName(imported))}]`
 }
 
-/** A name, be it written as one or as a string. */
-function text(node: unknown): string {
-  return nameOf(node) ?? (isSyntax(node) ? `${node.value}` : '')
+/** Returns the text of an identifier or string literal. */
+function getName(node: unknown): string {
+  return getIdentifierName(node) ?? (isSyntaxNode(node) ? `${node.value}` : '')
 }

@@ -8,26 +8,29 @@ export interface SyntaxNode {
   readonly [field: string]: unknown
 }
 
-/** The statements of a file; none of one that does not parse, which its loader complains of. */
-export function statementsOf(path: string, text: string): readonly SyntaxNode[] {
+/** Returns a file's statements, or none if it has a syntax error, which the loader reports. */
+export function parseStatements(path: string, text: string): readonly SyntaxNode[] {
   const { program, errors } = parseSync(path, text)
   return errors.length > 0 ? [] : (program.body as unknown as readonly SyntaxNode[])
 }
 
-/** What a node consists of, with the field that it stands in; types, which do nothing, are left out. */
-export function partsOf(node: SyntaxNode): { readonly field: string; readonly part: SyntaxNode }[] {
+/** Returns a node's children with their field names, skipping type-only syntax. */
+export function getChildren(node: SyntaxNode): { readonly field: string; readonly child: SyntaxNode }[] {
   return Object.entries(node).flatMap(([field, value]) =>
     (Array.isArray(value) ? value : [value])
-      .filter((part) => isSyntax(part) && !isOfTypes(part))
-      .map((part) => ({ field, part })),
+      .filter((child) => isSyntaxNode(child) && !isTypeOnly(child))
+      .map((child) => ({ field, child })),
   )
 }
 
-export function isSyntax(value: unknown): value is SyntaxNode {
+export function isSyntaxNode(value: unknown): value is SyntaxNode {
   return typeof value === 'object' && value !== null && typeof (value as SyntaxNode).type === 'string'
 }
 
-/** Whether it is gone when the code runs: all of TypeScript's own but what has an expression in it, such as `x as T`. */
-function isOfTypes(node: SyntaxNode): boolean {
-  return node.type.startsWith('TS') && !isSyntax(node.expression)
+/**
+ * Returns true for TypeScript syntax that is erased. Nodes that wrap an expression, such as
+ * `x as T`, are not.
+ */
+function isTypeOnly(node: SyntaxNode): boolean {
+  return node.type.startsWith('TS') && !isSyntaxNode(node.expression)
 }

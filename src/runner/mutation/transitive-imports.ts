@@ -1,5 +1,5 @@
-/** A file and all that it imports, and what that does. */
-export function importedBy(
+/** Returns a file and its transitive imports. */
+export function collectTransitiveImports(
   path: string,
   imports: ReadonlyMap<string, readonly string[]>,
 ): ReadonlySet<string> {

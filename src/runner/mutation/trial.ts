@@ -1,37 +1,36 @@
-/** A run that protocols are tried by: of a seed, or a game that an adversary plays. */
+/** One run used to test a protocol: a seed, or an adversary-guided run (`game`). */
 export interface Trial {
-  /** Which of the scenarios. */
+  /** Index of the scenario. */
   readonly scenario: number
   readonly type: 'seed' | 'game'
   readonly number: number
 }
 
-/** What a trial of the protocol as it is written came to. */
-export interface Original extends Trial {
-  /** Of a game, how many events it had. */
+/** The result of a trial without mutations. */
+export interface BaselineRun extends Trial {
+  /** The trace hash. For a guided run, the number of events. */
   readonly hash: string
-  /** What is declared and showed: violations, and situations that some run must reach. */
-  readonly shows: readonly string[]
-  /** By the numbers of mutants: 1 of those whose code nodes have run. */
+  /** The expected violations and `sometimes` properties that the run reached. */
+  readonly reachedProperties: readonly string[]
+  /** Indexed by mutant ID: 1 if a node executed the mutant's site. */
   readonly reached: Uint8Array
 }
 
-/** What gives a mutant away. */
-export interface Betrayal extends Trial {
-  /** The name of the property that it violates, or what became of the run in a sentence. */
-  readonly by: string
+/** A trial that failed. With a mutant enabled, this kills the mutant. */
+export interface FailedTrial extends Trial {
+  /** The violated property, or a description of the error. */
+  readonly reason: string
 }
 
-/** What a scenario comes to before anything is changed; with what is wrong even so. */
-export interface Outset {
-  readonly originals: readonly Original[]
-  readonly betrayal: Betrayal | null
+/** A scenario's runs without mutations, and its first failure if there was one. */
+export interface Baseline {
+  readonly runs: readonly BaselineRun[]
+  readonly failure: FailedTrial | null
 }
 
-/** What came of a mutant. */
-export type Fate =
-  | { readonly type: 'killed'; readonly betrayal: Betrayal }
-  /** Every property holds; `differed` if some run went another way than that of the original. */
+export type MutantResult =
+  | { readonly type: 'killed'; readonly failure: FailedTrial }
+  /** The mutant survived. `differed` is true if some trace differed from the baseline. */
   | { readonly type: 'lived'; readonly differed: boolean }
-  /** No node ever came to where the change is. */
+  /** No node executed the mutated code. */
   | { readonly type: 'never ran' }

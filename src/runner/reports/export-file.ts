@@ -3,8 +3,8 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { ednLinesOf } from '../../checkers/formats/edn-lines.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { type Chart, chartsSvg } from '../../measures/chart.ts'
-import { chartsOverTime } from '../../measures/charts-of-run.ts'
+import { type Chart, renderChartsSvg } from '../../measures/chart.ts'
+import { createTimeCharts } from '../../measures/charts-of-run.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import { chromeTrace } from '../../trace/exporters/chrome.ts'
 import { traceJsonLines } from '../../trace/exporters/json-lines.ts'
@@ -12,17 +12,16 @@ import { mermaidDiagram } from '../../trace/exporters/mermaid.ts'
 import { shivizLog } from '../../trace/exporters/shiviz.ts'
 
 interface ExportFormat {
-  /** How names of such files end. */
   readonly extension: string
   readonly lines: (run: Run) => Iterable<string>
 }
 
 export const formats = {
   jsonl: { extension: '.jsonl', lines: ({ trace }) => traceJsonLines(trace!.events) },
-  shiviz: { extension: '.log', lines: (run) => shivizLog(run.trace!.events, nodesOf(run)) },
-  chrome: { extension: '.json', lines: (run) => chromeTrace(run.trace!.events, nodesOf(run)) },
-  mermaid: { extension: '.mmd', lines: (run) => mermaidDiagram(run.trace!.events, nodesOf(run)) },
-  svg: { extension: '.svg', lines: (run) => [chartsSvg(chartsOf(run))] },
+  shiviz: { extension: '.log', lines: (run) => shivizLog(run.trace!.events, getNodeIds(run)) },
+  chrome: { extension: '.json', lines: (run) => chromeTrace(run.trace!.events, getNodeIds(run)) },
+  mermaid: { extension: '.mmd', lines: (run) => mermaidDiagram(run.trace!.events, getNodeIds(run)) },
+  svg: { extension: '.svg', lines: (run) => [renderChartsSvg(createCharts(run))] },
   edn: { extension: '.edn', lines: formatHistory },
 } satisfies Record<string, ExportFormat>
 
@@ -33,18 +32,18 @@ export interface ExportTarget {
 }
 
 /**
- * Writes a recorded run to a file, a portion of lines at a time.
- * @param written told after each portion
- * @throws UsageError when the file cannot be written.
+ * Streams a recorded run to a file.
+ * @param onChunk called after each chunk is written
+ * @throws UsageError if the file cannot be written.
  */
 export async function writeExport(
   run: Run,
   { path, format }: ExportTarget,
-  written: () => void,
+  onChunk: () => void,
 ): Promise<void> {
   try {
-    const portions = Readable.from(portionsOf(formats[format].lines(run), written), { objectMode: true })
-    await pipeline(portions, createWriteStream(path))
+    const chunks = Readable.from(chunkLines(formats[format].lines(run), onChunk), { objectMode: true })
+    await pipeline(chunks, createWriteStream(path))
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     if (code === undefined) throw error
@@ -52,21 +51,21 @@ export async function writeExport(
   }
 }
 
-const portionLength = 65_536
+const CHUNK_LENGTH = 65_536
 
-function* portionsOf(lines: Iterable<string>, written: () => void): Generator<string> {
-  let portion = ''
+function* chunkLines(lines: Iterable<string>, onChunk: () => void): Generator<string> {
+  let chunk = ''
   for (const line of lines) {
-    portion += `${line}\n`
-    if (portion.length < portionLength) continue
-    yield portion
-    written()
-    portion = ''
+    chunk += `${line}\n`
+    if (chunk.length < CHUNK_LENGTH) continue
+    yield chunk
+    onChunk()
+    chunk = ''
   }
-  yield portion
+  yield chunk
 }
 
-/** Formats all lines at once, so that a refusal comes before the file is opened. */
+/** Formats all lines eagerly, so that errors are thrown before the file is opened. */
 function formatHistory({ history }: Run): string[] {
   if (history.length === 0)
     throw new UsageError('The run has no history to export: no client called ctx.invoke(…).')
@@ -74,8 +73,8 @@ function formatHistory({ history }: Run): string[] {
 }
 
 /** @throws UsageError when nothing was measured. */
-function chartsOf({ measures, endedAt }: Run): Chart[] {
-  const charts = chartsOverTime(measures, endedAt)
+function createCharts({ measures, endedAt }: Run): Chart[] {
+  const charts = createTimeCharts(measures, endedAt)
   if (charts.length === 0)
     throw new UsageError(
       "Expected the run to measure something to draw, by ctx.measure('latency', …) or measures: { every: ms(100) }, got nothing.",
@@ -83,6 +82,6 @@ function chartsOf({ measures, endedAt }: Run): Chart[] {
   return charts
 }
 
-function nodesOf({ plan, trace }: Run): readonly string[] {
+function getNodeIds({ plan, trace }: Run): readonly string[] {
   return plan.nodes ?? Object.keys(trace!.scenario.nodes)
 }

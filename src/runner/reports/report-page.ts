@@ -1,24 +1,25 @@
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { serialize } from '../../data/serialize.ts'
-import type { PageOrigin } from '../../explore/recording/page-origin.ts'
+import type { ReportOrigin } from '../../explore/recording/page-origin.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import { escapeMarkup } from '../../kernel/markup.ts'
-import { builtPageFile, builtViews } from './page-assets.ts'
+import { findViewerAsset, readProtocolViews } from './page-assets.ts'
 
 /**
- * One HTML file that needs nothing besides itself: the page, the recording, and if there is any, the code.
- * @param isServed whether it may ask the server that it comes from for news
+ * Renders a self-contained HTML report: the viewer, the recording and, if available, the scenario's
+ * code.
+ * @param isServed whether the report may connect to its server for live reload
  */
-export function reportPage(
+export function renderReportHtml(
   recording: Recording,
-  origin: PageOrigin,
+  origin: ReportOrigin,
   code: string | null,
   isServed = false,
 ): string {
-  const packed = gzipSync(serialize(recording)).toString('base64')
+  const compressed = gzipSync(serialize(recording)).toString('base64')
   const kinds = new Set(recording.nodes.map(({ kind }) => kind))
-  const views = builtViews().filter((view) => view.kinds.some((kind) => kinds.has(kind)))
+  const views = readProtocolViews().filter((view) => view.kinds.some((kind) => kinds.has(kind)))
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -28,29 +29,31 @@ export function reportPage(
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; worker-src blob:${isServed ? "; connect-src 'self'" : ''}">
 <link rel="icon" href="data:,">
 <title>${escapeMarkup(recording.title)}</title>
-<style>${studioFile('page.css')}</style>
+<style>${readViewerAsset('page.css')}</style>
 </head>
 <body>
 <div id="page"><noscript>This page draws a run of a simulated system, and needs JavaScript for it.</noscript></div>
-<script type="application/json" id="lightcone-origin">${asData(serialize(origin))}</script>
-<script type="application/gzip" id="lightcone-recording">${packed}</script>
-${code === null ? '' : `<script type="module" id="lightcone-live">${asScript(code)}</script>`}
-${views.map(({ script }) => `<script>${asScript(script)}</script>\n`).join('')}<script type="module">${asScript(studioFile('page.js'))}</script>
+<script type="application/json" id="lightcone-origin">${escapeJson(serialize(origin))}</script>
+<script type="application/gzip" id="lightcone-recording">${compressed}</script>
+${code === null ? '' : `<script type="module" id="lightcone-live">${escapeScript(code)}</script>`}
+${views.map(({ script }) => `<script>${escapeScript(script)}</script>\n`).join('')}<script type="module">${escapeScript(readViewerAsset('page.js'))}</script>
 </body>
 </html>
 `
 }
 
-function studioFile(name: string): string {
-  return readFileSync(builtPageFile(`studio/${name}`), 'utf8')
+function readViewerAsset(name: string): string {
+  return readFileSync(findViewerAsset(`studio/${name}`), 'utf8')
 }
 
-/** JSON in which nothing looks like a tag. */
-function asData(json: string): string {
+/** Escapes `<` so that JSON can be embedded in a script element. */
+function escapeJson(json: string): string {
   return json.replaceAll('<', '\\u003c')
 }
 
-/** Code that no HTML parser takes for the end of a script, or for the start of a comment in one (HTML, §4.12.1.3). */
-function asScript(code: string): string {
+/**
+ * Escapes sequences that would end a script element or open a comment inside it (HTML, §4.12.1.3).
+ */
+function escapeScript(code: string): string {
   return code.replace(/<(?=\/script|script)/gi, '\\x3c').replaceAll('<!--', '\\x3c!--')
 }

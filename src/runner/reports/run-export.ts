@@ -1,44 +1,47 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
-import { inThread } from '../threads/thread-task.ts'
-import type { ReplayAnswer, ReplayTask } from '../workers/replay-worker.ts'
+import { runInWorker } from '../threads/thread-task.ts'
+import type { ReplayResult, ReplayTask } from '../workers/replay-worker.ts'
 import type { ExportTarget } from './export-file.ts'
 
 /** Which run to write to a file. */
 export interface ExportedRun extends LoadedScenario {
   readonly seed: string
-  /** The plan that an adversary won with, if one did. */
-  readonly made: Plan | undefined
-  /** Where it is to end, µs; where the scenario does when `undefined`. */
+  /** The failing plan found by the adversary, if any. */
+  readonly guidedPlan: Plan | undefined
+  /** End time in µs. Defaults to the scenario's. */
   readonly until: Micros | undefined
-  /** How long a handler may take, ms of real time. */
+  /** Watchdog timeout for one handler, in wall-clock ms. */
   readonly stall: number
 }
 
-/** Records a run, writes it to a file, and says so. */
+/** Records a run and writes it to a file. Returns the message to print. */
 export async function exportRun(
-  { file, scenario, seed, made, until, stall }: ExportedRun,
+  { file, scenario, seed, guidedPlan, until, stall }: ExportedRun,
   exportTo: ExportTarget,
 ): Promise<string> {
-  const moment = until === undefined ? null : { at: until }
+  const stopPoint = until === undefined ? null : { at: until }
   const task: ReplayTask = {
     file,
     seed,
     failure: null,
-    ...(made && { made }),
-    until: moment,
+    ...(guidedPlan && { explicitPlan: guidedPlan }),
+    until: stopPoint,
     exportTo,
     transcript: false,
   }
-  const run = await inThread<ReplayTask, never, ReplayAnswer>('replay-worker', task, {
+  const run = await runInWorker<ReplayTask, never, ReplayResult>('replay-worker', task, {
     stall,
     nodes: Object.keys(scenario.nodes),
   })
-  return exported(`${made ? '' : 'seed '}${seed} of ${file.name}`, run.lines, exportTo)
+  return formatExportMessage(`${guidedPlan ? '' : 'seed '}${seed} of ${file.name}`, run.lines, exportTo)
 }
 
-/** That a run was written to a file. */
-export function exported(what: string, events: number, { path, format }: ExportTarget): string {
-  return `Exported ${what} (${events} events) as ${format}: ${path}`
+export function formatExportMessage(
+  runLabel: string,
+  events: number,
+  { path, format }: ExportTarget,
+): string {
+  return `Exported ${runLabel} (${events} events) as ${format}: ${path}`
 }

@@ -1,58 +1,61 @@
 import { version } from '../../corpus/version.ts'
 import { equal } from '../../data/equal.ts'
 import { type Explanation, explain } from '../../explore/explain/explain.ts'
-import type { ToldFailure } from '../../explore/recording/page-origin.ts'
-import { recordingOf } from '../../explore/recording/recording.ts'
-import { judgedByOne } from '../../explore/shrink/trials.ts'
-import { drawnCharts } from '../../measures/drawn-charts.ts'
+import type { ExplainedFailure } from '../../explore/recording/page-origin.ts'
+import { recordRun } from '../../explore/recording/recording.ts'
+import { restrictToProperty } from '../../explore/shrink/trials.ts'
+import { renderMetricCharts } from '../../measures/drawn-charts.ts'
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import { SourceLines } from '../loader/function-locations.ts'
+import { SourceLocator } from '../loader/function-locations.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { reportPage } from './report-page.ts'
-import { packScenario } from './scenario-bundle.ts'
+import { renderReportHtml } from './report-page.ts'
+import { bundleScenario } from './scenario-bundle.ts'
 
-/** A run that is to be shown. */
-export interface PageTask {
+/** A run to show in the viewer. */
+export interface RenderTask {
   readonly file: ScenarioFile
   readonly plan: Plan
-  /** The only property to judge by; all of the scenario's when `null`. */
+  /** The only property to check, or `null` for all. */
   readonly property: string | null
-  /** What is known of the failure; `null` to find out in some seconds, if there is one. */
+  /** The failure's explanation. If `null` and the run fails, one is computed within the budget. */
   readonly explanation: Explanation | null
   readonly commands: readonly string[]
 }
 
-export interface RunPageOptions {
-  /** Where another thread can see that this one is alive. */
+export interface RenderOptions {
+  /** Progress counters read by the watchdog. */
   readonly vitals: Int32Array
-  /** How long a failure may be shrunk, ms of real time; `lightcone explain` takes its time. */
+  /** Shrinking budget, in wall-clock ms. `lightcone explain` allows more. */
   readonly budget: number
-  /** Whether the page may ask the server that it comes from for news. */
+  /** Whether the report may connect to its server for live reload. */
   readonly isServed?: boolean
 }
 
-/** Runs a plan, and makes its page; with why it carries no code, if it does not. */
-export async function runPage(
+/**
+ * Runs a plan and renders its HTML report. `problem` is set if the scenario's code could not be
+ * embedded.
+ */
+export async function runAndRenderReport(
   scenario: Scenario,
-  task: PageTask,
-  { vitals, budget, isServed = false }: RunPageOptions,
+  task: RenderTask,
+  { vitals, budget, isServed = false }: RenderOptions,
 ): Promise<{ readonly html: string; readonly problem: string | null }> {
   const { file, plan, property, commands } = task
-  const judged = property === null ? scenario : judgedByOne(scenario, property)
-  const recording = recordingOf(judged, plan, ({ measures, endedAt }) =>
-    drawnCharts(measures, endedAt, scenario.measures.warmUp),
+  const checkedScenario = property === null ? scenario : restrictToProperty(scenario, property)
+  const recording = recordRun(checkedScenario, plan, ({ measures, endedAt }) =>
+    renderMetricCharts(measures, endedAt, scenario.measures.warmUp),
   )
-  const { code, problem } = await packScenario(file.path, property)
+  const { code, problem } = await bundleScenario(file.path, property)
   const violated = property ?? recording.violations[0]?.property
   const explanation =
     task.explanation ??
     (recording.verdict === 'violated' && violated !== undefined
       ? explainWithin(budget, scenario, plan, violated, vitals)
       : null)
-  const told = explanation && toldFailure(explanation, plan)
+  const told = explanation && toViewerExplanation(explanation, plan)
   const origin = { engine: version, scenario: file.name, commands, notLive: problem, told }
-  return { html: reportPage(recording, origin, code, isServed), problem }
+  return { html: renderReportHtml(recording, origin, code, isServed), problem }
 }
 
 function explainWithin(
@@ -62,25 +65,25 @@ function explainWithin(
   property: string,
   vitals: Int32Array,
 ): Explanation {
-  const begun = Date.now()
-  const lines = new SourceLines()
+  const startTime = Date.now()
+  const lines = new SourceLocator()
   try {
     return explain(scenario, plan, property, {
       vitals,
-      sourceOf: (handler) => lines.of(handler),
-      stop: () => Date.now() - begun > budget,
+      sourceOf: (handler) => lines.locate(handler),
+      stop: () => Date.now() - startTime > budget,
     })
   } finally {
     lines.close()
   }
 }
 
-function toldFailure(
+function toViewerExplanation(
   { plan, script, minimal, necessary, sentences, brief }: Explanation,
-  own: Plan,
-): ToldFailure {
+  originalPlan: Plan,
+): ExplainedFailure {
   return {
-    plan: equal(plan, own) ? null : plan,
+    plan: equal(plan, originalPlan) ? null : plan,
     script,
     minimal,
     necessary,

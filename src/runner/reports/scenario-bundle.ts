@@ -1,42 +1,42 @@
 import { basename } from 'node:path'
 import { rolldown } from 'rolldown'
-import { type BuildError, sentenceOf } from '../loader/build-error.ts'
+import { type BuildError, formatBuildError } from '../loader/build-error.ts'
 import { createCompilerPlugin, findBundledSource } from '../loader/bundler-plugin.ts'
-import { importedModules, ownFolder, ownModule, portableModules } from '../package-paths.ts'
+import { browserModules, libraryRoot, publicModules, resolveLibraryModule } from '../package-paths.ts'
 
-/** The scenario's code and the engine's as one module for a browser, or why that cannot be. */
-export type PackedScenario =
+/** The scenario and the engine as one browser module, or the reason why bundling failed. */
+export type BundledScenario =
   | { readonly code: string; readonly problem: null }
   | { readonly code: null; readonly problem: string }
 
 const entry = '\0lightcone-live'
 
 /**
- * What the engine takes of immer. A page runs scenarios on plain states alone, and would carry a tenth more for others.
+ * ID of the module that replaces immer. The viewer only uses plain states, and immer would add a
+ * tenth to the bundle.
  */
 const immer = '\0immer'
-const withoutImmer = `
+const immerStub = `
 export function produce() {
   throw new Error('Expected plain states in a page, got immutable ones.')
 }
 `
 
 /**
- * Packs a scenario file with all it imports. The module sets the global `lightconeLive`.
- *
- * @param property the only one that the page judges by; all of the scenario's when `null`
+ * Bundles a scenario file for the browser. The module sets the global `lightconeLive`.
+ * @param property the only property that the viewer checks, or `null` for all
  */
-export async function packScenario(path: string, property: string | null): Promise<PackedScenario> {
+export async function bundleScenario(path: string, property: string | null): Promise<BundledScenario> {
   const code = [
     `import * as module from ${JSON.stringify(path)}`,
-    `import { liveScenario } from ${JSON.stringify(ownModule('explore/recording/live-scenario'))}`,
+    `import { liveScenario } from ${JSON.stringify(resolveLibraryModule('explore/recording/live-scenario'))}`,
     `globalThis.lightconeLive = liveScenario(module.default ?? module, ${JSON.stringify(property)})`,
   ].join('\n')
   try {
     const build = await rolldown({
       input: entry,
       platform: 'browser',
-      // What nobody uses of what these make is left out.
+      // Calls to these functions are dropped if their results are unused.
       treeshake: {
         manualPureFunctions: [
           'always',
@@ -44,7 +44,7 @@ export async function packScenario(path: string, property: string | null): Promi
           'defineProgram',
           'keyValueWorkload',
           'registerWorkload',
-          // It fitted together before there was a page.
+          // The scenario was already validated when it was loaded.
           'validateParts',
         ],
       },
@@ -53,13 +53,13 @@ export async function packScenario(path: string, property: string | null): Promi
           name: 'lightcone-live',
           resolveId: (id, importer) => {
             if (id === entry) return entry
-            if (id === 'immer' && importer?.startsWith(ownFolder)) return immer
-            if (id in portableModules) return ownModule(portableModules[id]!)
-            if (id in importedModules) throw new Error(`it imports ${id}, and real programs need Node`)
+            if (id === 'immer' && importer?.startsWith(libraryRoot)) return immer
+            if (id in browserModules) return resolveLibraryModule(browserModules[id]!)
+            if (id in publicModules) throw new Error(`it imports ${id}, and real programs need Node`)
             if (id.startsWith('node:')) throw new Error(`it imports ${id}, which no browser has`)
             return null
           },
-          load: (id) => (id === entry ? code : id === immer ? withoutImmer : null),
+          load: (id) => (id === entry ? code : id === immer ? immerStub : null),
         },
         createCompilerPlugin(),
       ],
@@ -77,12 +77,12 @@ export async function packScenario(path: string, property: string | null): Promi
   } catch (error) {
     return {
       code: null,
-      problem: `The code could not be packed into the page: ${reasonOf(error as BuildError)}.`,
+      problem: `The code could not be packed into the page: ${describeBundleError(error as BuildError)}.`,
     }
   }
 }
 
-function reasonOf(error: BuildError): string {
+function describeBundleError(error: BuildError): string {
   const file = error.errors?.[0]?.id
-  return `${file === undefined ? '' : `in ${basename(file)}: `}${sentenceOf(error, findBundledSource).replace(/\.$/, '')}`
+  return `${file === undefined ? '' : `in ${basename(file)}: `}${formatBuildError(error, findBundledSource).replace(/\.$/, '')}`
 }

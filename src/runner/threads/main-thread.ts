@@ -1,42 +1,51 @@
 import { setImmediate } from 'node:timers/promises'
 import { type Context, createContext, runInContext } from 'node:vm'
 import { MessageChannel } from 'node:worker_threads'
-import { restoreAmbient } from '../../simulation/ambient-guard.ts'
+import { restoreGlobals } from '../../simulation/ambient-guard.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { inThread, notesOf, type ScenarioTask, type ScenarioWork, type ThreadOptions } from './thread-task.ts'
-import { createPulse, isDebugging } from './watchdog.ts'
+import {
+  drainMessages,
+  runInWorker,
+  type ScenarioTask,
+  type ScenarioWorker,
+  type ThreadOptions,
+} from './thread-task.ts'
+import { createWatchdogBuffer, isDebugging } from './watchdog.ts'
 
 /**
- * After how long work in this thread is cut off, ms of real time: it may never end, and only other threads can be
- * watched and stopped.
+ * Wall-clock limit for work on the main thread. The work may never finish, and the watchdog can
+ * only stop worker threads.
  */
-export const longestHere = 1_000
-
-/** From where the work is called, as only code of its own can be cut off. */
-let outside: Context | undefined
+export const MAIN_THREAD_TIMEOUT_MS = 1_000
 
 /**
- * Runs the synchronous part of `work` in this thread, and cuts it off after {@link longestHere}
- * unless a debugger may pause it.
- * @returns `null` when it was cut off
+ * The `node:vm` context that calls the work, because only code run through `vm` can be given a
+ * timeout.
  */
-export function doneHere<Answer>(work: () => Answer): { readonly answer: Answer } | null {
+let timeoutContext: Context | undefined
+
+/**
+ * Runs the synchronous part of `work` on this thread, with a timeout of {@link
+ * MAIN_THREAD_TIMEOUT_MS} unless a debugger is attached.
+ * @returns `null` on timeout
+ */
+export function runWithTimeout<Result>(work: () => Result): { readonly answer: Result } | null {
   if (isDebugging()) return { answer: work() }
-  outside ??= createContext()
-  outside.work = work
-  const options = { timeout: longestHere, displayErrors: false }
+  timeoutContext ??= createContext()
+  timeoutContext.work = work
+  const options = { timeout: MAIN_THREAD_TIMEOUT_MS, displayErrors: false }
   try {
-    return { answer: runInContext('work()', outside, options) as Answer }
+    return { answer: runInContext('work()', timeoutContext, options) as Result }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
-    restoreAmbient()
+    restoreGlobals()
     return null
   }
 }
 
-/** What is mostly done sooner than another thread has started. */
-const works = {
+/** Worker modules whose tasks usually finish faster than a thread starts. */
+const workerModules = {
   'corpus-worker': () => import('../workers/corpus-worker.ts'),
   'diff-worker': () => import('../workers/diff-worker.ts'),
   'replay-worker': () => import('../workers/replay-worker.ts'),
@@ -44,42 +53,48 @@ const works = {
   'what-if-worker': () => import('../workers/what-if-worker.ts'),
 }
 
-/** What has been run in this thread, and may have left something behind in its modules. */
-const haveRun = new WeakSet<Scenario>()
+/** Scenarios that have run on this thread and may have modified module-level state. */
+const scenariosAlreadyRun = new WeakSet<Scenario>()
 
 /**
- * Does the task of a module beside this one: in this thread if that is soon done, as most is before another thread has
- * loaded the engine, and else in one of its own. In either, no run of the scenario has been before.
- * @throws UsageError as `inThread` does.
+ * Runs a worker module's task on the main thread, and falls back to a new worker thread on timeout.
+ * Most tasks finish before a worker could load the engine. Either way, the task sees fresh module
+ * state.
+ * @throws UsageError in the same cases as a task in a worker thread.
  */
-export async function soonOrInThread<Task extends ScenarioTask, Note, Answer>(
-  module: keyof typeof works,
+export async function runInlineOrInWorker<Task extends ScenarioTask, Progress, Result>(
+  module: keyof typeof workerModules,
   task: Task,
-  options: ThreadOptions<Note>,
-): Promise<Answer> {
-  const done = await soonDone<Task, Note, Answer>(module, task, options.onNote)
-  return done === null ? await inThread(module, task, options) : done.answer
+  options: ThreadOptions<Progress>,
+): Promise<Result> {
+  const done = await tryRunInline<Task, Progress, Result>(module, task, options.onProgress)
+  return done === null ? await runInWorker(module, task, options) : done.answer
 }
 
-/** What the task of a module comes to in this thread; `null` when that takes too long, or the scenario has been run here. */
-export async function soonDone<Task extends ScenarioTask, Note, Answer>(
-  module: keyof typeof works,
+/**
+ * Runs a task on the main thread. Returns `null` on timeout or if the scenario has already run on
+ * this thread.
+ */
+export async function tryRunInline<Task extends ScenarioTask, Progress, Result>(
+  module: keyof typeof workerModules,
   task: Task,
-  onNote?: (note: Note) => void,
-): Promise<{ readonly answer: Answer } | null> {
+  onNote?: (progress: Progress) => void,
+): Promise<{ readonly answer: Result } | null> {
   const scenario = await loadScenario(task.file)
-  if (haveRun.has(scenario)) return null
-  haveRun.add(scenario)
-  const { default: work } = (await works[module]()) as unknown as {
-    readonly default: ScenarioWork<Task, Answer>
+  if (scenariosAlreadyRun.has(scenario)) return null
+  scenariosAlreadyRun.add(scenario)
+  const { default: work } = (await workerModules[module]()) as unknown as {
+    readonly default: ScenarioWorker<Task, Result>
   }
   const { port1, port2 } = new MessageChannel()
   try {
-    const done = doneHere(() => work.here(scenario, { ...task, pulse: createPulse(), port: port2 }))
-    // Ctrl-C is heard now.
+    const done = runWithTimeout(() =>
+      work.here(scenario, { ...task, watchdogBuffer: createWatchdogBuffer(), port: port2 }),
+    )
+    // Yield to the event loop so that a pending Ctrl-C is handled.
     if (done === null) return await setImmediate(null)
     const answer = await done.answer
-    for (const note of notesOf<Note>(port1)) onNote?.(note)
+    for (const progress of drainMessages<Progress>(port1)) onNote?.(progress)
     return { answer }
   } finally {
     port1.close()

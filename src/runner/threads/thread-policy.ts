@@ -1,23 +1,31 @@
-/** By then most of a protocol is compiled, ms. */
-const warmAfter = 2_000
-/** Other threads load and compile all anew, which less work than this does not pay for, ms. */
-const worthSharing = 3_000
-/** How long this thread goes on at most, as games are not known ahead, ms. */
-const longest = 4_000
-/** The same where there are several scenarios, of which any number may follow. */
-const longestOfSeveral = 1_000
+/** After this long, V8 has optimized most of a protocol. */
+const JIT_WARM_UP_MS = 2_000
+/**
+ * Worker threads must load and compile everything again, which does not pay off for less work than
+ * this.
+ */
+const MIN_PARALLEL_WORK_MS = 3_000
+/**
+ * Upper limit for the main thread, needed because the number of guided runs is not known in
+ * advance.
+ */
+const MAX_MAIN_THREAD_MS = 4_000
+/** The lower limit used once several scenarios have run, since any number may follow. */
+const MAX_MULTI_SCENARIO_MS = 1_000
 
-/** What the main thread has run by itself. */
-export interface Stint {
-  /** ms. */
-  readonly spent: number
-  /** What the scenario's other seeds would take at the pace of the latest, ms. */
-  readonly left: number
+/** The work done on the main thread so far. */
+export interface MainThreadUsage {
+  readonly elapsedMs: number
+  /** Estimated time for the scenario's remaining seeds, at the latest task's rate. */
+  readonly remainingMs: number
   readonly scenarios: number
 }
 
-/** Whether other threads would be done sooner. The first seeds are many times as slow as later ones, and count for less. */
-export function isTimeForThreads({ spent, left, scenarios }: Stint): boolean {
-  if (spent > (scenarios > 1 ? longestOfSeveral : longest)) return true
-  return left * Math.min(1, spent / warmAfter) > worthSharing
+/**
+ * Returns true if worker threads would finish sooner. The estimate is discounted during warm-up,
+ * when seeds run many times slower.
+ */
+export function shouldUseWorkerThreads({ elapsedMs, remainingMs, scenarios }: MainThreadUsage): boolean {
+  if (elapsedMs > (scenarios > 1 ? MAX_MULTI_SCENARIO_MS : MAX_MAIN_THREAD_MS)) return true
+  return remainingMs * Math.min(1, elapsedMs / JIT_WARM_UP_MS) > MIN_PARALLEL_WORK_MS
 }

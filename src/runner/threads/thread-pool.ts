@@ -2,14 +2,14 @@ import { isMainThread } from 'node:worker_threads'
 import type { Tinypool } from 'tinypool'
 import { UsageError } from '../../kernel/errors.ts'
 import { refuseExit } from '../../simulation/ambient-guard.ts'
-import { ownModule } from '../package-paths.ts'
-import { connectPulse, isDebugging } from './watchdog.ts'
+import { resolveLibraryModule } from '../package-paths.ts'
+import { connectWatchdog, isDebugging } from './watchdog.ts'
 
 /** Starts threads that run the default export of `runner/workers/<module>`. A killed thread is replaced. */
 export async function createThreadPool(module: string, threads: number): Promise<Tinypool> {
   const { Tinypool } = await import('tinypool')
   return new Tinypool({
-    filename: ownModule(`runner/workers/${module}`),
+    filename: resolveLibraryModule(`runner/workers/${module}`),
     minThreads: threads,
     maxThreads: threads,
     isolateWorkers: false,
@@ -19,13 +19,16 @@ export async function createThreadPool(module: string, threads: number): Promise
 }
 
 /** Prepares a pool's thread for a task. */
-export function beginTask(pulse: SharedArrayBuffer): void {
-  connectPulse(pulse)
+export function beginTask(watchdogBuffer: SharedArrayBuffer): void {
+  connectWatchdog(watchdogBuffer)
   // In a worker, process.exit ends only the thread, and the pool would wait for its result forever.
   if (!isMainThread) process.exit = refuseExit
 }
 
-/** An error loses its class between threads; only its stack still has the name. */
+/**
+ * Restores the `UsageError` class, which is lost between threads. Only the stack still has the
+ * name.
+ */
 export function restoreUsageError(error: unknown): unknown {
   return error instanceof Error && error.stack?.startsWith('UsageError:')
     ? new UsageError(error.message)

@@ -5,13 +5,13 @@ import type { Scenario } from '../../simulation/scenario.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { beginTask, createThreadPool } from './thread-pool.ts'
-import { createPulse, pulseLayout, type Stall, watchPulse } from './watchdog.ts'
+import { createWatchdogBuffer, type Stall, startWatchdog, watchdogLayout } from './watchdog.ts'
 
-/** What every task for a thread has. */
+/** Fields added to every task that is sent to a worker thread. */
 export interface ThreadTask {
   /** Shared with the watchdog; see {@link pulseLayout}. */
-  readonly pulse: SharedArrayBuffer
-  /** Where it says what it finds on its way. */
+  readonly watchdogBuffer: SharedArrayBuffer
+  /** The port for progress messages. */
   readonly port: MessagePort
 }
 
@@ -19,102 +19,108 @@ export interface ScenarioTask {
   readonly file: ScenarioFile
 }
 
-export interface ThreadOptions<Note> {
-  /** How long it may go without a sign of life, ms of real time. */
+export interface ThreadOptions<Progress> {
+  /** Watchdog timeout: how long the thread may make no progress, in wall-clock ms. */
   readonly stall: number
-  /** The names of the nodes, by which a hanging one is called. */
+  /** Node IDs, used to name the node whose handler hangs. */
   readonly nodes: readonly string[]
-  readonly onNote?: (note: Note) => void
-  /** Asks the thread to stop with what it has. */
+  readonly onProgress?: (progress: Progress) => void
+  /** Asks the task to stop and return its partial result. */
   readonly signal?: AbortSignal
-  /** Ends the thread at once. */
+  /** Terminates the thread immediately. */
   readonly kill?: AbortSignal
-  /** What of the task moves to the thread. */
+  /** Ports in the task to transfer to the thread. */
   readonly transfer?: readonly MessagePort[]
 }
 
-/** What a thread answers; errors of the user's lose their class on the way between threads. */
-type Reply<Answer> = { readonly answer: Answer } | { readonly mistake: string }
+/**
+ * A worker's reply. Usage errors are sent as strings, because errors lose their class between
+ * threads.
+ */
+type Reply<Result> = { readonly answer: Result } | { readonly usageError: string }
 
-/** The work of a thread, as its module exports it. */
-export function threadWork<Task, Answer>(work: (task: Task & ThreadTask) => Promise<Answer>) {
-  return async (task: Task & ThreadTask): Promise<Reply<Answer>> => {
-    beginTask(task.pulse)
+/** Wraps a task function as the default export of a worker module. */
+export function defineWorker<Task, Result>(work: (task: Task & ThreadTask) => Promise<Result>) {
+  return async (task: Task & ThreadTask): Promise<Reply<Result>> => {
+    beginTask(task.watchdogBuffer)
     try {
       return { answer: await work(task) }
     } catch (error) {
-      if (error instanceof UsageError) return { mistake: error.message }
+      if (error instanceof UsageError) return { usageError: error.message }
       throw error
     }
   }
 }
 
-/** Work on a scenario, for a thread of its own or for the one that asks. */
-export interface ScenarioWork<Task, Answer> {
-  (task: Task & ThreadTask): Promise<Reply<Answer>>
-  /** Runs all code of the user's before it waits for anything, as it can be cut off until then. */
-  readonly here: (scenario: Scenario, task: Task & ThreadTask) => Answer | Promise<Answer>
+/** A scenario task that can run in a worker thread or inline. */
+export interface ScenarioWorker<Task, Result> {
+  (task: Task & ThreadTask): Promise<Reply<Result>>
+  /**
+   * Must run all user code before its first `await`, because the timeout covers only the
+   * synchronous part.
+   */
+  readonly here: (scenario: Scenario, task: Task & ThreadTask) => Result | Promise<Result>
 }
 
-/** The work of a thread on a scenario. */
-export function scenarioWork<Task extends ScenarioTask, Answer>(
-  here: ScenarioWork<Task, Answer>['here'],
-): ScenarioWork<Task, Answer> {
-  const work = threadWork(async (task: Task & ThreadTask) => here(await loadScenario(task.file), task))
-  return Object.assign(work, { here })
+/** Like {@link defineWorker}, but loads the task's scenario first. */
+export function defineScenarioWorker<Task extends ScenarioTask, Result>(
+  runInline: ScenarioWorker<Task, Result>['here'],
+): ScenarioWorker<Task, Result> {
+  const work = defineWorker(async (task: Task & ThreadTask) => runInline(await loadScenario(task.file), task))
+  return Object.assign(work, { here: runInline })
 }
 
-/** The notes that have come, and were not yet told. */
-export function* notesOf<Note>(port: MessagePort): Generator<Note> {
-  for (let note = receiveMessageOnPort(port); note; note = receiveMessageOnPort(port))
-    yield note.message as Note
+/** Yields the messages that are queued on a port. */
+export function* drainMessages<Progress>(port: MessagePort): Generator<Progress> {
+  for (let progress = receiveMessageOnPort(port); progress; progress = receiveMessageOnPort(port))
+    yield progress.message as Progress
 }
 
 /**
- * Runs the default export of a module beside this one in a thread of its own, so that the terminal stays alive.
- * @throws UsageError when a handler keeps the thread for so long that it must loop.
+ * Runs a worker module's default export in a new thread, so that the terminal stays responsive.
+ * @throws UsageError if a handler exceeds the watchdog timeout.
  */
-export async function inThread<Task, Note, Answer>(
+export async function runInWorker<Task, Progress, Result>(
   module: string,
   task: Task,
-  options: ThreadOptions<Note>,
-): Promise<Answer> {
+  options: ThreadOptions<Progress>,
+): Promise<Result> {
   const thread = await createThreadPool(module, 1)
   try {
-    return await doneBy(thread, task, options)
+    return await runInPool(thread, task, options)
   } finally {
     await thread.destroy()
   }
 }
 
-/** As `inThread`, in a thread that stays for further tasks. */
-export async function doneBy<Task, Note, Answer>(
+/** Like {@link runInWorker}, but reuses the thread of an existing pool. */
+export async function runInPool<Task, Progress, Result>(
   thread: Tinypool,
   task: Task,
-  { stall, nodes, onNote, signal, kill, transfer = [] }: ThreadOptions<Note>,
-): Promise<Answer> {
-  const pulse = createPulse()
-  const vitals = new Int32Array(pulse)
+  { stall, nodes, onProgress, signal, kill, transfer = [] }: ThreadOptions<Progress>,
+): Promise<Result> {
+  const watchdogBuffer = createWatchdogBuffer()
+  const vitals = new Int32Array(watchdogBuffer)
   const { port1, port2 } = new MessageChannel()
-  port1.on('message', (note: Note) => onNote?.(note))
-  const onStop = () => Atomics.store(vitals, pulseLayout.stopAt, 1)
+  port1.on('message', (progress: Progress) => onProgress?.(progress))
+  const onStop = () => Atomics.store(vitals, watchdogLayout.stopAt, 1)
   if (signal?.aborted) onStop()
   signal?.addEventListener('abort', onStop)
-  const killer = new AbortController()
-  const onKill = () => killer.abort()
+  const killController = new AbortController()
+  const onKill = () => killController.abort()
   if (kill?.aborted) onKill()
   kill?.addEventListener('abort', onKill)
   let stalled: Stall | undefined
-  const stopWatching = watchPulse(pulse, stall, nodes, (found) => {
-    stalled = found
-    killer.abort()
+  const stopWatching = startWatchdog(watchdogBuffer, stall, nodes, (report) => {
+    stalled = report
+    killController.abort()
   })
   try {
-    const options = { transferList: [port2, ...transfer], signal: killer.signal }
-    const reply: Reply<Answer> = await thread.run({ ...task, pulse, port: port2 }, options)
-    // The answer may overtake notes, which come another way.
-    for (const note of notesOf<Note>(port1)) onNote?.(note)
-    if ('mistake' in reply) throw new UsageError(reply.mistake)
+    const options = { transferList: [port2, ...transfer], signal: killController.signal }
+    const reply: Reply<Result> = await thread.run({ ...task, watchdogBuffer, port: port2 }, options)
+    // The result can overtake progress messages, which use a different port.
+    for (const progress of drainMessages<Progress>(port1)) onProgress?.(progress)
+    if ('usageError' in reply) throw new UsageError(reply.usageError)
     return reply.answer
   } catch (error) {
     if (stalled === undefined) throw error

@@ -1,23 +1,25 @@
-// The one watchdog. A worker thread writes its progress into shared memory, the pulse, and the main
-// thread samples it. The worker is stalled when it stays in users' code without any progress.
+// Detects hung handlers. A worker thread writes progress counters to shared memory, and the main
+// thread samples them. The worker is stalled if it stays in user code without making progress.
 import inspector from 'node:inspector'
 import { activities, activityLayout, publishActivity } from '../../kernel/activity.ts'
 
-/** Indexes into a pulse. The first two are the `vitals` of a simulation. */
-export const pulseLayout = { eventsAt: 0, nodeAt: 1, runsAt: 2, stopAt: 3 } as const
-const { eventsAt, nodeAt, runsAt } = pulseLayout
-const activityOffset = Object.keys(pulseLayout).length
+/**
+ * Indices into the watchdog buffer. The first two are a simulation's progress counters (its
+ * `vitals` option).
+ */
+export const watchdogLayout = { eventsAt: 0, nodeAt: 1, runsAt: 2, stopAt: 3 } as const
+const { eventsAt, nodeAt, runsAt } = watchdogLayout
+const activityOffset = Object.keys(watchdogLayout).length
 
-/** ms. */
-const sampleInterval = 250
+const SAMPLE_INTERVAL_MS = 250
 
-export function createPulse(): SharedArrayBuffer {
+export function createWatchdogBuffer(): SharedArrayBuffer {
   return new SharedArrayBuffer((activityOffset + activityLayout.length) * Int32Array.BYTES_PER_ELEMENT)
 }
 
-/** Makes this thread report its activity to the watchdog of a pulse. */
-export function connectPulse(pulse: SharedArrayBuffer): void {
-  publishActivity(new Int32Array(pulse).subarray(activityOffset))
+/** Makes this thread report its activity in the given watchdog buffer. */
+export function connectWatchdog(watchdogBuffer: SharedArrayBuffer): void {
+  publishActivity(new Int32Array(watchdogBuffer).subarray(activityOffset))
 }
 
 /** Whether a debugger can pause this process. A pause looks exactly like an endless loop. */
@@ -33,32 +35,32 @@ export interface Stall {
 }
 
 /**
- * Calls `onStall` once if the thread of a pulse stalls. It never does under a debugger.
- * @param timeout how long users' code may run without progress, in ms of real time
+ * Calls `onStall` once if the thread that writes the buffer stalls. Disabled under a debugger.
+ * @param timeout how long user code may run without progress, in wall-clock ms
  * @param nodes the node names, by index
- * @returns a function that stops watching
+ * @returns a function that stops the watchdog
  */
-export function watchPulse(
-  pulse: SharedArrayBuffer,
+export function startWatchdog(
+  watchdogBuffer: SharedArrayBuffer,
   timeout: number,
   nodes: readonly string[],
   onStall: (stall: Stall) => void,
 ): () => void {
-  const vitals = new Int32Array(pulse)
-  const status = vitals.subarray(activityOffset)
+  const counters = new Int32Array(watchdogBuffer)
+  const status = counters.subarray(activityOffset)
   let previous = ''
   // Samples are counted, not timed: the clock also advances while the process is suspended.
   let stalledFor = 0
   const timer = setInterval(() => {
     const activity = status[activityLayout.activityAt]!
-    const progress = `${vitals[eventsAt]} ${status[activityLayout.progressAt]}`
-    const isStalled = progress === previous && activity !== activities.own && !isDebugging()
+    const progress = `${counters[eventsAt]} ${status[activityLayout.progressAt]}`
+    const isStalled = progress === previous && activity !== activities.internal && !isDebugging()
     previous = progress
-    stalledFor = isStalled ? stalledFor + sampleInterval : 0
+    stalledFor = isStalled ? stalledFor + SAMPLE_INTERVAL_MS : 0
     if (stalledFor <= timeout) return
     clearInterval(timer)
-    onStall({ runs: vitals[runsAt]!, message: describeStall(activity, nodes[vitals[nodeAt]!], timeout) })
-  }, sampleInterval)
+    onStall({ runs: counters[runsAt]!, message: describeStall(activity, nodes[counters[nodeAt]!], timeout) })
+  }, SAMPLE_INTERVAL_MS)
   return () => clearInterval(timer)
 }
 

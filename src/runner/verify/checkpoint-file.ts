@@ -2,58 +2,59 @@ import { createHash } from 'node:crypto'
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { endianness } from 'node:os'
 import { deserialize, serialize } from 'node:v8'
-import { writeWhole } from '../../corpus/whole-file.ts'
+import { writeFileAtomically } from '../../corpus/whole-file.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { SavedLevels } from '../../verify/shards/levels.ts'
 import { mapArrays, type PartWithArrays } from '../../verify/shards/shard-part.ts'
 import type { SearchState } from './parallel-search.ts'
 
-/** What a search is about; it can go on only where that is the same. */
-export interface CheckpointSubject {
+/** Identifies a search. A checkpoint can be resumed only if all of these fields match. */
+export interface SearchIdentity {
   /** The version of lightcone. */
   readonly engine: string
   readonly scenario: string
-  /** The SHA-256 of the scenario's code and all that it imports, but for lightcone. */
+  /** SHA-256 of the scenario's code and its imports, excluding lightcone. */
   readonly source: string
   readonly seed: string
-  /** The reductions that it makes, by name. */
+  /** Names of the enabled state-space reductions. */
   readonly reductions: string
 }
 
-export interface CheckpointHeader extends CheckpointSubject {
-  /** How long the search has taken so far, ms of real time. */
+export interface CheckpointHeader extends SearchIdentity {
+  /** Elapsed search time, in wall-clock ms. */
   readonly took: number
   readonly states: number
 }
 
-/** Which file this is, and how it is laid out. */
+/** The file's format identifier and section sizes. */
 interface Layout {
   readonly format: typeof format
   readonly version: typeof layoutVersion
   readonly endianness: 'BE' | 'LE'
-  /** How many bytes the values take, and how many integers each array has. */
+  /** Size of the serialized values in bytes. `arrays` holds the element count of each array. */
   readonly values: number
   readonly arrays: readonly number[]
 }
 
-/** What stands in the file besides arrays of integers. */
-interface Values {
+/** The file's contents other than the integer arrays. */
+interface SerializedValues {
   readonly levels: SavedLevels
-  /** Whose arrays stand behind the values. */
-  readonly parts: readonly PartWithArrays<Place>[]
+  /** Per-thread search state. Its arrays are stored after the values. */
+  readonly parts: readonly PartWithArrays<ArrayRef>[]
 }
 
 const format = 'lightcone checkpoint'
 const layoutVersion = 2
-const digestLength = 32
-const headerLimit = 1 << 20
+const DIGEST_BYTES = 32
+const MAX_HEADER_BYTES = 1 << 20
 
 /**
- * Writes a search to a file, from which it can go on. The file is a line of JSON (a header and a layout), then the
- * values as Node's structured clone writes them (counts, findings, and what the numbers in vectors stand for), then
- * all arrays of 32-bit integers (fingerprints, parents, the states that wait and what sleeps there), and at last the SHA-256 of everything
- * before. It appears whole or not at all.
- * @throws UsageError when it can't be written, with what stands there then.
+ * Atomically writes a resumable search to a file. The file consists of:
+ * 1. one line of JSON with the header and layout;
+ * 2. structured-clone data: counts, findings and the intern tables for state vectors;
+ * 3. the 32-bit integer arrays: fingerprints, parents, frontier states and their sleep sets;
+ * 4. the SHA-256 of all of the above.
+ * @throws UsageError if the file cannot be written. The message says what the path now holds.
  */
 export function writeCheckpoint(
   path: string,
@@ -61,9 +62,9 @@ export function writeCheckpoint(
   { levels, parts }: SearchState,
 ): void {
   const arrays: Int32Array[] = []
-  const place = (array: Int32Array): Place => ({ array: arrays.push(array) - 1 })
-  const places = parts.map((part) => mapArrays(part, place))
-  const values = serialize({ levels, parts: places } satisfies Values)
+  const toRef = (array: Int32Array): ArrayRef => ({ array: arrays.push(array) - 1 })
+  const partsWithRefs = parts.map((part) => mapArrays(part, toRef))
+  const values = serialize({ levels, parts: partsWithRefs } satisfies SerializedValues)
   const layout: Layout = {
     format,
     version: layoutVersion,
@@ -72,7 +73,7 @@ export function writeCheckpoint(
     arrays: arrays.map(({ length }) => length),
   }
   const text = Buffer.from(`${JSON.stringify({ ...layout, ...header })}\n`)
-  writeWhole(
+  writeFileAtomically(
     path,
     withDigest([
       text,
@@ -83,18 +84,18 @@ export function writeCheckpoint(
   )
 }
 
-/** @throws UsageError when the file is no checkpoint. */
+/** @throws UsageError if the file is not a checkpoint. */
 export function readCheckpointHeader(path: string): CheckpointHeader {
   return new CheckpointReader(path).readHeader()
 }
 
-/** @throws UsageError when the file is no checkpoint, or broken. */
+/** @throws UsageError if the file is not a checkpoint or is corrupt. */
 export function readCheckpoint(path: string): SearchState {
   return new CheckpointReader(path).readState()
 }
 
-/** @throws UsageError, naming what differs, when a checkpoint is of another search. */
-export function requireSame(path: string, saved: CheckpointSubject, now: CheckpointSubject): void {
+/** @throws UsageError naming the differing field if the checkpoint belongs to another search. */
+export function requireSameSearch(path: string, saved: SearchIdentity, current: SearchIdentity): void {
   const names = {
     scenario: 'the scenario',
     seed: 'the seed',
@@ -103,9 +104,9 @@ export function requireSame(path: string, saved: CheckpointSubject, now: Checkpo
     source: 'the code of the scenario and what it imports, its bounds included,',
   } as const
   for (const name of ['scenario', 'seed', 'reductions', 'engine', 'source'] as const)
-    if (saved[name] !== now[name])
+    if (saved[name] !== current[name])
       throw new UsageError(
-        `Expected the checkpoint '${path}' to be of this search, but ${names[name]} was another: ${name === 'source' ? `its digest was ${saved.source.slice(0, 12)}, and is ${now.source.slice(0, 12)}` : `'${saved[name]}', not '${now[name]}'`}. Only --depth, --states, --memory and --time may be others; begin anew without --resume.`,
+        `Expected the checkpoint '${path}' to be of this search, but ${names[name]} differs: ${name === 'source' ? `its digest was ${saved.source.slice(0, 12)}, and is ${current.source.slice(0, 12)}` : `'${saved[name]}', not '${current[name]}'`}. Only --depth, --states, --memory and --time may change; start again without --resume.`,
       )
 }
 
@@ -121,20 +122,21 @@ class CheckpointReader {
   }
 
   readHeader(): CheckpointHeader {
-    return this.open((file) => this.headerOf(file).header)
+    return this.open((file) => this.parseHeader(file).header)
   }
 
   readState(): SearchState {
     return this.open((file) => {
-      const { header: layout, text } = this.headerOf(file)
+      const { header: layout, text } = this.parseHeader(file)
       const digest = createHash('sha256').update(text)
       const size = layout.values + layout.arrays.reduce((sum, length) => sum + 4 * length, 0)
-      if (fstatSync(file).size !== text.length + size + digestLength) throw this.broken('it is cut short')
-      let at = text.length
+      if (fstatSync(file).size !== text.length + size + DIGEST_BYTES)
+        throw this.corruptionError('it is truncated')
+      let offset = text.length
       const next = (length: number) => {
         const bytes = new Uint8Array(length)
-        readAll(file, bytes, at)
-        at += length
+        readAll(file, bytes, offset)
+        offset += length
         return bytes
       }
       const bytes = next(layout.values)
@@ -144,19 +146,20 @@ class CheckpointReader {
         digest.update(part)
         return new Int32Array(part.buffer)
       })
-      if (!digest.digest().equals(next(digestLength))) throw this.broken('its checksum is another')
-      const { levels, parts } = deserialize(bytes) as Values
-      const arrayAt = ({ array }: Place) => arrays[array]!
+      if (!digest.digest().equals(next(DIGEST_BYTES)))
+        throw this.corruptionError('its checksum does not match')
+      const { levels, parts } = deserialize(bytes) as SerializedValues
+      const arrayAt = ({ array }: ArrayRef) => arrays[array]!
       return { levels, parts: parts.map((part) => mapArrays(part, arrayAt)) }
     })
   }
 
-  private headerOf(file: number): { header: CheckpointHeader & Layout; text: Buffer } {
-    const start = Buffer.alloc(Math.min(headerLimit, fstatSync(file).size))
+  private parseHeader(file: number): { header: CheckpointHeader & Layout; text: Buffer } {
+    const start = Buffer.alloc(Math.min(MAX_HEADER_BYTES, fstatSync(file).size))
     readAll(file, start, 0)
     const end = start.indexOf('\n')
     const text = start.subarray(0, end + 1)
-    const header = parsed(text.toString()) as Partial<CheckpointHeader & Layout> | null
+    const header = tryParseJson(text.toString()) as Partial<CheckpointHeader & Layout> | null
     if (header?.format !== format)
       throw new UsageError(
         `Expected '${this.path}' to be a checkpoint that --checkpoint has written, got another file.`,
@@ -168,9 +171,9 @@ class CheckpointReader {
     return { header: header as CheckpointHeader & Layout, text }
   }
 
-  private broken(why: string): UsageError {
+  private corruptionError(reason: string): UsageError {
     return new UsageError(
-      `Expected the checkpoint '${this.path}' as it was written, but ${why}; begin anew without --resume.`,
+      `Expected the checkpoint '${this.path}' as it was written, but ${reason}; start again without --resume.`,
     )
   }
 
@@ -184,18 +187,17 @@ class CheckpointReader {
   }
 }
 
-/** In the place of an array: which of those behind the values it is. */
-interface Place {
+/** Placeholder for an integer array: its index among the arrays stored after the values. */
+interface ArrayRef {
   readonly array: number
 }
 
-/** The longest piece that is read at once, bytes. */
-const pieceLength = 1 << 28
+const MAX_READ_BYTES = 1 << 28
 
-/** These pieces and, behind them, their SHA-256. */
-function* withDigest(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
+/** Yields the chunks, then their SHA-256. */
+function* withDigest(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
   const digest = createHash('sha256')
-  for (const bytes of pieces) {
+  for (const bytes of chunks) {
     digest.update(bytes)
     yield bytes
   }
@@ -203,14 +205,20 @@ function* withDigest(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
 }
 
 function readAll(file: number, bytes: Uint8Array, position: number): void {
-  for (let at = 0; at < bytes.length; ) {
-    const read = readSync(file, bytes, at, Math.min(pieceLength, bytes.length - at), position + at)
+  for (let offset = 0; offset < bytes.length; ) {
+    const read = readSync(
+      file,
+      bytes,
+      offset,
+      Math.min(MAX_READ_BYTES, bytes.length - offset),
+      position + offset,
+    )
     if (read === 0) return
-    at += read
+    offset += read
   }
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown
   } catch {

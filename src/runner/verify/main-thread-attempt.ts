@@ -1,21 +1,24 @@
-import { estimatedStates } from '../../verify/order/estimate.ts'
+import { estimateStateCount } from '../../verify/order/estimate.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 
-/** Until then a search's speed says nothing, ms of real time. */
-const coldest = 150
-/** How many times faster than in its first moments a search becomes, as its code is compiled. */
-const speedUp = 3
+/** A search's speed is not representative before this much wall-clock time has passed. */
+const WARM_UP_MS = 150
+/** Factor by which a search speeds up once V8 has optimized its code. */
+const JIT_SPEEDUP = 3
 
-/** Ends an attempt at a search that would be cut off anyway. */
-export class GivenUp extends Error {}
+/** Thrown to abandon a search that is predicted to exceed its time limit. */
+export class SearchAbandonedError extends Error {}
 
-/** Whether a search that has come so far in so many ms will outlast a limit, ms; in doubt it will not. */
-export function willOutlast(
+/**
+ * Predicts from the progress so far whether a search will exceed `limitMs`. Returns false if it is
+ * too early to estimate.
+ */
+export function willExceedLimit(
   { states, levels }: Pick<VerifyProgress, 'states' | 'levels'>,
-  took: number,
-  limit: number,
+  elapsedMs: number,
+  limitMs: number,
 ): boolean {
-  if (took < coldest) return false
-  const toCome = (estimatedStates(levels ?? []) ?? states) - states
-  return took + (toCome * took) / (states * speedUp) > limit
+  if (elapsedMs < WARM_UP_MS) return false
+  const remainingStates = (estimateStateCount(levels ?? []) ?? states) - states
+  return elapsedMs + (remainingStates * elapsedMs) / (states * JIT_SPEEDUP) > limitMs
 }

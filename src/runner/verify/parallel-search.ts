@@ -1,66 +1,72 @@
 import { setImmediate } from 'node:timers/promises'
-import { activities, during } from '../../kernel/activity.ts'
+import { activities, runAsActivity } from '../../kernel/activity.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
-import type { Course } from '../../verify/shards/exchange.ts'
+import type { Coordination } from '../../verify/shards/exchange.ts'
 import type { SavedLevels } from '../../verify/shards/levels.ts'
-import type { ShardPart } from '../../verify/shards/shard-part.ts'
+import type { SearchSnapshot } from '../../verify/shards/shard-part.ts'
 import type { Verification } from '../../verify/verification.ts'
-import { type ShardedSearch, searchOf } from '../../verify/verify.ts'
+import { createShardedSearch, type ShardedSearch } from '../../verify/verify.ts'
 import type { VerifyOptions } from '../../verify/verify-options.ts'
-import { isSharingFaster } from './parallelism-policy.ts'
+import { isParallelFaster } from './parallelism-policy.ts'
 import type { ShardLink } from './shard-link.ts'
 import { sharedMemory } from './shared-memory.ts'
 
-/** All that a search has come to; it can go on from there in any number of threads. */
+/** The complete state of a search. It can be resumed with any number of threads. */
 export interface SearchState {
   readonly levels: SavedLevels
-  readonly parts: readonly ShardPart[]
+  readonly parts: readonly SearchSnapshot[]
 }
 
 export interface ShardedOptions extends Pick<VerifyOptions, 'seed' | 'bounds' | 'reductions'> {
   readonly vitals: Int32Array
-  /** Lines to threads that can share the search, and what starts them. */
+  /** Connections to the worker threads, which `startWorkers` starts on demand. */
   readonly links: readonly ShardLink[]
-  readonly startOthers: () => void
-  /** Whether it is shared even if that is slower, as somebody asked for these threads. */
-  readonly mustShare: boolean
-  /** Where it goes on; `null` for the beginning. */
+  readonly startWorkers: () => void
+  /** Use the workers even if that is slower, because the user asked for them. */
+  readonly forceParallel: boolean
+  /** The checkpoint to resume from, or `null` to start at the initial state. */
   readonly from: SearchState | null
-  /** Told now and then what it has come to, and when a bound has run out; `null` if that is not to be kept. */
+  /** Called periodically and when a bound is exhausted; `null` disables checkpoints. */
   readonly save: ((state: SearchState) => void) | null
   readonly progress: (progress: VerifyProgress) => void
   readonly stop: () => 'time' | 'stopped' | null
 }
 
-/** How long a round should take, ms of real time: so long that waiting for each other costs little, and no longer. */
-const roundLeast = 50
-const roundMost = 200
-const paceMost = 1 << 16
+/**
+ * Target duration of a round, in wall-clock time: just long enough to amortize the barrier between
+ * rounds.
+ */
+const MIN_ROUND_MS = 50
+const MAX_ROUND_MS = 200
+const MAX_ROUND_SIZE = 1 << 16
 
-/** How often a search is saved, ms of real time. */
-const savingPace = 60_000
+const CHECKPOINT_INTERVAL_MS = 60_000
 
-/** A search in breadth that begins in this thread, and is shared with others once it is large. */
-export class ShardedVerify {
+/**
+ * A breadth-first search that starts on one thread and spreads to worker threads once it is large.
+ * It proceeds in rounds: every shard gets one command, and the next round starts when all have
+ * replied.
+ */
+export class ParallelModelChecker {
   private readonly options: ShardedOptions
   private readonly search: ShardedSearch
-  /** The other threads that take part. */
-  private others: readonly ShardLink[] = []
-  private haveBeenCalled = false
-  private begunAt = Date.now()
+  /** The workers that have joined the search. */
+  private workers: readonly ShardLink[] = []
+  private workersStarted = false
+  private startedAt = Date.now()
   private savedAt = Date.now()
 
   constructor(scenario: Scenario, options: ShardedOptions) {
     this.options = options
-    this.search = searchOf(scenario, options)
+    this.search = createShardedSearch(scenario, options)
   }
 
   async run(): Promise<Verification> {
     await this.begin()
-    while (!(await this.goOn())) {
-      if (this.isToBeSaved) await this.save()
-      if (this.isToBeShared) this.share()
+    while (!(await this.runRounds())) {
+      if (this.isCheckpointDue) await this.save()
+      if (this.areWorkersReady) this.attachWorkers()
     }
     const { levels, conclude } = this.search
     const isResumable = levels.exhausted !== null && levels.unsound === null
@@ -68,83 +74,86 @@ export class ShardedVerify {
     return conclude()
   }
 
-  private get isToBeSaved(): boolean {
-    return this.options.save !== null && Date.now() - this.savedAt > savingPace
+  private get isCheckpointDue(): boolean {
+    return this.options.save !== null && Date.now() - this.savedAt > CHECKPOINT_INTERVAL_MS
   }
 
-  private get isToBeShared(): boolean {
+  private get areWorkersReady(): boolean {
     const { links } = this.options
-    return this.haveBeenCalled && this.others.length < links.length && links.every(({ isReady }) => isReady)
+    return this.workersStarted && this.workers.length < links.length && links.every(({ isReady }) => isReady)
   }
 
-  /** Whether it is time to call the others. */
-  private get isWorthSharing(): boolean {
-    const { links, mustShare, from } = this.options
+  private get shouldStartWorkers(): boolean {
+    const { links, forceParallel, from } = this.options
     const { levels, shard } = this.search
-    if (this.haveBeenCalled || links.length === 0 || !shard.isShareable) return false
+    if (this.workersStarted || links.length === 0 || !shard.isShareable) return false
     const found = levels.states - (from?.levels.states ?? 0)
-    return mustShare || isSharingFaster(levels.progress, found, Date.now() - this.begunAt)
+    return forceParallel || isParallelFaster(levels.progress, found, Date.now() - this.startedAt)
   }
 
   private async begin(): Promise<void> {
     const { from, links } = this.options
-    if (from === null) return during(activities.events, () => this.search.shard.begin())
+    if (from === null) return runAsActivity(activities.events, () => this.search.shard.begin())
     this.search.levels.restore(from.levels, from.parts)
-    this.begunAt = Date.now()
-    if (!this.isWorthSharing) return
-    this.callOthers()
+    this.startedAt = Date.now()
+    if (!this.shouldStartWorkers) return
+    this.launchWorkers()
     await Promise.all(links.map((link) => link.ready()))
-    this.share()
+    this.attachWorkers()
   }
 
-  /** Searches until all is over, or it is time for something else. */
-  private goOn(): Promise<boolean> {
+  /** Runs rounds until the search ends (true) or pauses to checkpoint or attach workers (false). */
+  private runRounds(): Promise<boolean> {
     const { levels } = this.search
     const { progress, stop, links } = this.options
-    let since = Date.now()
-    return this.follow(levels.rounds(), async () => {
-      const took = Date.now() - since
-      since += took
-      if (took < roundLeast) levels.pace = Math.min(paceMost, 2 * levels.pace)
-      else if (took > roundMost) levels.pace = Math.max(1, Math.floor(levels.pace / 2))
+    let roundStart = Date.now()
+    return this.drive(levels.rounds(), async () => {
+      const roundMs = Date.now() - roundStart
+      roundStart += roundMs
+      if (roundMs < MIN_ROUND_MS) levels.statesPerRound = Math.min(MAX_ROUND_SIZE, 2 * levels.statesPerRound)
+      else if (roundMs > MAX_ROUND_MS)
+        levels.statesPerRound = Math.max(1, Math.floor(levels.statesPerRound / 2))
       progress(levels.progress)
       const reason = stop()
       if (reason !== null) levels.stop(reason)
-      if (this.isWorthSharing) this.callOthers()
-      // Lets in what they say.
-      if (this.haveBeenCalled && this.others.length < links.length) await setImmediate()
-      if (this.isToBeShared || this.isToBeSaved) levels.pause()
+      if (this.shouldStartWorkers) this.launchWorkers()
+      // Yield so that the workers' ready messages are received.
+      if (this.workersStarted && this.workers.length < links.length) await setImmediate()
+      if (this.areWorkersReady || this.isCheckpointDue) levels.pause()
     })
   }
 
-  private callOthers(): void {
-    this.haveBeenCalled = true
-    this.options.startOthers()
+  private launchWorkers(): void {
+    this.workersStarted = true
+    this.options.startWorkers()
   }
 
   private async save(): Promise<void> {
     const { levels } = this.search
-    const parts = [await this.follow(levels.part())]
+    const parts = [await this.drive(levels.snapshot())]
     this.options.save!({ parts, levels: levels.save() })
     this.savedAt = Date.now()
   }
 
-  private share(): void {
-    this.others = this.options.links
-    const invitations = this.search.levels.invite(this.others.length, sharedMemory)
-    for (const [index, other] of this.others.entries()) other.invite(invitations[index]!)
+  private attachWorkers(): void {
+    this.workers = this.options.links
+    const joinRequests = this.search.levels.invite(this.workers.length, sharedMemory)
+    for (const [index, worker] of this.workers.entries()) worker.sendJoinRequest(joinRequests[index]!)
   }
 
-  /** Has all threads do what there is to do. */
-  private async follow<Result>(course: Course<Result>, onRound?: () => Promise<void>): Promise<Result> {
-    let next = course.next()
+  /** Sends each round's commands to the shards and feeds their replies back to the generator. */
+  private async drive<Result>(
+    commands: Coordination<Result>,
+    onRound?: () => Promise<void>,
+  ): Promise<Result> {
+    let next = commands.next()
     while (!next.done) {
-      const [own, ...rest] = next.value
-      const theirs = rest.map((command, index) => this.others[index]!.obey(command))
-      const reply = during(activities.events, () => this.search.shard.obey(own!))
-      const replies = [reply, ...(await Promise.all(theirs))]
+      const [localCommand, ...remoteCommands] = next.value
+      const remoteReplies = remoteCommands.map((command, index) => this.workers[index]!.execute(command))
+      const reply = runAsActivity(activities.events, () => this.search.shard.execute(localCommand!))
+      const replies = [reply, ...(await Promise.all(remoteReplies))]
       await onRound?.()
-      next = course.next(replies)
+      next = commands.next(replies)
     }
     return next.value
   }

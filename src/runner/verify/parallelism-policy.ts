@@ -1,28 +1,28 @@
-import { estimatedStates } from '../../verify/order/estimate.ts'
+import { estimateStateCount } from '../../verify/order/estimate.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 
-/** Until then a search's speed says little, as its code is being compiled; ms of real time. */
-const warming = 500
+/** A search's speed is not representative until V8 has optimized its code. */
+const WARM_UP_MS = 500
 
 /**
- * How long a search must have to go for others to be worth starting, ms of real time. Each takes a second of processor
- * time or more to load, to compile and to run the handlers for itself: a search of two seconds gains nothing.
+ * Minimum remaining time for workers to pay off. Each needs a second or more of CPU time to load,
+ * compile and rerun handlers, so a two-second search gains nothing.
  */
-const leastToCome = 3_000
+const MIN_REMAINING_MS = 3_000
 
-/** Threads wait for each other at every depth, which takes as long as some hundred states. */
-const fewestQueued = 2_000
+/** Threads synchronize at every depth, which costs about as much as a few hundred states. */
+const MIN_QUEUED_STATES = 2_000
 
 /**
- * Whether a search that has found so many of its states in so many ms would end sooner in more threads. Where nobody can
- * tell how many are to come, twice as many are expected as there are.
+ * Predicts whether a search would finish sooner on several threads. Without an estimate of the
+ * state space, assumes that a third of it has been visited.
  */
-export function isSharingFaster(
+export function isParallelFaster(
   { states, queued, levels }: Pick<VerifyProgress, 'states' | 'queued' | 'levels'>,
-  found: number,
-  took: number,
+  statesFound: number,
+  elapsedMs: number,
 ): boolean {
-  if (took < warming || queued < fewestQueued) return false
-  const toCome = (estimatedStates(levels ?? []) ?? 3 * states) - states
-  return toCome * took >= leastToCome * found
+  if (elapsedMs < WARM_UP_MS || queued < MIN_QUEUED_STATES) return false
+  const remainingStates = (estimateStateCount(levels ?? []) ?? 3 * states) - states
+  return remainingStates * elapsedMs >= MIN_REMAINING_MS * statesFound
 }

@@ -1,10 +1,12 @@
 import { once } from 'node:events'
 import type { MessagePort } from 'node:worker_threads'
-import type { Command, Invitation, Reply } from '../../verify/shards/exchange.ts'
+import type { JoinRequest, ShardCommand, ShardReply } from '../../verify/shards/exchange.ts'
 
-/** The first thread's end of a line to another one, whose shard it leads. */
+/**
+ * The coordinator's connection to a worker thread that holds one shard of a model-checking search.
+ */
 export class ShardLink {
-  /** The other thread has loaded the scenario. */
+  /** True once the worker has loaded the scenario. */
   isReady = false
   private readonly port: MessagePort
 
@@ -15,28 +17,28 @@ export class ShardLink {
     })
   }
 
-  /** Waits until the other thread has loaded the scenario. */
+  /** Resolves once the worker has loaded the scenario. */
   async ready(): Promise<void> {
     if (!this.isReady) await once(this.port, 'message')
   }
 
-  invite(invitation: Invitation): void {
-    this.port.postMessage(invitation)
+  sendJoinRequest(request: JoinRequest): void {
+    this.port.postMessage(request)
   }
 
-  /** Has its shard obey; what it sends away is gone here. */
-  async obey(command: Command): Promise<Reply> {
+  /** Executes a command on the remote shard. The command's buffers are transferred, not copied. */
+  async execute(command: ShardCommand): Promise<ShardReply> {
     const reply = once(this.port, 'message')
-    this.port.postMessage(command, buffersOf(command.take?.records))
-    return ((await reply) as [Reply])[0]
+    this.port.postMessage(command, getTransferList(command.take?.records))
+    return ((await reply) as [ShardReply])[0]
   }
 }
 
-export function postReply(port: MessagePort, reply: Reply): void {
-  const { gift, part } = reply
-  port.postMessage(reply, buffersOf(gift?.records, part?.current, part?.next))
+export function postReply(port: MessagePort, reply: ShardReply): void {
+  const { batch, part } = reply
+  port.postMessage(reply, getTransferList(batch?.records, part?.current, part?.next))
 }
 
-function buffersOf(...arrays: readonly (Int32Array | undefined)[]): ArrayBuffer[] {
+function getTransferList(...arrays: readonly (Int32Array | undefined)[]): ArrayBuffer[] {
   return arrays.flatMap((array) => (array === undefined ? [] : (array.buffer as ArrayBuffer)))
 }

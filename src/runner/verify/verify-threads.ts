@@ -1,38 +1,43 @@
 import { MessageChannel } from 'node:worker_threads'
 import type { VerifyProgress } from '../../verify/progress.ts'
-import { longestHere, soonDone } from '../threads/main-thread.ts'
-import { inThread } from '../threads/thread-task.ts'
+import { MAIN_THREAD_TIMEOUT_MS, tryRunInline } from '../threads/main-thread.ts'
+import { runInWorker } from '../threads/thread-task.ts'
 import { isDebugging } from '../threads/watchdog.ts'
 import type { ShardTask } from '../workers/verify-shard-worker.ts'
-import type { VerifyAnswer, VerifyNote, VerifyTask } from '../workers/verify-worker.ts'
-import { GivenUp } from './main-thread-attempt.ts'
+import type { VerifyMessage, VerifyResult, VerifyTask } from '../workers/verify-worker.ts'
+import { SearchAbandonedError } from './main-thread-attempt.ts'
 
 interface VerifyThreadsOptions {
-  /** How many threads at most. */
+  /** Maximum number of threads. */
   readonly jobs: number
   readonly stall: number
   readonly nodes: readonly string[]
   readonly signal: AbortSignal
   readonly onProgress: (progress: VerifyProgress) => void
-  /** Told why the search could not be kept for later, while it goes on. */
-  readonly onUnsaved: (reason: string) => void
+  /** Called if a checkpoint cannot be written. The search continues. */
+  readonly onCheckpointError: (reason: string) => void
 }
 
 /**
- * Searches in this thread if that is soon done, and else in another, which may call others to share the search with.
- * @throws UsageError when a handler keeps one of them for so long that it must loop.
+ * Tries the search on the main thread first. If that takes too long, restarts it in a coordinator
+ * thread, which may request shard workers.
+ * @throws UsageError if a handler exceeds the watchdog timeout.
  */
-export async function inVerifyThreads(
+export async function runModelChecker(
   task: Omit<VerifyTask, 'links'>,
-  { jobs, stall, nodes, signal, onProgress, onUnsaved }: VerifyThreadsOptions,
-): Promise<VerifyAnswer> {
+  { jobs, stall, nodes, signal, onProgress, onCheckpointError }: VerifyThreadsOptions,
+): Promise<VerifyResult> {
   if (task.checkpoint === null && task.resume === null) {
     try {
-      const attempt = { ...task, links: [], ...(!isDebugging() && { cutOffAfter: longestHere }) }
-      const done = await soonDone<VerifyTask, VerifyNote, VerifyAnswer>('verify-worker', attempt)
+      const attempt = {
+        ...task,
+        links: [],
+        ...(!isDebugging() && { inlineTimeoutMs: MAIN_THREAD_TIMEOUT_MS }),
+      }
+      const done = await tryRunInline<VerifyTask, VerifyMessage, VerifyResult>('verify-worker', attempt)
       if (done !== null) return done.answer
     } catch (error) {
-      if (!(error instanceof GivenUp)) throw error
+      if (!(error instanceof SearchAbandonedError)) throw error
     }
   }
   const channels = Array.from({ length: jobs - 1 }, () => new MessageChannel())
@@ -43,27 +48,28 @@ export async function inVerifyThreads(
   const failure = new Promise<never>((_, reject) => {
     fail = reject
   })
-  const startOthers = () => {
+  const startWorkers = () => {
     for (const { port2: link } of channels) {
       const shard: ShardTask = { file, seed, bounds, reductions, link }
-      inThread<ShardTask, never, never>('verify-shard-worker', shard, { ...options, transfer: [link] }).catch(
-        (error: unknown) => fail(error),
-      )
+      runInWorker<ShardTask, never, never>('verify-shard-worker', shard, {
+        ...options,
+        transfer: [link],
+      }).catch((error: unknown) => fail(error))
     }
   }
-  const onNote = (note: VerifyNote) => {
-    if (note === 'share') startOthers()
-    else if ('unsaved' in note) onUnsaved(note.unsaved)
-    else onProgress(note)
+  const handleMessage = (message: VerifyMessage) => {
+    if (message === 'share') startWorkers()
+    else if ('checkpointError' in message) onCheckpointError(message.checkpointError)
+    else onProgress(message)
   }
   const links = channels.map(({ port1 }) => port1)
   try {
-    const first = inThread<VerifyTask, VerifyNote, VerifyAnswer>(
+    const coordinator = runInWorker<VerifyTask, VerifyMessage, VerifyResult>(
       'verify-worker',
       { ...task, links },
-      { ...options, signal, onNote, transfer: links },
+      { ...options, signal, onProgress: handleMessage, transfer: links },
     )
-    return await Promise.race([first, failure])
+    return await Promise.race([coordinator, failure])
   } finally {
     kill.abort()
     for (const { port1, port2 } of channels) {

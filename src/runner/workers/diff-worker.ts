@@ -6,52 +6,53 @@ import {
   scriptDifference,
 } from '../../explore/diff.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { judgedAsSaved } from '../../explore/replay/replay.ts'
+import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { planOf } from '../../simulation/plan.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import { selectVariant } from '../../simulation/swarm.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { scenarioWork, type ThreadTask } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 
-/** A run to compare: of a seed, or of a saved failure. */
+/** A run to compare, identified by a seed or a saved failure. */
 export type ComparedRun = { readonly seed: string } | { readonly failure: FailureRecord }
 
 export interface DiffTask {
   readonly file: ScenarioFile
   readonly a: ComparedRun
   readonly b: ComparedRun
-  /** How many lines of the transcripts are wanted before and after. */
+  /** Number of transcript lines to show before and after the divergence. */
   readonly context: number
 }
 
 /** How two runs of a scenario differ. */
-export interface DiffAnswer {
+export interface DiffResult {
   readonly a: Pick<Run, 'verdict' | 'violations' | 'events' | 'endedAt' | 'hash'>
   readonly b: Pick<Run, 'verdict' | 'violations' | 'events' | 'endedAt' | 'hash'>
-  /** The lines of their scripts that only one of them has. */
+  /** Script lines that appear in only one of the runs. */
   readonly onlyA: readonly string[]
   readonly onlyB: readonly string[]
   /** `null` when they are the same run. */
   readonly difference: (Difference & { readonly parting: Parting }) | null
 }
 
-/** Records both runs, and finds the first decision in which they part. */
-export default scenarioWork((scenario, task: DiffTask & ThreadTask): DiffAnswer => {
-  const { a, b, context, pulse } = task
-  // Both are judged alike, as a violation ends a run: by the property of a saved failure, if there is one.
+/** Records both runs and finds their first divergence. */
+export default defineScenarioWorker((scenario, task: DiffTask & ThreadTask): DiffResult => {
+  const { a, b, context, watchdogBuffer } = task
+  // A violation ends a run, so both must check the same properties: the saved failure's, if there
+  // is one.
   const saved = 'failure' in a ? a.failure : 'failure' in b ? b.failure : null
-  const judged = saved
-    ? { ...judgedAsSaved(scenario, saved), until: selectVariant(scenario, saved.plan).until }
+  const checkedScenario = saved
+    ? { ...restrictToFailure(scenario, saved), until: selectVariant(scenario, saved.plan).until }
     : scenario
   const [left, right] = [a, b].map((run) => {
     const plan = 'failure' in run ? run.failure.plan : planOf(scenario, run.seed)
-    return simulate(judged, { plan, record: true, vitals: new Int32Array(pulse) })
+    return simulate(checkedScenario, { plan, record: true, vitals: new Int32Array(watchdogBuffer) })
   }) as [Run, Run]
   const difference = differenceOf(left.trace!, right.trace!)
   return {
-    a: inShort(left),
-    b: inShort(right),
+    a: summarizeRun(left),
+    b: summarizeRun(right),
     ...scriptDifference(scenario, left.plan, right.plan),
     difference: difference && {
       ...difference,
@@ -60,6 +61,6 @@ export default scenarioWork((scenario, task: DiffTask & ThreadTask): DiffAnswer 
   }
 })
 
-function inShort({ verdict, violations, events, endedAt, hash }: Run): DiffAnswer['a'] {
+function summarizeRun({ verdict, violations, events, endedAt, hash }: Run): DiffResult['a'] {
   return { verdict, violations, events, endedAt, hash }
 }

@@ -1,71 +1,77 @@
 import { type Explanation, explain } from '../../explore/explain/explain.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { judgedAsSaved } from '../../explore/replay/replay.ts'
-import { otherFailures } from '../../explore/shrink/other-failures.ts'
+import { restrictToFailure } from '../../explore/replay/replay.ts'
+import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import type { PlanSize } from '../../explore/shrink/plan-size.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type Plan, planOf } from '../../simulation/plan.ts'
 import { simulate } from '../../simulation/simulate.ts'
-import { SourceLines } from '../loader/function-locations.ts'
+import { SourceLocator } from '../loader/function-locations.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { type ThreadTask, threadWork } from '../threads/thread-task.ts'
-import { pulseLayout } from '../threads/watchdog.ts'
+import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { watchdogLayout } from '../threads/watchdog.ts'
 
 export interface ExplainTask {
   readonly file: ScenarioFile
   readonly seed: string | null
-  /** Explained instead of a seed. */
+  /** A saved failure to explain instead of a seed. */
   readonly failure: FailureRecord | null
-  /** The first that is violated when `null`. */
+  /** The property to explain; `null` selects the first one violated. */
   readonly property: string | null
-  /** Seeds that are known to fail as well; without any, some are looked for. */
+  /** Other seeds known to fail. If empty, the worker searches for some. */
   readonly also: readonly string[]
-  /** Whether it is to be this failure, though another may fail with less. */
+  /** Explain this failure even if another one shrinks further. */
   readonly alone: boolean
-  /** How long to shrink, ms of real time. */
+  /** Shrinking budget, in wall-clock ms. */
   readonly budget: number
 }
 
-export interface ExplainNote {
+export interface ShrinkProgress {
   readonly size: PlanSize
   readonly trials: number
 }
 
-/** Shrinks and tells; `null` when nothing is violated (of a saved failure, its property). */
-export default threadWork(async (task: ExplainTask & ThreadTask): Promise<Explanation | null> => {
-  const { file, seed, failure, also, alone, budget, pulse, port } = task
+/**
+ * Shrinks and explains a failure. Returns `null` if no property (for a saved failure, its property)
+ * is violated.
+ */
+export default defineWorker(async (task: ExplainTask & ThreadTask): Promise<Explanation | null> => {
+  const { file, seed, failure, also, alone, budget, watchdogBuffer, port } = task
   const scenario = await loadScenario(file)
-  const vitals = new Int32Array(pulse)
-  const judged = failure ? judgedAsSaved(scenario, failure) : scenario
+  const vitals = new Int32Array(watchdogBuffer)
+  const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
   const plan = failure?.plan ?? planOf(scenario, seed!)
-  const violated = simulate(judged, { plan, vitals }).violations.map(({ property }) => property)
+  const violated = simulate(checkedScenario, { plan, vitals }).violations.map(({ property }) => property)
   const property = task.property ?? violated[0]
   if (property === undefined) return null
   if (!violated.includes(property))
     throw new UsageError(
       `Expected --property to be one that ${failure ? 'the failure' : `seed ${seed}`} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
     )
-  const begun = Date.now()
-  let toldAt = begun
-  const lines = new SourceLines()
-  const stop = () => Date.now() - begun > budget || Atomics.load(vitals, pulseLayout.stopAt) === 1
+  const startTime = Date.now()
+  let lastReportTime = startTime
+  const lines = new SourceLocator()
+  const stop = () => Date.now() - startTime > budget || Atomics.load(vitals, watchdogLayout.stopAt) === 1
   const fails = (other: Plan) =>
-    simulate(judged, { plan: other, vitals }).violations.some((violation) => violation.property === property)
+    simulate(checkedScenario, { plan: other, vitals }).violations.some(
+      (violation) => violation.property === property,
+    )
   const others = () =>
     also.length === 0
-      ? otherFailures(scenario, plan, property, { stop, vitals })
+      ? findOtherFailures(scenario, plan, property, { stop, vitals })
       : also.map((other) => planOf(scenario, other)).filter(fails)
   return explain(scenario, plan, property, {
-    sourceOf: (handler) => lines.of(handler),
+    sourceOf: (handler) => lines.locate(handler),
     vitals,
     stop,
-    // Who hands on what has been shrunk means that.
+    // A plan with pinned network decisions is already shrunk, so the user wants exactly this
+    // failure.
     ...(!alone && !plan.network && { others }),
     progress: (size, trials) => {
-      if (Date.now() - toldAt < 100) return
-      toldAt = Date.now()
-      port.postMessage({ size, trials } satisfies ExplainNote)
+      if (Date.now() - lastReportTime < 100) return
+      lastReportTime = Date.now()
+      port.postMessage({ size, trials } satisfies ShrinkProgress)
     },
   })
 })

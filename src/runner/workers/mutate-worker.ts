@@ -1,80 +1,85 @@
 import { Adversary } from '../../explore/adversary/adversary.ts'
-import { gamesToPlay } from '../../explore/adversary/games-to-play.ts'
+import { countAffordableGuidedRuns } from '../../explore/adversary/games-to-play.ts'
 import { planOf } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'
-import { Switch } from '../mutation/mutant-switch.ts'
-import { restartableCode } from '../mutation/restartable-code.ts'
-import type { Betrayal, Fate, Original, Outset, Trial } from '../mutation/trial.ts'
+import { MutantSwitch } from '../mutation/mutant-switch.ts'
+import { createReloadableModule } from '../mutation/restartable-code.ts'
+import type { Baseline, BaselineRun, FailedTrial, MutantResult, Trial } from '../mutation/trial.ts'
 import { beginTask } from '../threads/thread-pool.ts'
-import { pulseLayout } from '../threads/watchdog.ts'
+import { watchdogLayout } from '../threads/watchdog.ts'
 
 interface CodeTask {
-  /** The module with the scenarios and all mutants. */
+  /** Bundled code that contains the scenarios and all mutants. */
   readonly code: string
   readonly mutants: number
-  /** Where the worker shows that it is alive. */
-  readonly pulse: SharedArrayBuffer
+  /** Progress counters shared with the watchdog. */
+  readonly watchdogBuffer: SharedArrayBuffer
 }
 
-/** To run a scenario as it is written. */
-export interface OriginalTask extends CodeTask {
+/** Runs a scenario without mutations. */
+export interface BaselineTask extends CodeTask {
   readonly scenario: number
   readonly seeds: SeedRange
-  readonly plays: boolean
+  readonly useAdversary: boolean
 }
 
-/** To run a mutant until it is given away. */
+/** Runs a mutant until a trial kills it. */
 export interface MutantTask extends CodeTask {
   readonly mutant: number
-  /** The trials in which its code is run, with the hashes of the original. */
+  /** The trials that cover the mutated code, each with its baseline trace hash. */
   readonly trials: readonly (Trial & { readonly hash: string })[]
-  /** What these trials must show, by the names of properties and their scenarios. */
-  readonly mustShow: readonly (Trial & { readonly name: string })[]
+  /** Expected violations and `sometimes` properties that these trials must still reach. */
+  readonly expectedProperties: readonly (Trial & { readonly name: string })[]
 }
 
-/** Runs a scenario as it is written, or a mutant, in a worker thread. */
-export default async function work(task: OriginalTask | MutantTask): Promise<Outset | Fate> {
-  beginTask(task.pulse)
-  const laboratory = await laboratoryOf(task)
-  const vitals = new Int32Array(task.pulse)
-  return 'mutant' in task ? laboratory.fateOf(task, vitals) : laboratory.outsetOf(task, vitals)
+/** Worker entry point: runs a baseline or a mutant. */
+export default async function work(task: BaselineTask | MutantTask): Promise<Baseline | MutantResult> {
+  beginTask(task.watchdogBuffer)
+  const runner = await createRunner(task)
+  const vitals = new Int32Array(task.watchdogBuffer)
+  return 'mutant' in task ? runner.runMutant(task, vitals) : runner.runBaseline(task, vitals)
 }
 
-let known: {
+let cachedModule: {
   readonly code: string
-  readonly begin: Awaited<ReturnType<typeof restartableCode>>
-  readonly mutant: Switch
+  readonly reload: Awaited<ReturnType<typeof createReloadableModule>>
+  readonly mutantSwitch: MutantSwitch
 } | null = null
 
-/** A laboratory to which nothing has happened yet. */
-async function laboratoryOf({ code, mutants }: CodeTask): Promise<Laboratory> {
-  if (known?.code !== code) known = { code, begin: await restartableCode(code), mutant: new Switch(mutants) }
-  const { scenarios } = await known.begin()
-  return new Laboratory(scenarios as readonly Scenario[], known.mutant)
+/** Creates a runner with fresh module state. */
+async function createRunner({ code, mutants }: CodeTask): Promise<MutantRunner> {
+  if (cachedModule?.code !== code)
+    cachedModule = {
+      code,
+      reload: await createReloadableModule(code),
+      mutantSwitch: new MutantSwitch(mutants),
+    }
+  const { scenarios } = await cachedModule.reload()
+  return new MutantRunner(scenarios as readonly Scenario[], cachedModule.mutantSwitch)
 }
 
-/** Where the scenarios are run, with a mutant or without. */
-class Laboratory {
+/** Runs scenarios with one mutant, or none, enabled. */
+class MutantRunner {
   private readonly scenarios: readonly Scenario[]
   private readonly adversaries: Adversary[] = []
-  private readonly mutant: Switch
+  private readonly mutantSwitch: MutantSwitch
 
-  constructor(scenarios: readonly Scenario[], mutant: Switch) {
-    this.scenarios = scenarios.map((scenario) => mutant.watching(scenario))
-    this.mutant = mutant
+  constructor(scenarios: readonly Scenario[], mutantSwitch: MutantSwitch) {
+    this.scenarios = scenarios.map((scenario) => mutantSwitch.wrapScenario(scenario))
+    this.mutantSwitch = mutantSwitch
   }
 
-  /** What the seeds come to, and the games that they have earned. */
-  outsetOf({ scenario, seeds, plays }: OriginalTask, vitals: Int32Array): Outset {
-    const originals: Original[] = []
+  /** Runs the seeds and guided runs without mutations, recording which mutants each one covers. */
+  runBaseline({ scenario, seeds, useAdversary }: BaselineTask, vitals: Int32Array): Baseline {
+    const originals: BaselineRun[] = []
     const tally = { seeds: 0, events: 0, games: 0, eventsOfGames: 0 }
-    const attempt = (trial: Trial): Betrayal | null => {
-      this.mutant.reached.fill(0)
-      const outcome = this.outcomeOf(trial, vitals)
-      if (outcome.by !== null) return { ...trial, by: outcome.by }
+    const attempt = (trial: Trial): FailedTrial | null => {
+      this.mutantSwitch.reached.fill(0)
+      const outcome = this.runTrial(trial, vitals)
+      if (outcome.reason !== null) return { ...trial, reason: outcome.reason }
       if (trial.type === 'seed') {
         tally.seeds++
         tally.events += outcome.events
@@ -83,75 +88,80 @@ class Laboratory {
         tally.eventsOfGames += outcome.events
       }
       const { hash, shows } = outcome
-      originals.push({ ...trial, hash, shows, reached: this.mutant.reached.slice() })
+      originals.push({ ...trial, hash, reachedProperties: shows, reached: this.mutantSwitch.reached.slice() })
       return null
     }
-    this.mutant.on = 0
+    this.mutantSwitch.activeMutant = 0
     for (let number = seeds.first; number <= seeds.last; number++) {
-      const betrayal = attempt({ scenario, type: 'seed', number })
-      if (betrayal !== null) return { originals, betrayal }
+      const failure = attempt({ scenario, type: 'seed', number })
+      if (failure !== null) return { runs: originals, failure }
     }
-    const games = () => (plays ? gamesToPlay(this.scenarios[scenario]!, tally) : 0)
-    for (let left = games(); left > 0; left = games())
-      for (; left > 0; left--) {
-        const betrayal = attempt({ scenario, type: 'game', number: seeds.first + tally.games })
-        if (betrayal !== null) return { originals, betrayal }
+    const remainingGuidedRuns = () =>
+      useAdversary ? countAffordableGuidedRuns(this.scenarios[scenario]!, tally) : 0
+    for (let remaining = remainingGuidedRuns(); remaining > 0; remaining = remainingGuidedRuns())
+      for (; remaining > 0; remaining--) {
+        const failure = attempt({ scenario, type: 'game', number: seeds.first + tally.games })
+        if (failure !== null) return { runs: originals, failure }
       }
-    return { originals, betrayal: null }
+    return { runs: originals, failure: null }
   }
 
-  fateOf({ mutant, trials, mustShow }: MutantTask, vitals: Int32Array): Fate {
-    this.mutant.on = mutant
+  runMutant({ mutant, trials, expectedProperties }: MutantTask, vitals: Int32Array): MutantResult {
+    this.mutantSwitch.activeMutant = mutant
     let differed = false
     const shown = new Set<string>()
     for (const { hash, ...trial } of trials) {
-      const { by, ...outcome } = this.outcomeOf(trial, vitals)
-      if (by !== null) return { type: 'killed', betrayal: { ...trial, by } }
+      const { reason, ...outcome } = this.runTrial(trial, vitals)
+      if (reason !== null) return { type: 'killed', failure: { ...trial, reason } }
       if (outcome.hash !== hash) differed = true
       for (const name of outcome.shows) shown.add(`${trial.scenario} ${name}`)
     }
-    const missing = mustShow.find(({ scenario, name }) => !shown.has(`${scenario} ${name}`))
+    const missing = expectedProperties.find(({ scenario, name }) => !shown.has(`${scenario} ${name}`))
     if (missing === undefined) return { type: 'lived', differed }
     const { name, ...trial } = missing
-    return { type: 'killed', betrayal: { ...trial, by: `no run shows ${name} any more` } }
+    return { type: 'killed', failure: { ...trial, reason: `no run shows ${name} any more` } }
   }
 
-  private outcomeOf({ scenario: index, type, number }: Trial, vitals: Int32Array): Outcome {
-    vitals[pulseLayout.runsAt]!++
+  private runTrial({ scenario: index, type, number }: Trial, vitals: Int32Array): TrialOutcome {
+    vitals[watchdogLayout.runsAt]!++
     const scenario = this.scenarios[index]!
     try {
       if (type === 'game') {
         this.adversaries[index] ??= new Adversary(scenario)
-        const { events, won } = this.adversaries[index].play(number, { vitals })
-        return won === null ? { events, hash: `${events}`, shows: [], by: null } : outcomeOfRun(scenario, won)
+        const { events, failingRun } = this.adversaries[index].run(number, { vitals })
+        return failingRun === null
+          ? { events, hash: `${events}`, shows: [], reason: null }
+          : summarizeRun(scenario, failingRun)
       }
       const plan = planOf(scenario, number)
-      return outcomeOfRun(
+      return summarizeRun(
         scenario,
         simulate(scenario, { plan, vitals, messages: 'trusted', deepHash: 'exact' }),
       )
     } catch (error) {
-      // A run that cannot go on: time stands still, or a node writes to one that there is not.
-      const by = error instanceof Error ? error.message : String(error)
-      return { events: 0, hash: '', shows: [], by }
+      // The run cannot continue: for example, virtual time does not advance or a node sends to an
+      // unknown node.
+      const reason = error instanceof Error ? error.message : String(error)
+      return { events: 0, hash: '', shows: [], reason }
     }
   }
 }
 
-interface Outcome {
+interface TrialOutcome {
   readonly events: number
   readonly hash: string
   readonly shows: readonly string[]
-  /** What is wrong; `null` if nothing is. */
-  readonly by: string | null
+  /** The violated property or error that fails the trial; `null` if it passes. */
+  readonly reason: string | null
 }
 
-function outcomeOfRun({ violates }: Scenario, run: Run): Outcome {
+function summarizeRun({ violates }: Scenario, run: Run): TrialOutcome {
   const { events, hash, verdict, violations, properties } = run
-  const declared = new Set(violates.map(({ name }) => name))
-  const wrong = violations.find(({ property }) => !declared.has(property))
-  const by = wrong?.property ?? (verdict === 'undecided' ? 'it is not decided within its limits' : null)
+  const expected = new Set(violates.map(({ name }) => name))
+  const unexpected = violations.find(({ property }) => !expected.has(property))
+  const reason =
+    unexpected?.property ?? (verdict === 'undecided' ? 'it is not decided within its limits' : null)
   const reached = properties.filter(({ type, exercised }) => type === 'sometimes' && exercised > 0)
   const shows = [...violations.map(({ property }) => property), ...reached.map(({ name }) => name)]
-  return { events, hash, shows, by }
+  return { events, hash, shows, reason }
 }

@@ -1,25 +1,25 @@
 import { writeFileSync } from 'node:fs'
 import { UsageError } from '../../kernel/errors.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { type PageTask, runPage } from '../reports/run-page.ts'
-import { type ThreadTask, threadWork } from '../threads/thread-task.ts'
+import { type RenderTask, runAndRenderReport } from '../reports/run-page.ts'
+import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
 
-export interface ReportTask extends PageTask {
-  /** Where to write the page. */
+export interface ReportTask extends RenderTask {
+  /** Output path. */
   readonly target: string
 }
 
-/** Why the page carries no code; `null` when it does. */
-export type ReportAnswer = string | null
+/** The reason why the scenario's code could not be embedded, or `null` if it was. */
+export type ReportResult = string | null
 
-/** How long a failure may be shrunk for its page, ms of real time. */
+/** Shrinking budget for a report, in wall-clock ms. */
 const budget = 5_000
 
-/** Runs a plan, and writes its page. */
-export default threadWork(async (task: ReportTask & ThreadTask): Promise<ReportAnswer> => {
-  const { file, target, pulse } = task
-  const vitals = new Int32Array(pulse)
-  const { html, problem } = await runPage(await loadScenario(file), task, { vitals, budget })
+/** Runs a plan and writes its HTML report. */
+export default defineWorker(async (task: ReportTask & ThreadTask): Promise<ReportResult> => {
+  const { file, target, watchdogBuffer } = task
+  const vitals = new Int32Array(watchdogBuffer)
+  const { html, problem } = await runAndRenderReport(await loadScenario(file), task, { vitals, budget })
   try {
     writeFileSync(target, html)
   } catch (error) {

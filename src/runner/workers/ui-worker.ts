@@ -1,58 +1,58 @@
-import { commandText } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/command-text.ts'
 import { type Plan, planOf } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { loadScenario, untouchedScenario } from '../loader/scenario-loader.ts'
-import { runPage } from '../reports/run-page.ts'
-import { type ThreadTask, threadWork } from '../threads/thread-task.ts'
+import { loadFreshScenario, loadScenario } from '../loader/scenario-loader.ts'
+import { runAndRenderReport } from '../reports/run-page.ts'
+import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
 
 export interface UiTask {
   readonly file: ScenarioFile
   readonly seeds: SeedRange
-  /** The seed that is looked at: it stays as long as it fails. */
-  readonly shown: number | null
+  /** The seed currently shown. It stays selected as long as it fails. */
+  readonly shownSeed: number | null
 }
 
-export interface UiAnswer {
+export interface UiResult {
   readonly html: string
   readonly seed: number
-  /** What came of the seeds, in a line. */
-  readonly told: string
-  /** Whether nothing of the scenario stays in the thread, so that it can run the next version too. */
-  readonly isClean: boolean
+  /** One-line result for the terminal. */
+  readonly summary: string
+  /** True if the scenario left no module state behind, so the thread can load its next version. */
+  readonly isThreadReusable: boolean
 }
 
-/** How long a failure may be shrunk for a page that somebody waits for, ms of real time. */
+/** Shrinking budget, in wall-clock ms. It is short because the user is waiting. */
 const budget = 2_000
 
-/** Runs seeds until one fails, and makes its page. */
-export default threadWork(async (task: UiTask & ThreadTask): Promise<UiAnswer> => {
-  const { file, seeds, shown, pulse } = task
-  const vitals = new Int32Array(pulse)
-  const copy = await untouchedScenario(file)
+/** Runs seeds until one fails and renders its report. */
+export default defineWorker(async (task: UiTask & ThreadTask): Promise<UiResult> => {
+  const { file, seeds, shownSeed, watchdogBuffer } = task
+  const vitals = new Int32Array(watchdogBuffer)
+  const copy = await loadFreshScenario(file)
   const scenario = copy ?? (await loadScenario(file))
-  const { failing, undecided } = runSeeds(scenario, seeds, shown, vitals)
-  const seed = failing?.seed ?? shown ?? seeds.first
-  const commands = [commandText('replay', file.name, '--seed', `${seed}`)]
-  const { html } = await runPage(
+  const { failing, undecided } = runSeeds(scenario, seeds, shownSeed, vitals)
+  const seed = failing?.seed ?? shownSeed ?? seeds.first
+  const commands = [formatCommand('replay', file.name, '--seed', `${seed}`)]
+  const { html } = await runAndRenderReport(
     scenario,
     { file, plan: failing?.plan ?? planOf(scenario, seed), property: null, explanation: null, commands },
     { vitals, budget, isServed: true },
   )
   const count = seeds.last - seeds.first + 1
-  const told = failing
+  const summary = failing
     ? `✗ ${failing.property}, with seed ${seed}`
     : undecided.size > 0
       ? `? ${undecided.size} undecided, such as seed ${[...undecided][0]}`
       : count === 1
         ? `✓ seed ${seed} passes`
         : `✓ ${count} seeds pass`
-  return { html, seed, told, isClean: copy !== null }
+  return { html, seed, summary, isThreadReusable: copy !== null }
 })
 
-interface Failing {
+interface FailingRun {
   readonly seed: number
   readonly plan: Plan
   readonly property: string
@@ -62,11 +62,11 @@ interface Failing {
 function runSeeds(
   scenario: Scenario,
   { first, last }: SeedRange,
-  shown: number | null,
+  shownSeed: number | null,
   vitals: Int32Array,
-): { readonly failing: Failing | null; readonly undecided: ReadonlySet<number> } {
+): { readonly failing: FailingRun | null; readonly undecided: ReadonlySet<number> } {
   const undecided = new Set<number>()
-  const tried = shown === null ? [] : [shown]
+  const tried = shownSeed === null ? [] : [shownSeed]
   for (let seed = first; seed <= last; seed++) tried.push(seed)
   for (const seed of tried) {
     const { verdict, violations, plan } = simulate(scenario, { seed, vitals })

@@ -1,13 +1,13 @@
 import { once } from 'node:events'
 import type { MessagePort } from 'node:worker_threads'
-import { activities, during } from '../../kernel/activity.ts'
+import { activities, runAsActivity } from '../../kernel/activity.ts'
 import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
-import type { Command, Invitation } from '../../verify/shards/exchange.ts'
+import type { JoinRequest, ShardCommand } from '../../verify/shards/exchange.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
-import { searchOf } from '../../verify/verify.ts'
+import { createShardedSearch } from '../../verify/verify.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { type ThreadTask, threadWork } from '../threads/thread-task.ts'
+import { defineWorker, type ThreadTask } from '../threads/thread-task.ts'
 import { postReply } from '../verify/shard-link.ts'
 import { sharedMemory } from '../verify/shared-memory.ts'
 
@@ -16,25 +16,28 @@ export interface ShardTask {
   readonly seed: string
   readonly bounds: VerifyBounds
   readonly reductions: Reductions
-  /** Where it is told what to do. */
+  /** The port on which the coordinator sends commands. */
   readonly link: MessagePort
 }
 
-/** Holds a shard of a search, and does with it what it is told until the thread is ended. */
-export default threadWork(async (task: ShardTask & ThreadTask): Promise<never> => {
-  const { file, seed, bounds, reductions, link, pulse } = task
+/**
+ * Holds one shard of a search and executes the coordinator's commands until the thread is
+ * terminated.
+ */
+export default defineWorker(async (task: ShardTask & ThreadTask): Promise<never> => {
+  const { file, seed, bounds, reductions, link, watchdogBuffer } = task
   const scenario = await loadScenario(file)
-  const vitals = new Int32Array(pulse)
-  const next = async () => ((await once(link, 'message')) as [unknown])[0]
-  const { shard } = searchOf(scenario, { seed, bounds, reductions, vitals })
-  const first = next()
+  const vitals = new Int32Array(watchdogBuffer)
+  const nextMessage = async () => ((await once(link, 'message')) as [unknown])[0]
+  const { shard } = createShardedSearch(scenario, { seed, bounds, reductions, vitals })
+  const first = nextMessage()
   link.postMessage('ready')
-  shard.join((await first) as Invitation, sharedMemory)
+  shard.join((await first) as JoinRequest, sharedMemory)
   for (;;) {
-    const command = (await next()) as Command
+    const command = (await nextMessage()) as ShardCommand
     postReply(
       link,
-      during(activities.events, () => shard.obey(command)),
+      runAsActivity(activities.events, () => shard.execute(command)),
     )
   }
 })

@@ -1,67 +1,66 @@
 import type { MessagePort } from 'node:worker_threads'
 import { type Explanation, explain } from '../../explore/explain/explain.ts'
-import { activities, during } from '../../kernel/activity.ts'
+import { activities, runAsActivity } from '../../kernel/activity.ts'
 import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
 import type { OrderName } from '../../verify/order/order-names.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'
 import type { Verification } from '../../verify/verification.ts'
-import { isByLevels, verify } from '../../verify/verify.ts'
+import { isShardable, verify } from '../../verify/verify.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
-import { scenarioWork, type ThreadTask } from '../threads/thread-task.ts'
-import { pulseLayout } from '../threads/watchdog.ts'
-import { type CheckpointSubject, readCheckpoint, writeCheckpoint } from '../verify/checkpoint-file.ts'
-import { GivenUp, willOutlast } from '../verify/main-thread-attempt.ts'
-import { type SearchState, ShardedVerify } from '../verify/parallel-search.ts'
+import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
+import { watchdogLayout } from '../threads/watchdog.ts'
+import { readCheckpoint, type SearchIdentity, writeCheckpoint } from '../verify/checkpoint-file.ts'
+import { SearchAbandonedError, willExceedLimit } from '../verify/main-thread-attempt.ts'
+import { ParallelModelChecker, type SearchState } from '../verify/parallel-search.ts'
 import { ShardLink } from '../verify/shard-link.ts'
 
 export interface VerifyTask {
   readonly file: ScenarioFile
   readonly seed: string
   readonly order: OrderName
-  /** How many random walks to take. */
   readonly walks: number
-  /** Other bounds of the search than the scenario's. */
+  /** Overrides for the scenario's bounds. */
   readonly bounds: VerifyBounds
   readonly reductions: Reductions
-  /** How long to search, ms of real time; `null` without limit. */
+  /** Search time limit, in wall-clock ms; `null` for none. */
   readonly time: number | null
-  /** How long to shrink a counterexample, ms of real time. */
+  /** Shrinking budget, in wall-clock ms. */
   readonly budget: number
-  /** Where the search is kept now and then, and what it is about; `null` if it is not to be kept. */
-  readonly checkpoint: { readonly path: string; readonly subject: CheckpointSubject } | null
-  /** The checkpoint that it goes on from, and how long it had taken, ms of real time; `null` for the beginning. */
+  /** Where to write periodic checkpoints, and the identity to store in them; `null` for none. */
+  readonly checkpoint: { readonly path: string; readonly identity: SearchIdentity } | null
+  /** The checkpoint to resume from, and the search time already spent in wall-clock ms. */
   readonly resume: { readonly path: string; readonly took: number } | null
-  /** Lines to threads that can share a search in breadth. */
+  /** Ports to the shard workers of a parallel breadth-first search. */
   readonly links: readonly MessagePort[]
-  /** Whether a large search is shared even if that is slower. */
-  readonly mustShare: boolean
-  /** Of an attempt: after how long it is cut off, ms of real time. */
-  readonly cutOffAfter?: number
+  /** Use the shard workers even if that is slower. */
+  readonly forceParallel: boolean
+  /** Set on the main thread: abandon the search if it is predicted to take longer than this. */
+  readonly inlineTimeoutMs?: number
 }
 
-/** What is said on the way: how far the search is, that it should be shared, or why it could not be kept for later. */
-export type VerifyNote = VerifyProgress | 'share' | { readonly unsaved: string }
+/** A progress update, a request to start the shard workers (`'share'`), or a checkpoint error. */
+export type VerifyMessage = VerifyProgress | 'share' | { readonly checkpointError: string }
 
-export interface VerifyAnswer {
+export interface VerifyResult {
   readonly verification: Verification
   /**
-   * Of the first violation that the scenario does not declare, or else the first; of what never comes to hold there is
-   * none. `null` when none replays.
+   * Explains the first unexpected safety violation, or else the first expected one. `null` if none
+   * replays. Liveness violations are not explained.
    */
   readonly explanation: Explanation | null
-  /** How long the search took, ms of real time. */
+  /** Search time, in wall-clock ms. */
   readonly took: number
-  /** Whether it was kept for later as it stood last. */
+  /** True if the most recent checkpoint was written successfully. */
   readonly isSaved: boolean
 }
 
 /**
- * Searches, and shrinks what it finds. An unshared search is synchronous: if it threw into a
- * promise just as it is cut off, nothing would handle the rejection.
+ * Runs the search and shrinks its counterexample. A single-threaded search is synchronous: if it
+ * rejected a promise just as the main-thread timeout fired, the rejection would be unhandled.
  */
-export default scenarioWork(
-  (scenario, task: VerifyTask & ThreadTask): VerifyAnswer | Promise<VerifyAnswer> => {
+export default defineScenarioWorker(
+  (scenario, task: VerifyTask & ThreadTask): VerifyResult | Promise<VerifyResult> => {
     const {
       seed,
       order,
@@ -71,71 +70,78 @@ export default scenarioWork(
       time,
       budget,
       links,
-      mustShare,
+      forceParallel,
       checkpoint,
       resume,
-      pulse,
+      watchdogBuffer,
       port,
     } = task
-    const vitals = new Int32Array(pulse)
-    const begun = Date.now()
-    let toldAt = begun
-    const isStopped = () => Atomics.load(vitals, pulseLayout.stopAt) === 1
-    const watching = {
+    const vitals = new Int32Array(watchdogBuffer)
+    const startTime = Date.now()
+    let lastReportTime = startTime
+    const isStopped = () => Atomics.load(vitals, watchdogLayout.stopAt) === 1
+    const hooks = {
       vitals,
-      stop: () => (isStopped() ? 'stopped' : time !== null && Date.now() - begun > time ? 'time' : null),
+      stop: () => (isStopped() ? 'stopped' : time !== null && Date.now() - startTime > time ? 'time' : null),
       progress: (progress: VerifyProgress) => {
-        if (task.cutOffAfter && willOutlast(progress, Date.now() - begun, task.cutOffAfter))
-          throw new GivenUp()
-        if (Date.now() - toldAt < 100) return
-        toldAt = Date.now()
-        port.postMessage(progress satisfies VerifyNote)
+        if (task.inlineTimeoutMs && willExceedLimit(progress, Date.now() - startTime, task.inlineTimeoutMs))
+          throw new SearchAbandonedError()
+        if (Date.now() - lastReportTime < 100) return
+        lastReportTime = Date.now()
+        port.postMessage(progress satisfies VerifyMessage)
       },
     } as const
-    const tookBefore = resume?.took ?? 0
+    const previousElapsedMs = resume?.took ?? 0
     let isSaved = false
     const save = (state: SearchState) => {
-      const { path, subject } = checkpoint!
-      const header = { ...subject, took: tookBefore + Date.now() - begun, states: state.levels.states }
+      const { path, identity } = checkpoint!
+      const header = {
+        ...identity,
+        took: previousElapsedMs + Date.now() - startTime,
+        states: state.levels.states,
+      }
       try {
         writeCheckpoint(path, header, state)
         isSaved = true
       } catch (error) {
-        // What was found so far is worth more than an end, and there may be room again later.
+        // Keep searching: the progress is worth keeping, and disk space may be available next time.
         isSaved = false
-        const unsaved = error instanceof Error ? error.message : String(error)
-        port.postMessage({ unsaved } satisfies VerifyNote)
+        const checkpointError = error instanceof Error ? error.message : String(error)
+        port.postMessage({ checkpointError } satisfies VerifyMessage)
       }
     }
-    const conclude = (verification: Verification): VerifyAnswer => {
-      const took = tookBefore + Date.now() - begun
-      const declared = new Set(scenario.violates.map(({ name }) => name))
-      // A run that only ends in silence would be shrunk to one that withholds what it must not.
-      const replaying = verification.violations.filter(({ replays, cycle }) => replays && cycle === undefined)
-      const told = replaying.find(({ property }) => !declared.has(property)) ?? replaying[0]
-      const shrinkingSince = Date.now()
+    const conclude = (verification: Verification): VerifyResult => {
+      const took = previousElapsedMs + Date.now() - startTime
+      const expected = new Set(scenario.violates.map(({ name }) => name))
+      // Skip liveness counterexamples. Shrinking could turn one into an unfair run that just
+      // withholds messages.
+      const replayable = verification.violations.filter(
+        ({ replays, cycle }) => replays && cycle === undefined,
+      )
+      const toExplain = replayable.find(({ property }) => !expected.has(property)) ?? replayable[0]
+      const shrinkStartTime = Date.now()
       const explanation =
-        told === undefined
+        toExplain === undefined
           ? null
-          : explain(scenario, told.plan, told.property, {
+          : explain(scenario, toExplain.plan, toExplain.property, {
               vitals,
-              stop: () => isStopped() || Date.now() - shrinkingSince > budget,
+              stop: () => isStopped() || Date.now() - shrinkStartTime > budget,
             })
       return { verification, explanation, took, isSaved }
     }
-    const isAlone = links.length === 0 && checkpoint === null && resume === null
-    if (isAlone || !isByLevels(order, scenario)) {
-      const options = { seed, order, walks, bounds, reductions, ...watching }
-      return conclude(during(activities.events, () => verify(scenario, options)))
+    const isSingleThreaded = links.length === 0 && checkpoint === null && resume === null
+    if (isSingleThreaded || !isShardable(order, scenario)) {
+      const options = { seed, order, walks, bounds, reductions, ...hooks }
+      return conclude(runAsActivity(activities.events, () => verify(scenario, options)))
     }
-    const sharded = new ShardedVerify(scenario, {
+    const sharded = new ParallelModelChecker(scenario, {
       seed,
       bounds,
       reductions,
-      ...watching,
+      ...hooks,
       links: links.map((link) => new ShardLink(link)),
-      mustShare,
-      startOthers: () => port.postMessage('share' satisfies VerifyNote),
+      forceParallel,
+      startWorkers: () => port.postMessage('share' satisfies VerifyMessage),
       from: resume === null ? null : readCheckpoint(resume.path),
       save: checkpoint === null ? null : save,
     })

@@ -1,60 +1,60 @@
 import { formatTime } from '../../kernel/time.ts'
-import { minorityOf } from '../model/bands.ts'
-import { hueOfEpoch } from '../model/hues.ts'
-import { markAt } from '../model/marks.ts'
+import { getMinority } from '../model/bands.ts'
+import { getEpochHue } from '../model/hues.ts'
+import { findMarkAt } from '../model/marks.ts'
 import type { Flight } from '../model/messages.ts'
-import { useStudio } from '../studio-context.ts'
-import { type Place, placesOf } from './places.ts'
+import { useViewer } from '../studio-context.ts'
+import { layOutNodes, type NodePosition } from './places.ts'
 
 const [width, height] = [360, 300]
 
-/** The nodes on a ring, their clients around it, and the messages that are on their way between them. */
+/** Draws the servers on a ring, the clients below it and the messages in flight. */
 export function ClusterRing() {
-  const studio = useStudio()
-  const { recording, flightIndex, timeline, bands } = studio.run.value
+  const viewer = useViewer()
+  const { recording, flightIndex, timeline, bands } = viewer.run.value
   const { nodes } = recording
-  const now = studio.playhead.value
-  const moment = studio.moment.value
-  const marks = studio.colours.marks.value.get(studio.run.value)
-  const places = placesOf(nodes, width, height)
-  const colourOf = (flight: Flight) => `var(--hue-${studio.colours.hues.value.ofFlight(flight)})`
-  const current = bands.filter(({ from, to }) => from <= now && to > now)
-  const cut = current.filter(({ kind }) => kind === 'cut').map(minorityOf)
-  const here = timeline.nodeOf[studio.cursor.value]
-  const airborne = flightIndex
+  const now = viewer.playhead.value
+  const states = viewer.nodeStates.value
+  const marks = viewer.colours.marks.value.get(viewer.run.value)
+  const positions = layOutNodes(nodes, width, height)
+  const getColour = (flight: Flight) => `var(--hue-${viewer.colours.hues.value.getFlightHue(flight)})`
+  const activeBands = bands.filter(({ from, to }) => from <= now && to > now)
+  const minorities = activeBands.filter(({ kind }) => kind === 'cut').map(getMinority)
+  const selectedNode = timeline.entryNodes[viewer.cursor.value]
+  const inFlight = flightIndex
     .at(now)
-    .filter(({ message }) => !studio.display.hiddenTypes.value.has(message.type))
-  const drawn = onTheirWay(airborne, places, now)
+    .filter(({ message }) => !viewer.display.hiddenTypes.value.has(message.type))
+  const drawn = layOutMessages(inFlight, positions, now)
   return (
     <figure class="cluster-ring">
       <svg viewBox={`0 0 ${width} ${height}`} role="img" aria-label={`The cluster at ${formatTime(now)}`}>
-        {airborne.map((flight, index) => {
-          const [a, b] = [places[flight.from]!, places[flight.to]!]
+        {inFlight.map((flight, index) => {
+          const [a, b] = [positions[flight.from]!, positions[flight.to]!]
           return (
             <line
               key={`link ${flight.sent} ${index}`}
-              class={`link ${flight.fate}`}
+              class={`link ${flight.status}`}
               x1={a.x}
               y1={a.y}
               x2={b.x}
               y2={b.y}
-              stroke={colourOf(flight)}
+              stroke={getColour(flight)}
             />
           )
         })}
         {nodes.map(({ id, client }, node) => {
-          const { x, y, radius } = places[node]!
-          const mark = marks ? markAt(marks[node]!, now) : null
-          const state = moment?.[node]
-          const colour = `var(--hue-${hueOfEpoch(mark?.epoch ?? '')})`
+          const { x, y, radius } = positions[node]!
+          const mark = marks ? findMarkAt(marks[node]!, now) : null
+          const state = states?.[node]
+          const colour = `var(--hue-${getEpochHue(mark?.epoch ?? '')})`
           return (
             // biome-ignore lint/a11y/noStaticElementInteractions: the nodes' names beside their lanes do the same by keyboard
             <g
               key={id}
               class={`member ${client ? 'client' : ''} ${state?.up === false ? 'down' : ''}`}
-              onClick={(event) => studio.pointAtNode(node, event)}
+              onClick={(event) => viewer.openNodeMenu(node, event)}
             >
-              {cut.some((minority) => minority.has(node)) && (
+              {minorities.some((minority) => minority.has(node)) && (
                 <circle class="side" cx={x} cy={y} r={radius + 9} />
               )}
               <circle
@@ -62,8 +62,8 @@ export function ClusterRing() {
                 cy={y}
                 r={radius}
                 fill={mark?.strong ? colour : 'var(--surface)'}
-                stroke={node === here ? 'var(--accent)' : colour}
-                stroke-width={node === here ? 4 : 2.5}
+                stroke={node === selectedNode ? 'var(--accent)' : colour}
+                stroke-width={node === selectedNode ? 4 : 2.5}
               />
               {state?.up === false && (
                 <path
@@ -90,10 +90,10 @@ export function ClusterRing() {
             </g>
           )
         })}
-        {drawn.map(({ flight, x, y, isNamed, isLeft }, index) => (
-          <g key={`message ${flight.sent} ${index}`} class={`message ${flight.fate}`}>
-            <circle cx={x} cy={y} r="5" fill={colourOf(flight)} />
-            {isNamed && (
+        {drawn.map(({ flight, x, y, hasLabel, isLeft }, index) => (
+          <g key={`message ${flight.sent} ${index}`} class={`message ${flight.status}`}>
+            <circle cx={x} cy={y} r="5" fill={getColour(flight)} />
+            {hasLabel && (
               <text x={isLeft ? x - 8 : x + 8} y={y + 3} text-anchor={isLeft ? 'end' : 'start'}>
                 {flight.message.type}
               </text>
@@ -101,7 +101,7 @@ export function ClusterRing() {
           </g>
         ))}
       </svg>
-      {current.length > 0 && <figcaption>{current.map(({ label }) => label).join('; ')}</figcaption>}
+      {activeBands.length > 0 && <figcaption>{activeBands.map(({ label }) => label).join('; ')}</figcaption>}
     </figure>
   )
 }
@@ -110,25 +110,29 @@ interface DrawnMessage {
   readonly flight: Flight
   readonly x: number
   readonly y: number
-  /** Whether there is room for its name. */
-  readonly isNamed: boolean
-  /** Whether the name stands to the left, off the node that is near. */
+  /** Whether there is room for the message type. */
+  readonly hasLabel: boolean
+  /** Whether the label goes on the left, away from the nearest node. */
   readonly isLeft: boolean
 }
 
-/** Where messages are between their nodes: from rim to rim, so that none hides a node's name. */
-function onTheirWay(flights: readonly Flight[], places: readonly Place[], now: number): DrawnMessage[] {
+/** Positions messages between the rims of their nodes, so that none covers a node's name. */
+function layOutMessages(
+  flights: readonly Flight[],
+  positions: readonly NodePosition[],
+  now: number,
+): DrawnMessage[] {
   const drawn: DrawnMessage[] = []
   for (const flight of flights) {
-    const [a, b] = [places[flight.from]!, places[flight.to]!]
-    const share = Math.min(1, (now - flight.sentAt) / Math.max(1, flight.due - flight.sentAt))
+    const [a, b] = [positions[flight.from]!, positions[flight.to]!]
+    const progress = Math.min(1, (now - flight.sentAt) / Math.max(1, flight.due - flight.sentAt))
     const length = Math.hypot(b.x - a.x, b.y - a.y) || 1
-    const along = (a.radius + share * (length - a.radius - b.radius)) / length
+    const along = (a.radius + progress * (length - a.radius - b.radius)) / length
     const [x, y] = [a.x + (b.x - a.x) * along, a.y + (b.y - a.y) * along]
-    const isNamed = !drawn.some(
-      (other) => other.isNamed && Math.abs(other.x - x) < 80 && Math.abs(other.y - y) < 12,
+    const hasLabel = !drawn.some(
+      (other) => other.hasLabel && Math.abs(other.x - x) < 80 && Math.abs(other.y - y) < 12,
     )
-    drawn.push({ flight, x, y, isNamed, isLeft: (along < 0.5 ? a : b).x > x })
+    drawn.push({ flight, x, y, hasLabel, isLeft: (along < 0.5 ? a : b).x > x })
   }
   return drawn
 }

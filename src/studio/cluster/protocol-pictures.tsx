@@ -1,32 +1,32 @@
 import { useErrorBoundary } from 'preact/hooks'
-import { useStudio } from '../studio-context.ts'
-import { carriedViews } from '../views/carried-views.ts'
+import { useViewer } from '../studio-context.ts'
+import { embeddedViews } from '../views/carried-views.ts'
 import type { ProtocolView, ViewedNode } from '../views/protocol-view.ts'
 
-/** What each protocol of the run shows of itself at the chosen moment. */
-export function ProtocolPictures() {
-  const studio = useStudio()
-  const { nodes } = studio.run.value.recording
-  const moment = studio.moment.value
-  if (moment === null) return null
-  return carriedViews.map((view) => {
-    const viewed = moment.flatMap((node, index) => {
+/** Renders the view of each protocol in the run, at the current time. */
+export function ProtocolPanels() {
+  const viewer = useViewer()
+  const { nodes } = viewer.run.value.recording
+  const states = viewer.nodeStates.value
+  if (states === null) return null
+  return embeddedViews.map((view) => {
+    const matching = states.flatMap((node, index) => {
       const { kind } = nodes[index]!
       return view.kinds.includes(kind) ? [{ ...node, kind }] : []
     })
-    return viewed.length > 0 && <ProtocolPicture key={view.title} view={view} nodes={viewed} />
+    return matching.length > 0 && <ProtocolPanel key={view.title} view={view} nodes={matching} />
   })
 }
 
-function ProtocolPicture({ view, nodes }: { view: ProtocolView; nodes: readonly ViewedNode[] }) {
-  // A protocol of the reader's own may have a kind of the same name, and other states.
-  const [problem] = useErrorBoundary()
-  const { title, Picture } = view
-  if (problem !== undefined) return null
+function ProtocolPanel({ view, nodes }: { view: ProtocolView; nodes: readonly ViewedNode[] }) {
+  // A user's protocol may reuse a built-in kind name with a different state shape.
+  const [error] = useErrorBoundary()
+  const { title, Panel } = view
+  if (error !== undefined) return null
   return (
     <section class="protocol">
       <h3>{title}</h3>
-      <Picture nodes={nodes} />
+      <Panel nodes={nodes} />
     </section>
   )
 }

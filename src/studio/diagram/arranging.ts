@@ -1,34 +1,34 @@
-import type { Studio } from '../studio.ts'
-import { lanesOf } from './lanes.ts'
+import type { Viewer } from '../studio.ts'
+import { layOutLanes } from './lanes.ts'
 
-/** The names of the nodes that have a lane, from top to bottom. */
-function shownIn(studio: Studio): string[] {
-  const { nodes } = studio.run.value.recording
-  return lanesOf(nodes, 0, studio.display.arrangement.value).order.map((node) => nodes[node]!.id)
+/** Ids of the nodes with a visible lane, from top to bottom. */
+function listVisibleNodes(viewer: Viewer): string[] {
+  const { nodes } = viewer.run.value.recording
+  return layOutLanes(nodes, 0, viewer.display.arrangement.value).order.map((node) => nodes[node]!.id)
 }
 
-/** Puts a node's lane at a place, counted from the top; the others keep their order. */
-export function moveLane(studio: Studio, id: string, place: number): void {
-  const shown = shownIn(studio)
+/** Moves a node's lane to a position counted from the top. */
+export function moveLane(viewer: Viewer, id: string, position: number): void {
+  const shown = listVisibleNodes(viewer)
   const others = shown.filter((other) => other !== id)
-  const at = Math.max(0, Math.min(others.length, place))
+  const at = Math.max(0, Math.min(others.length, position))
   if (shown.indexOf(id) === at) return
-  const { hidden } = studio.display.arrangement.value
-  studio.display.arrangement.value = { hidden, first: [...others.slice(0, at), id, ...others.slice(at)] }
+  const { hidden } = viewer.display.arrangement.value
+  viewer.display.arrangement.value = { hidden, first: [...others.slice(0, at), id, ...others.slice(at)] }
 }
 
 /** Moves a node's lane up or down. */
-export function shiftLane(studio: Studio, id: string, by: number): void {
-  moveLane(studio, id, shownIn(studio).indexOf(id) + by)
+export function shiftLane(viewer: Viewer, id: string, offset: number): void {
+  moveLane(viewer, id, listVisibleNodes(viewer).indexOf(id) + offset)
 }
 
-/** Takes a node's lane out of the picture; the last one stays. */
-export function hideLane(studio: Studio, id: string): void {
-  if (shownIn(studio).length < 2) return
-  const { first, hidden } = studio.display.arrangement.value
-  studio.display.arrangement.value = { first, hidden: new Set([...hidden, id]) }
+/** Hides a node's lane, unless it is the only visible one. */
+export function hideLane(viewer: Viewer, id: string): void {
+  if (listVisibleNodes(viewer).length < 2) return
+  const { first, hidden } = viewer.display.arrangement.value
+  viewer.display.arrangement.value = { first, hidden: new Set([...hidden, id]) }
 }
 
-export function showAllLanes(studio: Studio): void {
-  studio.display.arrangement.value = { ...studio.display.arrangement.value, hidden: new Set() }
+export function showAllLanes(viewer: Viewer): void {
+  viewer.display.arrangement.value = { ...viewer.display.arrangement.value, hidden: new Set() }
 }

@@ -1,6 +1,6 @@
 import { hueCount } from '../model/hues.ts'
 
-/** The colours of the page's scheme, and its size of letters, as the canvas needs them. */
+/** The current theme's colours and font size, for drawing on the canvas. */
 export interface Colours {
   readonly ink: string
   readonly muted: string
@@ -12,14 +12,14 @@ export interface Colours {
   readonly band: string
   /** The first is neutral. */
   readonly hues: readonly string[]
-  /** The size of small letters, px of the picture. */
-  readonly letters: number
-  /** How much larger the picture is drawn than on a usual page. */
+  /** Label size in diagram pixels, before `zoom`. */
+  readonly fontSize: number
+  /** Scale factor; above 1 in projector mode. */
   readonly zoom: number
 }
 
-/** Reads them from the style sheet, so that there is one place where colours are chosen. */
-export function coloursOf(element: Element): Colours {
+/** Reads the CSS variables, so that colours are defined only in the style sheet. */
+export function readColours(element: Element): Colours {
   const style = getComputedStyle(element)
   const read = (name: string) => style.getPropertyValue(`--${name}`).trim()
   return {
@@ -32,7 +32,7 @@ export function coloursOf(element: Element): Colours {
     good: read('good'),
     band: read('band'),
     hues: Array.from({ length: hueCount + 1 }, (_, hue) => read(`hue-${hue}`)),
-    letters: 11,
+    fontSize: 11,
     zoom: Number.parseFloat(style.fontSize) / 14,
   }
 }

@@ -1,24 +1,24 @@
 import { useSignal, useSignalEffect } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
-import { useStudio } from '../studio-context.ts'
-import { type Colours, coloursOf } from './colours.ts'
+import { useViewer } from '../studio-context.ts'
+import { type Colours, readColours } from './colours.ts'
 import { Legend } from './legend.tsx'
 import { Track } from './track.tsx'
 
-/** The space–time diagram; with a branch, of both runs, one below the other. */
+/** The space-time diagram. A what-if branch is drawn below the baseline run. */
 export function Diagram() {
-  const studio = useStudio()
+  const viewer = useViewer()
   const section = useRef<HTMLElement>(null)
   const colours = useSignal<Colours | null>(null)
   useEffect(() => {
     const read = () => {
-      colours.value = coloursOf(section.current!)
+      colours.value = readColours(section.current!)
     }
     read()
     const dark = matchMedia('(prefers-color-scheme: dark)')
     dark.addEventListener('change', read)
-    // Where there is little room, the picture comes first.
-    studio.display.showsLegend.value = matchMedia('(min-width: 700px) and (min-height: 800px)').matches
+    // On small screens, leave the space to the diagram.
+    viewer.display.showsLegend.value = matchMedia('(min-width: 700px) and (min-height: 800px)').matches
     const themes = new MutationObserver(read)
     themes.observe(document.documentElement, {
       attributes: true,
@@ -30,14 +30,14 @@ export function Diagram() {
     }
   }, [])
   useSignalEffect(() => {
-    if (studio.display.isLarge.value) studio.display.showsLegend.value = false
+    if (viewer.display.isLarge.value) viewer.display.showsLegend.value = false
   })
-  const branch = studio.runs.branch.value
-  const branched = branch !== null && 'run' in branch ? branch.run : null
+  const branch = viewer.runs.branch.value
+  const branchRun = branch !== null && 'run' in branch ? branch.run : null
   return (
     <section ref={section} class="diagram" aria-label="Space–time diagram">
-      <Track key="original" run={studio.runs.basis.value} colours={colours} />
-      {branched && <Track key="branch" run={branched} colours={colours} />}
+      <Track key="original" run={viewer.runs.baseline.value} colours={colours} />
+      {branchRun && <Track key="branch" run={branchRun} colours={colours} />}
       <Legend colours={colours} />
     </section>
   )

@@ -3,10 +3,10 @@ import type { Scene } from './scene.ts'
 
 const radius = 3
 
-/** What is worth seeing from afar. */
-export const landmarks: ReadonlySet<EventKind> = new Set(['crash', 'boot', 'fault', 'violation'])
+/** Events that stay visible at every zoom level. */
+export const landmarkKinds: ReadonlySet<EventKind> = new Set(['crash', 'boot', 'fault', 'violation'])
 
-/** Something that happens at a node; each kind has its shape. */
+/** Paints an event's marker; each kind has its own shape. */
 export function paintMark(
   context: CanvasRenderingContext2D,
   { colours }: Scene,
@@ -28,7 +28,7 @@ export function paintMark(
     case 'crash':
       context.strokeStyle = colours.bad
       context.lineWidth = 2.5
-      cross(context, x, y, radius + 3)
+      traceCross(context, x, y, radius + 3)
       context.stroke()
       break
     case 'timeout':
@@ -63,7 +63,7 @@ export function paintMark(
   }
 }
 
-export function cross(context: CanvasRenderingContext2D, x: number, y: number, size: number): void {
+export function traceCross(context: CanvasRenderingContext2D, x: number, y: number, size: number): void {
   context.moveTo(x - size, y - size)
   context.lineTo(x + size, y + size)
   context.moveTo(x - size, y + size)

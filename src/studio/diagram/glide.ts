@@ -1,29 +1,28 @@
-import type { Studio } from '../studio.ts'
+import type { Viewer } from '../studio.ts'
 
-/** ms of real time */
-const takes = 350
+const durationMs = 350
 
 let frame = 0
 
-/** Moves the view so that the eye can follow; at once for who wants little motion. */
-export function glideTo(studio: Studio, from: number, to: number): void {
+/** Animates the visible range to a new one, or jumps if the user prefers reduced motion. */
+export function animateViewTo(viewer: Viewer, from: number, to: number): void {
   cancelAnimationFrame(frame)
   if (matchMedia('(prefers-reduced-motion: reduce)').matches) {
-    studio.viewport.setView(from, to)
+    viewer.viewport.setView(from, to)
     return
   }
-  const start = studio.viewport.view.peek()
-  const begun = performance.now()
+  const start = viewer.viewport.view.peek()
+  const startedAt = performance.now()
   const step = (now: number) => {
-    const share = Math.min(1, Math.max(0, (now - begun) / takes))
-    const eased = share * share * (3 - 2 * share)
-    // The width shrinks by equal shares, and the place goes along with it.
+    const progress = Math.min(1, Math.max(0, (now - startedAt) / durationMs))
+    const eased = progress * progress * (3 - 2 * progress)
+    // The width changes geometrically, and the centre moves in proportion to it.
     const [before, after] = [start.to - start.from, to - from]
     const width = before * (after / before) ** eased
     const moved = before === after ? eased : (before - width) / (before - after)
     const centre = (start.from + start.to) / 2 + ((from + to) / 2 - (start.from + start.to) / 2) * moved
-    studio.viewport.setView(centre - width / 2, centre + width / 2)
-    if (share < 1) frame = requestAnimationFrame(step)
+    viewer.viewport.setView(centre - width / 2, centre + width / 2)
+    if (progress < 1) frame = requestAnimationFrame(step)
   }
   frame = requestAnimationFrame(step)
 }

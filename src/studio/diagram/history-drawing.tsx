@@ -1,8 +1,8 @@
 import type { DrawnCycle, DrawnLinearization } from '../../checkers/history-picture.ts'
-import { linearizationPoints } from '../model/linearization-points.ts'
-import { type Scene, xOfTime } from './scene.ts'
+import { computeLinearizationPoints } from '../model/linearization-points.ts'
+import { type Scene, timeToX } from './scene.ts'
 
-/** An order that explains the history, as a thread through the operations; or a cycle, as arrows between them. */
+/** Draws a linearization as a line through the operations, or a dependency cycle as arrows. */
 export function HistoryDrawing({
   scene,
   linearization,
@@ -14,25 +14,25 @@ export function HistoryDrawing({
 }) {
   return (
     <g class="history-drawing">
-      {linearization && <Thread scene={scene} linearization={linearization} />}
+      {linearization && <LinearizationLine scene={scene} linearization={linearization} />}
       {cycle && <Cycle scene={scene} cycle={cycle} />}
     </g>
   )
 }
 
-function Thread({ scene, linearization }: { scene: Scene; linearization: DrawnLinearization }) {
+function LinearizationLine({ scene, linearization }: { scene: Scene; linearization: DrawnLinearization }) {
   const { run, lanes } = scene
   const { history } = run.recording
-  const points = linearizationPoints(linearization, history, run.timeline.end).flatMap((point) => {
-    const operation = run.operations[point.place]
-    return operation ? [{ ...point, x: xOfTime(scene, point.at), y: lanes.y[operation.node]! }] : []
+  const points = computeLinearizationPoints(linearization, history, run.timeline.end).flatMap((point) => {
+    const operation = run.operations[point.operationIndex]
+    return operation ? [{ ...point, x: timeToX(scene, point.at), y: lanes.y[operation.node]! }] : []
   })
   const stuck = linearization.stuck && run.operations[linearization.stuck.place]
   return (
     <>
       <polyline class="thread" points={points.map(({ x, y }) => `${x},${y}`).join(' ')} />
-      {points.map(({ place, x, y, text }, index) => (
-        <g key={place} class="point">
+      {points.map(({ operationIndex, x, y, text }, index) => (
+        <g key={operationIndex} class="point">
           <circle cx={x} cy={y} r="6.5" />
           <text x={x} y={y + 3} text-anchor="middle">
             {index + 1}
@@ -43,9 +43,9 @@ function Thread({ scene, linearization }: { scene: Scene; linearization: DrawnLi
       {stuck && (
         <rect
           class="stuck"
-          x={xOfTime(scene, stuck.from) - 3}
+          x={timeToX(scene, stuck.from) - 3}
           y={lanes.y[stuck.node]! - 13}
-          width={Math.max(6, xOfTime(scene, stuck.to) - xOfTime(scene, stuck.from) + 6)}
+          width={Math.max(6, timeToX(scene, stuck.to) - timeToX(scene, stuck.from) + 6)}
           height="26"
           rx="7"
         />
@@ -56,11 +56,11 @@ function Thread({ scene, linearization }: { scene: Scene; linearization: DrawnLi
 
 function Cycle({ scene, cycle }: { scene: Scene; cycle: DrawnCycle }) {
   const { run, lanes } = scene
-  const places = cycle.operations.map((place) => {
-    const operation = run.operations[place]
+  const positions = cycle.operations.map((index) => {
+    const operation = run.operations[index]
     if (!operation) return { x: 0, y: 0 }
     return {
-      x: (xOfTime(scene, operation.from) + xOfTime(scene, operation.to)) / 2,
+      x: (timeToX(scene, operation.from) + timeToX(scene, operation.to)) / 2,
       y: lanes.y[operation.node]!,
     }
   })
@@ -80,7 +80,7 @@ function Cycle({ scene, cycle }: { scene: Scene; cycle: DrawnCycle }) {
         </marker>
       </defs>
       {cycle.dependencies.map(({ kind, from, to }) => {
-        const [a, b] = [places[from]!, places[to]!]
+        const [a, b] = [positions[from]!, positions[to]!]
         const bend = (b.x - a.x) * 0.12 + 24
         const [middleX, middleY] = [(a.x + b.x) / 2, (a.y + b.y) / 2 - bend]
         return (

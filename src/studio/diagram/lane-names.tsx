@@ -1,12 +1,12 @@
 import type { ReadonlySignal } from '@preact/signals'
 import { useRef } from 'preact/hooks'
-import { markAt } from '../model/marks.ts'
+import { findMarkAt } from '../model/marks.ts'
 import type { ShownRun } from '../model/shown-run.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 import { hideLane, moveLane, shiftLane, showAllLanes } from './arranging.ts'
 import type { Lanes } from './lanes.ts'
 
-/** The nodes' names beside their lanes, with what each is at the chosen moment; dragged, they order the lanes. */
+/** Each node's name and current role beside its lane. Dragging reorders the lanes. */
 export function LaneNames({
   run,
   lanes,
@@ -16,22 +16,22 @@ export function LaneNames({
   lanes: ReadonlySignal<Lanes>
   zoom: ReadonlySignal<number>
 }) {
-  const studio = useStudio()
+  const viewer = useViewer()
   const list = useRef<HTMLUListElement>(null)
-  const dragged = useRef<{ id: string; from: number; moves: boolean } | null>(null)
+  const dragged = useRef<{ id: string; from: number; hasMoved: boolean } | null>(null)
   const { nodes } = run.recording
-  const marks = studio.colours.marksFor(run)
+  const marks = viewer.colours.getLaneMarks(run)
   const { y, height, order, pitch, headroom } = lanes.value
-  const hidden = nodes.length - order.length
-  const drag = (event: PointerEvent) => {
-    const drags = dragged.current
-    if (drags === null || Math.abs(event.clientY - drags.from) < 6) return
-    drags.moves = true
+  const hiddenCount = nodes.length - order.length
+  const onDrag = (event: PointerEvent) => {
+    const dragState = dragged.current
+    if (dragState === null || Math.abs(event.clientY - dragState.from) < 6) return
+    dragState.hasMoved = true
     list.current!.setPointerCapture(event.pointerId)
     const at = (event.clientY - list.current!.getBoundingClientRect().top) / zoom.value - headroom
-    moveLane(studio, drags.id, Math.floor(at / pitch))
+    moveLane(viewer, dragState.id, Math.floor(at / pitch))
   }
-  const drop = () => {
+  const onDrop = () => {
     dragged.current = null
   }
   return (
@@ -40,20 +40,20 @@ export function LaneNames({
       class="lane-names"
       style={{ height: `${height * zoom.value}px` }}
       aria-label="Nodes"
-      onPointerMove={drag}
-      onPointerUp={drop}
-      onPointerCancel={drop}
+      onPointerMove={onDrag}
+      onPointerUp={onDrop}
+      onPointerCancel={onDrop}
     >
-      {hidden > 0 && (
+      {hiddenCount > 0 && (
         <li class="hidden-lanes">
-          <button type="button" title="Show all lanes (Shift+I)" onClick={() => showAllLanes(studio)}>
-            {hidden} hidden
+          <button type="button" title="Show all lanes (Shift+I)" onClick={() => showAllLanes(viewer)}>
+            {hiddenCount} hidden
           </button>
         </li>
       )}
       {order.map((node) => {
         const { id, kind, client } = nodes[node]!
-        const mark = marks && markAt(marks[node]!, studio.playhead.value)
+        const mark = marks && findMarkAt(marks[node]!, viewer.playhead.value)
         return (
           <li
             key={id}
@@ -61,21 +61,21 @@ export function LaneNames({
             class={client ? 'client' : ''}
             title={`${id} (${kind}); drag it to order the lanes`}
             onPointerDown={(event) => {
-              dragged.current = { id, from: event.clientY, moves: false }
+              dragged.current = { id, from: event.clientY, hasMoved: false }
             }}
           >
-            <button type="button" onClick={(event) => studio.pointAtNode(node, event, run)}>
+            <button type="button" onClick={(event) => viewer.openNodeMenu(node, event, run)}>
               <b>{id}</b>
               <small>{mark?.role ?? kind}</small>
             </button>
             <span class="lane-tools">
-              <button type="button" aria-label={`Move ${id} up`} onClick={() => shiftLane(studio, id, -1)}>
+              <button type="button" aria-label={`Move ${id} up`} onClick={() => shiftLane(viewer, id, -1)}>
                 ↑
               </button>
-              <button type="button" aria-label={`Move ${id} down`} onClick={() => shiftLane(studio, id, 1)}>
+              <button type="button" aria-label={`Move ${id} down`} onClick={() => shiftLane(viewer, id, 1)}>
                 ↓
               </button>
-              <button type="button" aria-label={`Hide ${id}`} onClick={() => hideLane(studio, id)}>
+              <button type="button" aria-label={`Hide ${id}`} onClick={() => hideLane(viewer, id)}>
                 ×
               </button>
             </span>

@@ -1,41 +1,41 @@
 import type { RecordedNode } from '../../explore/recording/recording.ts'
 import type { Band } from '../model/bands.ts'
 
-/** Which nodes have a lane, by their names. */
-export interface Arrangement {
-  /** These stand above all others, in this order. */
+/** The user's ordering and hiding of lanes, by node id. */
+export interface LaneArrangement {
+  /** Lanes pinned to the top, in this order. */
   readonly first: readonly string[]
   readonly hidden: ReadonlySet<string>
 }
 
-/** Where each node's lane is, from top to bottom: servers first, then their clients. */
+/** The vertical layout of the lanes: servers first, then clients. */
 export interface Lanes {
-  /** The nodes that have a lane, from top to bottom; who never comes has none. */
+  /** Node indices from top to bottom. Nodes that never start have no lane. */
   readonly order: readonly number[]
-  /** The middle of each node's lane, px, by node; of one without a lane, far above the picture. */
+  /** Each lane's centre in pixels, by node index; far off screen for a node without a lane. */
   readonly y: readonly number[]
   readonly height: number
-  /** Room above the first lane: for the axis, and what befalls the whole cluster. */
+  /** Space above the first lane, for the axis and cluster-wide faults. */
   readonly headroom: number
-  /** From lane to lane, px. */
+  /** Distance between lanes in pixels. */
   readonly pitch: number
   readonly isShown: (node: number) => boolean
 }
 
-/** What stands above the lanes besides the axis, and the room that each takes, px. */
-const rooms = { axis: 22, faults: 16, bars: 28 } as const
-const lowest = 26
-const nowhere = -10_000
+/** Heights of the rows above the lanes, in pixels. */
+const headerHeights = { axis: 22, faults: 16, bars: 28 } as const
+const minPitch = 26
+const offscreenY = -10_000
 
-/** As high as there is room for, and never so narrow that nothing can be read. */
-export function lanesOf(
+/** Spreads the lanes over the available height, but keeps them at least `minPitch` apart. */
+export function layOutLanes(
   nodes: readonly RecordedNode[],
-  room: number,
-  { first, hidden }: Arrangement,
+  availableHeight: number,
+  { first, hidden }: LaneArrangement,
   bands: readonly Band[] = [],
 ): Lanes {
   const hasBars = bands.some(({ kind }) => kind === 'cut' || kind === 'link')
-  const headroom = rooms.axis + rooms.faults + (hasBars ? rooms.bars : 0)
+  const headroom = headerHeights.axis + headerHeights.faults + (hasBars ? headerHeights.bars : 0)
   const rank = (node: number) => {
     const { id, client } = nodes[node]!
     return first.includes(id) ? first.indexOf(id) - first.length : client ? 1 : 0
@@ -44,10 +44,13 @@ export function lanesOf(
     .map((_, node) => node)
     .filter((node) => !hidden.has(nodes[node]!.id) && nodes[node]!.comes !== 'never')
     .sort((a, b) => rank(a) - rank(b) || a - b)
-  const pitch = Math.max(lowest, Math.min(160, (room - headroom - 12) / Math.max(1, order.length)))
+  const pitch = Math.max(
+    minPitch,
+    Math.min(160, (availableHeight - headroom - 12) / Math.max(1, order.length)),
+  )
   const y = nodes.map((_, node) => {
-    const place = order.indexOf(node)
-    return place < 0 ? nowhere : headroom + pitch * (place + 0.5)
+    const position = order.indexOf(node)
+    return position < 0 ? offscreenY : headroom + pitch * (position + 0.5)
   })
   return {
     order,
@@ -55,6 +58,6 @@ export function lanesOf(
     pitch,
     headroom,
     height: headroom + pitch * order.length + 12,
-    isShown: (node) => node >= 0 && y[node]! > nowhere,
+    isShown: (node) => node >= 0 && y[node]! > offscreenY,
   }
 }

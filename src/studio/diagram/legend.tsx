@@ -1,26 +1,26 @@
 import type { ReadonlySignal } from '@preact/signals'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 import type { Colours } from './colours.ts'
-import { signsOf } from './signs.tsx'
+import { listLegendSymbols } from './signs.tsx'
 
-/** Epochs that are named one by one. */
-const mostEpochs = 12
+/** Number of epochs listed individually. */
+const maxEpochs = 12
 
-/** All that is drawn of this run: what the colours mean, the types of message, to be shown or hidden, and every sign. */
+/** Explains the colours and symbols of this run, and lets the user hide message types. */
 export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> }) {
-  const studio = useStudio()
+  const viewer = useViewer()
   if (colours.value === null) return null
-  const hues = studio.colours.hues.value
-  const run = studio.run.value
-  const leads =
-    studio.colours.marks.value.get(run)?.some((marks) => marks.some(({ strong }) => strong)) ?? false
-  const epochs = hues.by === 'epoch' ? [...hues.of] : []
+  const hues = viewer.colours.hues.value
+  const run = viewer.run.value
+  const hasLeader =
+    viewer.colours.marks.value.get(run)?.some((marks) => marks.some(({ strong }) => strong)) ?? false
+  const epochs = hues.by === 'epoch' ? [...hues.hueByKey] : []
   return (
     <details
       class="legend"
-      open={studio.display.showsLegend.value}
+      open={viewer.display.showsLegend.value}
       onToggle={(event) => {
-        studio.display.showsLegend.value = event.currentTarget.open
+        viewer.display.showsLegend.value = event.currentTarget.open
       }}
     >
       <summary title="What is drawn, and hide and show messages (K)">Legend</summary>
@@ -28,13 +28,13 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
         {epochs.length > 0 && (
           <p class="epochs">
             <b>{hues.name}</b>
-            {epochs.slice(0, mostEpochs).map(([epoch, hue]) => (
+            {epochs.slice(0, maxEpochs).map(([epoch, hue]) => (
               <span key={epoch}>
                 <i style={{ '--colour': `var(--hue-${hue})` }} />
                 {epoch}
               </span>
             ))}
-            {epochs.length > mostEpochs && <span>and so on</span>}
+            {epochs.length > maxEpochs && <span>and so on</span>}
             <span>
               <i style={{ '--colour': 'var(--hue-0)' }} />
               none
@@ -46,14 +46,14 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
             <b>Colour</b> the value of {hues.name}, as written on the lanes
           </p>
         )}
-        <Types />
+        <MessageTypeToggles />
         <ul class="signs">
-          {signsOf(run, leads).map(({ means, picture }) => (
-            <li key={means}>
+          {listLegendSymbols(run, hasLeader).map(({ meaning, icon }) => (
+            <li key={meaning}>
               <svg width="26" height="14" viewBox="0 0 26 14" aria-hidden="true">
-                {picture}
+                {icon}
               </svg>
-              {means}
+              {meaning}
             </li>
           ))}
         </ul>
@@ -62,19 +62,18 @@ export function Legend({ colours }: { colours: ReadonlySignal<Colours | null> })
   )
 }
 
-/** Each can be hidden. */
-function Types() {
-  const studio = useStudio()
-  const { by, of } = studio.colours.hues.value
-  const hidden = studio.display.hiddenTypes.value
+function MessageTypeToggles() {
+  const viewer = useViewer()
+  const { by, hueByKey } = viewer.colours.hues.value
+  const hidden = viewer.display.hiddenTypes.value
   const toggle = (type: string) => {
     const next = new Set(hidden)
     if (!next.delete(type)) next.add(type)
-    studio.display.hiddenTypes.value = next
+    viewer.display.hiddenTypes.value = next
   }
   return (
     <fieldset class="types" aria-label="Types of message">
-      {studio.colours.types.value.map((type) => (
+      {viewer.colours.types.value.map((type) => (
         <button
           key={type}
           type="button"
@@ -82,7 +81,7 @@ function Types() {
           title={`${hidden.has(type) ? 'Show' : 'Hide'} ${type}`}
           onClick={() => toggle(type)}
         >
-          {by === 'type' && <i style={{ '--colour': `var(--hue-${of.get(type) ?? 0})` }} />}
+          {by === 'type' && <i style={{ '--colour': `var(--hue-${hueByKey.get(type) ?? 0})` }} />}
           {type}
         </button>
       ))}

@@ -1,43 +1,43 @@
 import type { ReadonlySignal } from '@preact/signals'
 import { formatTime } from '../../kernel/time.ts'
-import { messageText } from '../../trace/message-text.ts'
+import { formatMessage } from '../../trace/message-text.ts'
 import { describeEvent } from '../../trace/transcript.ts'
 import type { Flight } from '../model/messages.ts'
 import type { Timeline } from '../model/timeline.ts'
-import { FoundMarks } from '../panels/found-marks.tsx'
-import { useStudio } from '../studio-context.ts'
-import type { Found } from './find.ts'
+import { SearchHighlights } from '../panels/found-marks.tsx'
+import { useViewer } from '../studio-context.ts'
+import type { Hit } from './find.ts'
 import { HistoryDrawing } from './history-drawing.tsx'
-import { airborne } from './paint-flights.ts'
-import { foldInWords } from './paint-folds.ts'
-import { pathOf } from './paths.ts'
-import { type Scene, xOf, xOfEntry, xOfTime } from './scene.ts'
+import { locateInFlight } from './paint-flights.ts'
+import { listFoldLabels } from './paint-folds.ts'
+import { computeFlightPath } from './paths.ts'
+import { entryToX, positionToX, type Scene, timeToX } from './scene.ts'
 
-/** What is selected or under the pointer, drawn over the canvas. */
+/** An SVG layer over the canvas for the selection and the hover highlight. */
 export function Overlay({
   scene: sceneSignal,
   hovered,
   isMain,
 }: {
   scene: ReadonlySignal<Scene | null>
-  hovered: ReadonlySignal<Found | null>
-  /** Whether it is the run in which the cursor is; in the other one only the time is the same. */
+  hovered: ReadonlySignal<Hit | null>
+  /** Whether the cursor is in this run. The other run shows only the playhead. */
   isMain: ReadonlySignal<boolean>
 }) {
-  const studio = useStudio()
+  const viewer = useViewer()
   const scene = sceneSignal.value
   if (scene === null) return null
-  const cursor = studio.cursor.value
+  const cursor = viewer.cursor.value
   const { run, lanes, width } = scene
   const { zoom } = scene.colours
-  const isHere = isMain.value
-  const isBetween = studio.isPlaying.value || !isHere
-  const x = isBetween ? xOfTime(scene, studio.playhead.value) : xOfEntry(scene, cursor)
-  const node = isBetween ? -1 : run.timeline.nodeOf[cursor]!
-  const chosen = isHere ? studio.runs.flightEndingAt(cursor) : null
-  const sent = isHere ? studio.runs.flightsFrom(cursor) : []
-  const parting = studio.runs.parting.value
-  const found = hovered.value
+  const isSelectedRun = isMain.value
+  const isBetweenEvents = viewer.isPlaying.value || !isSelectedRun
+  const x = isBetweenEvents ? timeToX(scene, viewer.playhead.value) : entryToX(scene, cursor)
+  const node = isBetweenEvents ? -1 : run.timeline.entryNodes[cursor]!
+  const selectedFlight = isSelectedRun ? viewer.runs.flightEndingAt(cursor) : null
+  const sent = isSelectedRun ? viewer.runs.flightsFrom(cursor) : []
+  const divergence = viewer.runs.divergence.value
+  const hit = hovered.value
   return (
     <>
       <svg
@@ -47,77 +47,83 @@ export function Overlay({
         viewBox={`0 0 ${width} ${lanes.height}`}
         aria-hidden="true"
       >
-        {parting !== null && parting < run.timeline.length && (
+        {divergence !== null && divergence < run.timeline.length && (
           <g class="parting">
-            <line x1={xOfEntry(scene, parting)} x2={xOfEntry(scene, parting)} y1={16} y2={lanes.height} />
-            <text x={xOfEntry(scene, parting) + 5} y={lanes.height - 6}>
-              here the runs part
+            <line
+              x1={entryToX(scene, divergence)}
+              x2={entryToX(scene, divergence)}
+              y1={16}
+              y2={lanes.height}
+            />
+            <text x={entryToX(scene, divergence) + 5} y={lanes.height - 6}>
+              first divergence
             </text>
           </g>
         )}
-        {studio.drawn.value && isHere && <HistoryDrawing scene={scene} {...studio.drawn.value} />}
-        <FoundMarks scene={scene} />
+        {viewer.historyOverlay.value && isSelectedRun && (
+          <HistoryDrawing scene={scene} {...viewer.historyOverlay.value} />
+        )}
+        <SearchHighlights scene={scene} />
         <line class="cursor" x1={x} x2={x} y1={14} y2={lanes.height} />
         <path class="cursor-handle" d={`M${x - 5} 14 h10 l-5 7 z`} />
         {sent.map((flight) => (
           <FlightLine key={flight.end} scene={scene} flight={flight} kind="sent" />
         ))}
-        {chosen && <FlightLine scene={scene} flight={chosen} kind="chosen" />}
-        {airborne(scene, studio.playhead.value)
+        {selectedFlight && <FlightLine scene={scene} flight={selectedFlight} kind="chosen" />}
+        {locateInFlight(scene, viewer.playhead.value)
           .slice(0, 200)
           .map(({ flight, x: at, y }, index) => (
-            <circle key={index} class="airborne" cx={at} cy={y} r="3.5" fill={scene.colourOf(flight)} />
+            <circle key={index} class="airborne" cx={at} cy={y} r="3.5" fill={scene.getColour(flight)} />
           ))}
         {node >= 0 && <circle class="chosen" cx={x} cy={lanes.y[node]} r="8" />}
-        {found?.type === 'flight' && <FlightLine scene={scene} flight={found.flight} kind="hovered" />}
-        {found?.type === 'event' && run.timeline.nodeOf[found.entry]! >= 0 && (
+        {hit?.type === 'flight' && <FlightLine scene={scene} flight={hit.flight} kind="hovered" />}
+        {hit?.type === 'event' && run.timeline.entryNodes[hit.entry]! >= 0 && (
           <circle
             class="hovered"
-            cx={xOfEntry(scene, found.entry)}
-            cy={lanes.y[run.timeline.nodeOf[found.entry]!]}
+            cx={entryToX(scene, hit.entry)}
+            cy={lanes.y[run.timeline.entryNodes[hit.entry]!]}
             r="7"
           />
         )}
       </svg>
-      {found && <Hint scene={scene} found={found} />}
+      {hit && <Tooltip scene={scene} hit={hit} />}
     </>
   )
 }
 
 function FlightLine({ scene, flight, kind }: { scene: Scene; flight: Flight; kind: string }) {
-  const { x0, y0, x1, y1, x2 } = pathOf(scene, flight)
+  const { x0, y0, x1, y1, x2 } = computeFlightPath(scene, flight)
   const wait = x2 - x1 > 1 ? ` L${x2} ${y1}` : ''
   return (
     <path
-      class={`flight ${kind} ${flight.fate}`}
+      class={`flight ${kind} ${flight.status}`}
       d={`M${x0} ${y0} L${x1} ${y1}${wait}`}
-      stroke={scene.colourOf(flight)}
+      stroke={scene.getColour(flight)}
     />
   )
 }
 
-/** A sentence on what is under the pointer. */
-function Hint({ scene, found }: { scene: Scene; found: Found }) {
+function Tooltip({ scene, hit }: { scene: Scene; hit: Hit }) {
   const { timeline } = scene.run
   const [x, y, text] = ((): [number, number, string] => {
-    if (found.type === 'event') {
-      const node = timeline.nodeOf[found.entry]!
-      const event = timeline.event(found.entry)
+    if (hit.type === 'event') {
+      const node = timeline.entryNodes[hit.entry]!
+      const event = timeline.event(hit.entry)
       return [
-        xOfEntry(scene, found.entry),
+        entryToX(scene, hit.entry),
         node < 0 ? 40 : scene.lanes.y[node]!,
         `${formatTime(event.at)}  ${describeEvent(event)}`,
       ]
     }
-    if (found.type === 'fold') {
-      const { fold } = found
-      const [words] = foldInWords(fold, timeline.recording.nodes)
-      const x = Math.max(0, xOf(scene, fold.start))
+    if (hit.type === 'fold') {
+      const { fold } = hit
+      const [label] = listFoldLabels(fold, timeline.recording.nodes)
+      const x = Math.max(0, positionToX(scene, fold.start))
       const span = `${formatTime(fold.flights[0]!.sentAt)} – ${formatTime(fold.flights.at(-1)!.sentAt)}`
-      return [x, scene.lanes.y[fold.from]! + 18, `${words}\n${span}. Click to open.`]
+      return [x, scene.lanes.y[fold.from]! + 18, `${label}\n${span}. Click to open.`]
     }
-    const { x0, x1, y0, y1 } = pathOf(scene, found.flight)
-    return [(x0 + x1) / 2, (y0 + y1) / 2, describeFlight(timeline, found.flight)]
+    const { x0, x1, y0, y1 } = computeFlightPath(scene, hit.flight)
+    return [(x0 + x1) / 2, (y0 + y1) / 2, describeFlight(timeline, hit.flight)]
   })()
   const isRight = x > scene.width / 2
   const { zoom } = scene.colours
@@ -133,15 +139,15 @@ function Hint({ scene, found }: { scene: Scene; found: Found }) {
 
 export function describeFlight(timeline: Timeline, flight: Flight): string {
   const { nodes } = timeline.recording
-  const what = messageText(flight.message)
+  const summary = formatMessage(flight.message)
   const when = `${formatTime(flight.sentAt)} – ${flight.end < 0 ? '' : formatTime(flight.endedAt)}`
-  const lost = flight.fate === 'lost' ? (timeline.detail(flight.end) as { reason: string }).reason : ''
-  const fate = {
+  const lost = flight.status === 'lost' ? (timeline.detail(flight.end) as { reason: string }).reason : ''
+  const statusText = {
     delivered: '',
     late: ', held up',
     damaged: ', damaged',
-    flying: ', still on its way',
+    flying: ', still in flight',
     lost: `, lost (${lost})`,
   }
-  return `${nodes[flight.from]!.id} → ${nodes[flight.to]!.id}  ${what}\n${when}${fate[flight.fate]}${flight.duplicated ? ', sent twice' : ''}`
+  return `${nodes[flight.from]!.id} → ${nodes[flight.to]!.id}  ${summary}\n${when}${statusText[flight.status]}${flight.duplicated ? ', sent twice' : ''}`
 }

@@ -1,17 +1,20 @@
-import { type Band, minorityOf } from '../model/bands.ts'
+import { type Band, getMinority } from '../model/bands.ts'
 import type { Labels } from './labels.ts'
-import { type Scene, xOfTime } from './scene.ts'
+import { type Scene, timeToX } from './scene.ts'
 
-/** Where the bars of partitions and links are, px. */
+/** Layout of the partition and link bars, in pixels. */
 const [barTop, barHeight, barRows] = [17, 14, 2]
 
-/** What is wrong, and for how long: blocks on the lanes of nodes, bars above them for links and partitions. */
+/**
+ * Paints faults with a duration: blocks on node lanes, and bars above them for links and
+ * partitions.
+ */
 export function paintBands(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
   const bars: Bar[] = []
   for (const band of scene.run.bands) {
-    const [from, to] = [xOfTime(scene, band.from), xOfTime(scene, band.to)]
+    const [from, to] = [timeToX(scene, band.from), timeToX(scene, band.to)]
     if (to < 0 || from > scene.width) continue
-    if (band.kind === 'cut') paintCut(context, scene, band, from, to)
+    if (band.kind === 'cut') paintPartition(context, scene, band, from, to)
     else if (band.kind !== 'link')
       for (const node of band.nodes) paintBlock(context, scene, band, node, from, to, labels)
     if (band.kind === 'cut' || band.kind === 'link') addBar(bars, band, from, to)
@@ -19,7 +22,10 @@ export function paintBands(context: CanvasRenderingContext2D, scene: Scene, labe
   for (const bar of bars) paintBar(context, scene, bar)
 }
 
-/** Crashed is cross-hatched, paused is upright stripes, all else a frame: told apart without colour. */
+/**
+ * Diagonal hatching for down, vertical stripes for paused, otherwise a frame, so that colour is not
+ * needed.
+ */
 function paintBlock(
   context: CanvasRenderingContext2D,
   { lanes, colours, width }: Scene,
@@ -32,16 +38,16 @@ function paintBlock(
   const height = Math.min(lanes.pitch * 0.6, 30)
   const top = lanes.y[node]! - height / 2
   const [left, right] = [Math.max(-4, from), Math.min(width + 4, to)]
-  const isStill = kind === 'down' || kind === 'paused'
+  const isHalted = kind === 'down' || kind === 'paused'
   context.save()
   context.beginPath()
   context.rect(left, top, Math.max(1.5, right - left), height)
   context.fillStyle = colours.band
-  if (isStill) context.fill()
+  if (isHalted) context.fill()
   context.strokeStyle = colours.muted
   context.lineWidth = 1
   context.globalAlpha = 0.45
-  if (!isStill) {
+  if (!isHalted) {
     context.setLineDash([2, 3])
     context.stroke()
   }
@@ -49,7 +55,7 @@ function paintBlock(
   context.beginPath()
   const gap = kind === 'paused' ? 6 : 8
   const slant = kind === 'paused' ? 0 : height
-  if (isStill)
+  if (isHalted)
     for (let x = Math.floor((left - slant) / gap) * gap; x < right; x += gap) {
       context.moveTo(x, top + height)
       context.lineTo(x + slant, top)
@@ -60,8 +66,11 @@ function paintBlock(
   labels.write(text, Math.max(4, left + 12), right - 2, lanes.y[node]! + height / 2 - 1)
 }
 
-/** A partition: a wall between neighbours that are cut from each other, and all but the largest side darker. */
-function paintCut(
+/**
+ * Draws a dashed line between adjacent lanes on different sides, and shades all but the largest
+ * side.
+ */
+function paintPartition(
   context: CanvasRenderingContext2D,
   { lanes, colours, width }: Scene,
   band: Band,
@@ -71,15 +80,15 @@ function paintCut(
   const [left, right] = [Math.max(0, from), Math.min(width, to)]
   const { sides = new Map() } = band
   context.fillStyle = colours.band
-  for (const node of minorityOf(band))
+  for (const node of getMinority(band))
     if (lanes.isShown(node))
       context.fillRect(left, lanes.y[node]! - lanes.pitch / 2, right - left, lanes.pitch)
   context.strokeStyle = colours.muted
   context.lineWidth = right - left < 40 ? 0.75 : 1.25
   context.setLineDash([6, 4])
   context.beginPath()
-  for (const [place, node] of lanes.order.entries()) {
-    const next = lanes.order[place + 1]
+  for (const [position, node] of lanes.order.entries()) {
+    const next = lanes.order[position + 1]
     const [side, other] = [sides.get(node), sides.get(next ?? -1)]
     if (next === undefined || side === undefined || other === undefined || side === other) continue
     const y = lanes.y[node]! + lanes.pitch / 2
@@ -97,24 +106,23 @@ interface Bar {
   readonly bands: Band[]
 }
 
-/** Puts a band where there is room; where there is none, with the one that is there. */
+/** Puts a band in the first free row, or merges it into an existing bar. */
 function addBar(bars: Bar[], band: Band, from: number, to: number): void {
-  const lasts = Array.from({ length: barRows }, (_, row) => bars.findLast((bar) => bar.row === row))
-  const row = lasts.findIndex((bar) => bar === undefined || bar.to <= from)
+  const lastInRow = Array.from({ length: barRows }, (_, row) => bars.findLast((bar) => bar.row === row))
+  const row = lastInRow.findIndex((bar) => bar === undefined || bar.to <= from)
   if (row >= 0) {
-    const before = lasts[row]
-    const isTiny = before !== undefined && to - before.from < 24
+    const previous = lastInRow[row]
+    const isTiny = previous !== undefined && to - previous.from < 24
     if (!isTiny) bars.push({ from, to, row, bands: [band] })
-    else join(before, band, to)
-  } else join(lasts.at(-1)!, band, to)
+    else mergeIntoBar(previous, band, to)
+  } else mergeIntoBar(lastInRow.at(-1)!, band, to)
 }
 
-function join(bar: Bar, band: Band, to: number): void {
+function mergeIntoBar(bar: Bar, band: Band, to: number): void {
   bar.to = Math.max(bar.to, to)
   bar.bands.push(band)
 }
 
-/** A bar with its name above the lanes. */
 function paintBar(
   context: CanvasRenderingContext2D,
   { colours, width }: Scene,
@@ -126,10 +134,10 @@ function paintBar(
   context.fillRect(left, top, Math.max(2, right - left - 1), barHeight)
   context.fillStyle = colours.muted
   context.fillRect(left, top, 2, barHeight)
-  context.font = `${colours.letters - 1}px system-ui, sans-serif`
+  context.font = `${colours.fontSize - 1}px system-ui, sans-serif`
   context.textAlign = 'left'
   context.fillStyle = colours.ink
-  // How long it lasts, the bar shows.
+  // Omit the duration: the bar's length shows it.
   const names = bands.map(
     ({ kind, label }) =>
       `${kind === 'cut' ? '✂ ' : ''}${label.replace(/^partition /, '').replace(/ for [\d.]+ \S+$/, '')}`,

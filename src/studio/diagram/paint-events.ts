@@ -1,14 +1,14 @@
 import type { EventKind } from '../../trace/journal.ts'
-import { landmarks, paintMark } from './event-marks.ts'
+import { landmarkKinds, paintMark } from './event-marks.ts'
 import type { Labels } from './labels.ts'
-import { entriesInView, presence, type Scene, xOfEntry } from './scene.ts'
+import { entriesInView, entryToX, getOpacity, type Scene } from './scene.ts'
 
-/** Marks that stand closer than this to the one before are ticks, px. */
-const leastGap = 5
-/** Timers that run out so often are a clock, px. */
-const leastTimerGap = 15
+/** A marker closer than this to the previous one is drawn as a tick, in pixels. */
+const minMarkGap = 5
+/** The same threshold for timer events, in pixels. */
+const minTimerGap = 15
 
-/** What happens at the nodes: a mark for each kind, told apart by shape; a tick for what is folded, or has no room. */
+/** Paints node events as markers, or as ticks where they are folded or crowded. */
 export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
   const { run, lanes, folding, colours } = scene
   const { timeline } = run
@@ -18,15 +18,15 @@ export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, lab
   const ticks = new Path2D()
   for (const entry of entriesInView(scene)) {
     const kind = timeline.kind(entry)
-    const node = timeline.nodeOf[entry]!
-    if (!lanes.isShown(node) || isOfNetwork(kind) || landmarks.has(kind)) continue
-    const alpha = presence(scene, entry)
+    const node = timeline.entryNodes[entry]!
+    if (!lanes.isShown(node) || isPaintedElsewhere(kind) || landmarkKinds.has(kind)) continue
+    const alpha = getOpacity(scene, entry)
     if (alpha === 0) continue
-    const x = xOfEntry(scene, entry)
+    const x = entryToX(scene, entry)
     const y = lanes.y[node]!
-    const isOften = kind === 'timeout' && x - lastTimer[node]! < leastTimerGap
+    const isFrequentTimer = kind === 'timeout' && x - lastTimer[node]! < minTimerGap
     if (kind === 'timeout') lastTimer[node] = x
-    if (folding.entries[entry] !== 0 || isOften || x - lastMark[node]! < leastGap) {
+    if (folding.entries[entry] !== 0 || isFrequentTimer || x - lastMark[node]! < minMarkGap) {
       if (x - lastTick[node]! < 1.5) continue
       lastTick[node] = x
       ticks.rect(x - 0.5, y - 3, 1, 6)
@@ -43,6 +43,6 @@ export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, lab
   context.globalAlpha = 1
 }
 
-function isOfNetwork(kind: EventKind): boolean {
+function isPaintedElsewhere(kind: EventKind): boolean {
   return kind === 'lost' || kind === 'held' || kind === 'duplicate' || kind === 'return' || kind === 'invoke'
 }

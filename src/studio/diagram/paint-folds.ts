@@ -1,9 +1,9 @@
 import type { RecordedNode } from '../../explore/recording/recording.ts'
-import { grouped } from '../digits.ts'
+import { formatCount } from '../digits.ts'
 import type { Fold } from '../model/folds.ts'
-import { presence, type Scene, xOf } from './scene.ts'
+import { getOpacity, positionToX, type Scene } from './scene.ts'
 
-/** Where a fold is drawn: below the lane of its sender, px. */
+/** The box, in pixels, that represents a group of folded messages below the sender's lane. */
 export interface FoldBox {
   readonly fold: Fold
   readonly left: number
@@ -12,29 +12,31 @@ export interface FoldBox {
   readonly height: number
 }
 
-/** px */
-const [tallest, narrowest] = [16, 4]
+/** In pixels. */
+const [maxHeight, minWidth] = [16, 4]
 
-/** The folds in view, from left to right at each lane. */
-export function foldBoxes(scene: Scene): FoldBox[] {
-  const height = Math.max(4, Math.min(tallest, scene.lanes.pitch - 22))
+/** The boxes of the visible folds, from left to right on each lane. */
+export function layOutFolds(scene: Scene): FoldBox[] {
+  const height = Math.max(4, Math.min(maxHeight, scene.lanes.pitch - 22))
   return scene.folding.folds.flatMap((fold) => {
-    const left = xOf(scene, fold.start) - 2
-    const width = Math.max(narrowest, xOf(scene, fold.end) + 2 - left)
+    const left = positionToX(scene, fold.start) - 2
+    const width = Math.max(minWidth, positionToX(scene, fold.end) + 2 - left)
     if (left > scene.width || left + width < 0) return []
     return [{ fold, left, width, height, top: scene.lanes.y[fold.from]! + 8 }]
   })
 }
 
-/** Messages that repeat themselves, as one box with words; it opens at a click, or as one zooms in. */
+/**
+ * Paints each group of repeated messages as one labelled box. Clicking or zooming in expands it.
+ */
 export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): void {
-  const { colours, width: whole, run } = scene
-  context.font = `${colours.letters}px system-ui, sans-serif`
+  const { colours, width: sceneWidth, run } = scene
+  context.font = `${colours.fontSize}px system-ui, sans-serif`
   context.textAlign = 'left'
-  for (const { fold, left, top, width, height } of foldBoxes(scene)) {
+  for (const { fold, left, top, width, height } of layOutFolds(scene)) {
     const isLost = fold.lost === fold.flights.length
-    const colour = isLost ? colours.bad : scene.colourOf(fold.typical)
-    const alpha = scene.cone === null ? 1 : Math.max(...fold.flights.map(({ end }) => presence(scene, end)))
+    const colour = isLost ? colours.bad : scene.getColour(fold.typical)
+    const alpha = scene.cone === null ? 1 : Math.max(...fold.flights.map(({ end }) => getOpacity(scene, end)))
     if (alpha === 0) continue
     context.beginPath()
     context.roundRect(left, top, width, height, Math.min(4, height / 2, width / 2))
@@ -50,11 +52,11 @@ export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): voi
     context.setLineDash(isLost ? [4, 3] : [])
     context.stroke()
     context.setLineDash([])
-    if (height < colours.letters + 2) continue
+    if (height < colours.fontSize + 2) continue
     const from = Math.max(4, left + 5)
-    const room = Math.min(whole, left + width) - from - 4
-    const text = foldInWords(fold, run.recording.nodes).find(
-      (words) => context.measureText(words).width <= room,
+    const availableWidth = Math.min(sceneWidth, left + width) - from - 4
+    const text = listFoldLabels(fold, run.recording.nodes).find(
+      (label) => context.measureText(label).width <= availableWidth,
     )
     if (text === undefined) continue
     context.fillStyle = isLost ? colours.bad : colours.ink
@@ -63,28 +65,28 @@ export function paintFolds(context: CanvasRenderingContext2D, scene: Scene): voi
   context.globalAlpha = 1
 }
 
-/** What a fold holds, from many words to few. */
-export function foldInWords({ types, to, flights, lost }: Fold, nodes: readonly RecordedNode[]): string[] {
-  const all = flights.length
-  const [first, ...others] = types.map(([type, count]) => `${grouped(count)} ${type}`)
-  const isLost = lost === all
+/** Candidate labels for a fold, longest first. */
+export function listFoldLabels({ types, to, flights, lost }: Fold, nodes: readonly RecordedNode[]): string[] {
+  const total = flights.length
+  const [first, ...others] = types.map(([type, count]) => `${formatCount(count)} ${type}`)
+  const isLost = lost === total
   const sign = isLost ? '✕ ' : ''
-  const end = isLost ? ' lost' : lost > 0 ? `, ${grouped(lost)} lost` : ''
-  const whom = ` → ${to.map((node) => nodes[node]!.id).join(' ')}`
-  const short = others.length === 0 ? first! : `${grouped(all)} messages`
+  const end = isLost ? ' lost' : lost > 0 ? `, ${formatCount(lost)} lost` : ''
+  const recipients = ` → ${to.map((node) => nodes[node]!.id).join(' ')}`
+  const short = others.length === 0 ? first! : `${formatCount(total)} messages`
   return [
-    `${sign}${[first, ...others].join(', ')}${end}${whom}`,
+    `${sign}${[first, ...others].join(', ')}${end}${recipients}`,
     `${sign}${[first, ...others].join(', ')}${end}`,
-    `${sign}${short}${end}${whom}`,
+    `${sign}${short}${end}${recipients}`,
     `${sign}${short}${end}`,
-    `${sign}${grouped(all)}${end}`,
-    `${sign}${grouped(all)}`,
+    `${sign}${formatCount(total)}${end}`,
+    `${sign}${formatCount(total)}`,
   ]
 }
 
-/** The fold under a point of the picture, px. */
-export function foldAt(scene: Scene, x: number, y: number): Fold | null {
-  const found = foldBoxes(scene).find(
+/** The fold under a point, in pixels. */
+export function findFoldAt(scene: Scene, x: number, y: number): Fold | null {
+  const found = layOutFolds(scene).find(
     ({ left, top, width, height }) =>
       x >= left - 2 && x <= left + width + 2 && y >= top - 1 && y <= top + height + 2,
   )

@@ -1,12 +1,12 @@
-import { hueOfEpoch } from '../model/hues.ts'
-import type { Mark } from '../model/marks.ts'
+import { getEpochHue } from '../model/hues.ts'
+import type { LaneMark } from '../model/marks.ts'
 import type { Labels } from './labels.ts'
-import { type Scene, xOf, xOfTime } from './scene.ts'
+import { positionToX, type Scene, timeToX } from './scene.ts'
 
-/** A line for each node; where its role is known, coloured by the term in which it has it, and thick where it leads. */
+/** Paints each node's line, coloured by term and thicker while the node is leader. */
 export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): void {
   const { run, lanes, colours, width, axis } = scene
-  const [start, end] = [Math.max(0, xOf(scene, 0)), Math.min(width, xOf(scene, axis.end))]
+  const [start, end] = [Math.max(0, positionToX(scene, 0)), Math.min(width, positionToX(scene, axis.end))]
   for (const node of lanes.order) {
     const y = lanes.y[node]!
     context.strokeStyle = colours.line
@@ -15,9 +15,9 @@ export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): voi
     context.moveTo(start, y)
     context.lineTo(end, y)
     context.stroke()
-    for (const { mark, from, to } of stretches(scene, node)) {
+    for (const { mark, from, to } of listRoleSegments(scene, node)) {
       context.globalAlpha = mark.strong ? 0.95 : mark.epoch === '' && mark.colour === undefined ? 0.2 : 0.45
-      context.fillStyle = colours.hues[mark.colour ?? hueOfEpoch(mark.epoch)]!
+      context.fillStyle = colours.hues[mark.colour ?? getEpochHue(mark.epoch)]!
       const thickness = mark.strong ? 8 : 4
       context.fillRect(from, y - thickness / 2, to - from, thickness)
       context.globalAlpha = 1
@@ -25,32 +25,34 @@ export function paintLanes(context: CanvasRenderingContext2D, scene: Scene): voi
   }
 }
 
-/** What each node is, in words above its lane; where it leads first, should there be too little room. */
+/** Labels the lanes with roles. Leaders take priority when space is short. */
 export function labelLanes(scene: Scene, labels: Labels): void {
   const { colours, lanes } = scene
-  const all = lanes.order.flatMap((node) => stretches(scene, node).map((stretch) => ({ ...stretch, node })))
+  const all = lanes.order.flatMap((node) =>
+    listRoleSegments(scene, node).map((segment) => ({ ...segment, node })),
+  )
   for (const isStrong of [true, false])
     for (const { mark, from, to, node } of all) {
       if (mark.strong !== isStrong) continue
       const text = mark.epoch === '' ? mark.role : `${mark.role} · ${mark.epoch}`
-      const y = lanes.y[node]! - colours.letters * 0.5 - 7
+      const y = lanes.y[node]! - colours.fontSize * 0.5 - 7
       labels.write(text, from + 4, to, y, mark.strong ? colours.ink : colours.muted)
     }
 }
 
-interface Stretch {
-  readonly mark: Mark
+interface RoleSegment {
+  readonly mark: LaneMark
   readonly from: number
   readonly to: number
 }
 
-/** Where the marks of a node's lane are in view, px. */
-function stretches(scene: Scene, node: number): Stretch[] {
+/** The visible role segments of a node's lane, in pixels. */
+function listRoleSegments(scene: Scene, node: number): RoleSegment[] {
   const { marks, width, run } = scene
-  const own = marks?.[node] ?? []
-  return own.flatMap((mark, index) => {
-    const from = Math.max(0, xOfTime(scene, mark.from))
-    const to = Math.min(width, xOfTime(scene, own[index + 1]?.from ?? run.timeline.end))
+  const nodeMarks = marks?.[node] ?? []
+  return nodeMarks.flatMap((mark, index) => {
+    const from = Math.max(0, timeToX(scene, mark.from))
+    const to = Math.min(width, timeToX(scene, nodeMarks[index + 1]?.from ?? run.timeline.end))
     return to <= 0 || from >= width || to - from < 0.5 ? [] : [{ mark, from, to }]
   })
 }

@@ -3,147 +3,148 @@ import { useEffect, useRef } from 'preact/hooks'
 import { Axis } from '../model/axis.ts'
 import { type Fold, foldFlights } from '../model/folds.ts'
 import type { ShownRun } from '../model/shown-run.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 import type { Colours } from './colours.ts'
-import { type Found, findAt, momentAt } from './find.ts'
-import { glideTo } from './glide.ts'
+import { getTimeAndNodeAt, type Hit, hitTest } from './find.ts'
+import { animateViewTo } from './glide.ts'
 import { LaneNames } from './lane-names.tsx'
-import { lanesOf } from './lanes.ts'
+import { layOutLanes } from './lanes.ts'
 import { Overlay } from './overlay.tsx'
 import { paint } from './paint.ts'
 import type { Scene } from './scene.ts'
 import { useZoom } from './zoom.ts'
 
-/** One run: a canvas for the mass of it, and what is selected drawn over it. */
+/** The diagram of one run: a canvas, with an SVG overlay for the selection. */
 export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal<Colours | null> }) {
-  const studio = useStudio()
-  const shown = useSignal(run)
-  shown.value = run
+  const viewer = useViewer()
+  const currentRun = useSignal(run)
+  currentRun.value = run
   const track = useRef<HTMLDivElement>(null)
   const frame = useRef<HTMLDivElement>(null)
   const canvas = useRef<HTMLCanvasElement>(null)
   const size = useSignal({ width: 0, height: 0 })
-  const hovered = useSignal<Found | null>(null)
-  const isMain = useComputed(() => studio.run.value === shown.value)
+  const hovered = useSignal<Hit | null>(null)
+  const isMain = useComputed(() => viewer.run.value === currentRun.value)
   const axis = useComputed(() =>
     isMain.value
-      ? studio.viewport.axis.value
-      : new Axis(shown.value.timeline, studio.viewport.axisKind.value),
+      ? viewer.viewport.axis.value
+      : new Axis(currentRun.value.timeline, viewer.viewport.axisKind.value),
   )
-  /** What is in view, in units of this run's own axis. */
+  /** The visible range in units of this run's axis. */
   const view = useComputed(() => {
-    const { from, to } = studio.viewport.view.value
-    if (isMain.value || studio.viewport.axisKind.value === 'time') return { from, to }
-    const ofTime = (position: number) => axis.value.ofTime(studio.viewport.axis.value.timeAt(position))
-    return { from: ofTime(from), to: Math.max(ofTime(to), ofTime(from) + 1) }
+    const { from, to } = viewer.viewport.view.value
+    if (isMain.value || viewer.viewport.axisKind.value === 'time') return { from, to }
+    const toOwnAxis = (position: number) =>
+      axis.value.timePosition(viewer.viewport.axis.value.timeAt(position))
+    return { from: toOwnAxis(from), to: Math.max(toOwnAxis(to), toOwnAxis(from) + 1) }
   })
   const zoom = useComputed(() => colours.value?.zoom ?? 1)
   const width = useComputed(() => size.value.width / zoom.value)
   const lanes = useComputed(() =>
-    lanesOf(
-      shown.value.recording.nodes,
+    layOutLanes(
+      currentRun.value.recording.nodes,
       size.value.height / zoom.value,
-      studio.display.arrangement.value,
-      shown.value.bands,
+      viewer.display.arrangement.value,
+      currentRun.value.bands,
     ),
   )
-  /** How many pixels a unit of the axis has; in steps, so that what is folded stays so while one pans. */
+  /** Pixels per axis unit, quantized so that folds stay stable while panning. */
   const scale = useComputed(() => {
     const { from, to } = view.value
     return 2 ** (Math.round(4 * Math.log2(Math.max(1, width.value) / (to - from))) / 4)
   })
   const folding = useComputed(() => {
-    const { timeline, flights } = shown.value
-    const drawn = flights.filter(
+    const { timeline, flights } = currentRun.value
+    const visibleFlights = flights.filter(
       ({ message, from, to }) =>
-        !studio.display.hiddenTypes.value.has(message.type) &&
+        !viewer.display.hiddenTypes.value.has(message.type) &&
         lanes.value.isShown(from) &&
         lanes.value.isShown(to),
     )
-    return foldFlights(timeline, axis.value, drawn, scale.value)
+    return foldFlights(timeline, axis.value, visibleFlights, scale.value)
   })
   const scene = useComputed((): Scene | null => {
     if (colours.value === null || size.value.width === 0) return null
     const { hues } = colours.value
     return {
-      run: shown.value,
+      run: currentRun.value,
       axis: axis.value,
       view: view.value,
       lanes: lanes.value,
       width: width.value,
       colours: colours.value,
-      cone: isMain.value ? studio.cone.value : null,
-      hidesOutside: studio.display.hidesOutside.value,
-      hiddenTypes: studio.display.hiddenTypes.value,
-      colourOf: (flight) => hues[studio.colours.hues.value.ofFlight(flight)]!,
+      cone: isMain.value ? viewer.cone.value : null,
+      hidesOutside: viewer.display.hidesOutside.value,
+      hiddenTypes: viewer.display.hiddenTypes.value,
+      getColour: (flight) => hues[viewer.colours.hues.value.getFlightHue(flight)]!,
       folding: folding.value,
-      marks: studio.colours.marksFor(shown.value),
+      marks: viewer.colours.getLaneMarks(currentRun.value),
     }
   })
 
   useEffect(() => {
-    const [element, whole] = [frame.current!, track.current!]
+    const [element, trackElement] = [frame.current!, track.current!]
     const measure = () => {
-      size.value = { width: element.clientWidth, height: whole.clientHeight }
+      size.value = { width: element.clientWidth, height: trackElement.clientHeight }
     }
     const observer = new ResizeObserver(measure)
     observer.observe(element)
-    observer.observe(whole)
+    observer.observe(trackElement)
     measure()
     return () => observer.disconnect()
   }, [])
 
   useSignalEffect(() => {
-    const drawn = scene.value
+    const currentScene = scene.value
     const element = canvas.current
-    if (drawn === null || element === null) return
+    if (currentScene === null || element === null) return
     const ratio = devicePixelRatio || 1
-    const [wide, high] = [drawn.width, drawn.lanes.height].map((length) =>
-      Math.round(length * ratio * drawn.colours.zoom),
+    const [pixelWidth, pixelHeight] = [currentScene.width, currentScene.lanes.height].map((length) =>
+      Math.round(length * ratio * currentScene.colours.zoom),
     )
-    if (element.width !== wide || element.height !== high)
-      Object.assign(element, { width: wide, height: high })
-    paint(element.getContext('2d')!, drawn)
+    if (element.width !== pixelWidth || element.height !== pixelHeight)
+      Object.assign(element, { width: pixelWidth, height: pixelHeight })
+    paint(element.getContext('2d')!, currentScene)
   })
 
   useSignalEffect(() => {
-    if (isMain.value) studio.display.folded.value = folding.value.entries
+    if (isMain.value) viewer.display.folded.value = folding.value.entries
   })
 
   useSignalEffect(() => {
     frame.current!.style.cursor = hovered.value?.type === 'fold' ? 'zoom-in' : ''
   })
 
-  useZoom(studio, frame, size)
+  useZoom(viewer, frame, size)
 
-  const foundBy = (event: { clientX: number; clientY: number }): Found | null => {
+  const hitTestEvent = (event: { clientX: number; clientY: number }): Hit | null => {
     if (scene.value === null) return null
     const { left, top } = canvas.current!.getBoundingClientRect()
-    return findAt(scene.value, (event.clientX - left) / zoom.value, (event.clientY - top) / zoom.value)
+    return hitTest(scene.value, (event.clientX - left) / zoom.value, (event.clientY - top) / zoom.value)
   }
-  /** Zooms in where it was clicked, as far as its messages need to be drawn one by one. */
-  const open = (fold: Fold, x: number) => {
+  /** Zooms in at the click until the fold's messages are drawn individually. */
+  const expandFold = (fold: Fold, x: number) => {
     const { from, to } = view.value
     const at = from + (x / size.value.width) * (to - from)
     const { flights, gap, types } = fold
-    const nearest = flights.findLast(({ origin }) => origin >= 0 && axis.value.ofEntry(origin) <= at)
-    studio.go(nearest?.origin ?? shown.value.timeline.lastAt(flights[0]!.sentAt))
-    const room = (width.value * gap) / (types.length === 1 ? 90 : 30)
-    glideTo(studio, at - room / 2, at + room / 2)
+    const nearest = flights.findLast(({ origin }) => origin >= 0 && axis.value.entryPosition(origin) <= at)
+    viewer.select(nearest?.origin ?? currentRun.value.timeline.lastAt(flights[0]!.sentAt))
+    const span = (width.value * gap) / (types.length === 1 ? 90 : 30)
+    animateViewTo(viewer, at - span / 2, at + span / 2)
   }
-  const choose = (event: MouseEvent) => {
-    const found = foundBy(event)
+  const onClick = (event: MouseEvent) => {
+    const hit = hitTestEvent(event)
     hovered.value = null
-    if (!isMain.value) studio.lookAt(shown.value !== studio.runs.basis.value)
+    if (!isMain.value) viewer.switchRun(currentRun.value !== viewer.runs.baseline.value)
     const { left, top } = canvas.current!.getBoundingClientRect()
     const [x, y] = [event.clientX - left, event.clientY - top]
-    if (found?.type === 'fold') return open(found.fold, x)
+    if (hit?.type === 'fold') return expandFold(hit.fold, x)
     const { from, to } = view.value
-    if (found === null) studio.go(axis.value.entryAt(from + (x / size.value.width) * (to - from)))
-    else if (found.type === 'event') studio.go(found.entry)
-    else studio.go(found.flight.end >= 0 ? found.flight.end : Math.max(0, found.flight.origin))
-    const what = found ?? momentAt(scene.value!, x / zoom.value, y / zoom.value)
-    studio.pointed.value = { what, x: event.clientX, y: event.clientY }
+    if (hit === null) viewer.select(axis.value.entryAt(from + (x / size.value.width) * (to - from)))
+    else if (hit.type === 'event') viewer.select(hit.entry)
+    else viewer.select(hit.flight.end >= 0 ? hit.flight.end : Math.max(0, hit.flight.origin))
+    const target = hit ?? getTimeAndNodeAt(scene.value!, x / zoom.value, y / zoom.value)
+    viewer.menuAnchor.value = { target, x: event.clientX, y: event.clientY }
   }
 
   return (
@@ -157,12 +158,12 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
           style={{ minHeight: `${lanes.value.height * zoom.value}px` }}
           role="presentation"
           onPointerMove={(event) => {
-            hovered.value = foundBy(event)
+            hovered.value = hitTestEvent(event)
           }}
           onPointerLeave={() => {
             hovered.value = null
           }}
-          onClick={choose}
+          onClick={onClick}
           onDblClick={(event) => event.preventDefault()}
         >
           <canvas
@@ -174,7 +175,7 @@ export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal
           <Overlay scene={scene} hovered={hovered} isMain={isMain} />
         </div>
       </div>
-      {studio.runs.branch.value !== null && <span class="track-name">{run.name}</span>}
+      {viewer.runs.branch.value !== null && <span class="track-name">{run.name}</span>}
     </div>
   )
 }

@@ -1,10 +1,10 @@
 import type { Micros } from '../../kernel/time.ts'
 import { firstAbove, type Timeline } from './timeline.ts'
 
-/** `time` draws time to scale; `order` gives every step the same room, however long nothing happened. */
+/** `time` draws time to scale; `order` spaces steps evenly. */
 export type AxisKind = 'time' | 'order'
 
-/** Where things stand from left to right, in units of its own: µs, or steps. */
+/** Maps times and journal entries to horizontal positions, measured in µs or in steps. */
 export class Axis {
   readonly kind: AxisKind
   readonly end: number
@@ -21,11 +21,11 @@ export class Axis {
     this.end = kind === 'time' ? timeline.end : steps.length
   }
 
-  ofEntry(entry: number): number {
-    return this.kind === 'time' ? this.timeline.times[entry]! : this.timeline.stepOf[entry]!
+  entryPosition(entry: number): number {
+    return this.kind === 'time' ? this.timeline.times[entry]! : this.timeline.entrySteps[entry]!
   }
 
-  ofTime(time: Micros): number {
+  timePosition(time: Micros): number {
     if (this.kind === 'time') return time
     const next = firstAbove(this.stepTimes, time)
     const [before, after] = [this.stepTimes[next - 1] ?? 0, this.stepTimes[next] ?? this.timeline.end]
@@ -41,21 +41,21 @@ export class Axis {
 
   /** How many entries lie between two positions. */
   countBetween(from: number, to: number): number {
-    const { times, stepOf } = this.timeline
-    const values = this.kind === 'time' ? times : stepOf
+    const { times, entrySteps } = this.timeline
+    const values = this.kind === 'time' ? times : entrySteps
     return firstAbove(values, to) - firstAbove(values, from)
   }
 
   /** The first entry at or after a position; the number of entries when there is none. */
-  firstFrom(position: number): number {
-    const { times, stepOf } = this.timeline
-    return firstAbove(this.kind === 'time' ? times : stepOf, position - 1e-9)
+  firstEntryFrom(position: number): number {
+    const { times, entrySteps } = this.timeline
+    return firstAbove(this.kind === 'time' ? times : entrySteps, position - 1e-9)
   }
 
   /** The entry nearest to a position. */
   entryAt(position: number): number {
-    const { times, stepOf, length } = this.timeline
-    const values = this.kind === 'time' ? times : stepOf
+    const { times, entrySteps, length } = this.timeline
+    const values = this.kind === 'time' ? times : entrySteps
     const above = Math.min(length - 1, firstAbove(values, position))
     const below = Math.max(0, above - 1)
     return Math.abs(values[above]! - position) < Math.abs(values[below]! - position) ? above : below

@@ -4,32 +4,32 @@ import type { Fault } from '../../faults/fault.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Timeline } from './timeline.ts'
 
-/** A stretch of time in which something is wrong, at some nodes. */
+/** A time interval during which a fault affects some nodes. */
 export interface Band {
   readonly kind: 'down' | 'paused' | 'cut' | 'link' | 'slow' | 'clock' | 'disk'
   readonly label: string
   readonly from: Micros
   readonly to: Micros
-  /** The lanes that it concerns. */
+  /** Indices of the affected nodes. */
   readonly nodes: readonly number[]
-  /** The entry that began it. */
+  /** The journal entry that started it. */
   readonly entry: number
-  /** Of a partition, the side on which each node is; a node on no side is not in it. */
+  /** For a partition, each node's side. Unaffected nodes are absent. */
   readonly sides?: ReadonlyMap<number, number>
 }
 
-interface Open extends Omit<Band, 'to'> {
+interface OpenBand extends Omit<Band, 'to'> {
   readonly fault: Fault | null
 }
 
-/** Crashes, pauses, partitions and all that lasts, as bands in the order in which they began. */
-export function bandsOf(timeline: Timeline): Band[] {
+/** The bands of all crashes, pauses, partitions and other lasting faults, ordered by start time. */
+export function computeBands(timeline: Timeline): Band[] {
   const nodes = timeline.recording.nodes.map(({ id }) => id)
-  const open: Open[] = []
+  const open: OpenBand[] = []
   const bands: Band[] = []
-  const close = (ends: (band: Open) => boolean, to: Micros) => {
+  const close = (shouldClose: (band: OpenBand) => boolean, to: Micros) => {
     for (let index = open.length - 1; index >= 0; index--)
-      if (ends(open[index]!)) {
+      if (shouldClose(open[index]!)) {
         const { fault: _, ...band } = open.splice(index, 1)[0]!
         bands.push({ ...band, to })
       }
@@ -47,7 +47,7 @@ export function bandsOf(timeline: Timeline): Band[] {
   for (let entry = 0; entry < timeline.length; entry++) {
     const kind = timeline.kind(entry)
     const from = timeline.times[entry]!
-    const node = timeline.nodeOf[entry]!
+    const node = timeline.entryNodes[entry]!
     if (kind === 'crash') {
       close((band) => band.kind === 'down' && band.nodes[0] === node, from)
       const state = timeline.detail(entry) === 'removed' ? 'has gone' : 'is down'
@@ -56,21 +56,21 @@ export function bandsOf(timeline: Timeline): Band[] {
     else if (kind === 'heal') close((band) => band.kind !== 'down', from)
     else if (kind === 'fault-end') {
       const fault = timeline.detail(entry) as Fault
-      close((band) => band.fault === fault || sameFault(band.fault, fault), from)
+      close((band) => band.fault === fault || isSameFault(band.fault, fault), from)
     } else if (kind === 'fault') {
       const fault = timeline.detail(entry) as Fault
       if (fault.type === 'heal') close((band) => band.kind === 'cut' || band.kind === 'link', from)
       if (fault.type === 'resume')
         close((band) => band.kind === 'paused' && band.nodes[0] === nodes.indexOf(fault.node), from)
-      const band = bandKind(fault)
+      const band = getBandKind(fault)
       if (band === null) continue
-      const sides = band === 'cut' && fault.type === 'partition' ? sidesOf(fault, nodes) : undefined
-      const concerned = sides ? [...sides.keys()] : nodesOf(fault, nodes)
+      const sides = band === 'cut' && fault.type === 'partition' ? assignSides(fault, nodes) : undefined
+      const affected = sides ? [...sides.keys()] : listAffectedNodes(fault, nodes)
       open.push({
         kind: band,
         label: describeFault(fault),
         from,
-        nodes: concerned,
+        nodes: affected,
         entry,
         fault,
         ...(sides && { sides }),
@@ -82,7 +82,7 @@ export function bandsOf(timeline: Timeline): Band[] {
   return bands.sort((a, b) => a.from - b.from)
 }
 
-function bandKind({ type }: Fault): Band['kind'] | null {
+function getBandKind({ type }: Fault): Band['kind'] | null {
   switch (type) {
     case 'pause':
       return 'paused'
@@ -118,14 +118,14 @@ function bandKind({ type }: Fault): Band['kind'] | null {
   }
 }
 
-function nodesOf(fault: Fault, nodes: readonly string[]): number[] {
+function listAffectedNodes(fault: Fault, nodes: readonly string[]): number[] {
   if ('node' in fault) return [nodes.indexOf(fault.node)]
   if (fault.type !== 'clog' && fault.type !== 'degrade' && fault.type !== 'delay') return []
-  const ends = [...(fault.from ?? nodes), ...(fault.to ?? nodes)]
-  return [...new Set(ends.map((id) => nodes.indexOf(id)))]
+  const shouldClose = [...(fault.from ?? nodes), ...(fault.to ?? nodes)]
+  return [...new Set(shouldClose.map((id) => nodes.indexOf(id)))]
 }
 
-function sidesOf(
+function assignSides(
   { cut }: Extract<Fault, { type: 'partition' }>,
   nodes: readonly string[],
 ): Map<number, number> {
@@ -150,14 +150,14 @@ function sidesOf(
   )
 }
 
-/** Those who are not with most of the others while a partition lasts. */
-export function minorityOf({ sides = new Map() }: Band): ReadonlySet<number> {
+/** The nodes outside the largest side of a partition. */
+export function getMinority({ sides = new Map() }: Band): ReadonlySet<number> {
   const sizes = new Map<number, number>()
   for (const side of sides.values()) sizes.set(side, (sizes.get(side) ?? 0) + 1)
-  const [largest] = [...sizes].sort(([a, most], [b, more]) => more - most || a - b)[0] ?? []
+  const [largest] = [...sizes].sort(([a, sizeA], [b, sizeB]) => sizeB - sizeA || a - b)[0] ?? []
   return new Set([...sides].flatMap(([node, side]) => (side === largest ? [] : [node])))
 }
 
-function sameFault(a: Fault | null, b: Fault): boolean {
+function isSameFault(a: Fault | null, b: Fault): boolean {
   return equal(a, b)
 }

@@ -6,44 +6,47 @@ import type { TimedFault } from '../../faults/fault.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import type { Pin } from '../../simulation/pinned-network.ts'
 import type { Plan } from '../../simulation/plan.ts'
-import { futureOf } from './future.ts'
+import { createFuturePlan } from './future.ts'
 
-/** How a reader wants a run to go on otherwise; plain JSON, so that an address can carry it. */
+/** A what-if change to a run. Plain JSON, so that it can be stored in the URL. */
 export type Change =
   | { readonly type: 'inject'; readonly timed: TimedFault }
-  /** The fault of the original plan at this place in it does not strike. */
+  /** Removes the fault at this index of the base plan. */
   | { readonly type: 'without'; readonly fault: number }
   | { readonly type: 'pin'; readonly pin: Pin }
-  /** From then on all that is left to chance goes as with that seed, µs. */
+  /** Reseeds all random choices from time `at` (µs) on. */
   | { readonly type: 'chances'; readonly at: Micros; readonly seed: string }
   | { readonly type: 'seed'; readonly seed: string }
-  /** The failure is shrunk: the plan is the smallest that was found to fail alike. */
+  /** Switches to the plan of the shrunk failure. */
   | { readonly type: 'shrunk' }
 
-/** The original plan with the changes; a new seed makes a new plan, to which the other changes apply. */
-export function changedPlan(
+/**
+ * Applies changes to a plan. A `seed` change first replaces the plan with a newly generated one.
+ */
+export function applyChanges(
   original: Plan,
   changes: readonly Change[],
   live: LiveScenario,
   shrunk: Plan | null = null,
 ): Plan {
-  const begun = begunPlan(original, changes, live, shrunk)
-  const without = new Set(changes.flatMap((change) => (change.type === 'without' ? [change.fault] : [])))
-  let plan: Plan = { ...begun, faults: begun.faults.filter((_, index) => !without.has(index)) }
+  const base = selectBasePlan(original, changes, live, shrunk)
+  const removed = new Set(changes.flatMap((change) => (change.type === 'without' ? [change.fault] : [])))
+  let plan: Plan = { ...base, faults: base.faults.filter((_, index) => !removed.has(index)) }
   for (const change of changes)
-    if (change.type === 'chances') plan = futureOf(live.record(plan), change.at, live.plan(change.seed))
+    if (change.type === 'chances')
+      plan = createFuturePlan(live.record(plan), change.at, live.plan(change.seed))
   const injected = changes.flatMap((change) => (change.type === 'inject' ? [change.timed] : []))
   const pins = changes.flatMap((change) => (change.type === 'pin' ? [change.pin] : []))
   const faults = [...plan.faults, ...injected]
   faults.sort((a, b) => a.at - b.at)
   if (pins.length === 0) return { ...plan, faults }
   const { network } = plan
-  if (!network) return { ...plan, faults, pins: withPins(plan.pins ?? [], pins) }
-  return { ...plan, faults, network: { ...network, pins: withPins(network.pins, pins) } }
+  if (!network) return { ...plan, faults, pins: mergePins(plan.pins ?? [], pins) }
+  return { ...plan, faults, network: { ...network, pins: mergePins(network.pins, pins) } }
 }
 
-/** The plan that the other changes apply to: its faults are those that they count. */
-export function begunPlan(
+/** The plan that the remaining changes apply to, and that their fault indices refer to. */
+export function selectBasePlan(
   original: Plan,
   changes: readonly Change[],
   live: LiveScenario,
@@ -55,7 +58,7 @@ export function begunPlan(
 }
 
 /** Later pins of a message replace earlier ones. */
-function withPins(pins: readonly Pin[], more: readonly Pin[]): Pin[] {
+function mergePins(pins: readonly Pin[], more: readonly Pin[]): Pin[] {
   const byMessage = new Map<string, Pin>()
   for (const pin of [...pins, ...more])
     byMessage.set(`${pin.from}>${pin.to}#${pin.nth} ${pin.over} ${pin.fails}`, pin)
@@ -63,9 +66,9 @@ function withPins(pins: readonly Pin[], more: readonly Pin[]): Pin[] {
 }
 
 /**
- * A change in plain words.
- * @param original the plan whose faults it counts
- * @param recording the run whose messages it names, if there is one
+ * Describes a change for the user.
+ * @param original the plan that fault indices refer to
+ * @param recording the run used to look up message types, if available
  */
 export function describeChange(change: Change, original: Plan, recording?: Recording): string {
   switch (change.type) {
@@ -76,7 +79,7 @@ export function describeChange(change: Change, original: Plan, recording?: Recor
       return `without: ${timed ? describeTimedFault(timed) : `fault ${change.fault + 1}`}`
     }
     case 'pin':
-      return (recording && pinInWords(change.pin, recording)) ?? describePin(change.pin)
+      return (recording && describePinChange(change.pin, recording)) ?? describePin(change.pin)
     case 'chances':
       return `from ${formatTime(change.at)} on other chances (${change.seed})`
     case 'seed':
@@ -88,26 +91,29 @@ export function describeChange(change: Change, original: Plan, recording?: Recor
   }
 }
 
-/** By the message's name and what became of it before; `null` when it was never sent. */
-function pinInWords({ from, to, nth, arrivals }: Pin, { sent, nodes, details }: Recording): string | null {
+/** Describes a pin relative to the message's original delivery; `null` if it was never sent. */
+function describePinChange(
+  { from, to, nth, arrivals }: Pin,
+  { sent, nodes, details }: Recording,
+): string | null {
   const [a, b] = [from, to].map((id) => nodes.findIndex((node) => node.id === id))
   let count = 0
   const index = sent.from.findIndex(
-    (sender, place) => sender === a && sent.to[place] === b && ++count === nth,
+    (sender, position) => sender === a && sent.to[position] === b && ++count === nth,
   )
   if (index < 0) return null
   const message = `${from} → ${to} ${(details[sent.detail[index]!] as { type: string }).type}`
-  const [now, then] = [arrivals[0], sent.arrivals[index]![0]]
-  if (now === undefined) return `${message} is lost`
-  if (then === undefined) return `${message} arrives`
-  return `${message} takes ${formatTime(Math.abs(now - then))} ${now < then ? 'less' : 'longer'}`
+  const [newDelay, oldDelay] = [arrivals[0], sent.arrivals[index]![0]]
+  if (newDelay === undefined) return `${message} is lost`
+  if (oldDelay === undefined) return `${message} arrives`
+  return `${message} takes ${formatTime(Math.abs(newDelay - oldDelay))} ${newDelay < oldDelay ? 'less' : 'longer'}`
 }
 
-/** How a message is pinned that is on its way and is to arrive so much later, µs. */
-export function delayed(pin: Pin, by: number): Pin {
-  return { ...pin, arrivals: pin.arrivals.map((after) => after + by) }
+/** Returns a pin that delivers the message `delay` µs later. */
+export function delayPin(pin: Pin, delay: number): Pin {
+  return { ...pin, arrivals: pin.arrivals.map((after) => after + delay) }
 }
 
-export function dropped({ damage: _, ...pin }: Pin): Pin {
+export function dropPin({ damage: _, ...pin }: Pin): Pin {
   return { ...pin, arrivals: [] }
 }

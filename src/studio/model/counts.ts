@@ -1,39 +1,39 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { ShownRun } from './shown-run.ts'
 
-/** How much happens when, in equal stretches of a run. */
-export interface Counts {
-  /** How long a stretch is, µs. */
-  readonly stretch: Micros
-  /** Messages sent in each. */
+/** Message statistics of a run, in equal time buckets. */
+export interface MessageCounts {
+  /** In µs. */
+  readonly bucketWidth: Micros
+  /** Messages sent per bucket. */
   readonly sent: readonly number[]
-  /** Those of them that were lost. */
+  /** Lost messages, by the bucket in which they were sent. */
   readonly lost: readonly number[]
-  /** The most that were on their way at once in each. */
-  readonly flying: readonly number[]
+  /** Peak number of messages in flight per bucket. */
+  readonly inFlight: readonly number[]
 }
 
-export function countsOf({ flights, timeline }: ShownRun, stretches: number): Counts {
-  const stretch = timeline.end / stretches
-  const [sent, lost, flying] = [0, 1, 2].map(() => Array.from({ length: stretches }, () => 0)) as [
+export function countMessages({ flights, timeline }: ShownRun, bucketCount: number): MessageCounts {
+  const bucketWidth = timeline.end / bucketCount
+  const [sent, lost, inFlight] = [0, 1, 2].map(() => Array.from({ length: bucketCount }, () => 0)) as [
     number[],
     number[],
     number[],
   ]
-  const placeOf = (time: Micros) => Math.min(stretches - 1, Math.floor(time / stretch))
-  const turns: { readonly at: Micros; readonly by: 1 | -1 }[] = []
-  for (const { sentAt, endedAt, fate } of flights) {
-    sent[placeOf(sentAt)]!++
-    if (fate === 'lost') lost[placeOf(sentAt)]!++
-    if (endedAt > sentAt) turns.push({ at: sentAt, by: 1 }, { at: endedAt, by: -1 })
+  const toBucket = (time: Micros) => Math.min(bucketCount - 1, Math.floor(time / bucketWidth))
+  const deltas: { readonly at: Micros; readonly delta: 1 | -1 }[] = []
+  for (const { sentAt, endedAt, status } of flights) {
+    sent[toBucket(sentAt)]!++
+    if (status === 'lost') lost[toBucket(sentAt)]!++
+    if (endedAt > sentAt) deltas.push({ at: sentAt, delta: 1 }, { at: endedAt, delta: -1 })
   }
-  // What arrives at a time is no longer on its way then.
-  turns.sort((a, b) => a.at - b.at || a.by - b.by)
-  let [now, place] = [0, 0]
-  for (const { at, by } of turns) {
-    for (const here = placeOf(at); place < here; ) flying[++place] = now
-    now += by
-    flying[place] = Math.max(flying[place]!, now)
+  // At equal times, count arrivals before sends.
+  deltas.sort((a, b) => a.at - b.at || a.delta - b.delta)
+  let [current, bucket] = [0, 0]
+  for (const { at, delta } of deltas) {
+    for (const target = toBucket(at); bucket < target; ) inFlight[++bucket] = current
+    current += delta
+    inFlight[bucket] = Math.max(inFlight[bucket]!, current)
   }
-  return { stretch, sent, lost, flying }
+  return { bucketWidth, sent, lost, inFlight }
 }

@@ -1,105 +1,117 @@
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import type { Violation } from '../../simulation/violation.ts'
-import type { Mark } from './marks.ts'
+import type { LaneMark } from './marks.ts'
 import type { ShownRun } from './shown-run.ts'
 
-/** A run, and what each of its nodes is, from when on; `null` until that is known. */
+/** A run with each node's roles over time; `marks` is `null` until computed. */
 export interface MarkedRun {
   readonly run: ShownRun
-  readonly marks: readonly (readonly Mark[])[] | null
+  readonly marks: readonly (readonly LaneMark[])[] | null
 }
 
 /**
- * In what a run came out otherwise than another, in sentences: what is violated, who leads, how clients fared.
- * @param parting when the two part, µs
+ * Describes how a branch differs from its baseline: violations, leaders and client responses.
+ * @param divergedAt time of the first divergence, in µs
  */
-export function differenceInWords(other: MarkedRun, before: MarkedRun, parting: Micros): string[] {
+export function describeDifference(branch: MarkedRun, baseline: MarkedRun, divergedAt: Micros): string[] {
   return [
-    ...verdicts(other.run, before.run),
-    ...roles(other, before, parting),
-    ...answers(other.run, before.run),
+    ...compareViolations(branch.run, baseline.run),
+    ...compareLeaders(branch, baseline, divergedAt),
+    ...compareResponses(branch.run, baseline.run),
   ]
 }
 
-function verdicts({ recording: { violations } }: ShownRun, before: ShownRun): string[] {
-  const [now] = violations
-  const [then] = before.recording.violations
-  if (now === undefined)
-    return [then === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.']
-  const told = `${now.property} is violated`
-  if (then === undefined) return [`Now ${told}, at ${formatTime(now.at)}: ${sentenceOf(now)}.`]
-  if (now.property !== then.property)
-    return [`Instead of ${then.property}, ${told}, at ${formatTime(now.at)}: ${sentenceOf(now)}.`]
-  if (now.at === then.at && now.message === then.message) return [`Still, and in the same way, ${told}.`]
-  const instead = now.at === then.at ? '' : ` instead of ${formatTime(then.at)}`
-  return [`Still ${told}, at ${formatTime(now.at)}${instead}: ${sentenceOf(now)}.`]
+function compareViolations({ recording: { violations } }: ShownRun, baseline: ShownRun): string[] {
+  const [current] = violations
+  const [previous] = baseline.recording.violations
+  if (current === undefined)
+    return [previous === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.']
+  const violated = `${current.property} is violated`
+  if (previous === undefined)
+    return [`Now ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`]
+  if (current.property !== previous.property)
+    return [
+      `Instead of ${previous.property}, ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`,
+    ]
+  if (current.at === previous.at && current.message === previous.message)
+    return [`Still, and in the same way, ${violated}.`]
+  const instead = current.at === previous.at ? '' : ` instead of ${formatTime(previous.at)}`
+  return [`Still ${violated}, at ${formatTime(current.at)}${instead}: ${getHeadline(current)}.`]
 }
 
-function sentenceOf({ message }: Violation): string {
+function getHeadline({ message }: Violation): string {
   return message.split('\n')[0]!.replace(/\.$/, '')
 }
 
-/** Who is the first to lead after the runs part; where nobody does, what nodes are in the end. */
-function roles(other: MarkedRun, before: MarkedRun, parting: Micros): string[] {
-  if (other.marks === null || before.marks === null) return []
-  const now = firstLead(other, parting)
-  const then = firstLead(before, parting)
-  if (now === null && then === null) return ends(other, before)
-  if (now === null) return [`${then!.node} does not become ${then!.role}${then!.epoch} any more.`]
-  if (then === null) return [`${now.node} becomes ${now.role}${now.epoch}.`]
-  if (now.role !== then.role) return ends(other, before)
-  if (now.node === then.node && now.epoch === then.epoch) return []
-  const instead = now.epoch === then.epoch ? then.node : `${then.node}${then.epoch}`
-  return [`${now.node} becomes ${now.role}${now.epoch} instead of ${instead}.`]
+/** Compares the first leader after the divergence or, if there is none, the final roles. */
+function compareLeaders(branch: MarkedRun, baseline: MarkedRun, divergedAt: Micros): string[] {
+  if (branch.marks === null || baseline.marks === null) return []
+  const current = findFirstLeader(branch, divergedAt)
+  const previous = findFirstLeader(baseline, divergedAt)
+  if (current === null && previous === null) return compareFinalRoles(branch, baseline)
+  if (current === null)
+    return [`${previous!.node} does not become ${previous!.role}${previous!.epoch} any more.`]
+  if (previous === null) return [`${current.node} becomes ${current.role}${current.epoch}.`]
+  if (current.role !== previous.role) return compareFinalRoles(branch, baseline)
+  if (current.node === previous.node && current.epoch === previous.epoch) return []
+  const instead = current.epoch === previous.epoch ? previous.node : `${previous.node}${previous.epoch}`
+  return [`${current.node} becomes ${current.role}${current.epoch} instead of ${instead}.`]
 }
 
-interface Lead {
+interface Leadership {
   readonly node: string
   readonly role: string
   /** Such as ` in term 4`. */
   readonly epoch: string
 }
 
-function firstLead({ run, marks }: MarkedRun, after: Micros): Lead | null {
-  let first: { readonly mark: Mark; readonly node: number } | null = null
+function findFirstLeader({ run, marks }: MarkedRun, after: Micros): Leadership | null {
+  let first: { readonly mark: LaneMark; readonly node: number } | null = null
   for (const [node, all] of marks!.entries()) {
     const mark = all.find(({ from, strong }) => strong && from >= after)
     if (mark && (first === null || mark.entry < first.mark.entry)) first = { mark, node }
   }
   if (first === null) return null
   const { mark, node } = first
-  return { node: run.recording.nodes[node]!.id, role: mark.role, epoch: epochOf(run, node, mark) }
+  return { node: run.recording.nodes[node]!.id, role: mark.role, epoch: formatEpoch(run, node, mark) }
 }
 
-/** The fields that the literature counts epochs in. */
+/** Conventional names of epoch fields. */
 const epochFields = ['currentTerm', 'term', 'view', 'epoch', 'ballot']
 
-function epochOf({ recording, rewinder, timeline }: ShownRun, node: number, { entry, epoch }: Mark): string {
+function formatEpoch(
+  { recording, rewinder, timeline }: ShownRun,
+  node: number,
+  { entry, epoch }: LaneMark,
+): string {
   if (epoch === '') return ''
-  const named = recording.nodes[node]!.lane?.[1]
-  const field = rewinder?.peek(timeline.stepOf[entry]!, node, (state) =>
-    [named ?? '', ...epochFields].find((name) => name in (state as object)),
+  const declaredField = recording.nodes[node]!.lane?.[1]
+  const field = rewinder?.peek(timeline.entrySteps[entry]!, node, (state) =>
+    [declaredField ?? '', ...epochFields].find((name) => name in (state as object)),
   )
   return field === undefined ? ` (${epoch})` : ` in ${field.replace(/^current/, '').toLowerCase()} ${epoch}`
 }
 
-/** The nodes that end up as something else. */
-function ends(other: MarkedRun, before: MarkedRun): string[] {
-  const changed = other.run.recording.nodes.flatMap(({ id }, node) => {
-    const now = other.marks![node]?.at(-1)?.role
-    const then = before.marks![before.run.recording.nodes.findIndex((one) => one.id === id)]?.at(-1)?.role
-    return now === undefined || then === undefined || now === then
+function compareFinalRoles(branch: MarkedRun, baseline: MarkedRun): string[] {
+  const changed = branch.run.recording.nodes.flatMap(({ id }, node) => {
+    const current = branch.marks![node]?.at(-1)?.role
+    const previous =
+      baseline.marks![baseline.run.recording.nodes.findIndex((candidate) => candidate.id === id)]?.at(
+        -1,
+      )?.role
+    return current === undefined || previous === undefined || current === previous
       ? []
-      : [`${id} is ${now} instead of ${then}`]
+      : [`${id} is ${current} instead of ${previous}`]
   })
   if (changed.length === 0) return []
   const more = changed.length > 2 ? `, and ${changed.length - 2} more` : ''
   return [`In the end ${changed.slice(0, 2).join(', ')}${more}.`]
 }
 
-function answers({ recording: { history } }: ShownRun, before: ShownRun): string[] {
-  const answered = (operations: typeof history) => operations.filter(({ outcome }) => outcome === 'ok').length
-  const [now, then] = [answered(history), answered(before.recording.history)]
-  if (now === then) return []
-  return [`Clients get ${now} answers instead of ${then}.`]
+function compareResponses({ recording: { history } }: ShownRun, baseline: ShownRun): string[] {
+  const countSuccessful = (operations: typeof history) =>
+    operations.filter(({ outcome }) => outcome === 'ok').length
+  const [current, previous] = [countSuccessful(history), countSuccessful(baseline.recording.history)]
+  if (current === previous) return []
+  return [`Clients get ${current} answers instead of ${previous}.`]
 }

@@ -1,30 +1,30 @@
-/** How the literature calls the numbers by which a system counts its leaders, proposals or memberships. */
-const names = ['currentTerm', 'term', 'ballot', 'view', 'epoch'] as const
+/** Conventional names of the counter for leaders, proposals or memberships. */
+const epochFields = ['currentTerm', 'term', 'ballot', 'view', 'epoch'] as const
 
-/** The term, ballot, view or epoch that a message or a state names, as a number in text; empty without one. */
-export function epochOf(value: unknown): string {
+/** The term, ballot, view or epoch of a message or state, as a string; empty if it has none. */
+export function getEpoch(value: unknown): string {
   if (typeof value !== 'object' || value === null) return ''
   const fields = value as Readonly<Record<string, unknown>>
-  for (const name of names) {
-    const epoch = numberOf(fields[name])
+  for (const name of epochFields) {
+    const epoch = toEpochNumber(fields[name])
     if (epoch !== null) return String(epoch)
   }
   return ''
 }
 
-/** What a system calls its epochs, by its messages; `null` when they name none. */
-export function epochName(messages: Iterable<unknown>): string | null {
+/** The name of the epoch field in these messages; `null` if there is none. */
+export function findEpochName(messages: Iterable<unknown>): string | null {
   for (const message of messages)
-    if (epochOf(message) !== '') {
+    if (getEpoch(message) !== '') {
       const fields = message as Readonly<Record<string, unknown>>
-      const name = names.find((name) => numberOf(fields[name]) !== null)!
+      const name = epochFields.find((name) => toEpochNumber(fields[name]) !== null)!
       return name === 'currentTerm' ? 'term' : name
     }
   return null
 }
 
-/** A ballot has its round, and a view its number. */
-function numberOf(value: unknown): number | null {
+/** Accepts a number, a ballot `{ round }` or a view `{ number }`. */
+function toEpochNumber(value: unknown): number | null {
   if (typeof value === 'number') return value
   if (typeof value !== 'object' || value === null) return null
   const { round, number } = value as { readonly round?: unknown; readonly number?: unknown }

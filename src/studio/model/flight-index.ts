@@ -3,23 +3,25 @@ import type { Flight } from './messages.ts'
 
 const blockLength = 256
 
-/** Finds the messages that are on their way in a stretch of time, without looking at all others. */
+/**
+ * Finds the messages in flight during a time range, skipping blocks of messages that ended earlier.
+ */
 export class FlightIndex {
   private readonly flights: readonly Flight[]
-  /** For each block of flights, when the last of it ends, µs. */
+  /** The latest end time in each block, in µs. */
   private readonly ends: Float64Array
 
   /** @param flights in the order of sending */
   constructor(flights: readonly Flight[]) {
     this.flights = flights
     this.ends = new Float64Array(Math.ceil(flights.length / blockLength))
-    for (const [place, { endedAt }] of flights.entries()) {
-      const block = Math.floor(place / blockLength)
+    for (const [index, { endedAt }] of flights.entries()) {
+      const block = Math.floor(index / blockLength)
       this.ends[block] = Math.max(this.ends[block]!, endedAt)
     }
   }
 
-  /** All that are sent by `to` and end at `from` or later, in the order of sending. */
+  /** Messages sent by `to` that end at or after `from`, in send order. */
   between(from: Micros, to: Micros): Flight[] {
     const found: Flight[] = []
     for (const [block, end] of this.ends.entries()) {
@@ -32,7 +34,7 @@ export class FlightIndex {
     return found
   }
 
-  /** All that are on their way at a time. */
+  /** Messages in flight at `time`. */
   at(time: Micros): Flight[] {
     return this.between(time, time).filter(({ endedAt }) => endedAt > time)
   }

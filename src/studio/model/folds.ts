@@ -1,53 +1,56 @@
 import type { Axis } from './axis.ts'
-import { epochOf } from './epochs.ts'
+import { getEpoch } from './epochs.ts'
 import type { Flight } from './messages.ts'
 import type { Timeline } from './timeline.ts'
 
-/** Alike messages that a node sends one after another, to be drawn as one thing. */
+/** Consecutive similar messages from one node, collapsed into a single box in the diagram. */
 export interface Fold {
   readonly from: number
-  /** Whom they are sent to, in the order of the nodes. */
+  /** The recipients, in node order. */
   readonly to: readonly number[]
-  /** How many there are of each type, the most frequent first. */
+  /** Message counts by type, most frequent first. */
   readonly types: readonly (readonly [type: string, count: number])[]
-  /** One of them, by which the colour goes. */
+  /** The message that determines the colour. */
   readonly typical: Flight
   readonly lost: number
   readonly flights: readonly Flight[]
-  /** Where the first and the last of them are sent, in units of the axis. */
+  /** Send positions of the first and last message, in axis units. */
   readonly start: number
   readonly end: number
-  /** From one sending to the next, in units of the axis. */
+  /** Mean distance between bursts, in axis units. */
   readonly gap: number
 }
 
 export interface Folding {
   readonly folds: readonly Fold[]
   readonly isFolded: (flight: Flight) => boolean
-  /** For each entry of the journal, 1 when it does no more than to send or to end folded messages; 2 for a fold's first. */
+  /**
+   * Per journal entry: 1 if it only sends or receives folded messages, 2 if it is also the first of
+   * its fold.
+   */
   readonly entries: Uint8Array
 }
 
-/** What a node sends at one moment, of one type. */
-interface Round {
+/** Messages of one type that a node sends at the same instant. */
+interface Burst {
   readonly at: number
   readonly key: string
   readonly epoch: string
-  /** The last epoch that its sender has named. */
-  readonly era: string
+  /** The most recent epoch in any of the sender's messages. */
+  readonly lastEpoch: string
   readonly flights: Flight[]
   isLost: boolean
 }
 
-/** Sendings of one type, with nothing else in between, that are at most so far apart (px) are a repetition. */
-const repetition = { gap: 76, rounds: 6 }
-/** Sendings of any type that stand so close could not be told apart; a few may, when they have room around them. */
-const crowds = [
+/** Fold at least `rounds` consecutive bursts of one type that are at most `gap` pixels apart. */
+const repetitionRule = { gap: 76, rounds: 6 }
+/** Fold bursts of any type that are too close to tell apart. Short sequences stay unfolded. */
+const crowdingRules = [
   { gap: 7, rounds: 10 },
   { gap: 3, rounds: 4 },
 ] as const
 
-/** Folds what repeats itself or stands too close, when a unit of the axis is so many pixels wide. */
+/** Folds repeated or crowded messages. `scale` is in pixels per axis unit. */
 export function foldFlights(
   timeline: Timeline,
   axis: Axis,
@@ -55,14 +58,14 @@ export function foldFlights(
   scale: number,
 ): Folding {
   const folds: Fold[] = []
-  let left = roundsOf(timeline, axis, flights)
+  let remaining = groupIntoBursts(timeline, axis, flights)
   for (const { gap, rounds, belong } of [
-    ...crowds.map((crowd) => ({ ...crowd, belong: canBeTogether })),
-    { ...repetition, belong: isSame },
+    ...crowdingRules.map((rule) => ({ ...rule, belong: isSameEpoch })),
+    { ...repetitionRule, belong: isRepetition },
   ]) {
-    const found = left.map((stretch) => chains(stretch, gap / scale, rounds, belong))
-    folds.push(...found.flatMap(({ chained }) => chained.map(foldOf)))
-    left = found.flatMap((chain) => chain.left)
+    const found = remaining.map((sequence) => findChains(sequence, gap / scale, rounds, belong))
+    folds.push(...found.flatMap(({ chained }) => chained.map(createFold)))
+    remaining = found.flatMap((chain) => chain.left)
   }
   const folded = new Set(folds.flatMap(({ flights }) => flights))
   const entries = new Uint8Array(timeline.length)
@@ -82,78 +85,81 @@ export function foldFlights(
   return { folds, isFolded: (flight) => folded.has(flight), entries }
 }
 
-/** By sender, in the order of sending. */
-function roundsOf(timeline: Timeline, axis: Axis, flights: readonly Flight[]): Round[][] {
-  const senders: Round[][] = timeline.recording.nodes.map(() => [])
+/** Bursts by sender, in send order. */
+function groupIntoBursts(timeline: Timeline, axis: Axis, flights: readonly Flight[]): Burst[][] {
+  const senders: Burst[][] = timeline.recording.nodes.map(() => [])
   for (const flight of flights) {
-    const { origin, sentAt, from, message, fate } = flight
+    const { origin, sentAt, from, message, status } = flight
     const isOrigin = origin >= 0 && timeline.times[origin] === sentAt
-    const at = isOrigin ? axis.ofEntry(origin) : axis.ofTime(sentAt)
+    const at = isOrigin ? axis.entryPosition(origin) : axis.timePosition(sentAt)
     const last = senders[from]!.at(-1)
-    const epoch = epochOf(message)
+    const epoch = getEpoch(message)
     const key = `${message.type} ${epoch}`
-    const isLost = fate === 'lost'
-    const era = epoch === '' ? (last?.era ?? '') : epoch
+    const isLost = status === 'lost'
+    const lastEpoch = epoch === '' ? (last?.lastEpoch ?? '') : epoch
     if (last?.at === at && last.key === key) {
       last.flights.push(flight)
       last.isLost &&= isLost
-    } else senders[from]!.push({ at, key, epoch, era, flights: [flight], isLost })
+    } else senders[from]!.push({ at, key, epoch, lastEpoch, flights: [flight], isLost })
   }
   return senders
 }
 
-/** Splits rounds into chains of neighbours that belong together, and the stretches that are left between them. */
-function chains(
-  rounds: readonly Round[],
+/**
+ * Splits bursts into chains of at least `minLength` related neighbours, and the sequences left
+ * between them.
+ */
+function findChains(
+  bursts: readonly Burst[],
   gap: number,
-  least: number,
-  belong: (a: Round, b: Round) => boolean,
-): { chained: Round[][]; left: Round[][] } {
-  const chained: Round[][] = []
-  const left: Round[][] = []
-  let chain: Round[] = []
-  let rest: Round[] = []
+  minLength: number,
+  belong: (a: Burst, b: Burst) => boolean,
+): { chained: Burst[][]; left: Burst[][] } {
+  const chained: Burst[][] = []
+  const left: Burst[][] = []
+  let chain: Burst[] = []
+  let rest: Burst[] = []
   const close = () => {
-    if (chain.length >= least) {
+    if (chain.length >= minLength) {
       chained.push(chain)
       if (rest.length > 0) left.push(rest)
       rest = []
     } else rest.push(...chain)
     chain = []
   }
-  for (const round of rounds) {
+  for (const burst of bursts) {
     const last = chain.at(-1)
-    if (last && (round.at - last.at > gap || !belong(last, round))) close()
-    chain.push(round)
+    if (last && (burst.at - last.at > gap || !belong(last, burst))) close()
+    chain.push(burst)
   }
   close()
   if (rest.length > 0) left.push(rest)
   return { chained, left }
 }
 
-function canBeTogether(a: Round, b: Round): boolean {
-  return a.era === b.era || a.era === ''
+function isSameEpoch(a: Burst, b: Burst): boolean {
+  return a.lastEpoch === b.lastEpoch || a.lastEpoch === ''
 }
 
-/** Where messages begin to be lost altogether, something has happened. */
-function isSame(a: Round, b: Round): boolean {
+/** The point at which all messages start being lost is significant, so it ends a fold. */
+function isRepetition(a: Burst, b: Burst): boolean {
   return a.key === b.key && a.isLost === b.isLost
 }
 
-function foldOf(rounds: readonly Round[]): Fold {
-  const flights = rounds.flatMap((round) => round.flights)
+function createFold(bursts: readonly Burst[]): Fold {
+  const flights = bursts.flatMap((burst) => burst.flights)
   const types = new Map<string, number>()
   for (const { message } of flights) types.set(message.type, (types.get(message.type) ?? 0) + 1)
-  const [start, end] = [rounds[0]!.at, rounds.at(-1)!.at]
+  const [start, end] = [bursts[0]!.at, bursts.at(-1)!.at]
   return {
     from: flights[0]!.from,
     to: [...new Set(flights.map(({ to }) => to))].sort((a, b) => a - b),
     types: [...types].sort(([, a], [, b]) => b - a),
-    typical: (rounds.find(({ epoch }) => epoch !== '') ?? rounds[0]!).flights[0]!,
-    lost: flights.filter(({ fate }) => fate === 'lost').length,
+    typical: (bursts.find(({ epoch }) => epoch !== '') ?? bursts[0]!).flights[0]!,
+    lost: flights.filter(({ status }) => status === 'lost').length,
     flights,
     start,
     end,
-    gap: (end - start) / (rounds.length - 1),
+    gap: (end - start) / (bursts.length - 1),
   }
 }

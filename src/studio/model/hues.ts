@@ -1,39 +1,44 @@
-import { epochName, epochOf } from './epochs.ts'
+import { findEpochName, getEpoch } from './epochs.ts'
 import type { Flight } from './messages.ts'
 
-/** How many hues the style sheet has; beside them, 0 is neutral. */
+/** Number of hues in the style sheet, not counting the neutral hue 0. */
 export const hueCount = 7
 
-/** What the colours of a run tell: its terms, ballots or views where it has them, or else its types of message. */
+/** A run's colour coding: by term, ballot or view if it has them, otherwise by message type. */
 export interface Hues {
   readonly by: 'epoch' | 'type' | 'value'
-  /** What has a colour, such as `term`. */
+  /** The legend's caption, such as `term`. */
   readonly name: string
-  /** The epochs or types with their hues. */
-  readonly of: ReadonlyMap<string, number>
-  readonly ofFlight: (flight: Flight) => number
+  /** The hue of each epoch or message type. */
+  readonly hueByKey: ReadonlyMap<string, number>
+  readonly getFlightHue: (flight: Flight) => number
 }
 
-/** Neighbouring epochs differ in colour; the same epoch has the same everywhere. */
-export function hueOfEpoch(epoch: string): number {
+/** Consecutive epochs get different hues, and an epoch has the same hue everywhere. */
+export function getEpochHue(epoch: string): number {
   const number = Number.parseInt(epoch, 10)
   return Number.isNaN(number) ? 0 : (number % hueCount) + 1
 }
 
-/** @param types the most frequent first; those beyond the hues are neutral */
-export function huesOf(flights: readonly Flight[], types: readonly string[]): Hues {
-  const name = epochName(flights.map(({ message }) => message))
+/** @param types most frequent first; those beyond `hueCount` get the neutral hue */
+export function assignHues(flights: readonly Flight[], types: readonly string[]): Hues {
+  const name = findEpochName(flights.map(({ message }) => message))
   if (name === null) {
-    const of = new Map(types.map((type, index) => [type, index < hueCount ? index + 1 : 0]))
-    return { by: 'type', name: 'message', of, ofFlight: ({ message }) => of.get(message.type) ?? 0 }
+    const hueByKey = new Map(types.map((type, index) => [type, index < hueCount ? index + 1 : 0]))
+    return {
+      by: 'type',
+      name: 'message',
+      hueByKey,
+      getFlightHue: ({ message }) => hueByKey.get(message.type) ?? 0,
+    }
   }
-  const epochs = new Set(flights.map(({ message }) => epochOf(message)))
+  const epochs = new Set(flights.map(({ message }) => getEpoch(message)))
   epochs.delete('')
-  const inOrder = [...epochs].sort((a, b) => Number(a) - Number(b))
+  const sorted = [...epochs].sort((a, b) => Number(a) - Number(b))
   return {
     by: 'epoch',
     name,
-    of: new Map(inOrder.map((epoch) => [epoch, hueOfEpoch(epoch)])),
-    ofFlight: ({ message }) => hueOfEpoch(epochOf(message)),
+    hueByKey: new Map(sorted.map((epoch) => [epoch, getEpochHue(epoch)])),
+    getFlightHue: ({ message }) => getEpochHue(getEpoch(message)),
   }
 }

@@ -4,138 +4,142 @@ import { describeFault } from '../../faults/describe.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
 import type { Plan } from '../../simulation/plan.ts'
-import { type Change, delayed, dropped } from './changes.ts'
+import { type Change, delayPin, dropPin } from './changes.ts'
 import type { Flight } from './messages.ts'
-import { pinOfSent } from './pins.ts'
+import { pinSentMessage } from './pins.ts'
 import type { ShownRun } from './shown-run.ts'
 
-/** What of the picture was pointed at: an event, a message, or a moment, of a node if it is on its lane. */
-export type Pointed =
+/**
+ * What the user clicked in the diagram: an event, a message, or a time (on a node's lane or not).
+ */
+export type MenuTarget =
   | { readonly type: 'event'; readonly entry: number }
   | { readonly type: 'flight'; readonly flight: Flight }
   | { readonly type: 'moment'; readonly at: Micros; readonly node: number | null }
 
-/** Something that could have been otherwise. */
-export interface Offer {
+/** An item of the what-if menu. */
+export interface ChangeOption {
   readonly label: string
   readonly change: Change
 }
 
-/** What could have been otherwise with one thing. */
-export interface Offers {
-  /** The message, node or fault. */
-  readonly of: string
-  readonly offers: readonly Offer[]
+/** The what-if options for one subject. */
+export interface ChangeOptionGroup {
+  /** A description of the message, node or fault. */
+  readonly subject: string
+  readonly options: readonly ChangeOption[]
 }
 
-/** When it happens, µs. */
-export function timeOf({ timeline }: ShownRun, pointed: Pointed): Micros {
-  if (pointed.type === 'event') return timeline.times[pointed.entry]!
-  return pointed.type === 'flight' ? pointed.flight.sentAt : pointed.at
+/** In µs. */
+export function getTargetTime({ timeline }: ShownRun, target: MenuTarget): Micros {
+  if (target.type === 'event') return timeline.times[target.entry]!
+  return target.type === 'flight' ? target.flight.sentAt : target.at
 }
 
 /**
- * All that could have been otherwise where somebody points.
- * @param begun the plan whose faults can be left out by their numbers
+ * All what-if changes that apply to a target.
+ * @param basePlan the plan that fault indices refer to
  */
-export function offersAt(run: ShownRun, pointed: Pointed, begun: Plan): Offers[] {
-  const flight = flightOf(run, pointed)
-  const fault = faultOf(run, pointed)
-  const place = fault === null ? -1 : begun.faults.findIndex((one) => isSame(one, fault))
-  const at = timeOf(run, pointed)
-  const node = nodeOf(run, pointed)
+export function listChangeOptions(run: ShownRun, target: MenuTarget, basePlan: Plan): ChangeOptionGroup[] {
+  const flight = findTargetFlight(run, target)
+  const fault = findTargetFault(run, target)
+  const faultIndex = fault === null ? -1 : basePlan.faults.findIndex((planned) => isSameFault(planned, fault))
+  const at = getTargetTime(run, target)
+  const node = findTargetNode(run, target)
   const { healAt, nodes } = run.recording
-  const canStrike = healAt === null || at + 1 < healAt
-  const inject = (label: string, what: Fault): Offer => ({
+  const canInject = healAt === null || at + 1 < healAt
+  const inject = (label: string, injected: Fault): ChangeOption => ({
     label,
-    change: { type: 'inject', timed: { at: at + 1, fault: what } },
+    change: { type: 'inject', timed: { at: at + 1, fault: injected } },
   })
-  const all: Offers[] = []
-  if (fault !== null && place >= 0)
-    all.push({
-      of: describeFault(fault.fault),
-      offers: [{ label: 'It does not happen', change: { type: 'without', fault: place } }],
+  const groups: ChangeOptionGroup[] = []
+  if (fault !== null && faultIndex >= 0)
+    groups.push({
+      subject: describeFault(fault.fault),
+      options: [{ label: 'It does not happen', change: { type: 'without', fault: faultIndex } }],
     })
   if (flight !== null) {
     const [from, to] = [nodes[flight.from]!.id, nodes[flight.to]!.id]
     const cut: Fault = { type: 'partition', cut: { shape: 'oneWay', from: [from], to: [to] } }
-    all.push({
-      of: `${from} → ${to} ${flight.message.type}`,
-      offers: [
-        ...fatesOf(run, flight),
-        ...(canStrike && from !== to ? [inject(`${from} → ${to} is cut from here on`, cut)] : []),
+    groups.push({
+      subject: `${from} → ${to} ${flight.message.type}`,
+      options: [
+        ...listDeliveryOptions(run, flight),
+        ...(canInject && from !== to ? [inject(`${from} → ${to} is cut from here on`, cut)] : []),
       ],
     })
   }
-  if (node !== null && canStrike) all.push({ of: nodes[node]!.id, offers: blowsOf(run, node, at, inject) })
-  return all.filter(({ offers }) => offers.length > 0)
+  if (node !== null && canInject)
+    groups.push({ subject: nodes[node]!.id, options: listNodeFaultOptions(run, node, at, inject) })
+  return groups.filter(({ options }) => options.length > 0)
 }
 
-function flightOf({ flights }: ShownRun, pointed: Pointed): Flight | null {
-  if (pointed.type === 'flight') return pointed.flight
-  if (pointed.type === 'moment') return null
-  return flights.find(({ end }) => end === pointed.entry) ?? null
+function findTargetFlight({ flights }: ShownRun, target: MenuTarget): Flight | null {
+  if (target.type === 'flight') return target.flight
+  if (target.type === 'moment') return null
+  return flights.find(({ end }) => end === target.entry) ?? null
 }
 
-function nodeOf({ timeline }: ShownRun, pointed: Pointed): number | null {
-  if (pointed.type === 'flight') return null
-  const node = pointed.type === 'moment' ? pointed.node : timeline.nodeOf[pointed.entry]!
+function findTargetNode({ timeline }: ShownRun, target: MenuTarget): number | null {
+  if (target.type === 'flight') return null
+  const node = target.type === 'moment' ? target.node : timeline.entryNodes[target.entry]!
   return node === null || node < 0 ? null : node
 }
 
-/** The fault that an event is, or comes of. */
-function faultOf({ timeline }: ShownRun, pointed: Pointed): TimedFault | null {
-  if (pointed.type !== 'event') return null
-  for (const entry of [pointed.entry, timeline.causeOf[pointed.entry]!])
+/** The fault that an event injects or is caused by. */
+function findTargetFault({ timeline }: ShownRun, target: MenuTarget): TimedFault | null {
+  if (target.type !== 'event') return null
+  for (const entry of [target.entry, timeline.entryCauses[target.entry]!])
     if (entry >= 0 && timeline.kind(entry) === 'fault')
       return { at: timeline.times[entry]!, fault: timeline.detail(entry) as Fault }
   return null
 }
 
-function isSame(a: TimedFault, b: TimedFault): boolean {
+function isSameFault(a: TimedFault, b: TimedFault): boolean {
   return a.at === b.at && equal(a.fault, b.fault)
 }
 
-const later = ms(100)
+const extraDelay = ms(100)
 
-function fatesOf({ recording, timeline }: ShownRun, flight: Flight): Offer[] {
-  const { sent, fate, end } = flight
+function listDeliveryOptions({ recording, timeline }: ShownRun, flight: Flight): ChangeOption[] {
+  const { sent, status, end } = flight
   if (sent < 0) return []
-  const pin = pinOfSent(recording, sent)
-  if (fate === 'lost') {
-    // What is sent into a partition does not arrive, whatever is said of it.
+  const pin = pinSentMessage(recording, sent)
+  if (status === 'lost') {
+    // A pin cannot deliver a message across a partition.
     if ((timeline.detail(end) as { reason: string }).reason !== 'loss') return []
-    const arrives = { ...pin, arrivals: [usualLatency(recording, flight)] }
+    const arrives = { ...pin, arrivals: [estimateLatency(recording, flight)] }
     return [{ label: 'It arrives', change: { type: 'pin', pin: arrives } }]
   }
   return [
-    { label: 'It is lost', change: { type: 'pin', pin: dropped(pin) } },
-    { label: 'It takes 100 ms longer', change: { type: 'pin', pin: delayed(pin, later) } },
+    { label: 'It is lost', change: { type: 'pin', pin: dropPin(pin) } },
+    { label: 'It takes 100 ms longer', change: { type: 'pin', pin: delayPin(pin, extraDelay) } },
   ]
 }
 
-/** How long the first message took that arrived on the same link, µs. */
-function usualLatency({ sent }: Recording, { from, to }: Flight): Micros {
+/** The latency of the first message delivered on the same link, in µs. */
+function estimateLatency({ sent }: Recording, { from, to }: Flight): Micros {
   const arrived = sent.arrivals.find(
     (arrivals, index) => sent.from[index] === from && sent.to[index] === to && arrivals.length > 0,
   )
   return arrived?.[0] ?? ms(5)
 }
 
-function blowsOf(
+function listNodeFaultOptions(
   { bands, recording }: ShownRun,
   index: number,
   at: Micros,
-  inject: (label: string, fault: Fault) => Offer,
-): Offer[] {
+  inject: (label: string, fault: Fault) => ChangeOption,
+): ChangeOption[] {
   const node = recording.nodes[index]!.id
-  const now = bands.filter(({ nodes, from, to }) => nodes.includes(index) && from <= at && at < to)
-  if (now.some(({ kind }) => kind === 'down')) return [inject('It starts again', { type: 'restart', node })]
+  const activeBands = bands.filter(({ nodes, from, to }) => nodes.includes(index) && from <= at && at < to)
+  if (activeBands.some(({ kind }) => kind === 'down'))
+    return [inject('It starts again', { type: 'restart', node })]
   return [
     inject('It crashes', { type: 'crash', node }),
-    now.some(({ kind }) => kind === 'paused')
-      ? inject('It goes on', { type: 'resume', node })
-      : inject('It stands still', { type: 'pause', node }),
+    activeBands.some(({ kind }) => kind === 'paused')
+      ? inject('It resumes', { type: 'resume', node })
+      : inject('It pauses', { type: 'pause', node }),
     inject('It is cut off', { type: 'partition', cut: { shape: 'isolate', node } }),
   ]
 }

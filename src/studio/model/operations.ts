@@ -3,12 +3,15 @@ import type { Micros } from '../../kernel/time.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import type { Timeline } from './timeline.ts'
 
-/** What a client asked for, from its invocation to its return. */
+/** A client operation, from invocation to return. */
 export interface ShownOperation {
   readonly operation: Operation
   readonly node: number
   readonly from: Micros
-  /** When it never returned, the client's next invocation or the run's end: it may take effect even later. */
+  /**
+   * Return time. If it never returned, the client's next invocation or the end of the run, though
+   * it may take effect even later.
+   */
   readonly to: Micros
   readonly invoked: number
   /** The entry of its return; −1 without one. */
@@ -16,7 +19,7 @@ export interface ShownOperation {
 }
 
 /** The clients' operations, in the order of their invocations. */
-export function operationsOf(timeline: Timeline): ShownOperation[] {
+export function listOperations(timeline: Timeline): ShownOperation[] {
   const { history } = timeline.recording
   const returns = new Map<number, number>()
   const invocations: number[] = []
@@ -26,16 +29,16 @@ export function operationsOf(timeline: Timeline): ShownOperation[] {
     else if (kind === 'return')
       returns.set((timeline.detail(entry) as { operation: number }).operation, entry)
   }
-  const nextOf = nextInvocations(timeline, invocations)
+  const nextByIndex = findNextInvocations(timeline, invocations)
   return invocations.flatMap((invoked, index) => {
     const operation = history[index]
     if (!operation) return []
     const returned = returns.get(index) ?? -1
-    const next = nextOf[index]!
+    const next = nextByIndex[index]!
     const to = returned >= 0 ? timeline.times[returned]! : next < 0 ? timeline.end : timeline.times[next]!
     return {
       operation,
-      node: timeline.nodeOf[invoked]!,
+      node: timeline.entryNodes[invoked]!,
       from: timeline.times[invoked]!,
       to,
       invoked,
@@ -44,26 +47,27 @@ export function operationsOf(timeline: Timeline): ShownOperation[] {
   })
 }
 
-/** For each invocation the next one of the same client; −1 for the last. */
-function nextInvocations({ nodeOf }: Timeline, invocations: readonly number[]): number[] {
+/** For each invocation, the same client's next one; −1 for the last. */
+function findNextInvocations({ entryNodes }: Timeline, invocations: readonly number[]): number[] {
   const next: number[] = []
   const later = new Map<number, number>()
   for (const invoked of invocations.toReversed()) {
-    const node = nodeOf[invoked]!
+    const node = entryNodes[invoked]!
     next.push(later.get(node) ?? -1)
     later.set(node, invoked)
   }
   return next.reverse()
 }
 
-/** An operation in few words: `append k1 "c.2" → ok`. */
+/** Formats as `append k1 "c.2" → ok`. */
 export function describeOperation({ input, outcome, output }: Operation): string {
-  const result = outcome !== 'ok' ? outcome : output === undefined || output === null ? 'ok' : inWords(output)
-  return `${inWords(input)} → ${result}`
+  const result =
+    outcome !== 'ok' ? outcome : output === undefined || output === null ? 'ok' : formatValue(output)
+  return `${formatValue(input)} → ${result}`
 }
 
-function inWords(value: unknown): string {
-  const steps = transactionInWords(value)
+function formatValue(value: unknown): string {
+  const steps = formatTransaction(value)
   if (steps !== null) return steps
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return shortJson(value, 60)
   const { f, type, ...rest } = value as Readonly<Record<string, unknown>>
@@ -72,8 +76,8 @@ function inWords(value: unknown): string {
   return [name, ...Object.values(rest).map((part) => shortJson(part, 30))].join(' ')
 }
 
-/** The steps of a transaction, as `append x 1, r y [2]`; `null` when it is none. */
-function transactionInWords(value: unknown): string | null {
+/** Formats as `append x 1, r y [2]`; `null` if the value is not a transaction. */
+function formatTransaction(value: unknown): string | null {
   const steps = isTransaction(value) ? value.value : value
   if (!Array.isArray(steps) || steps.length === 0) return null
   const words = steps.map((step: unknown) => {

@@ -1,17 +1,17 @@
 import { equal } from '../../data/equal.ts'
 import type { Timeline } from './timeline.ts'
 
-/** The first entry that two runs do not have in common, by its index in both; `null` when they are the same run. */
-export function partingOf(a: Timeline, b: Timeline): number | null {
-  const most = Math.min(a.length, b.length)
-  for (let entry = 0; entry < most; entry++)
+/** The index of the first entry at which two runs differ; `null` if they are identical. */
+export function findDivergence(a: Timeline, b: Timeline): number | null {
+  const commonLength = Math.min(a.length, b.length)
+  for (let entry = 0; entry < commonLength; entry++)
     if (
       a.times[entry] !== b.times[entry] ||
-      a.kindOf[entry] !== b.kindOf[entry] ||
-      a.nodeOf[entry] !== b.nodeOf[entry] ||
-      a.peerOf[entry] !== b.peerOf[entry] ||
+      a.entryKinds[entry] !== b.entryKinds[entry] ||
+      a.entryNodes[entry] !== b.entryNodes[entry] ||
+      a.entryPeers[entry] !== b.entryPeers[entry] ||
       !equal(a.detail(entry), b.detail(entry))
     )
       return entry
-  return a.length === b.length ? null : most
+  return a.length === b.length ? null : commonLength
 }

@@ -2,8 +2,8 @@ import type { Recording } from '../../explore/recording/recording.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Pin } from '../../simulation/pinned-network.ts'
 
-/** What became of all messages that were sent up to a moment, µs. */
-export function pinsUntil({ sent, nodes }: Recording, until: Micros): Pin[] {
+/** Pins that reproduce the delivery of every message sent up to `until` (µs). */
+export function pinMessagesUntil({ sent, nodes }: Recording, until: Micros): Pin[] {
   const counts = new Map<string, number>()
   const pins: Pin[] = []
   for (const [index, at] of sent.at.entries()) {
@@ -17,8 +17,8 @@ export function pinsUntil({ sent, nodes }: Recording, until: Micros): Pin[] {
   return pins
 }
 
-/** What became of a message that was sent, as a pin that makes it so; `sent` is its place among all. */
-export function pinOfSent({ sent, nodes }: Recording, index: number): Pin {
+/** A pin that reproduces the delivery of the `index`th sent message. */
+export function pinSentMessage({ sent, nodes }: Recording, index: number): Pin {
   const [from, to] = [sent.from[index]!, sent.to[index]!]
   let nth = 0
   for (let earlier = 0; earlier <= index; earlier++)

@@ -1,29 +1,29 @@
 import { describeEvent } from '../../trace/transcript.ts'
 import type { Timeline } from './timeline.ts'
 
-/** What each entry says, in small letters; of the runs that have been searched. */
-const told = new WeakMap<Timeline, readonly string[]>()
+/** The lowercase description of each entry, per searched run. */
+const searchTextCache = new WeakMap<Timeline, readonly string[]>()
 
-/** The entries that say all words of a query, in any order; words between quotes stay together. */
-export function entriesWith(timeline: Timeline, query: string): number[] {
-  const words = wordsOf(query)
-  const found: number[] = []
-  for (const [entry, line] of linesOf(timeline).entries())
-    if (words.every((word) => line.includes(word))) found.push(entry)
-  return found
+/** Entries that contain all words of the query, in any order. Quoted phrases match as a whole. */
+export function searchEntries(timeline: Timeline, query: string): number[] {
+  const words = parseQuery(query)
+  const matches: number[] = []
+  for (const [entry, line] of getSearchText(timeline).entries())
+    if (words.every((word) => line.includes(word))) matches.push(entry)
+  return matches
 }
 
-function wordsOf(query: string): string[] {
+function parseQuery(query: string): string[] {
   return [...query.toLowerCase().matchAll(/"([^"]+)"?|[^\s"]+/g)].map(([word, phrase]) => phrase ?? word)
 }
 
-function linesOf(timeline: Timeline): readonly string[] {
-  let lines = told.get(timeline)
+function getSearchText(timeline: Timeline): readonly string[] {
+  let lines = searchTextCache.get(timeline)
   if (lines === undefined) {
     lines = Array.from({ length: timeline.length }, (_, entry) =>
       describeEvent(timeline.event(entry)).toLowerCase(),
     )
-    told.set(timeline, lines)
+    searchTextCache.set(timeline, lines)
   }
   return lines
 }

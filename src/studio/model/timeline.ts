@@ -2,24 +2,24 @@ import type { Recording } from '../../explore/recording/recording.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { EventKind, TraceEvent } from '../../trace/journal.ts'
 
-/** A recording that is quick to look things up in: every entry by its index, each node's entries in order. */
+/** A recording indexed for fast look-up. An "entry" is an index into its event journal. */
 export class Timeline {
   readonly recording: Recording
   readonly length: number
-  /** Until when there is something to see, µs: a little after the last entry. */
+  /** End of the displayed range in µs, slightly after the last entry. */
   readonly end: Micros
   readonly times: Float64Array
   /** The kind of each entry, as an index into `kinds`. */
-  readonly kindOf: Uint8Array
+  readonly entryKinds: Uint8Array
   readonly kinds: readonly EventKind[]
-  /** The index of the node of each entry; −1 for what concerns the whole cluster. */
-  readonly nodeOf: Int32Array
-  readonly peerOf: Int32Array
-  readonly causeOf: Int32Array
-  /** After how many steps of the simulation each entry is written. */
-  readonly stepOf: Int32Array
-  /** The entries that the node itself took part in, by node. */
-  readonly entriesOf: readonly (readonly number[])[]
+  /** Each entry's node index; −1 for cluster-wide events. */
+  readonly entryNodes: Int32Array
+  readonly entryPeers: Int32Array
+  readonly entryCauses: Int32Array
+  /** The simulation step that wrote each entry. */
+  readonly entrySteps: Int32Array
+  /** The entries that each node observed. */
+  readonly entriesByNode: readonly (readonly number[])[]
 
   constructor(recording: Recording) {
     const { journal, nodes, steps } = recording
@@ -28,25 +28,25 @@ export class Timeline {
     this.times = Float64Array.from(journal.at)
     const last = this.times[this.length - 1] ?? 0
     this.end = Math.max(1, last, Math.min(recording.endedAt, Math.ceil(last * 1.02)))
-    this.kindOf = Uint8Array.from(journal.kind)
+    this.entryKinds = Uint8Array.from(journal.kind)
     this.kinds = journal.kinds as readonly EventKind[]
-    this.nodeOf = Int32Array.from(journal.node)
-    this.peerOf = Int32Array.from(journal.peer)
-    this.causeOf = Int32Array.from(journal.cause)
-    this.stepOf = new Int32Array(this.length)
-    const entriesOf: number[][] = nodes.map(() => [])
+    this.entryNodes = Int32Array.from(journal.node)
+    this.entryPeers = Int32Array.from(journal.peer)
+    this.entryCauses = Int32Array.from(journal.cause)
+    this.entrySteps = new Int32Array(this.length)
+    const entriesByNode: number[][] = nodes.map(() => [])
     let step = 0
     for (let entry = 0; entry < this.length; entry++) {
       while (step < steps.length - 1 && entry >= steps[step]!) step++
-      this.stepOf[entry] = step
-      const node = this.nodeOf[entry]!
-      if (node >= 0 && isOfNode(this.kind(entry))) entriesOf[node]!.push(entry)
+      this.entrySteps[entry] = step
+      const node = this.entryNodes[entry]!
+      if (node >= 0 && isNodeEvent(this.kind(entry))) entriesByNode[node]!.push(entry)
     }
-    this.entriesOf = entriesOf
+    this.entriesByNode = entriesByNode
   }
 
   kind(entry: number): EventKind {
-    return this.kinds[this.kindOf[entry]!]!
+    return this.kinds[this.entryKinds[entry]!]!
   }
 
   detail(entry: number): unknown {
@@ -55,13 +55,13 @@ export class Timeline {
 
   event(entry: number): TraceEvent {
     const { nodes } = this.recording
-    const cause = this.causeOf[entry]!
+    const cause = this.entryCauses[entry]!
     return {
       index: entry,
       at: this.times[entry]!,
       kind: this.kind(entry),
-      node: nodes[this.nodeOf[entry]!]?.id ?? null,
-      peer: nodes[this.peerOf[entry]!]?.id ?? null,
+      node: nodes[this.entryNodes[entry]!]?.id ?? null,
+      peer: nodes[this.entryPeers[entry]!]?.id ?? null,
       cause: cause < 0 ? null : cause,
       detail: this.detail(entry),
     }
@@ -73,12 +73,14 @@ export class Timeline {
   }
 }
 
-/** Whether a node goes through such an event; what the network does to a message, no node sees. */
-export function isOfNode(kind: EventKind): boolean {
+/**
+ * Whether the node observes this kind of event, unlike a loss, hold or duplication in the network.
+ */
+export function isNodeEvent(kind: EventKind): boolean {
   return kind !== 'lost' && kind !== 'held' && kind !== 'duplicate'
 }
 
-/** The index of the first value above `limit` in ascending values; their number when there is none. */
+/** Binary search for the first value above `limit`; `values.length` if there is none. */
 export function firstAbove(values: ArrayLike<number>, limit: number): number {
   let [low, high] = [0, values.length]
   while (low < high) {

@@ -1,27 +1,27 @@
 import { serialize } from '../../data/serialize.ts'
 import { formatTime } from '../../kernel/time.ts'
-import { copy, copyAddress } from '../copying.ts'
-import { grouped } from '../digits.ts'
+import { copy, copyLink } from '../copying.ts'
+import { formatCount } from '../digits.ts'
 import { describeChange } from '../model/changes.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** What was changed, what came of it, and where the two runs part. */
+/** Lists the what-if changes, the branch's verdict and the first divergence. */
 export function BranchSummary() {
-  const studio = useStudio()
-  const changes = studio.runs.changes.value
-  const branch = studio.runs.branch.value
+  const viewer = useViewer()
+  const changes = viewer.runs.changes.value
+  const branch = viewer.runs.branch.value
   if (changes.length === 0) return null
   return (
     <section class="branch-summary" aria-label="The branch">
       <ol>
         {changes.map((change, index) => (
           <li key={serialize(change)}>
-            <span>{describeChange(change, studio.runs.begunPlan, studio.runs.basis.value.recording)}</span>
+            <span>{describeChange(change, viewer.runs.basePlan, viewer.runs.baseline.value.recording)}</span>
             <button
               type="button"
-              aria-label="Take this change back"
-              title="Take this change back"
-              onClick={() => studio.become(changes.toSpliced(index, 1), studio.runs.looksAtBranch.value)}
+              aria-label="Undo this change"
+              title="Undo this change"
+              onClick={() => viewer.setChanges(changes.toSpliced(index, 1), viewer.runs.showsBranch.value)}
             >
               ✕
             </button>
@@ -33,28 +33,28 @@ export function BranchSummary() {
           {branch.problem}
         </p>
       )}
-      {branch !== null && 'run' in branch && <Outcome />}
+      {branch !== null && 'run' in branch && <BranchOutcome />}
     </section>
   )
 }
 
-function Outcome() {
-  const studio = useStudio()
-  const branch = studio.runs.branch.value
+function BranchOutcome() {
+  const viewer = useViewer()
+  const branch = viewer.runs.branch.value
   if (branch === null || !('run' in branch)) return null
   const { recording, timeline } = branch.run
-  const parting = studio.runs.parting.value
-  const copyPlan = () => copy(studio, serialize(recording.plan), 'The plan is copied, as JSON.')
+  const divergence = viewer.runs.divergence.value
+  const copyPlan = () => copy(viewer, serialize(recording.plan), 'The plan is copied, as JSON.')
   return (
     <>
       <p role="status">
-        {parting === null ? (
+        {divergence === null ? (
           'It is the same run, to the last event.'
         ) : (
           <>
-            Both runs have the first {grouped(parting)} entries in common; they part at{' '}
-            <button type="button" class="link" onClick={() => studio.go(parting)}>
-              {formatTime(timeline.times[Math.min(parting, timeline.length - 1)]!)}
+            Both runs have the first {formatCount(divergence)} entries in common; they diverge at{' '}
+            <button type="button" class="link" onClick={() => viewer.select(divergence)}>
+              {formatTime(timeline.times[Math.min(divergence, timeline.length - 1)]!)}
             </button>
             .
           </>
@@ -68,10 +68,10 @@ function Outcome() {
         <button type="button" onClick={copyPlan}>
           Copy its plan
         </button>{' '}
-        <button type="button" onClick={() => copyAddress(studio)}>
-          Copy the address
+        <button type="button" onClick={() => copyLink(viewer)}>
+          Copy the link
         </button>{' '}
-        <button type="button" onClick={() => studio.become([], false)}>
+        <button type="button" onClick={() => viewer.setChanges([], false)}>
           Back to the original
         </button>
       </p>

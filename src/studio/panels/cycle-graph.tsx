@@ -1,15 +1,15 @@
 import type { DrawnCycle } from '../../checkers/history-picture.ts'
 import { describeOperation } from '../model/operations.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 
 const [width, height, radius] = [360, 230, 80]
 
-/** Transactions that would each have to come before the next, round and round; every edge by the kind of its reason. */
+/** Draws a dependency cycle of transactions, with each edge labelled by its kind. */
 export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
-  const studio = useStudio()
-  const { operations } = studio.run.value
+  const viewer = useViewer()
+  const { operations } = viewer.run.value
   const count = cycle.operations.length
-  const at = (index: number) => {
+  const getPosition = (index: number) => {
     const angle = (2 * Math.PI * index) / count - Math.PI / 2
     return { x: width / 2 + radius * 1.4 * Math.cos(angle), y: height / 2 + radius * Math.sin(angle) }
   }
@@ -30,27 +30,27 @@ export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
           </marker>
         </defs>
         {cycle.dependencies.map(({ kind, from, to, because }) => {
-          const [a, b] = [at(from), at(to)]
+          const [a, b] = [getPosition(from), getPosition(to)]
           const length = Math.hypot(b.x - a.x, b.y - a.y) || 1
-          const [across, down] = [(b.x - a.x) / length, (b.y - a.y) / length]
-          const [bendX, bendY] = [(a.x + b.x) / 2 + down * 22, (a.y + b.y) / 2 - across * 22]
+          const [dx, dy] = [(b.x - a.x) / length, (b.y - a.y) / length]
+          const [bendX, bendY] = [(a.x + b.x) / 2 + dy * 22, (a.y + b.y) / 2 - dx * 22]
           return (
             <g key={`${from} ${to}`} class="edge">
               <title>{because}</title>
               <path
-                d={`M${a.x + across * 20} ${a.y + down * 20} Q${bendX} ${bendY} ${b.x - across * 22} ${b.y - down * 22}`}
+                d={`M${a.x + dx * 20} ${a.y + dy * 20} Q${bendX} ${bendY} ${b.x - dx * 22} ${b.y - dy * 22}`}
                 marker-end="url(#edge-head)"
               />
-              <text x={bendX + down * 8} y={bendY - across * 8 + 4} text-anchor="middle">
+              <text x={bendX + dy * 8} y={bendY - dx * 8 + 4} text-anchor="middle">
                 {kind}
               </text>
             </g>
           )
         })}
-        {cycle.operations.map((place, index) => {
-          const { x, y } = at(index)
+        {cycle.operations.map((operationIndex, index) => {
+          const { x, y } = getPosition(index)
           return (
-            <g key={place} class="transaction">
+            <g key={operationIndex} class="transaction">
               <circle cx={x} cy={y} r="17" />
               <text x={x} y={y + 4} text-anchor="middle">
                 T{index + 1}
@@ -60,12 +60,12 @@ export function CycleGraph({ cycle }: { cycle: DrawnCycle }) {
         })}
       </svg>
       <ol class="story">
-        {cycle.operations.map((place, index) => {
-          const shown = operations[place]
+        {cycle.operations.map((operationIndex, index) => {
+          const shown = operations[operationIndex]
           return (
             shown && (
-              <li key={place}>
-                <button type="button" onClick={() => studio.go(shown.invoked)}>
+              <li key={operationIndex}>
+                <button type="button" onClick={() => viewer.select(shown.invoked)}>
                   <b>T{index + 1}</b> {shown.operation.process}: {describeOperation(shown.operation)}
                 </button>
               </li>

@@ -3,28 +3,28 @@ import { useEffect, useRef } from 'preact/hooks'
 import { formatTime } from '../../kernel/time.ts'
 import type { EventKind } from '../../trace/journal.ts'
 import { describeEvent } from '../../trace/transcript.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 import { Search } from './search.tsx'
 
-/** px */
+/** In pixels. */
 const rowHeight = 24
-const spare = 8
+const overscanRows = 8
 
-/** Every event in a table, in step with the diagram; only the rows in view exist. */
+/** A virtualized table of all events, synchronized with the diagram. */
 export function EventTable() {
-  const studio = useStudio()
+  const viewer = useViewer()
   const scroller = useRef<HTMLDivElement>(null)
-  const scrolled = useSignal({ top: 0, height: 600 })
+  const viewport = useSignal({ top: 0, height: 600 })
   const rows = useComputed(() => {
-    const { timeline } = studio.run.value
-    const cone = studio.display.hidesOutside.value ? studio.cone.value : null
-    const found = studio.found.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
-    return cone === null ? found : found.filter((entry) => cone[entry] !== 0)
+    const { timeline } = viewer.run.value
+    const cone = viewer.display.hidesOutside.value ? viewer.cone.value : null
+    const entries = viewer.matches.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
+    return cone === null ? entries : entries.filter((entry) => cone[entry] !== 0)
   })
   useEffect(() => {
     const element = scroller.current!
     const measure = () => {
-      scrolled.value = { top: element.scrollTop, height: element.clientHeight }
+      viewport.value = { top: element.scrollTop, height: element.clientHeight }
     }
     const observer = new ResizeObserver(measure)
     observer.observe(element)
@@ -33,26 +33,26 @@ export function EventTable() {
   }, [])
   useSignalEffect(() => {
     const element = scroller.current
-    const place = rows.value.indexOf(studio.cursor.value)
-    if (element === null || place < 0) return
-    const top = place * rowHeight
+    const rowIndex = rows.value.indexOf(viewer.cursor.value)
+    if (element === null || rowIndex < 0) return
+    const top = rowIndex * rowHeight
     const { scrollTop, clientHeight } = element
     if (top < scrollTop + rowHeight || top > scrollTop + clientHeight - 3 * rowHeight)
       element.scrollTop = top - clientHeight / 2
   })
-  const { timeline } = studio.run.value
-  const { top, height } = scrolled.value
-  const first = Math.max(0, Math.floor(top / rowHeight) - spare)
-  const last = Math.min(rows.value.length, Math.ceil((top + height) / rowHeight) + spare)
+  const { timeline } = viewer.run.value
+  const { top, height } = viewport.value
+  const first = Math.max(0, Math.floor(top / rowHeight) - overscanRows)
+  const last = Math.min(rows.value.length, Math.ceil((top + height) / rowHeight) + overscanRows)
   return (
     <div class="events">
-      <Search count={rows.value.length} place={rows.value.indexOf(studio.cursor.value)} />
+      <Search count={rows.value.length} matchIndex={rows.value.indexOf(viewer.cursor.value)} />
       <div
         ref={scroller}
         class="rows"
         onScroll={(event) => {
           const { scrollTop, clientHeight } = event.currentTarget
-          scrolled.value = { top: scrollTop, height: clientHeight }
+          viewport.value = { top: scrollTop, height: clientHeight }
         }}
       >
         <table
@@ -69,19 +69,19 @@ export function EventTable() {
             </tr>
           </thead>
           <tbody>
-            {rows.value.slice(first, last).map((entry, place) => {
+            {rows.value.slice(first, last).map((entry, rowIndex) => {
               const event = timeline.event(entry)
-              const isChosen = entry === studio.cursor.value
+              const isSelected = entry === viewer.cursor.value
               return (
                 <tr
                   key={entry}
-                  aria-rowindex={first + place + 2}
-                  class={`${isChosen ? 'chosen' : ''} ${toneOf(event.kind)}`}
-                  {...(isChosen && { 'aria-current': 'true' as const })}
+                  aria-rowindex={first + rowIndex + 2}
+                  class={`${isSelected ? 'chosen' : ''} ${getRowClass(event.kind)}`}
+                  {...(isSelected && { 'aria-current': 'true' as const })}
                 >
                   <td>{formatTime(event.at)}</td>
                   <td>
-                    <button type="button" tabIndex={isChosen ? 0 : -1} onClick={() => studio.go(entry)}>
+                    <button type="button" tabIndex={isSelected ? 0 : -1} onClick={() => viewer.select(entry)}>
                       {describeEvent(event)}
                     </button>
                   </td>
@@ -95,7 +95,7 @@ export function EventTable() {
   )
 }
 
-function toneOf(kind: EventKind): string {
+function getRowClass(kind: EventKind): string {
   if (kind === 'violation' || kind === 'crash' || kind === 'lost' || kind === 'corrupted') return 'bad'
   if (kind === 'fault' || kind === 'fault-end' || kind === 'heal') return 'fault'
   return kind === 'note' || kind === 'invoke' || kind === 'return' ? 'client' : ''

@@ -1,44 +1,44 @@
 import { formatTime } from '../../kernel/time.ts'
 import { shortJson } from '../../trace/short-json.ts'
-import { grouped } from '../digits.ts'
-import { useStudio } from '../studio-context.ts'
+import { formatCount } from '../digits.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** How many of its values are shown: those around the chosen moment. */
-const around = 4
+/** Values shown before and after the current one. */
+const contextCount = 4
 
-/** The field that one follows: what it was, is and will be. */
-export function FollowedField() {
-  const studio = useStudio()
-  const followed = studio.colours.followed.value
-  if (followed === null) return null
-  const { recording, timeline } = studio.run.value
-  const changes = studio.colours.changesOfField.value
-  const cursor = studio.cursor.value
-  const now = changes.findLastIndex(({ entry }) => entry <= cursor)
-  const first = Math.max(0, now - around)
+/** Lists the past and future values of the watched state field. */
+export function WatchedField() {
+  const viewer = useViewer()
+  const field = viewer.colours.watchedField.value
+  if (field === null) return null
+  const { recording, timeline } = viewer.run.value
+  const changes = viewer.colours.watchedFieldChanges.value
+  const cursor = viewer.cursor.value
+  const current = changes.findLastIndex(({ entry }) => entry <= cursor)
+  const first = Math.max(0, current - contextCount)
   return (
     <section class="followed" aria-label="The followed field">
       <p>
         <b>
-          {recording.nodes[followed.node]?.id}.{followed.path.join('.')}
+          {recording.nodes[field.node]?.id}.{field.path.join('.')}
         </b>{' '}
-        has {grouped(changes.length)} values (keys X and Shift+X){' '}
+        has {formatCount(changes.length)} values (keys X and Shift+X){' '}
         <button
           type="button"
           onClick={() => {
-            studio.colours.followed.value = null
+            viewer.colours.watchedField.value = null
           }}
         >
           Stop following
         </button>
       </p>
       <ol class="story">
-        {changes.slice(first, now + around + 1).map(({ entry, value }, place) => (
+        {changes.slice(first, current + contextCount + 1).map(({ entry, value }, offset) => (
           <li key={entry}>
             <button
               type="button"
-              class={first + place === now ? 'chosen' : ''}
-              onClick={() => studio.go(entry)}
+              class={first + offset === current ? 'chosen' : ''}
+              onClick={() => viewer.select(entry)}
             >
               <span class="time">{formatTime(timeline.times[entry]!)}</span>{' '}
               <span class="value">{shortJson(value ?? null, 60)}</span>

@@ -1,25 +1,25 @@
-import { type Scene, xOfEntry } from '../diagram/scene.ts'
-import { useStudio } from '../studio-context.ts'
+import { entryToX, type Scene } from '../diagram/scene.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** More than these in view cannot be told apart. */
-const most = 400
+/** More highlights than this would be indistinguishable. */
+const maxHighlights = 400
 
-/** Where the events are that a search has found. */
-export function FoundMarks({ scene }: { scene: Scene }) {
-  const studio = useStudio()
-  const found = studio.found.value
-  if (found === null || scene.run !== studio.run.value) return null
+/** Circles the search matches in the diagram. */
+export function SearchHighlights({ scene }: { scene: Scene }) {
+  const viewer = useViewer()
+  const matches = viewer.matches.value
+  if (matches === null || scene.run !== viewer.run.value) return null
   const { axis, view, lanes, run } = scene
-  const inView = found.filter((entry) => {
-    const at = axis.ofEntry(entry)
+  const inView = matches.filter((entry) => {
+    const at = axis.entryPosition(entry)
     return at >= view.from && at <= view.to
   })
-  if (inView.length > most) return null
+  if (inView.length > maxHighlights) return null
   return (
     <g class="found-marks">
       {inView.map((entry) => {
-        const node = run.timeline.nodeOf[entry]!
-        return <circle key={entry} cx={xOfEntry(scene, entry)} cy={node < 0 ? 40 : lanes.y[node]} r="9" />
+        const node = run.timeline.entryNodes[entry]!
+        return <circle key={entry} cx={entryToX(scene, entry)} cy={node < 0 ? 40 : lanes.y[node]} r="9" />
       })}
     </g>
   )

@@ -1,23 +1,26 @@
 import type { DrawnCycle, DrawnLinearization, HistoryPicture } from '../../checkers/history-picture.ts'
 import { describeOperation } from '../model/operations.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 import { CycleGraph } from './cycle-graph.tsx'
 
-/** How what the clients saw was judged: an order that explains it, where that gets stuck, or the cycles in it. */
+/**
+ * Shows how the client history was checked: a linearization, its longest valid prefix, or
+ * dependency cycles.
+ */
 export function HistoryPanel() {
-  const studio = useStudio()
-  const { recording, operations } = studio.run.value
+  const viewer = useViewer()
+  const { recording, operations } = viewer.run.value
   const { pictures } = recording
-  const { property, part } = studio.display.picture.value
+  const { property, part } = viewer.display.historySelection.value
   const shown = pictures[property]?.picture
   const counts = { ok: 0, failed: 0, indeterminate: 0 }
   for (const { outcome } of recording.history) counts[outcome]++
-  if (recording.history.length === 0) return <p class="empty">No client asked for anything.</p>
+  if (recording.history.length === 0) return <p class="empty">There are no client operations.</p>
   return (
     <div class="history">
       <p>
         {recording.history.length} operations: {counts.ok} returned, {counts.failed} failed,{' '}
-        {counts.indeterminate} without an answer, which may have taken effect or not.
+        {counts.indeterminate} without a response, which may have taken effect or not.
       </p>
       {pictures.length > 1 && (
         <p>
@@ -27,7 +30,7 @@ export function HistoryPanel() {
               type="button"
               aria-pressed={index === property}
               onClick={() => {
-                studio.display.picture.value = { property: index, part: 0 }
+                viewer.display.historySelection.value = { property: index, part: 0 }
               }}
             >
               {name}
@@ -35,14 +38,14 @@ export function HistoryPanel() {
           ))}
         </p>
       )}
-      {shown && <PartChoice picture={shown} />}
-      {shown?.linearizations[part] && <Order linearization={shown.linearizations[part]} />}
+      {shown && <PartSelector picture={shown} />}
+      {shown?.linearizations[part] && <LinearizationOrder linearization={shown.linearizations[part]} />}
       {shown?.cycles[part] && <Cycle cycle={shown.cycles[part]} />}
       {shown === undefined && (
         <ol class="story">
           {operations.map(({ operation, invoked }) => (
             <li key={invoked}>
-              <button type="button" onClick={() => studio.go(invoked)}>
+              <button type="button" onClick={() => viewer.select(invoked)}>
                 <b>{operation.process}</b> {describeOperation(operation)}
               </button>
             </li>
@@ -53,10 +56,10 @@ export function HistoryPanel() {
   )
 }
 
-/** Chooses an object, or a cycle, if there are several. */
-function PartChoice({ picture }: { picture: HistoryPicture }) {
-  const studio = useStudio()
-  const { property, part } = studio.display.picture.value
+/** Selects one of several objects or cycles. */
+function PartSelector({ picture }: { picture: HistoryPicture }) {
+  const viewer = useViewer()
+  const { property, part } = viewer.display.historySelection.value
   const names = [
     ...picture.linearizations.map(({ object }) => object || 'the object'),
     ...picture.cycles.map(({ name }, index) => `${name} (${index + 1})`),
@@ -70,7 +73,7 @@ function PartChoice({ picture }: { picture: HistoryPicture }) {
           type="button"
           aria-pressed={index === part}
           onClick={() => {
-            studio.display.picture.value = { property, part: index }
+            viewer.display.historySelection.value = { property, part: index }
           }}
         >
           {name}
@@ -80,12 +83,16 @@ function PartChoice({ picture }: { picture: HistoryPicture }) {
   )
 }
 
-function Order({ linearization: { operations, stuck, object } }: { linearization: DrawnLinearization }) {
-  const studio = useStudio()
-  const line = ({ place, text }: { readonly place: number; readonly text: string }) => {
-    const operation = studio.run.value.operations[place]
+function LinearizationOrder({
+  linearization: { operations, stuck, object },
+}: {
+  linearization: DrawnLinearization
+}) {
+  const viewer = useViewer()
+  const renderOperation = ({ place, text }: { readonly place: number; readonly text: string }) => {
+    const operation = viewer.run.value.operations[place]
     return (
-      <button type="button" onClick={() => operation && studio.go(operation.invoked)}>
+      <button type="button" onClick={() => operation && viewer.select(operation.invoked)}>
         <b>{operation?.operation.process}</b> {text}
       </button>
     )
@@ -94,18 +101,18 @@ function Order({ linearization: { operations, stuck, object } }: { linearization
     <>
       <p class="compare">
         {stuck === null
-          ? `One copy${object === '' ? '' : ` of ${object}`} that does one thing at a time could have answered so, in this order; the diagram has a point for each.`
-          : 'The longest order that explains all that returned before; in the diagram, a point for each.'}
+          ? `A linearization${object === '' ? '' : ` of ${object}`}: a single sequential copy could have given these responses in this order. The diagram marks each point.`
+          : 'The longest linearizable prefix. The diagram marks each point.'}
       </p>
       <ol class="story numbered">
         {operations.map((operation) => (
-          <li key={operation.place}>{line(operation)}</li>
+          <li key={operation.place}>{renderOperation(operation)}</li>
         ))}
       </ol>
       {stuck && (
         <div class="stuck">
           <p>Here every order gets stuck. It leaves {stuck.states.join(', or ')}, which does not allow:</p>
-          {line(stuck)}
+          {renderOperation(stuck)}
         </div>
       )}
     </>

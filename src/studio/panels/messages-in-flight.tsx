@@ -1,27 +1,27 @@
 import { formatTime } from '../../kernel/time.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import type { Flight } from '../model/messages.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** The messages on their way at the chosen moment, and what will become of each. */
+/** Lists the messages in flight at the current time, with their eventual outcomes. */
 export function MessagesInFlight() {
-  const studio = useStudio()
-  const { flightIndex, recording } = studio.run.value
-  const now = studio.playhead.value
-  const airborne = flightIndex.at(now)
-  if (airborne.length === 0) return <p class="empty">No message is on its way at {formatTime(now)}.</p>
+  const viewer = useViewer()
+  const { flightIndex, recording } = viewer.run.value
+  const now = viewer.playhead.value
+  const inFlight = flightIndex.at(now)
+  if (inFlight.length === 0) return <p class="empty">No message is in flight at {formatTime(now)}.</p>
   return (
     <ol class="flights">
-      {airborne.map((flight, index) => {
+      {inFlight.map((flight, index) => {
         const { type, ...payload } = flight.message
         return (
           <li key={index}>
-            <button type="button" onClick={() => flight.end >= 0 && studio.go(flight.end)}>
+            <button type="button" onClick={() => flight.end >= 0 && viewer.select(flight.end)}>
               <b>
                 {recording.nodes[flight.from]!.id} → {recording.nodes[flight.to]!.id}
               </b>{' '}
               {type} <span class="value">{shortJson(payload, 70)}</span>
-              <small>{fateInWords(flight, now)}</small>
+              <small>{describeDelivery(flight, now)}</small>
             </button>
           </li>
         )
@@ -30,11 +30,11 @@ export function MessagesInFlight() {
   )
 }
 
-function fateInWords({ fate, sentAt, endedAt, due }: Flight, now: number): string {
+function describeDelivery({ status, sentAt, endedAt, due }: Flight, now: number): string {
   const sent = `sent ${formatTime(now - sentAt)} ago`
-  if (fate === 'flying') return `${sent}; still on its way when the run ends`
+  if (status === 'flying') return `${sent}; still in flight when the run ends`
   const end = formatTime(endedAt - now)
-  if (fate === 'lost') return `${sent}; will be lost in ${end}`
-  const damaged = fate === 'damaged' ? ', damaged' : ''
-  return `${sent}; arrives in ${end}${damaged}${due < endedAt ? ', after waiting at the door' : ''}`
+  if (status === 'lost') return `${sent}; will be lost in ${end}`
+  const damaged = status === 'damaged' ? ', damaged' : ''
+  return `${sent}; arrives in ${end}${damaged}${due < endedAt ? ', after queueing at the receiver' : ''}`
 }

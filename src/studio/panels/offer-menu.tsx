@@ -2,43 +2,43 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import { formatTime } from '../../kernel/time.ts'
 import { describeEvent } from '../../trace/transcript.ts'
 import { describeFlight } from '../diagram/overlay.tsx'
-import { offersAt, type Pointed, timeOf } from '../model/offers.ts'
+import { getTargetTime, listChangeOptions, type MenuTarget } from '../model/offers.ts'
 import type { ShownRun } from '../model/shown-run.ts'
-import type { Studio } from '../studio.ts'
-import { useStudio } from '../studio-context.ts'
+import type { Viewer } from '../studio.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** Offers what could have been otherwise with the chosen event, and takes the keyboard there. */
-export function pointAtCursor(studio: Studio): void {
-  const mark =
+/** Opens the what-if menu for the selected event and focuses it. */
+export function openMenuAtCursor(viewer: Viewer): void {
+  const marker =
     document.querySelector('.track.main .overlay .chosen') ??
     document.querySelector('.track.main .cursor-handle')
-  const { right, bottom } = mark?.getBoundingClientRect() ?? { right: 40, bottom: 40 }
-  const what: Pointed = { type: 'event', entry: studio.cursor.value }
-  studio.pointed.value = { what, x: right, y: bottom, isByKey: true }
+  const { right, bottom } = marker?.getBoundingClientRect() ?? { right: 40, bottom: 40 }
+  const target: MenuTarget = { type: 'event', entry: viewer.cursor.value }
+  viewer.menuAnchor.value = { target, x: right, y: bottom, isFromKeyboard: true }
 }
 
-/** Beside what was pointed at: what it is, what could have been otherwise, and how to follow it. */
-export function OfferMenu() {
-  const studio = useStudio()
+/** A context menu with the what-if changes for the clicked event, message or node. */
+export function WhatIfMenu() {
+  const viewer = useViewer()
   const menu = useRef<HTMLDivElement>(null)
-  const pointed = studio.pointed.value
+  const anchor = viewer.menuAnchor.value
   useLayoutEffect(() => {
-    if (!pointed?.isByKey) return
-    const before = document.activeElement
+    if (!anchor?.isFromKeyboard) return
+    const previousFocus = document.activeElement
     const buttons = [...menu.current!.querySelectorAll('button')]
     ;(buttons[1] ?? buttons[0])?.focus()
     return () => {
-      if (before instanceof HTMLElement) before.focus()
+      if (previousFocus instanceof HTMLElement) previousFocus.focus()
     }
-  }, [pointed])
-  if (pointed === null) return null
-  const { what, x, y } = pointed
-  const run = studio.run.value
-  const at = timeOf(run, what)
-  const isLive = studio.carried.live !== null
-  const offers = isLive ? offersAt(run, what, studio.runs.begunPlan) : []
+  }, [anchor])
+  if (anchor === null) return null
+  const { target, x, y } = anchor
+  const run = viewer.run.value
+  const at = getTargetTime(run, target)
+  const isLive = viewer.embedded.live !== null
+  const offers = isLive ? listChangeOptions(run, target, viewer.runs.basePlan) : []
   const close = () => {
-    studio.pointed.value = null
+    viewer.menuAnchor.value = null
   }
   const onKey = (event: KeyboardEvent) => {
     const step = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }[event.key]
@@ -48,7 +48,7 @@ export function OfferMenu() {
     buttons[(next + buttons.length) % buttons.length]!.focus()
     event.preventDefault()
   }
-  const place = {
+  const position = {
     ...(x > innerWidth / 2 ? { '--right': `${innerWidth - x + 12}px` } : { '--left': `${x + 12}px` }),
     ...(y > innerHeight / 2 ? { '--bottom': `${innerHeight - y + 12}px` } : { '--top': `${y + 12}px` }),
   }
@@ -59,23 +59,23 @@ export function OfferMenu() {
       role="dialog"
       aria-label="What else could have happened"
       tabIndex={-1}
-      style={place}
+      style={position}
       onKeyDown={onKey}
     >
       <p class="pointed">
         <span>
-          <b>{formatTime(at)}</b> {describePointed(run, what)}
+          <b>{formatTime(at)}</b> {describeTarget(run, target)}
         </span>
         <button type="button" aria-label="Close" title="Close (Escape)" onClick={close}>
           ✕
         </button>
       </p>
       {offers.length > 0 && <h3>What if …</h3>}
-      {offers.map(({ of, offers }) => (
-        <fieldset key={of}>
-          <legend>{of}</legend>
-          {offers.map(({ label, change }) => (
-            <button key={label} type="button" onClick={() => studio.change(change)}>
+      {offers.map(({ subject, options }) => (
+        <fieldset key={subject}>
+          <legend>{subject}</legend>
+          {options.map(({ label, change }) => (
+            <button key={label} type="button" onClick={() => viewer.addChange(change)}>
               {label}
             </button>
           ))}
@@ -85,16 +85,16 @@ export function OfferMenu() {
         <button
           type="button"
           onClick={() => {
-            studio.display.showsCone.value = true
+            viewer.display.showsCone.value = true
             close()
           }}
         >
-          Light what led here
+          Highlight its causes
         </button>
         <button
           type="button"
           onClick={() => {
-            studio.display.panel.value = 'state'
+            viewer.display.panel.value = 'state'
             close()
           }}
         >
@@ -105,8 +105,8 @@ export function OfferMenu() {
   )
 }
 
-function describePointed(run: ShownRun, what: Pointed): string {
-  if (what.type === 'event') return describeEvent(run.timeline.event(what.entry))
-  if (what.type === 'flight') return describeFlight(run.timeline, what.flight).split('\n')[0]!
-  return what.node === null ? '' : run.recording.nodes[what.node]!.id
+function describeTarget(run: ShownRun, target: MenuTarget): string {
+  if (target.type === 'event') return describeEvent(run.timeline.event(target.entry))
+  if (target.type === 'flight') return describeFlight(run.timeline, target.flight).split('\n')[0]!
+  return target.node === null ? '' : run.recording.nodes[target.node]!.id
 }

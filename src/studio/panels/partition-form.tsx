@@ -2,7 +2,7 @@ import { useSignal } from '@preact/signals'
 import type { RecordedNode } from '../../explore/recording/recording.ts'
 import type { PartitionShape } from '../../network/partition.ts'
 
-/** Chooses the nodes of one side, and cuts them from all others. */
+/** Partitions the selected nodes from all others. */
 export function PartitionForm({
   nodes,
   cut,
@@ -18,7 +18,7 @@ export function PartitionForm({
     if (!next.delete(id)) next.add(id)
     side.value = next
   }
-  const isCut = side.value.size > 0 && others.length > 0
+  const isValid = side.value.size > 0 && others.length > 0
   return (
     <div class="partition-form">
       {ids.map((id) => (
@@ -28,10 +28,10 @@ export function PartitionForm({
       ))}
       <button
         type="button"
-        disabled={!isCut}
+        disabled={!isValid}
         onClick={() => cut({ shape: 'groups', groups: [[...side.value], others] })}
       >
-        {isCut
+        {isValid
           ? `Cut {${[...side.value].join(' ')} | ${others.join(' ')}}`
           : 'Cut the chosen from the others'}
       </button>

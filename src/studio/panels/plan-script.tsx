@@ -1,10 +1,10 @@
 import { describeTimedFault } from '../../faults/describe.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** The faults of the run's plan, each leading to where it strikes. */
+/** Lists the plan's faults, each linking to its injection. */
 export function PlanScript() {
-  const studio = useStudio()
-  const { recording, timeline } = studio.run.value
+  const viewer = useViewer()
+  const { recording, timeline } = viewer.run.value
   const { seed, faults } = recording.plan
   const lines = faults.map((timed) => ({ line: describeTimedFault(timed), at: timed.at }))
   return (
@@ -14,7 +14,7 @@ export function PlanScript() {
         <li>seed {seed}</li>
         {lines.map(({ line, at }) => (
           <li key={line}>
-            <button type="button" onClick={() => studio.go(timeline.lastAt(at))}>
+            <button type="button" onClick={() => viewer.select(timeline.lastAt(at))}>
               {line}
             </button>
           </li>

@@ -1,12 +1,12 @@
 import { formatTime } from '../../kernel/time.ts'
-import { inUnit } from '../../measures/in-unit.ts'
-import { useStudio } from '../studio-context.ts'
+import { formatQuantity } from '../../measures/in-unit.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** How each property fared, and where it was violated. */
+/** Lists each property's result, with links to the violations. */
 export function Properties() {
-  const studio = useStudio()
-  const { recording, timeline } = studio.run.value
-  const entryOf = (property: string) => {
+  const viewer = useViewer()
+  const { recording, timeline } = viewer.run.value
+  const findViolationEntry = (property: string) => {
     for (let entry = 0; entry < timeline.length; entry++)
       if (
         timeline.kind(entry) === 'violation' &&
@@ -19,7 +19,7 @@ export function Properties() {
     <ul class="properties" aria-label="Properties">
       {recording.violations.map(({ property, node, at, message, stack }) => (
         <li key={property} class="violated">
-          <button type="button" onClick={() => studio.go(entryOf(property))}>
+          <button type="button" onClick={() => viewer.select(findViolationEntry(property))}>
             <b>✗ {property}</b>
             <small>
               violated{node === null ? '' : ` at ${node}`} after {formatTime(at)}
@@ -38,14 +38,14 @@ export function Properties() {
             </b>
             <small>
               {measured
-                ? `${inUnit(measured.value, measured.unit)} in this run; many runs decide it`
+                ? `${formatQuantity(measured.value, measured.unit)} in this run; many runs decide it`
                 : type === 'sometimes'
                   ? exercised > 0
                     ? `reached ${exercised} times`
                     : 'not reached in this run'
                   : exercised > 0
-                    ? `held, in ${exercised} situations where it could have failed`
-                    : 'was never put at risk'}
+                    ? `held, in ${exercised} checks where it could have failed`
+                    : 'was never exercised'}
             </small>
           </li>
         ))}

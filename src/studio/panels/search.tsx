@@ -1,26 +1,26 @@
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { grouped } from '../digits.ts'
-import { useStudio } from '../studio-context.ts'
+import { formatCount } from '../digits.ts'
+import { useViewer } from '../studio-context.ts'
 
 /**
- * Searches the events by words, and goes from one to the next.
- * @param place of the chosen event among those found; −1 when it is none
+ * The event search box, with buttons for the previous and next match.
+ * @param matchIndex index of the selected event among the matches; −1 if it is not one
  */
-export function Search({ count, place }: { count: number; place: number }) {
-  const studio = useStudio()
+export function Search({ count, matchIndex }: { count: number; matchIndex: number }) {
+  const viewer = useViewer()
   const input = useRef<HTMLInputElement>(null)
-  const isSearching = studio.isSearching.value
+  const isSearching = viewer.isSearching.value
   useLayoutEffect(() => {
     if (isSearching) input.current?.select()
   }, [isSearching])
-  const isFound = studio.found.value !== null
+  const hasQuery = viewer.matches.value !== null
   const onKey = (event: KeyboardEvent) => {
     const { key, shiftKey } = event
     if (key === 'Escape') {
-      studio.query.value = ''
+      viewer.query.value = ''
       input.current?.blur()
-    } else if (key === 'ArrowDown' || (key === 'Enter' && !shiftKey)) studio.goToFound(1)
-    else if (key === 'ArrowUp' || key === 'Enter') studio.goToFound(-1)
+    } else if (key === 'ArrowDown' || (key === 'Enter' && !shiftKey)) viewer.goToMatch(1)
+    else if (key === 'ArrowUp' || key === 'Enter') viewer.goToMatch(-1)
     else return
     event.preventDefault()
   }
@@ -31,25 +31,25 @@ export function Search({ count, place }: { count: number; place: number }) {
         type="search"
         aria-label="Search the events"
         placeholder="Words in any order: lost n3 vote (/)"
-        value={studio.query.value}
+        value={viewer.query.value}
         onInput={(event) => {
-          studio.query.value = event.currentTarget.value
+          viewer.query.value = event.currentTarget.value
         }}
         onKeyDown={onKey}
         onBlur={() => {
-          studio.isSearching.value = false
+          viewer.isSearching.value = false
         }}
       />
       <output>
-        {isFound && place >= 0 && `${grouped(place + 1)} of `}
-        {grouped(count)}
+        {hasQuery && matchIndex >= 0 && `${formatCount(matchIndex + 1)} of `}
+        {formatCount(count)}
       </output>
-      {isFound && (
+      {hasQuery && (
         <>
-          <button type="button" aria-label="Previous found" onClick={() => studio.goToFound(-1)}>
+          <button type="button" aria-label="Previous found" onClick={() => viewer.goToMatch(-1)}>
             ↑
           </button>
-          <button type="button" aria-label="Next found" onClick={() => studio.goToFound(1)}>
+          <button type="button" aria-label="Next found" onClick={() => viewer.goToMatch(1)}>
             ↓
           </button>
         </>

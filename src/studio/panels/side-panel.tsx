@@ -1,14 +1,14 @@
 import type { ComponentType } from 'preact'
 import { ClusterPanel } from '../cluster/cluster-panel.tsx'
 import { type Panel, panels, panelTitles } from '../display-options.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 import { EventTable } from './event-table.tsx'
 import { HistoryPanel } from './history-panel.tsx'
 import { StatePanel } from './state-panel.tsx'
 import { WhatIf } from './what-if.tsx'
 import { Why } from './why.tsx'
 
-const contents: Readonly<Record<Panel, ComponentType>> = {
+const panelComponents: Readonly<Record<Panel, ComponentType>> = {
   cluster: ClusterPanel,
   state: StatePanel,
   events: EventTable,
@@ -17,11 +17,11 @@ const contents: Readonly<Record<Panel, ComponentType>> = {
   history: HistoryPanel,
 }
 
-/** What stands beside the diagram: one panel of several. */
+/** The tabbed panel beside the diagram. */
 export function SidePanel() {
-  const studio = useStudio()
-  const shown = studio.display.panel.value
-  const Content = contents[shown]
+  const viewer = useViewer()
+  const active = viewer.display.panel.value
+  const Content = panelComponents[active]
   return (
     <aside class="side" aria-label="Details">
       <div class="tabs" role="tablist">
@@ -31,10 +31,10 @@ export function SidePanel() {
             id={`tab-${panel}`}
             type="button"
             role="tab"
-            aria-selected={panel === shown}
+            aria-selected={panel === active}
             aria-controls="panel"
             onClick={() => {
-              studio.display.panel.value = panel
+              viewer.display.panel.value = panel
             }}
           >
             {panelTitles[panel]}
@@ -42,7 +42,7 @@ export function SidePanel() {
         ))}
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it */}
-      <div id="panel" class="panel" role="tabpanel" aria-label={panelTitles[shown]} tabIndex={0}>
+      <div id="panel" class="panel" role="tabpanel" aria-label={panelTitles[active]} tabIndex={0}>
         <Content />
       </div>
     </aside>

@@ -1,18 +1,18 @@
 import { formatTime } from '../../kernel/time.ts'
 import { describeEvent } from '../../trace/transcript.ts'
-import { useStudio } from '../studio-context.ts'
-import { FollowedField } from './followed-field.tsx'
+import { useViewer } from '../studio-context.ts'
+import { WatchedField } from './followed-field.tsx'
 import { StateTree } from './state-tree.tsx'
 
-/** Every node's state at the chosen moment; what differs from the moment it is compared to is marked. */
+/** Each node's state at the cursor, with differences from the comparison point highlighted. */
 export function StatePanel() {
-  const studio = useStudio()
-  const { timeline } = studio.run.value
-  const cursor = studio.cursor.value
+  const viewer = useViewer()
+  const { timeline } = viewer.run.value
+  const cursor = viewer.cursor.value
   const event = timeline.event(cursor)
-  const moment = studio.moment.value
-  const earlier = studio.earlier.value
-  const compared = studio.comparedTo.value
+  const states = viewer.nodeStates.value
+  const comparisonStates = viewer.comparisonStates.value
+  const compared = viewer.comparedTo.value
   return (
     <>
       <p class="event-line">
@@ -25,7 +25,7 @@ export function StatePanel() {
             <button
               type="button"
               onClick={() => {
-                studio.comparedTo.value = cursor
+                viewer.comparedTo.value = cursor
               }}
             >
               Compare with this moment
@@ -34,13 +34,13 @@ export function StatePanel() {
         ) : (
           <>
             Marked: the difference from{' '}
-            <button type="button" class="link" onClick={() => studio.go(compared)}>
+            <button type="button" class="link" onClick={() => viewer.select(compared)}>
               {formatTime(timeline.times[compared]!)}
             </button>{' '}
             <button
               type="button"
               onClick={() => {
-                studio.comparedTo.value = null
+                viewer.comparedTo.value = null
               }}
             >
               Stop comparing
@@ -48,29 +48,29 @@ export function StatePanel() {
           </>
         )}
       </p>
-      <FollowedField />
-      {moment === null ? (
+      <WatchedField />
+      {states === null ? (
         <p class="empty">
           This page shows a recording without its code, so there are no states to see.{' '}
-          {studio.carried.origin.notLive}
+          {viewer.embedded.origin.notLive}
         </p>
       ) : (
-        moment.map((node, index) => {
-          const before = earlier?.[index]
-          const isHere = timeline.nodeOf[cursor] === index
+        states.map((node, index) => {
+          const before = comparisonStates?.[index]
+          const isSelectedNode = timeline.entryNodes[cursor] === index
           return (
-            <details key={node.id} class={`node ${isHere ? 'here' : ''}`} open>
+            <details key={node.id} class={`node ${isSelectedNode ? 'here' : ''}`} open>
               <summary>
                 <b>{node.id}</b>
                 {!node.up && <span class="badge bad">down</span>}
                 {node.paused && <span class="badge">paused</span>}
-                {isHere && <span class="badge accent">here</span>}
+                {isSelectedNode && <span class="badge accent">here</span>}
               </summary>
               <StateTree
                 value={node.state}
                 before={before ? before.state : node.state}
-                follow={(path) => {
-                  studio.colours.followed.value = { node: index, path }
+                watch={(path) => {
+                  viewer.colours.watchedField.value = { node: index, path }
                 }}
               />
             </details>

@@ -1,20 +1,20 @@
 import { useSignal } from '@preact/signals'
 import { equal } from '../../data/equal.ts'
-import { listNamedParts } from '../../trace/named-parts.ts'
+import { listNamedChildren } from '../../trace/named-parts.ts'
 import { shortJson } from '../../trace/short-json.ts'
 
-/** Lists longer than this show their last items only, until asked. */
-const longest = 12
+/** Longer lists show only their last items until expanded. */
+const maxItems = 12
 
-/** Called with the names that lead to a field. */
-type Follow = (path: readonly string[]) => void
+/** Starts watching the field at a path. */
+type WatchField = (path: readonly string[]) => void
 
-/** A value as a tree; what differs from the value before it is marked, and any field can be followed. */
-export function StateTree({ value, before, follow }: { value: unknown; before: unknown; follow: Follow }) {
-  if (listNamedParts(value) === null) return <Leaf value={value} before={before} />
+/** Renders a value as a tree, highlighting its differences from `before`. */
+export function StateTree({ value, before, watch }: { value: unknown; before: unknown; watch: WatchField }) {
+  if (listNamedChildren(value) === null) return <Leaf value={value} before={before} />
   return (
     <ul class="tree">
-      <Fields value={value} before={before} path={[]} ancestors={[]} follow={follow} />
+      <Fields value={value} before={before} path={[]} ancestors={[]} watch={watch} />
     </ul>
   )
 }
@@ -23,18 +23,18 @@ interface FieldsProps {
   readonly value: unknown
   readonly before: unknown
   readonly path: readonly string[]
-  /** The objects that contain the value: a cycle is shown once. */
+  /** The enclosing objects, for detecting cycles. */
   readonly ancestors: readonly unknown[]
-  readonly follow: Follow
+  readonly watch: WatchField
 }
 
-function Fields({ value, before, path, ancestors, follow }: FieldsProps) {
+function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
   const showsAll = useSignal(false)
-  const former = listNamedParts(before) ?? new Map<string, unknown>()
-  const parts = listNamedParts(value)!
+  const previousParts = listNamedChildren(before) ?? new Map<string, unknown>()
+  const parts = listNamedChildren(value)!
   const entries = [...parts]
-  const gone = [...former.keys()].filter((key) => !parts.has(key))
-  const skipped = showsAll.value || entries.length <= longest + 2 ? 0 : entries.length - longest
+  const removedKeys = [...previousParts.keys()].filter((key) => !parts.has(key))
+  const skipped = showsAll.value || entries.length <= maxItems + 2 ? 0 : entries.length - maxItems
   return (
     <>
       {skipped > 0 && (
@@ -54,25 +54,25 @@ function Fields({ value, before, path, ancestors, follow }: FieldsProps) {
         <Field
           key={key}
           value={part}
-          before={former.get(key)}
+          before={previousParts.get(key)}
           path={[...path, key]}
           ancestors={[...ancestors, value]}
-          follow={follow}
+          watch={watch}
         />
       ))}
-      {gone.map((key) => (
+      {removedKeys.map((key) => (
         <li key={key} class="gone">
-          <span class="key">{key}</span> <del>{shortJson(former.get(key), 60)}</del>
+          <span class="key">{key}</span> <del>{shortJson(previousParts.get(key), 60)}</del>
         </li>
       ))}
     </>
   )
 }
 
-function Field({ value, before, path, ancestors, follow }: FieldsProps) {
+function Field({ value, before, path, ancestors, watch }: FieldsProps) {
   const isChanged = !equal(value, before)
-  const name = <Name path={path} follow={follow} />
-  const count = listNamedParts(value)?.size ?? 0
+  const name = <FieldName path={path} watch={watch} />
+  const count = listNamedChildren(value)?.size ?? 0
   if (count === 0 || ancestors.includes(value))
     return (
       <li class={isChanged ? 'changed' : ''}>
@@ -94,15 +94,15 @@ function Field({ value, before, path, ancestors, follow }: FieldsProps) {
           {name} <span class="count">{Array.isArray(value) ? `[${count}]` : `{${count}}`}</span>
         </summary>
         <ul>
-          <Fields value={value} before={before} path={path} ancestors={ancestors} follow={follow} />
+          <Fields value={value} before={before} path={path} ancestors={ancestors} watch={watch} />
         </ul>
       </details>
     </li>
   )
 }
 
-/** The name of a field; pressing it follows the field. */
-function Name({ path, follow }: { path: readonly string[]; follow: Follow }) {
+/** A field's name; clicking it watches the field. */
+function FieldName({ path, watch }: { path: readonly string[]; watch: WatchField }) {
   return (
     <button
       type="button"
@@ -110,7 +110,7 @@ function Name({ path, follow }: { path: readonly string[]; follow: Follow }) {
       title="Follow this field"
       onClick={(event) => {
         event.preventDefault()
-        follow(path)
+        watch(path)
       }}
     >
       {path.at(-1)}

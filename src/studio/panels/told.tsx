@@ -1,16 +1,22 @@
-import type { ToldFailure } from '../../explore/recording/page-origin.ts'
+import type { ExplainedFailure } from '../../explore/recording/page-origin.ts'
 import { formatTime } from '../../kernel/time.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** The failure, shrunk to a script and told in a few events; each line leads to its event. */
-export function Told({ told: { plan, script, minimal, necessary, story } }: { told: ToldFailure }) {
-  const studio = useStudio()
-  const isShown = studio.looksAtTold.value
-  const { timeline } = studio.run.value
+/** The shrunk failure: its fault script and causal trace, with each line linking to its event. */
+export function FailureExplanation({
+  told: { plan, script, minimal, necessary, story },
+}: {
+  told: ExplainedFailure
+}) {
+  const viewer = useViewer()
+  const isShown = viewer.showsExplainedRun.value
+  const { timeline } = viewer.run.value
   return (
     <section class="told">
       <h3>{plan === null ? 'What happens' : 'The same failure, shrunk'}</h3>
-      {!minimal && <p class="compare">It was shrunk for some seconds only; “lightcone explain” goes on.</p>}
+      {!minimal && (
+        <p class="compare">Shrinking stopped after a few seconds; “lightcone explain” shrinks further.</p>
+      )}
       <details open={script.length <= 12}>
         <summary>The script ({script.length} lines)</summary>
         <ol class="script">
@@ -26,14 +32,14 @@ export function Told({ told: { plan, script, minimal, necessary, story } }: { to
           ))}
         </ol>
       </details>
-      {!isShown && studio.carried.live !== null && (
+      {!isShown && viewer.embedded.live !== null && (
         <p>
           <button
             type="button"
             onClick={() => {
-              studio.showTold()
-              studio.go(story.at(-1)?.entry ?? 0)
-              studio.viewport.fit()
+              viewer.showExplainedRun()
+              viewer.select(story.at(-1)?.entry ?? 0)
+              viewer.viewport.fit()
             }}
           >
             Look at it
@@ -45,11 +51,11 @@ export function Told({ told: { plan, script, minimal, necessary, story } }: { to
           <li key={entry}>
             <button
               type="button"
-              class={isShown && entry === studio.cursor.value ? 'chosen' : ''}
-              disabled={!isShown && studio.carried.live === null}
+              class={isShown && entry === viewer.cursor.value ? 'chosen' : ''}
+              disabled={!isShown && viewer.embedded.live === null}
               onClick={() => {
-                studio.showTold()
-                studio.go(entry)
+                viewer.showExplainedRun()
+                viewer.select(entry)
               }}
             >
               {isShown && <span class="time">{formatTime(timeline.times[entry] ?? 0)} </span>}

@@ -2,13 +2,13 @@ import { useSignal } from '@preact/signals'
 import { describeTimedFault } from '../../faults/describe.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
-import { delayed, dropped } from '../model/changes.ts'
-import { pinOfSent } from '../model/pins.ts'
-import { useStudio } from '../studio-context.ts'
+import { delayPin, dropPin } from '../model/changes.ts'
+import { pinSentMessage } from '../model/pins.ts'
+import { useViewer } from '../studio-context.ts'
 import { BranchSummary } from './branch-summary.tsx'
 import { PartitionForm } from './partition-form.tsx'
 
-const spans: readonly (readonly [label: string, lasts: Micros | null])[] = [
+const durations: readonly (readonly [label: string, lasts: Micros | null])[] = [
   ['until the end', null],
   ['for 50 ms', 50_000],
   ['for 200 ms', 200_000],
@@ -16,23 +16,25 @@ const spans: readonly (readonly [label: string, lasts: Micros | null])[] = [
   ['for 5 s', 5_000_000],
 ]
 
-/** Lets something else happen from the chosen moment on, and shows what becomes of it. */
+/** The form for injecting what-if changes at the current time. */
 export function WhatIf() {
-  const studio = useStudio()
-  const { recording } = studio.run.value
+  const viewer = useViewer()
+  const { recording } = viewer.run.value
   const node = useSignal(recording.nodes[0]!.id)
-  const span = useSignal<Micros | null>(null)
+  const duration = useSignal<Micros | null>(null)
   const seed = useSignal('')
-  const now = studio.playhead.value
-  if (studio.carried.live === null)
+  const now = viewer.playhead.value
+  if (viewer.embedded.live === null)
     return (
       <p class="empty">
-        A recording without its code cannot go on otherwise. {studio.carried.origin.notLive}
+        What-if changes need the scenario's code, which this page lacks. {viewer.embedded.origin.notLive}
       </p>
     )
-  const inject = (fault: Fault) => studio.change({ type: 'inject', timed: { at: now + 1, fault } })
-  const lasts = span.value === null ? {} : { lasts: span.value }
-  const changed = new Set(studio.runs.changes.value.flatMap((c) => (c.type === 'without' ? [c.fault] : [])))
+  const inject = (fault: Fault) => viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
+  const lasts = duration.value === null ? {} : { lasts: duration.value }
+  const removedFaults = new Set(
+    viewer.runs.changes.value.flatMap((c) => (c.type === 'without' ? [c.fault] : [])),
+  )
   return (
     <div class="what-if">
       <BranchSummary />
@@ -54,12 +56,13 @@ export function WhatIf() {
         </select>{' '}
         <select
           aria-label="How long"
-          value={String(span.value)}
+          value={String(duration.value)}
           onChange={(event) => {
-            span.value = spans.find(([, time]) => String(time) === event.currentTarget.value)?.[1] ?? null
+            duration.value =
+              durations.find(([, time]) => String(time) === event.currentTarget.value)?.[1] ?? null
           }}
         >
-          {spans.map(([label, time]) => (
+          {durations.map(([label, time]) => (
             <option key={label} value={String(time)}>
               {label}
             </option>
@@ -76,7 +79,7 @@ export function WhatIf() {
             is paused
           </button>
           <button type="button" onClick={() => inject({ type: 'resume', node: node.value })}>
-            goes on
+            resumes
           </button>
           <button
             type="button"
@@ -98,16 +101,16 @@ export function WhatIf() {
         <legend>the network</legend>
         <PartitionForm nodes={recording.nodes} cut={(cut) => inject({ type: 'partition', cut, ...lasts })} />
         <button type="button" onClick={() => inject({ type: 'heal' })}>
-          All links are whole again
+          Heal all links
         </button>
       </fieldset>
       <fieldset>
-        <legend>a message on its way</legend>
+        <legend>a message in flight</legend>
         <MessageChanges />
       </fieldset>
-      {recording.plan.faults.length > 0 && studio.run.value === studio.runs.original && (
+      {recording.plan.faults.length > 0 && viewer.run.value === viewer.runs.original && (
         <fieldset>
-          <legend>a fault never struck</legend>
+          <legend>a fault was not injected</legend>
           <ul class="plain">
             {recording.plan.faults.map((timed, index) => {
               const line = describeTimedFault(timed)
@@ -115,8 +118,8 @@ export function WhatIf() {
                 <li key={line}>
                   <button
                     type="button"
-                    disabled={changed.has(index)}
-                    onClick={() => studio.change({ type: 'without', fault: index })}
+                    disabled={removedFaults.has(index)}
+                    onClick={() => viewer.addChange({ type: 'without', fault: index })}
                   >
                     without
                   </button>{' '}
@@ -132,7 +135,7 @@ export function WhatIf() {
         <form
           onSubmit={(event) => {
             event.preventDefault()
-            if (seed.value.trim() !== '') studio.change({ type: 'seed', seed: seed.value.trim() })
+            if (seed.value.trim() !== '') viewer.addChange({ type: 'seed', seed: seed.value.trim() })
           }}
         >
           <input
@@ -152,21 +155,24 @@ export function WhatIf() {
 
 /** Drops or delays one of the messages in flight. */
 function MessageChanges() {
-  const studio = useStudio()
-  const { flightIndex, recording } = studio.run.value
-  const now = studio.playhead.value
-  const airborne = flightIndex.at(now).filter(({ sent, fate }) => sent >= 0 && fate !== 'lost')
-  if (airborne.length === 0) return <p class="empty">None is on its way at this moment.</p>
+  const viewer = useViewer()
+  const { flightIndex, recording } = viewer.run.value
+  const now = viewer.playhead.value
+  const inFlight = flightIndex.at(now).filter(({ sent, status }) => sent >= 0 && status !== 'lost')
+  if (inFlight.length === 0) return <p class="empty">None is in flight at this moment.</p>
   return (
     <ul class="plain">
-      {airborne.map((flight) => {
-        const pin = pinOfSent(recording, flight.sent)
+      {inFlight.map((flight) => {
+        const pin = pinSentMessage(recording, flight.sent)
         return (
           <li key={`${flight.sent} ${flight.due}`}>
-            <button type="button" onClick={() => studio.change({ type: 'pin', pin: dropped(pin) })}>
+            <button type="button" onClick={() => viewer.addChange({ type: 'pin', pin: dropPin(pin) })}>
               drop
             </button>{' '}
-            <button type="button" onClick={() => studio.change({ type: 'pin', pin: delayed(pin, 100_000) })}>
+            <button
+              type="button"
+              onClick={() => viewer.addChange({ type: 'pin', pin: delayPin(pin, 100_000) })}
+            >
               +100 ms
             </button>{' '}
             {pin.from} → {pin.to} {flight.message.type}

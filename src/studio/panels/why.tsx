@@ -1,21 +1,23 @@
 import { formatTime } from '../../kernel/time.ts'
 import { describeEvent } from '../../trace/transcript.ts'
-import { towards } from '../model/cone.ts'
-import { useStudio } from '../studio-context.ts'
+import { ConeRelation } from '../model/cone.ts'
+import { useViewer } from '../studio-context.ts'
 import { PlanScript } from './plan-script.tsx'
 import { Properties } from './properties.tsx'
-import { Told } from './told.tsx'
+import { FailureExplanation } from './told.tsx'
 
-/** What led here: the script of the run, the story of its failure, and the past of the chosen event. */
+/**
+ * Explains the run: properties, the shrunk failure, the plan and the causes of the selected event.
+ */
 export function Why() {
-  const studio = useStudio()
-  const { timeline } = studio.run.value
-  const { told, commands } = studio.carried.origin
-  const cone = studio.cone.value
+  const viewer = useViewer()
+  const { timeline } = viewer.run.value
+  const { told, commands } = viewer.embedded.origin
+  const cone = viewer.cone.value
   return (
     <>
       <Properties />
-      {told && <Told told={told} />}
+      {told && <FailureExplanation told={told} />}
       <PlanScript />
       <section>
         <h3>Its causes</h3>
@@ -23,9 +25,9 @@ export function Why() {
           <label>
             <input
               type="checkbox"
-              checked={studio.display.showsCone.value}
+              checked={viewer.display.showsCone.value}
               onChange={(event) => {
-                studio.display.showsCone.value = event.currentTarget.checked
+                viewer.display.showsCone.value = event.currentTarget.checked
               }}
             />{' '}
             Light cones of the chosen event
@@ -33,25 +35,25 @@ export function Why() {
           <label>
             <input
               type="checkbox"
-              checked={studio.display.hidesOutside.value}
+              checked={viewer.display.hidesOutside.value}
               onChange={(event) => {
-                studio.display.hidesOutside.value = event.currentTarget.checked
-                if (event.currentTarget.checked) studio.display.showsCone.value = true
+                viewer.display.hidesOutside.value = event.currentTarget.checked
+                if (event.currentTarget.checked) viewer.display.showsCone.value = true
               }}
             />{' '}
             Hide what is outside
           </label>
         </p>
-        {cone !== null && <p class="cone-counts">{coneCounts(cone)}</p>}
+        {cone !== null && <p class="cone-counts">{describeCone(cone)}</p>}
         <ol class="story">
-          {causesOf(studio.cursor.value, timeline.causeOf).map((entry) => {
+          {listCausalChain(viewer.cursor.value, timeline.entryCauses).map((entry) => {
             const event = timeline.event(entry)
             return (
               <li key={entry}>
                 <button
                   type="button"
-                  class={entry === studio.cursor.value ? 'chosen' : ''}
-                  onClick={() => studio.go(entry)}
+                  class={entry === viewer.cursor.value ? 'chosen' : ''}
+                  onClick={() => viewer.select(entry)}
                 >
                   <span class="time">{formatTime(event.at)}</span> {describeEvent(event)}
                 </button>
@@ -70,19 +72,19 @@ export function Why() {
   )
 }
 
-function coneCounts(cone: Uint8Array): string {
+function describeCone(cone: Uint8Array): string {
   let [past, future] = [0, 0]
-  for (const place of cone) {
-    if (place === towards.past) past++
-    else if (place === towards.future) future++
+  for (const relation of cone) {
+    if (relation === ConeRelation.past) past++
+    else if (relation === ConeRelation.future) future++
   }
   const outside = cone.length - past - future - 1
-  return `${past} events may have led to it, ${future} may follow from it, ${outside} can have nothing to do with it.`
+  return `${past} events may have led to it, ${future} may follow from it, ${outside} are concurrent with it.`
 }
 
-/** The chain of what brought an event about, the first cause first. */
-function causesOf(entry: number, causeOf: Int32Array): number[] {
+/** The chain of direct causes of an entry, earliest first. */
+function listCausalChain(entry: number, causes: Int32Array): number[] {
   const chain: number[] = []
-  for (let at = entry; at >= 0 && chain.length < 12; at = causeOf[at]!) chain.unshift(at)
+  for (let at = entry; at >= 0 && chain.length < 12; at = causes[at]!) chain.unshift(at)
   return chain
 }

@@ -3,22 +3,29 @@ import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
 const numbersShown = 8
 
-/** Authenticated messages: the newest numbers of each replay window, and what was refused last. */
+/**
+ * Authenticated messages: the newest sequence numbers of each replay window, and the last
+ * rejection.
+ */
 export default {
   title: 'Replay windows',
   kinds: ['correspondent'],
-  standing: (state) => ({ role: `key ${(state as Correspondent).endpoint.keyId}`, epoch: '', strong: false }),
-  Picture: Windows,
+  getStatus: (state) => ({
+    role: `key ${(state as Correspondent).endpoint.keyId}`,
+    epoch: '',
+    strong: false,
+  }),
+  Panel: ReplayWindows,
 } satisfies ProtocolView
 
-function Windows({ nodes }: { nodes: readonly ViewedNode[] }) {
+function ReplayWindows({ nodes }: { nodes: readonly ViewedNode[] }) {
   const rows = nodes.flatMap(({ id, up, state }) => {
     const { endpoint, log } = state as Correspondent
     return Object.entries(endpoint.inbound).map(([from, { highest, seen }]) => {
       const refused = log.findLast(
         ({ fate, sealed }) => sealed.from === from && fate !== 'sent' && fate !== 'accepted',
       )
-      const numbers = Array.from({ length: numbersShown }, (_, place) => highest - numbersShown + 1 + place)
+      const numbers = Array.from({ length: numbersShown }, (_, offset) => highest - numbersShown + 1 + offset)
       const oldest = Math.max(0, highest - endpoint.windowSize)
       return (
         <tr key={`${from} ${id}`} class={up ? '' : 'down'}>

@@ -5,25 +5,26 @@ import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
 const keysMax = 20
 
-/** Caching: which version of each key the databases and caches have. */
+/** Caching: the version of each key in every database and cache. */
 export default {
   title: 'Versions in databases and caches',
   kinds: ['cached-database', 'memcached'],
-  standing(seen) {
-    const state = seen as Database | Memcached
+  getStatus(rawState) {
+    const state = rawState as Database | Memcached
     if ('log' in state)
       return { role: state.isReplica ? 'replica' : 'master', epoch: '', strong: !state.isReplica }
     return { role: state.items.count === 0 ? 'empty' : 'cache', epoch: '', strong: false }
   },
-  Picture: Versions,
+  Panel: Versions,
 } satisfies ProtocolView
 
 function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
   const latest = new Map<string, number>()
-  const know = (key: string, version: number) => latest.set(key, Math.max(version, latest.get(key) ?? 0))
+  const recordVersion = (key: string, version: number) =>
+    latest.set(key, Math.max(version, latest.get(key) ?? 0))
   for (const state of nodes.map((node) => node.state as Database | Memcached))
-    if ('log' in state) for (const [index, { key }] of state.log.entries()) know(key, index + 1)
-    else for (const key of Object.keys({ ...state.items.byKey, ...state.leases })) know(key, 0)
+    if ('log' in state) for (const [index, { key }] of state.log.entries()) recordVersion(key, index + 1)
+    else for (const key of Object.keys({ ...state.items.byKey, ...state.leases })) recordVersion(key, 0)
   if (latest.size === 0) return <p class="empty">No key has been asked for.</p>
   const lastWritten = [...latest].sort((a, b) => b[1] - a[1]).slice(0, keysMax)
   return (
@@ -39,7 +40,7 @@ function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
           <tr key={key}>
             <th scope="row">{key}</th>
             {nodes.map((node) => (
-              <Copy key={node.id} has={copyOf(key, node)} latest={version} />
+              <VersionCell key={node.id} has={getCachedVersion(key, node)} latest={version} />
             ))}
           </tr>
         ))}
@@ -48,12 +49,12 @@ function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function Copy({ has, latest }: { has: number | string; latest: number }) {
+function VersionCell({ has, latest }: { has: number | string; latest: number }) {
   if (typeof has === 'string') return <td class={has === 'lease' ? 'open' : ''}>{has}</td>
   return has === latest ? <td class="good">{has}</td> : <td class="bad">{has}, stale</td>
 }
 
-function copyOf(key: string, node: ViewedNode): number | string {
+function getCachedVersion(key: string, node: ViewedNode): number | string {
   const state = node.state as Database | Memcached
   if (!node.up) return 'down'
   if ('log' in state) return state.versions[key] ?? 0

@@ -1,30 +1,30 @@
-import { emptyRow, merged, type Row, valuesOf } from '../../systems/cassandra/rows.ts'
+import { emptyRow, liveColumns, mergeRows, type Row } from '../../systems/cassandra/rows.ts'
 import type { CassandraNode } from '../../systems/cassandra/state.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './state-grid.tsx'
 
-/** Cassandra: each node's copy of each row, which of them lag behind, and the hints that wait. */
+/** Cassandra: each node's copy of each row, stale copies and pending hints. */
 export default {
   title: 'Rows of Cassandra',
   kinds: ['cassandra'],
-  standing(state, id) {
+  getStatus(state, id) {
     const node = state as CassandraNode
     return {
-      role: roleOf(node, id),
+      role: getRole(node, id),
       epoch: String(node.ring?.epoch ?? ''),
       strong: node.ring?.moving?.node === id,
     }
   },
-  Picture: Replicas,
+  Panel: Replicas,
 } satisfies ProtocolView
 
 function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
   const stores = nodes.map(({ state }) => (state as CassandraNode).rows)
   const keys = [...new Set(stores.flatMap((rows) => Object.keys(rows)))].sort()
   const copies = keys.map((key): GridRow => {
-    const latest = stores.reduce((row, rows) => merged(row, rows[key] ?? emptyRow), emptyRow)
-    return { id: key, cells: stores.map((rows) => copyOf(rows[key], latest)) }
+    const latest = stores.reduce((row, rows) => mergeRows(row, rows[key] ?? emptyRow), emptyRow)
+    return { id: key, cells: stores.map((rows) => createReplicaCell(rows[key], latest)) }
   })
   const members = nodes.map(({ id, up, state }): GridRow => {
     const node = state as CassandraNode
@@ -32,27 +32,27 @@ function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
     return {
       id,
       up,
-      cells: [roleOf(node, id), Object.keys(node.gossip.down).join(' '), [...hinted].join(' ')],
+      cells: [getRole(node, id), Object.keys(node.gossip.down).join(' '), [...hinted].join(' ')],
     }
   })
   return (
     <>
       <StateGrid headings={['Key', ...nodes.map(({ id }) => id)]} rows={copies} />
-      <StateGrid headings={['Node', 'In the ring', 'Takes for down', 'Has hints for']} rows={members} />
+      <StateGrid headings={['Node', 'In the ring', 'Considers down', 'Has hints for']} rows={members} />
     </>
   )
 }
 
-function copyOf(row: Row | undefined, latest: Row): GridCell {
+function createReplicaCell(row: Row | undefined, latest: Row): GridCell {
   if (row === undefined) return ''
   const text =
-    Object.values(valuesOf(row))
+    Object.values(liveColumns(row))
       .map((value) => shortJson(value, 20))
       .join(' ') || 'tombstone'
-  return merged(row, latest) === row ? [text, 'good'] : [`${text} (old)`, 'open']
+  return mergeRows(row, latest) === row ? [text, 'good'] : [`${text} (old)`, 'open']
 }
 
-function roleOf({ ring }: CassandraNode, id: string): string {
+function getRole({ ring }: CassandraNode, id: string): string {
   if (ring?.moving?.node === id) return `${ring.moving.type}s`
   return ring?.members.includes(id) ? 'member' : 'outside'
 }

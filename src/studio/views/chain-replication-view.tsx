@@ -5,21 +5,21 @@ import { shortJson } from '../../trace/short-json.ts'
 import { type LogBox, LogBoxes } from './log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** Chain replication: the chain from head to tail, with the updates that are on their way down. */
+/** Chain replication: the chain from head to tail, with the updates in flight. */
 export default {
   title: 'The chain, from head to tail',
   kinds: ['chain-server', 'chain-master'],
-  standing(state, id) {
+  getStatus(state, id) {
     const { configuration } = state as ChainServer | ChainMaster
     if (configuration === null) return { role: 'waits', epoch: '', strong: false }
-    const role = isMaster(state) ? 'master' : roleOf(id, configuration)
+    const role = isMaster(state) ? 'master' : getRole(id, configuration)
     return { role, epoch: String(configuration.number), strong: role === 'head' || role === 'tail' }
   },
-  Picture: Chain,
+  Panel: Chain,
 } satisfies ProtocolView
 
-/** How many acknowledged updates are shown before the first that is not. */
-const settledShown = 5
+/** Acknowledged updates shown before the first unacknowledged one. */
+const acknowledgedShown = 5
 
 function Chain({ nodes }: { nodes: readonly ViewedNode[] }) {
   const [latest] = nodes
@@ -28,44 +28,44 @@ function Chain({ nodes }: { nodes: readonly ViewedNode[] }) {
   const servers = nodes.filter(({ state }) => !isMaster(state))
   if (latest === undefined || servers.length === 0) return <p class="empty">There is no chain yet.</p>
   const { chain, joining, number } = latest
-  const placeOf = (id: string) => (chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001)
+  const getSortKey = (id: string) => (chain.includes(id) ? chain.indexOf(id) : id === joining ? 1_000 : 1_001)
   const acknowledged = Math.min(
     ...servers
       .filter(({ id }) => chain.includes(id))
       .map(({ state }) => (state as ChainServer).applied - (state as ChainServer).sent.length),
   )
-  const first = Math.max(1, acknowledged - settledShown + 1)
+  const first = Math.max(1, acknowledged - acknowledgedShown + 1)
   return (
     <LogBoxes
       rows={servers
-        .toSorted((a, b) => placeOf(a.id) - placeOf(b.id))
+        .toSorted((a, b) => getSortKey(a.id) - getSortKey(b.id))
         .map(({ id, up, state }) => ({
           id,
           up,
-          note: roleOf(id, latest),
+          note: getRole(id, latest),
           first,
-          boxes: updatesFrom(first, state as ChainServer, number),
+          boxes: createUpdateBoxes(first, state as ChainServer, number),
         }))}
-      explanation={`Chain ${number}. A box is an update that the server has: filled when the tail has acknowledged it, else on its way.`}
+      explanation={`Chain ${number}. A box is an update that the server has: filled when the tail has acknowledged it, otherwise in flight.`}
     />
   )
 }
 
-function updatesFrom(first: number, { applied, sent }: ChainServer, number: number): LogBox[] {
-  const onTheirWay = new Map(sent.map((update) => [update.index, update.entry]))
-  return Array.from({ length: Math.max(0, applied - first + 1) }, (_, place) => {
-    const index = first + place
-    const entry = onTheirWay.get(index)
+function createUpdateBoxes(first: number, { applied, sent }: ChainServer, number: number): LogBox[] {
+  const inFlight = new Map(sent.map((update) => [update.index, update.entry]))
+  return Array.from({ length: Math.max(0, applied - first + 1) }, (_, offset) => {
+    const index = first + offset
+    const entry = inFlight.get(index)
     return {
       text: entry === undefined ? '✓' : '↓',
       epoch: String(number),
-      isSettled: entry === undefined,
+      isCommitted: entry === undefined,
       title: `update ${index}${entry === undefined ? ', acknowledged' : `, passed on: ${shortJson(entry, 120)}`}`,
     }
   })
 }
 
-function roleOf(id: string, { chain, joining }: Configuration): string {
+function getRole(id: string, { chain, joining }: Configuration): string {
   if (id === joining) return 'joins'
   if (!chain.includes(id)) return 'outside'
   if (id === chain[0]) return 'head'

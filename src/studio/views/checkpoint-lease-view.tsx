@@ -1,22 +1,25 @@
 import type { Lease } from '../../systems/checkpoint-lease/leases.ts'
 import type { CheckpointingReplica } from '../../systems/checkpoint-lease/replica.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
-import { raftParts, standingInLog } from './raft-parts.ts'
+import { getNestedRaftServers, getNestedRaftStatus } from './raft-parts.ts'
 import { type GridRow, StateGrid } from './state-grid.tsx'
 
-/** Checkpoint leases: the latest that each replica knows of, and who is taking a checkpoint. */
+/**
+ * Checkpoint leases: the latest lease that each replica knows, and which replicas are
+ * checkpointing.
+ */
 export default {
   title: 'Turns at checkpoints',
   kinds: ['checkpointing-replica'],
-  standing: standingInLog,
-  Picture: Turns,
+  getStatus: getNestedRaftStatus,
+  Panel: CheckpointLeases,
 } satisfies ProtocolView
 
-function Turns({ nodes }: { nodes: readonly ViewedNode[] }) {
+function CheckpointLeases({ nodes }: { nodes: readonly ViewedNode[] }) {
   const busy = nodes.filter(({ state }) => (state as CheckpointingReplica).isTaking).length
   const rows = nodes.map(({ id, up, state }): GridRow => {
     const { isTaking, executed, checkpointed } = state as CheckpointingReplica
-    const lease = (raftParts(state, 'log')[0]!.replica.machine as Lease[]).at(-1)
+    const lease = (getNestedRaftServers(state, 'log')[0]!.replica.machine as Lease[]).at(-1)
     return {
       id,
       up,

@@ -2,30 +2,32 @@ import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
 import type { Database, FileNode } from '../../systems/chubby/database.ts'
 import type { SessionId } from '../../systems/chubby/messages.ts'
 import type { ChubbyReplica, Master } from '../../systems/chubby/state.ts'
-import type { Standing } from '../model/marks.ts'
+import type { NodeStatus } from '../model/marks.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** A Chubby cell: its files as the latest master knows them, with who holds their locks and who may have copies. */
+/**
+ * A Chubby cell: its files according to the latest master, with lock holders and caching clients.
+ */
 export default {
   title: 'Files of the Chubby cell',
   kinds: ['chubby'],
-  standing(state): Standing {
+  getStatus(state): NodeStatus {
     const { master } = state as ChubbyReplica
     if (master === null) return { role: 'replica', epoch: '', strong: false }
     const isTakingOver = master.unawareCount > 0
     return { role: isTakingOver ? 'taking over' : 'master', epoch: String(master.epoch), strong: true }
   },
-  Picture: Files,
+  Panel: Files,
 } satisfies ProtocolView
 
 function Files({ nodes }: { nodes: readonly ViewedNode[] }) {
   const [latest] = nodes
     .filter(({ up, state }) => up && (state as ChubbyReplica).master !== null)
-    .sort((a, b) => masterOf(b).epoch - masterOf(a).epoch)
+    .sort((a, b) => getMaster(b).epoch - getMaster(a).epoch)
   if (latest === undefined) return <p class="empty">The cell has no master.</p>
-  const master = masterOf(latest)
-  const { files, sessions } = databaseOf(latest.state)
-  const clientsOf = (ids: readonly SessionId[]) => ids.map((id) => sessions[id]?.client ?? id).join(' ')
+  const master = getMaster(latest)
+  const { files, sessions } = getDatabase(latest.state)
+  const formatClients = (ids: readonly SessionId[]) => ids.map((id) => sessions[id]?.client ?? id).join(' ')
   return (
     <table class="grid">
       <thead>
@@ -47,9 +49,9 @@ function Files({ nodes }: { nodes: readonly ViewedNode[] }) {
                 {file.contents === '' ? '' : `${file.contents} (${file.contentGeneration})`}
               </td>
               <td class={file.mode === null ? (file.isDelayed ? 'open' : '') : 'good'}>
-                {lockInWords(file, clientsOf)}
+                {formatLock(file, formatClients)}
               </td>
-              <td>{clientsOf(usage?.cachedBy ?? [])}</td>
+              <td>{formatClients(usage?.cachedBy ?? [])}</td>
             </tr>
           )
         })}
@@ -58,19 +60,19 @@ function Files({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function lockInWords(
+function formatLock(
   { holders, mode, isDelayed, lockGeneration }: FileNode,
-  clientsOf: (ids: readonly SessionId[]) => string,
+  formatClients: (ids: readonly SessionId[]) => string,
 ): string {
-  if (isDelayed) return 'closed for a while'
-  return mode === null ? '' : `${clientsOf(holders)}, ${mode} (${lockGeneration})`
+  if (isDelayed) return 'in lock-delay'
+  return mode === null ? '' : `${formatClients(holders)}, ${mode} (${lockGeneration})`
 }
 
-function masterOf({ state }: ViewedNode): Master {
+function getMaster({ state }: ViewedNode): Master {
   return (state as ChubbyReplica).master!
 }
 
-function databaseOf(state: unknown): Database {
+function getDatabase(state: unknown): Database {
   const { parts } = state as { parts: { log: { '': { state: MultiPaxosNode } } } }
   return parts.log[''].state.replica.machine as Database
 }

@@ -1,20 +1,20 @@
 import type { CrdtReplica } from '../../systems/crdts/replica.ts'
 import { shortJson } from '../../trace/short-json.ts'
-import type { Standing } from '../model/marks.ts'
+import type { NodeStatus } from '../model/marks.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** Replicated data: what each replica has, and of how many updates it knows. */
+/** CRDTs: each replica's data and the number of updates it has seen. */
 export default {
   title: 'Replicas of the data',
   kinds: ['crdt-replica'],
-  standing(state): Standing {
-    return { role: `${updatesIn(state)} updates`, epoch: '', strong: false }
+  getStatus(state): NodeStatus {
+    return { role: `${countUpdates(state)} updates`, epoch: '', strong: false }
   },
-  Picture: Replicas,
+  Panel: Replicas,
 } satisfies ProtocolView
 
 function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const most = Math.max(...nodes.map(({ state }) => updatesIn(state)))
+  const maxUpdates = Math.max(...nodes.map(({ state }) => countUpdates(state)))
   return (
     <table class="grid">
       <thead>
@@ -30,7 +30,7 @@ function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
             <th scope="row" class={up ? '' : 'down'}>
               {id}
             </th>
-            <td class={updatesIn(state) < most ? 'open' : 'good'}>{updatesIn(state)}</td>
+            <td class={countUpdates(state) < maxUpdates ? 'open' : 'good'}>{countUpdates(state)}</td>
             <td>{shortJson((state as CrdtReplica).data, 200)}</td>
           </tr>
         ))}
@@ -39,6 +39,6 @@ function Replicas({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function updatesIn(state: unknown): number {
+function countUpdates(state: unknown): number {
   return Object.keys((state as CrdtReplica).known ?? {}).length
 }

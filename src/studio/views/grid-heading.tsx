@@ -1,4 +1,4 @@
-/** The titles of a grid's columns. */
+/** A table's header row. */
 export function Heading({ titles }: { titles: readonly string[] }) {
   return (
     <thead>

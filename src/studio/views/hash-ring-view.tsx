@@ -3,27 +3,27 @@ import { RingPlacement } from '../../protocols/consistent-hashing/placement/ring
 import { placementOf, preferenceList } from '../../protocols/consistent-hashing/preference-list.ts'
 import type { StoreNode } from '../../protocols/consistent-hashing/store-state.ts'
 import type { View } from '../../protocols/consistent-hashing/view.ts'
-import type { Standing } from '../model/marks.ts'
+import type { NodeStatus } from '../model/marks.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** The hash ring: whose range is where, and where the keys lie. */
+/** The hash ring: the owner of each range and the position of each key. */
 export default {
   title: 'Hash ring of the store',
   kinds: ['store-node'],
-  standing(state): Standing | null {
+  getStatus(state): NodeStatus | null {
     const { view, admitted, transferred } = state as StoreNode
     if (view === null || !admitted) return { role: 'outside', epoch: '', strong: false }
     const role = view.complete ? 'member' : transferred ? 'has its data' : 'hands over'
     return { role, epoch: String(view.number), strong: !view.complete }
   },
-  Picture: HashRing,
+  Panel: HashRing,
 } satisfies ProtocolView
 
-/** px */
+/** In pixels. */
 const [centre, radius, thickness] = [130, 100, 16]
 
 function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const [asked, show] = useState<string | null>(null)
+  const [selected, select] = useState<string | null>(null)
   const states = nodes.map(({ state }) => state as StoreNode)
   const latest = states.reduce<View | null>(
     (best, { view }) => (view !== null && (best === null || view.number > best.number) ? view : best),
@@ -33,7 +33,7 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
   const { settings } = states[0]!
   const placement = placementOf(settings, latest.members)
   const keys = [...new Set(states.flatMap(({ cells }) => Object.keys(cells)))].sort()
-  const shown = asked ?? latest.members[0]?.id
+  const shown = selected ?? latest.members[0]?.id
   const colour = (id: string) => (id === shown ? 'var(--accent)' : 'var(--line)')
   return (
     <figure class="hash-ring">
@@ -42,7 +42,7 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
           {placement.ranges(1).map(({ from, to, nodes: [owner] }) => (
             <path
               key={from}
-              d={arc(from / placement.circumference, to / placement.circumference)}
+              d={createArcPath(from / placement.circumference, to / placement.circumference)}
               stroke={colour(owner!)}
               stroke-width={thickness}
               fill="none"
@@ -51,7 +51,7 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
             </path>
           ))}
           {keys.map((key) => {
-            const [x, y] = at(placement.position(key) / placement.circumference, radius - thickness)
+            const [x, y] = getRingPoint(placement.position(key) / placement.circumference, radius - thickness)
             const owner = preferenceList(settings, latest.members, key)[0]!
             return (
               <circle
@@ -70,7 +70,7 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
             view {latest.number}
           </text>
           <text x={centre} y={centre + 12} text-anchor="middle" class="muted">
-            {latest.complete ? 'complete' : 'data on its way'}
+            {latest.complete ? 'complete' : 'transferring data'}
           </text>
           <text x={centre} y={centre + 30} text-anchor="middle" class="muted">
             blue: {shown}
@@ -83,13 +83,13 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
             <th scope="col">Node</th>
             <th scope="col">view</th>
             <th scope="col">keys held</th>
-            <th scope="col">first of</th>
+            <th scope="col">primary for</th>
           </tr>
         </thead>
         <tbody>
           {nodes.map(({ id, up }, index) => {
             const { view, cells } = states[index]!
-            const first = keys.filter((key) => preferenceList(settings, latest.members, key)[0] === id)
+            const primaryKeys = keys.filter((key) => preferenceList(settings, latest.members, key)[0] === id)
             return (
               <tr key={id} class={up ? '' : 'down'}>
                 <th scope="row">
@@ -97,14 +97,14 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
                     type="button"
                     aria-pressed={id === shown}
                     title={`Show the ranges of ${id} on the ring`}
-                    onClick={() => show(id)}
+                    onClick={() => select(id)}
                   >
                     {id}
                   </button>
                 </th>
                 <td>{view === null ? '–' : `${view.number}${view.complete ? '' : ' …'}`}</td>
                 <td>{Object.keys(cells).length}</td>
-                <td>{first.length}</td>
+                <td>{primaryKeys.length}</td>
               </tr>
             )
           })}
@@ -114,15 +114,15 @@ function HashRing({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-/** A point of the ring; shares of the circle go clockwise from the top. */
-function at(share: number, distance: number): [x: number, y: number] {
-  const angle = share * 2 * Math.PI - Math.PI / 2
+/** `fraction` runs clockwise from the top. */
+function getRingPoint(fraction: number, distance: number): [x: number, y: number] {
+  const angle = fraction * 2 * Math.PI - Math.PI / 2
   return [centre + distance * Math.cos(angle), centre + distance * Math.sin(angle)]
 }
 
-function arc(from: number, to: number): string {
+function createArcPath(from: number, to: number): string {
   const end = Math.min(to, from + 0.999)
-  const [x0, y0] = at(from, radius)
-  const [x1, y1] = at(end, radius)
+  const [x0, y0] = getRingPoint(from, radius)
+  const [x1, y1] = getRingPoint(end, radius)
   return `M${x0} ${y0} A${radius} ${radius} 0 ${end - from > 0.5 ? 1 : 0} 1 ${x1} ${y1}`
 }

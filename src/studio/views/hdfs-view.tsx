@@ -1,4 +1,4 @@
-import { lengthOf } from '../../systems/hdfs/blocks.ts'
+import { countRecords } from '../../systems/hdfs/blocks.ts'
 import type { DataNode } from '../../systems/hdfs/data-node/state.ts'
 import type { JournalNode } from '../../systems/hdfs/journal-node.ts'
 import { filesBelow } from '../../systems/hdfs/name-node/directories.ts'
@@ -8,12 +8,12 @@ import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
 const rowsMax = 100
 
-/** HDFS: the blocks that the NameNode knows, and what the disk of each DataNode really has of them. */
+/** HDFS: the blocks known to the NameNode, and the replicas actually on each DataNode's disk. */
 export default {
   title: 'Blocks of HDFS',
   kinds: ['hdfs-name-node', 'hdfs-journal-node', 'hdfs-data-node'],
-  standing(seen) {
-    const state = seen as NameNode | JournalNode | DataNode
+  getStatus(rawState) {
+    const state = rawState as NameNode | JournalNode | DataNode
     if ('promisedEpoch' in state) return { role: 'journal', epoch: `${state.promisedEpoch}`, strong: false }
     if ('receivers' in state)
       return {
@@ -26,7 +26,7 @@ export default {
       return { role: role === 'standby' ? role : 'taking over', epoch: '', strong: false }
     return { role: safeMode === null ? role : 'safe mode', epoch: `${epoch}`, strong: true }
   },
-  Picture: Blocks,
+  Panel: Blocks,
 } satisfies ProtocolView
 
 function Blocks({ nodes }: { nodes: readonly ViewedNode[] }) {
@@ -64,10 +64,11 @@ function Blocks({ nodes }: { nodes: readonly ViewedNode[] }) {
               {block.generationStamp}
             </td>
             {dataNodes.map(({ id, state, up }) => {
-              const isOrdered = latest.pending[block.id]?.some(({ target }) => target === id) ?? false
-              const [text, look] = cellOf(state as DataNode, block, isOrdered)
+              const isReplicationPending =
+                latest.pending[block.id]?.some(({ target }) => target === id) ?? false
+              const [text, tone] = createReplicaCell(state as DataNode, block, isReplicationPending)
               return (
-                <td key={id} class={up ? look : ''}>
+                <td key={id} class={up ? tone : ''}>
                   {text}
                 </td>
               )
@@ -84,17 +85,17 @@ function Blocks({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function cellOf(
+function createReplicaCell(
   { replicas, temporary }: DataNode,
   { id, generationStamp }: BlockInfo,
-  isOrdered: boolean,
+  isReplicationPending: boolean,
 ): [text: string, look: string] {
   const replica = replicas[id]
   if (temporary[id]) return ['TEMPORARY', 'open']
-  if (replica === undefined) return isOrdered ? ['↓', 'open'] : ['', '']
+  if (replica === undefined) return isReplicationPending ? ['↓', 'open'] : ['', '']
   if (replica.isCorrupt) return ['corrupt', 'bad']
   if (replica.generationStamp < generationStamp) return ['stale', 'bad']
-  const length = lengthOf(replica.packets)
+  const length = countRecords(replica.packets)
   const state = replica.recoveryId > 0 ? 'RUR' : replica.state
   return state === 'FINALIZED' ? [`${length}`, 'good'] : [`${length} ${state}`, 'open']
 }

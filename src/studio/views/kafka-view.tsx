@@ -9,13 +9,13 @@ import { type LogBox, LogBoxes, type LogRow } from './log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 import { StateGrid } from './state-grid.tsx'
 
-const readers = ['kafka-consumer', 'kafka-processor']
+const consumerKinds = ['kafka-consumer', 'kafka-processor']
 
-/** Kafka: the replicas of each partition side by side, who is in sync, and who reads what. */
+/** Kafka: each partition's replicas, its in-sync set and the consumer assignments. */
 export default {
   title: 'Partitions of Kafka',
-  kinds: ['kafka-broker', 'kafka-controller', ...readers],
-  standing(state) {
+  kinds: ['kafka-broker', 'kafka-controller', ...consumerKinds],
+  getStatus(state) {
     const node = state as KafkaBroker | KafkaController | Member
     if ('role' in node) {
       const strong = node.role.type === 'leader'
@@ -30,11 +30,11 @@ export default {
       strong: led > 0,
     }
   },
-  Picture: Cluster,
+  Panel: Cluster,
 } satisfies ProtocolView
 
-/** Of how many partitions the logs are drawn. */
-const mostLogs = 8
+/** Number of partitions whose logs are drawn. */
+const maxLogs = 8
 
 function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
   const brokers = nodes.filter(({ kind }) => kind === 'kafka-broker')
@@ -42,18 +42,18 @@ function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
     .map(({ state }) => state as KafkaBroker)
     .sort((a, b) => b.metadataOffset - a.metadataOffset)
   const partitions = Object.entries(latest?.image.partitions ?? {})
-  const consumers = nodes.filter(({ kind }) => readers.includes(kind))
+  const consumers = nodes.filter(({ kind }) => consumerKinds.includes(kind))
   return (
     <>
       {partitions
         .filter(([partition]) => !isInternal(partition))
-        .slice(0, mostLogs)
-        .map(([partition, decided], place) => (
+        .slice(0, maxLogs)
+        .map(([partition, metadata], index) => (
           <LogBoxes
             key={partition}
-            rows={brokers.flatMap((broker) => rowOf(broker, partition, decided))}
+            rows={brokers.flatMap((broker) => createLogRow(broker, partition, metadata))}
             explanation={
-              place > 0
+              index > 0
                 ? partition
                 : `${partition}. A box is a record, by its leader epoch, or a commit ✓ or abort ✗; those below the high watermark (HW) are filled.`
             }
@@ -76,10 +76,10 @@ function Cluster({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-const signs: Partial<Record<Entry['kind'], string>> = { commit: '✓', abort: '✗' }
+const markerSymbols: Partial<Record<Entry['kind'], string>> = { commit: '✓', abort: '✗' }
 
-/** Of a broker that is down, what it had flushed. */
-function rowOf({ id, up, state }: ViewedNode, partition: string, { isr }: PartitionState): LogRow[] {
+/** For a broker that is down, shows only the flushed records. */
+function createLogRow({ id, up, state }: ViewedNode, partition: string, { isr }: PartitionState): LogRow[] {
   const { logs, replicas } = state as KafkaBroker
   const log = logs[partition]
   if (log === undefined) return []
@@ -92,9 +92,9 @@ function rowOf({ id, up, state }: ViewedNode, partition: string, { isr }: Partit
     .slice(-100))
     if (kind !== 'cleaned')
       boxes[offset - first] = {
-        text: signs[kind] ?? String(epoch),
+        text: markerSymbols[kind] ?? String(epoch),
         epoch: String(epoch),
-        isSettled: offset < watermark,
+        isCommitted: offset < watermark,
         title: `offset ${offset}, epoch ${epoch}: ${kind === 'data' ? `${key === null ? '' : `${key} = `}${shortJson(value, 120)}` : kind}`,
       }
   const role = replica?.role.type === 'leader' ? 'leader' : isr.includes(id) ? 'in sync' : 'out of sync'
@@ -102,7 +102,7 @@ function rowOf({ id, up, state }: ViewedNode, partition: string, { isr }: Partit
   return [{ id, up, note: `${note}, HW ${watermark}`, first, boxes }]
 }
 
-/** As each consumer believes. */
+/** The assignments as each consumer sees them. */
 function Owners({ consumers }: { consumers: readonly ViewedNode[] }) {
   return (
     <StateGrid

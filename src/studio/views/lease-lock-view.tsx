@@ -2,28 +2,30 @@ import { ms } from '../../kernel/time.ts'
 import type { Queues } from '../../systems/lease-lock/queues.ts'
 import type { LeaseServer } from '../../systems/lease-lock/server.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
-import { raftParts, standingInLog } from './raft-parts.ts'
+import { getNestedRaftServers, getNestedRaftStatus } from './raft-parts.ts'
 import { type GridRow, StateGrid } from './state-grid.tsx'
 
-/** Lease locks: who holds and who waits, and what is left of their leases, as the latest leader has it. */
+/** Lease locks: holders, waiters and remaining lease times, according to the latest leader. */
 export default {
   title: 'Queues for locks',
   kinds: ['lease-server'],
-  standing: standingInLog,
-  Picture: Owners,
+  getStatus: getNestedRaftStatus,
+  Panel: Owners,
 } satisfies ProtocolView
 
 function Owners({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const reignOf = ({ state }: ViewedNode) => (state as LeaseServer).reign
-  const [leader] = nodes.filter(reignOf).sort((a, b) => reignOf(b)!.term - reignOf(a)!.term)
+  const getLeaderState = ({ state }: ViewedNode) => (state as LeaseServer).reign
+  const [leader] = nodes
+    .filter(getLeaderState)
+    .sort((a, b) => getLeaderState(b)!.term - getLeaderState(a)!.term)
   if (leader === undefined) return <p class="empty">No server leads.</p>
-  const queues = raftParts(leader.state, 'log')[0]!.replica.machine as Queues
+  const queues = getNestedRaftServers(leader.state, 'log')[0]!.replica.machine as Queues
   const rows = Object.entries(queues).flatMap(([name, { owners, token }]) =>
-    owners.map((id, place): GridRow => {
-      const until = reignOf(leader)!.leases[id]
-      const left =
+    owners.map((id, position): GridRow => {
+      const until = getLeaderState(leader)!.leases[id]
+      const remaining =
         until === undefined ? '' : `${Math.max(0, Math.ceil((until - leader.steadyNow) / ms(1)))} ms`
-      return { id, cells: [name, place === 0 ? [token, 'good'] : 'waits', left] }
+      return { id, cells: [name, position === 0 ? [token, 'good'] : 'waits', remaining] }
     }),
   )
   return <StateGrid headings={[`Owner, as ${leader.id} has it`, 'Lock', 'Token', 'Lease left']} rows={rows} />

@@ -4,15 +4,19 @@ import type { Balancer } from '../../systems/load-balancing/state.ts'
 import { Heading } from './grid-heading.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** Load balancing: what each balancer believes of its servers, beside what these really have to do. */
+/** Load balancing: each balancer's view of its servers, beside their actual load. */
 export default {
   title: 'Balancers and their servers',
   kinds: ['balancer', 'backend', 'autoscaler'],
-  standing: (state) => ({ role: roleOf(state as Balancer | Backend | Autoscaler), epoch: '', strong: false }),
-  Picture: Servers,
+  getStatus: (state) => ({
+    role: getRole(state as Balancer | Backend | Autoscaler),
+    epoch: '',
+    strong: false,
+  }),
+  Panel: Servers,
 } satisfies ProtocolView
 
-function roleOf(state: Balancer | Backend | Autoscaler): string {
+function getRole(state: Balancer | Backend | Autoscaler): string {
   if ('fleet' in state) return `${state.size} servers`
   if ('service' in state) return state.waiting >= 10 ? 'backlog' : state.service
   if (state.breaker.phase !== 'closed') return `breaker ${state.breaker.phase}`
@@ -20,11 +24,11 @@ function roleOf(state: Balancer | Backend | Autoscaler): string {
 }
 
 function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const those = (kind: string) => nodes.filter((node) => node.kind === kind)
+  const filterByKind = (kind: string) => nodes.filter((node) => node.kind === kind)
   const fleet = new Map(
-    those('autoscaler').flatMap(({ state }) => Object.entries((state as Autoscaler).fleet)),
+    filterByKind('autoscaler').flatMap(({ state }) => Object.entries((state as Autoscaler).fleet)),
   )
-  const backends = those('backend').filter(({ id }) => fleet.get(id) !== 'spare')
+  const backends = filterByKind('backend').filter(({ id }) => fleet.get(id) !== 'spare')
   return (
     <>
       <table class="grid">
@@ -43,18 +47,18 @@ function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
           })}
         </tbody>
       </table>
-      {those('balancer').map(
-        ({ id, up, state }) => up && <Beliefs key={id} id={id} state={state as Balancer} />,
+      {filterByKind('balancer').map(
+        ({ id, up, state }) => up && <UpstreamTable key={id} id={id} state={state as Balancer} />,
       )}
     </>
   )
 }
 
-function Beliefs({ id, state }: { id: string; state: Balancer }) {
+function UpstreamTable({ id, state }: { id: string; state: Balancer }) {
   const { servers, upstreams, retries, tokens, promised } = state
   return (
     <table class="grid">
-      <Heading titles={[id, roleOf(state), 'in flight', 'served', 'failed']} />
+      <Heading titles={[id, getRole(state), 'in flight', 'served', 'failed']} />
       <tbody>
         {servers
           .filter((server) => server in upstreams)

@@ -1,13 +1,13 @@
 import { useEffect, useRef } from 'preact/hooks'
-import { hueOfEpoch } from '../model/hues.ts'
+import { getEpochHue } from '../model/hues.ts'
 
-/** What stands at one place of a log. */
+/** One log entry. */
 export interface LogBox {
   readonly text: string
-  /** Boxes of one epoch have one colour. */
+  /** Determines the colour. */
   readonly epoch: string
   /** Committed, or chosen. */
-  readonly isSettled: boolean
+  readonly isCommitted: boolean
   readonly title: string
 }
 
@@ -20,16 +20,15 @@ export interface LogRow {
   readonly boxes: readonly (LogBox | null)[]
 }
 
-/** How many boxes fit. */
-const most = 24
+const maxBoxes = 24
 
-/** Logs one below the other, so that equal indexes stand in one column. */
+/** Draws logs as rows, aligned by index. */
 export function LogBoxes({ rows, explanation }: { rows: readonly LogRow[]; explanation: string }) {
   const last = Math.max(0, ...rows.map(({ first, boxes }) => first + boxes.length - 1))
-  const start = Math.max(last - most + 1, Math.min(...rows.map(({ first }) => first)))
-  const indexes = Array.from({ length: Math.max(0, last - start + 1) }, (_, place) => start + place)
+  const start = Math.max(last - maxBoxes + 1, Math.min(...rows.map(({ first }) => first)))
+  const indexes = Array.from({ length: Math.max(0, last - start + 1) }, (_, offset) => start + offset)
   const scroller = useRef<HTMLDivElement>(null)
-  // The end of a log is where things happen.
+  // Keep the newest entries in view.
   useEffect(() => {
     scroller.current!.scrollLeft = scroller.current!.scrollWidth
   }, [last, start])
@@ -69,10 +68,10 @@ export function LogBoxes({ rows, explanation }: { rows: readonly LogRow[]; expla
   )
 }
 
-function Box({ text, epoch, isSettled, title }: LogBox) {
-  const colour = `var(--hue-${hueOfEpoch(epoch)})`
+function Box({ text, epoch, isCommitted, title }: LogBox) {
+  const colour = `var(--hue-${getEpochHue(epoch)})`
   return (
-    <span class={`box ${isSettled ? 'settled' : ''}`} style={{ '--colour': colour }} title={title}>
+    <span class={`box ${isCommitted ? 'settled' : ''}`} style={{ '--colour': colour }} title={title}>
       {text}
     </span>
   )

@@ -1,14 +1,14 @@
 import type { MapReduceMaster } from '../../systems/mapreduce/state.ts'
-import { Outcomes, workerRow } from './batch-tables.tsx'
+import { createWorkerRow, Outcomes } from './batch-tables.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
-import { progressColumns, progressOf, standingOfEither, Table } from './task-tables.tsx'
+import { createProgressRow, getWorkerStatus, progressColumns, Table } from './task-tables.tsx'
 
-/** MapReduce: how far maps and reducers are, and what each worker does. */
+/** MapReduce: the progress of map and reduce tasks, and each worker's activity. */
 export default {
   title: 'Maps and reducers',
   kinds: ['mapreduce-master', 'mapreduce-worker'],
-  standing: standingOfEither,
-  Picture: Jobs,
+  getStatus: getWorkerStatus,
+  Panel: Jobs,
 } satisfies ProtocolView
 
 function Jobs({ nodes }: { nodes: readonly ViewedNode[] }) {
@@ -17,11 +17,11 @@ function Jobs({ nodes }: { nodes: readonly ViewedNode[] }) {
     <>
       <Table
         columns={['tasks', ...progressColumns]}
-        rows={Object.values(master?.scheduler.sets ?? {}).map(progressOf)}
+        rows={Object.values(master?.scheduler.sets ?? {}).map(createProgressRow)}
       />
       <Table
         columns={['worker', 'runs', 'map outputs']}
-        rows={nodes.filter(({ kind }) => kind === 'mapreduce-worker').map(workerRow)}
+        rows={nodes.filter(({ kind }) => kind === 'mapreduce-worker').map(createWorkerRow)}
       />
       {master && <Outcomes master={master} />}
     </>

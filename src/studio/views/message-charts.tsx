@@ -1,39 +1,39 @@
 import { formatTime } from '../../kernel/time.ts'
-import { grouped } from '../digits.ts'
-import { countsOf } from '../model/counts.ts'
+import { formatCount } from '../digits.ts'
+import { countMessages } from '../model/counts.ts'
 import type { ShownRun } from '../model/shown-run.ts'
-import { useStudio } from '../studio-context.ts'
+import { useViewer } from '../studio-context.ts'
 
-/** How many bars a chart has; their height, px. */
-const [bars, height] = [90, 34]
+/** Number of bars, and chart height in pixels. */
+const [barCount, height] = [90, 34]
 
-const known = new WeakMap<ShownRun, ReturnType<typeof countsOf>>()
+const countsCache = new WeakMap<ShownRun, ReturnType<typeof countMessages>>()
 
-/** Messages over the whole run: how many are sent and lost, and how many are on their way at once. */
+/** Charts of messages sent, lost and in flight over the whole run. */
 export function MessageCharts() {
-  const studio = useStudio()
-  const run = studio.run.value
-  const counts = known.get(run) ?? countsOf(run, bars)
-  known.set(run, counts)
-  const { sent, lost, flying, stretch } = counts
-  const now = studio.playhead.value
-  const place = Math.min(bars - 1, Math.floor(now / stretch))
-  const goTo = (bar: number) => studio.goToTime(Math.round((bar + 1) * stretch) - 1)
+  const viewer = useViewer()
+  const run = viewer.run.value
+  const counts = countsCache.get(run) ?? countMessages(run, barCount)
+  countsCache.set(run, counts)
+  const { sent, lost, inFlight, bucketWidth } = counts
+  const now = viewer.playhead.value
+  const currentBar = Math.min(barCount - 1, Math.floor(now / bucketWidth))
+  const goTo = (bar: number) => viewer.goToTime(Math.round((bar + 1) * bucketWidth) - 1)
   return (
     <div class="message-charts">
       <Chart
         title="Sent"
-        note={`${grouped(sent[place]!)}${lost[place]! > 0 ? `, ${grouped(lost[place]!)} lost,` : ''} in ${formatTime(Math.round(stretch))} here`}
+        note={`${formatCount(sent[currentBar]!)}${lost[currentBar]! > 0 ? `, ${formatCount(lost[currentBar]!)} lost,` : ''} in ${formatTime(Math.round(bucketWidth))} here`}
         values={sent}
         bad={lost}
-        now={now / stretch}
+        now={now / bucketWidth}
         goTo={goTo}
       />
       <Chart
-        title="On their way at once"
-        note={`${grouped(flying[place]!)} here, ${grouped(Math.max(...flying))} at most`}
-        values={flying}
-        now={now / stretch}
+        title="In flight at once"
+        note={`${formatCount(inFlight[currentBar]!)} here, ${formatCount(Math.max(...inFlight))} at most`}
+        values={inFlight}
+        now={now / bucketWidth}
         goTo={goTo}
       />
     </div>
@@ -44,17 +44,17 @@ interface ChartProps {
   readonly title: string
   readonly note: string
   readonly values: readonly number[]
-  /** The part of each that is drawn as bad. */
+  /** The part of each value that is drawn in red. */
   readonly bad?: readonly number[]
-  /** Where one looks, in bars. */
+  /** The playhead's position, in bars. */
   readonly now: number
   readonly goTo: (bar: number) => void
 }
 
 function Chart({ title, note, values, bad, now, goTo }: ChartProps) {
-  const most = Math.max(1, ...values)
+  const maxValue = Math.max(1, ...values)
   const bar = (value: number, index: number) =>
-    value > 0 ? `M${index} ${height} V${height - (value / most) * height} h0.8 V${height} Z` : ''
+    value > 0 ? `M${index} ${height} V${height - (value / maxValue) * height} h0.8 V${height} Z` : ''
   return (
     <figure>
       <figcaption>
@@ -62,13 +62,13 @@ function Chart({ title, note, values, bad, now, goTo }: ChartProps) {
       </figcaption>
       {/* biome-ignore lint/a11y/useKeyWithClickEvents: the bar of time goes to every moment by keyboard */}
       <svg
-        viewBox={`0 0 ${bars} ${height}`}
+        viewBox={`0 0 ${barCount} ${height}`}
         preserveAspectRatio="none"
         role="img"
         aria-label={`${title}: ${note}`}
         onClick={(event) => {
           const { left, width } = event.currentTarget.getBoundingClientRect()
-          goTo(Math.floor(((event.clientX - left) / width) * bars))
+          goTo(Math.floor(((event.clientX - left) / width) * barCount))
         }}
       >
         <path class="values" d={values.map(bar).join('')} />

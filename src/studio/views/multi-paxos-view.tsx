@@ -1,20 +1,20 @@
 import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
 import { shortJson } from '../../trace/short-json.ts'
-import { usualStanding } from '../model/marks.ts'
-import { ballotInWords } from './ballot-in-words.ts'
+import { inferStatus } from '../model/marks.ts'
+import { formatBallot } from './ballot-in-words.ts'
 import { LogBoxes } from './log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** Multi-Paxos: each replica's slots, by the ballot in which they were accepted; the chosen ones filled. */
+/** Multi-Paxos: each replica's slots, coloured by accepted ballot and filled once chosen. */
 export default {
   title: 'Slots of Multi-Paxos',
   kinds: ['multi-paxos'],
-  standing(state) {
-    const role = usualStanding(state)
+  getStatus(state) {
+    const role = inferStatus(state)
     const { promised } = state as MultiPaxosNode
     return role && { ...role, epoch: promised === null ? '' : String(promised.round) }
   },
-  Picture: Slots,
+  Panel: Slots,
 } satisfies ProtocolView
 
 function Slots({ nodes }: { nodes: readonly ViewedNode[] }) {
@@ -28,19 +28,19 @@ function Slots({ nodes }: { nodes: readonly ViewedNode[] }) {
         return {
           id,
           up,
-          note: `${role.type}${promised === null ? '' : `, promised ${ballotInWords(promised)}`}`,
+          note: `${role.type}${promised === null ? '' : `, promised ${formatBallot(promised)}`}`,
           first,
-          boxes: Array.from({ length: last - first + 1 }, (_, place) => {
-            const slot = first + place
+          boxes: Array.from({ length: last - first + 1 }, (_, offset) => {
+            const slot = first + offset
             const value = chosen[slot] ?? accepted[slot]?.value
             if (value === undefined) return null
             const ballot = accepted[slot]?.ballot
-            const isSettled = chosen[slot] !== undefined
+            const isChosen = chosen[slot] !== undefined
             return {
-              text: ballot && !isSettled ? String(ballot.round) : '✓',
+              text: ballot && !isChosen ? String(ballot.round) : '✓',
               epoch: ballot ? String(ballot.round) : '0',
-              isSettled,
-              title: `slot ${slot}, ${isSettled ? 'chosen' : `accepted in ${ballotInWords(ballot!)}`}: ${shortJson(value, 120)}`,
+              isCommitted: isChosen,
+              title: `slot ${slot}, ${isChosen ? 'chosen' : `accepted in ${formatBallot(ballot!)}`}: ${shortJson(value, 120)}`,
             }
           }),
         }

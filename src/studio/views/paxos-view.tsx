@@ -2,8 +2,8 @@ import type { Acceptor } from '../../protocols/paxos/acceptor.ts'
 import type { Learner } from '../../protocols/paxos/learner.ts'
 import type { Proposer } from '../../protocols/paxos/proposer.ts'
 import { shortJson } from '../../trace/short-json.ts'
-import type { Standing } from '../model/marks.ts'
-import { ballotInWords } from './ballot-in-words.ts'
+import type { NodeStatus } from '../model/marks.ts'
+import { formatBallot } from './ballot-in-words.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
 type AnyRole = Partial<Proposer & Acceptor & Learner>
@@ -12,21 +12,21 @@ type AnyRole = Partial<Proposer & Acceptor & Learner>
 export default {
   title: 'Ballots of Paxos',
   kinds: ['paxos', 'proposer', 'acceptor', 'learner'],
-  standing(state): Standing | null {
+  getStatus(state): NodeStatus | null {
     const { attempt, promised, accepted, decided } = state as AnyRole
     if (decided !== undefined && decided !== null)
       return { role: `decided ${decided}`, epoch: '', strong: true }
     if (attempt)
       return {
         role: attempt.promises === null ? 'proposes' : 'prepares',
-        epoch: ballotInWords(attempt.ballot),
+        epoch: formatBallot(attempt.ballot),
         strong: true,
       }
-    if (accepted) return { role: 'accepted', epoch: ballotInWords(accepted.ballot), strong: false }
-    if (promised) return { role: 'promised', epoch: ballotInWords(promised), strong: false }
+    if (accepted) return { role: 'accepted', epoch: formatBallot(accepted.ballot), strong: false }
+    if (promised) return { role: 'promised', epoch: formatBallot(promised), strong: false }
     return { role: 'idle', epoch: '', strong: false }
   },
-  Picture: Ballots,
+  Panel: Ballots,
 } satisfies ProtocolView
 
 function Ballots({ nodes }: { nodes: readonly ViewedNode[] }) {
@@ -49,10 +49,10 @@ function Ballots({ nodes }: { nodes: readonly ViewedNode[] }) {
               <th scope="row">{id}</th>
               <td>
                 {attempt &&
-                  `${ballotInWords(attempt.ballot)}, ${attempt.promises ? `${attempt.promises.length} promises` : 'phase 2'}`}
+                  `${formatBallot(attempt.ballot)}, ${attempt.promises ? `${attempt.promises.length} promises` : 'phase 2'}`}
               </td>
-              <td>{promised && ballotInWords(promised)}</td>
-              <td>{accepted && `${ballotInWords(accepted.ballot)}: ${shortJson(accepted.value, 20)}`}</td>
+              <td>{promised && formatBallot(promised)}</td>
+              <td>{accepted && `${formatBallot(accepted.ballot)}: ${shortJson(accepted.value, 20)}`}</td>
               <td>
                 <b>{decided}</b>
               </td>

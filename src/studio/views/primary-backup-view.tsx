@@ -2,41 +2,39 @@ import type { PrimaryBackupServer } from '../../protocols/primary-backup/server.
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 import { type GridRow, StateGrid } from './state-grid.tsx'
 
-/** Primary–backup: what each server takes itself for, and how far it has come. */
+/** Primary-backup: each server's own view of its role, and its progress. */
 export default {
   title: 'The primary and its backups',
   kinds: ['primary-backup'],
-  standing(state, id) {
+  getStatus(state, id) {
     const server = state as PrimaryBackupServer
-    const role = roleOf(server, id)
+    const role = getRole(server, id)
     return { role, epoch: String(server.reign), strong: role === 'primary' }
   },
-  Picture: Servers,
+  Panel: Servers,
 } satisfies ProtocolView
 
 function Servers({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const most = Math.max(...nodes.map(({ state }) => (state as PrimaryBackupServer).applied))
+  const maxApplied = Math.max(...nodes.map(({ state }) => (state as PrimaryBackupServer).applied))
   const rows = nodes.map(({ id, up, state, steadyNow }): GridRow => {
     const server = state as PrimaryBackupServer
     const { applied, waiting, leaseUntil } = server
-    const role = roleOf(server, id)
-    const hasLapsed = role === 'primary' && leaseUntil <= steadyNow
+    const role = getRole(server, id)
+    const isLeaseExpired = role === 'primary' && leaseUntil <= steadyNow
     return {
       id,
       up,
       cells: [
-        hasLapsed ? ['primary, without a lease', 'open'] : role,
-        [applied, applied === most ? 'good' : 'open'],
+        isLeaseExpired ? ['primary, without a lease', 'open'] : role,
+        [applied, applied === maxApplied ? 'good' : 'open'],
         waiting.length || '',
       ],
     }
   })
-  return (
-    <StateGrid headings={['Server', 'Takes itself for', 'Operations', 'Answers held back']} rows={rows} />
-  )
+  return <StateGrid headings={['Server', 'Believed role', 'Operations', 'Pending responses']} rows={rows} />
 }
 
-function roleOf({ roles, starts }: PrimaryBackupServer, id: string): string {
+function getRole({ roles, starts }: PrimaryBackupServer, id: string): string {
   if (roles?.starts[id] !== starts) return 'outside'
   if (roles.primary === id) return 'primary'
   if (roles.joining === id) return 'joining'

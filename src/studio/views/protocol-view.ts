@@ -1,21 +1,21 @@
 import type { ComponentType } from 'preact'
-import type { NodeMoment } from '../../explore/recording/rewinder.ts'
+import type { NodeSnapshot } from '../../explore/recording/rewinder.ts'
 import type { NodeId } from '../../node/context.ts'
-import type { Standing } from '../model/marks.ts'
+import type { NodeStatus } from '../model/marks.ts'
 
-/** A node of the protocol as a view shows it. */
-export interface ViewedNode extends NodeMoment {
+/** A node's current state, as passed to a view. */
+export interface ViewedNode extends NodeSnapshot {
   readonly kind: string
 }
 
-/** What a protocol shows of itself besides the trees of its states. */
+/** A protocol-specific visualization, shown in addition to the generic state trees. */
 export interface ProtocolView {
-  /** What its picture shows, such as `Logs`. */
+  /** The heading, such as `Logs`. */
   readonly title: string
-  /** The kinds of node that it knows. */
+  /** The node kinds that it displays. */
   readonly kinds: readonly string[]
-  /** What a node is, for its lane and its place on the ring. */
-  standing(state: unknown, id: NodeId): Standing | null
-  /** A picture of all nodes of these kinds together. */
-  readonly Picture: ComponentType<{ readonly nodes: readonly ViewedNode[] }>
+  /** A node's role and epoch, for its lane and the cluster ring. */
+  getStatus(state: unknown, id: NodeId): NodeStatus | null
+  /** Renders all nodes of these kinds together. */
+  readonly Panel: ComponentType<{ readonly nodes: readonly ViewedNode[] }>
 }

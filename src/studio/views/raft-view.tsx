@@ -1,6 +1,6 @@
 import type { Server } from '../../protocols/raft/state.ts'
 import { shortJson } from '../../trace/short-json.ts'
-import { usualStanding } from '../model/marks.ts'
+import { inferStatus } from '../model/marks.ts'
 import { LogBoxes } from './log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
@@ -8,8 +8,8 @@ import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 export default {
   title: 'Logs of Raft',
   kinds: ['raft'],
-  standing: usualStanding,
-  Picture: RaftLogs,
+  getStatus: inferStatus,
+  Panel: RaftLogs,
 } satisfies ProtocolView
 
 function RaftLogs({ nodes }: { nodes: readonly ViewedNode[] }) {
@@ -20,14 +20,14 @@ function RaftLogs({ nodes }: { nodes: readonly ViewedNode[] }) {
         return {
           id,
           up,
-          note: `term ${currentTerm}${votedFor === null ? '' : `, voted for ${votedFor}`}${votesOf(role)}`,
+          note: `term ${currentTerm}${votedFor === null ? '' : `, voted for ${votedFor}`}${formatVotes(role)}`,
           first: snapshot.lastIndex + 1,
-          boxes: log.map((entry, place) => {
-            const index = snapshot.lastIndex + 1 + place
+          boxes: log.map((entry, offset) => {
+            const index = snapshot.lastIndex + 1 + offset
             return {
               text: String(entry.term),
               epoch: String(entry.term),
-              isSettled: index <= commitIndex,
+              isCommitted: index <= commitIndex,
               title: `index ${index}, term ${entry.term}: ${shortJson(entry, 120)}${index <= commitIndex ? ', committed' : ''}`,
             }
           }),
@@ -38,7 +38,7 @@ function RaftLogs({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-function votesOf(role: Server['role']): string {
+function formatVotes(role: Server['role']): string {
   return role.type === 'candidate' || role.type === 'preCandidate'
     ? `, has votes of ${role.votes.join(' ')}`
     : ''

@@ -2,18 +2,18 @@ import type { Recoverable } from '../../protocols/checkpointing/recovery/state.t
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 import { type GridRow, StateGrid } from './state-grid.tsx'
 
-/** Rollback recovery: how far each process has come, and where it can go back to. */
+/** Rollback recovery: each process's progress and checkpoints. */
 export default {
   title: 'Checkpoints and logs',
   kinds: ['recoverable'],
-  standing(state) {
+  getStatus(state) {
     const { status, epoch } = state as Recoverable
     return { role: status, epoch: String(epoch), strong: false }
   },
-  Picture: Points,
+  Panel: RecoveryPoints,
 } satisfies ProtocolView
 
-function Points({ nodes }: { nodes: readonly ViewedNode[] }) {
+function RecoveryPoints({ nodes }: { nodes: readonly ViewedNode[] }) {
   const rows = nodes.map(({ id, up, state }): GridRow => {
     const { status, now, checkpoints, log, rollbacks } = state as Recoverable
     const points = checkpoints.map(({ events }) => events)

@@ -2,14 +2,14 @@ import type { ResourceManager } from '../../protocols/scheduling/resource-manage
 import { dominantShare } from '../../protocols/scheduling/resources.ts'
 import type { Scheduler } from '../../protocols/scheduling/state.ts'
 import type { ProtocolView } from './protocol-view.ts'
-import { progressColumns, progressOf, standingOfEither, Table } from './task-tables.tsx'
+import { createProgressRow, getWorkerStatus, progressColumns, Table } from './task-tables.tsx'
 
-/** A scheduler: how much of the cluster each user has, and how far the jobs are. */
+/** A scheduler: each user's share of the cluster, and job progress. */
 export default {
   title: 'Shares and jobs',
   kinds: ['resource-manager', 'node-manager'],
-  standing: standingOfEither,
-  Picture: ({ nodes }) =>
+  getStatus: getWorkerStatus,
+  Panel: ({ nodes }) =>
     nodes
       .filter(({ kind }) => kind === 'resource-manager')
       .map(({ id, state }) => <Shares key={id} scheduler={(state as ResourceManager).scheduler} />),
@@ -28,7 +28,7 @@ function Shares({ scheduler: { users, total, sets } }: { scheduler: Scheduler })
   return (
     <>
       <Table columns={['user', 'CPUs', 'memory', 'dominant share']} rows={rows} />
-      <Table columns={['job', ...progressColumns]} rows={Object.values(sets).map(progressOf)} />
+      <Table columns={['job', ...progressColumns]} rows={Object.values(sets).map(createProgressRow)} />
     </>
   )
 }

@@ -5,16 +5,16 @@ import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
 const searchesMax = 8
 
-/** A distributed search: whom the oldest searches wait for, and what each leaf does. */
+/** Distributed search: the leaves that the oldest searches wait for, and each leaf's activity. */
 export default {
   title: 'Searches and leaves',
   kinds: ['search-root', 'search-leaf'],
-  standing(seen) {
-    const state = seen as SearchRoot | SearchLeaf
+  getStatus(rawState) {
+    const state = rawState as SearchRoot | SearchLeaf
     if ('gatherings' in state) return { role: 'root', epoch: '', strong: true }
     return { role: state.running === null ? 'idle' : 'searches', epoch: '', strong: false }
   },
-  Picture: Searches,
+  Panel: Searches,
 } satisfies ProtocolView
 
 function Searches({ nodes }: { nodes: readonly ViewedNode[] }) {
@@ -26,7 +26,7 @@ function Searches({ nodes }: { nodes: readonly ViewedNode[] }) {
       <tbody>
         <tr class={root.up ? '' : 'down'}>
           <th scope="row">root</th>
-          <td>{searches.length} under way</td>
+          <td>{searches.length} in flight</td>
           <td>
             {hedges} hedges for {requests} requests
           </td>
@@ -37,7 +37,9 @@ function Searches({ nodes }: { nodes: readonly ViewedNode[] }) {
             <td>{query.text}</td>
             <td class="open">
               waits {formatTime(root.steadyNow - since)} for{' '}
-              {attempts.flatMap((asked) => asked?.map(({ leaf }) => leaf).join(' or ') ?? []).join(', ')}
+              {attempts
+                .flatMap((shardAttempts) => shardAttempts?.map(({ leaf }) => leaf).join(' or ') ?? [])
+                .join(', ')}
             </td>
           </tr>
         ))}

@@ -1,4 +1,4 @@
-/** What a cell says, and if need be how that stands. */
+/** A cell's text, optionally with a status colour. */
 export type GridCell = string | number | readonly [text: string | number, tone: 'good' | 'open' | 'bad']
 
 export interface GridRow {
@@ -7,9 +7,9 @@ export interface GridRow {
   readonly cells: readonly GridCell[]
 }
 
-const rowsShown = 50
+const maxRows = 50
 
-/** A table with a row for each node, key or range; the first heading is that of their names. */
+/** A table with a row per node, key or range. The first heading labels the row ids. */
 export function StateGrid({ headings, rows }: { headings: readonly string[]; rows: readonly GridRow[] }) {
   return (
     <table class="grid">
@@ -23,22 +23,22 @@ export function StateGrid({ headings, rows }: { headings: readonly string[]; row
         </tr>
       </thead>
       <tbody>
-        {rows.slice(0, rowsShown).map(({ id, up = true, cells }) => (
+        {rows.slice(0, maxRows).map(({ id, up = true, cells }) => (
           <tr key={id} class={up ? '' : 'down'}>
             <th scope="row">{id}</th>
-            {cells.map((cell, place) => {
+            {cells.map((cell, column) => {
               const [text, tone] = typeof cell === 'object' ? cell : [cell, '']
               return (
-                <td key={headings[place + 1]} class={tone}>
+                <td key={headings[column + 1]} class={tone}>
                   {text}
                 </td>
               )
             })}
           </tr>
         ))}
-        {rows.length > rowsShown && (
+        {rows.length > maxRows && (
           <tr>
-            <td colSpan={headings.length}>and {rows.length - rowsShown} more</td>
+            <td colSpan={headings.length}>and {rows.length - maxRows} more</td>
           </tr>
         )}
       </tbody>

@@ -2,26 +2,26 @@ import type { StreamTask } from '../../protocols/checkpointing/streams/state.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 import { type GridRow, StateGrid } from './state-grid.tsx'
 
-/** Streams: the records that wait at each task, and the inputs that a barrier holds up. */
+/** Streams: the records queued at each task, and the inputs blocked by barrier alignment. */
 export default {
   title: 'Tasks of the stream',
   kinds: ['stream-task'],
-  standing(state) {
+  getStatus(state) {
     const { isRunning, blocked, attempt } = state as StreamTask
-    const aligns = blocked.length > 0
+    const isAligning = blocked.length > 0
     return {
-      role: !isRunning ? 'stopped' : aligns ? 'aligns' : 'runs',
+      role: !isRunning ? 'stopped' : isAligning ? 'aligns' : 'runs',
       epoch: String(attempt),
-      strong: aligns,
+      strong: isAligning,
     }
   },
-  Picture: Tasks,
+  Panel: Tasks,
 } satisfies ProtocolView
 
 function Tasks({ nodes }: { nodes: readonly ViewedNode[] }) {
   const rows = nodes.map(({ id, up, state }): GridRow => {
     const { checkpoint, waiting, blocked, published } = state as StreamTask
-    const out = Object.values(published).reduce((sum, { count }) => sum + count, 0)
+    const publishedCount = Object.values(published).reduce((sum, { count }) => sum + count, 0)
     return {
       id,
       up,
@@ -29,7 +29,7 @@ function Tasks({ nodes }: { nodes: readonly ViewedNode[] }) {
         checkpoint,
         waiting.filter(({ type }) => type === 'record').length,
         blocked.length > 0 ? [blocked.join(' '), 'open'] : '',
-        out || '',
+        publishedCount || '',
       ],
     }
   })

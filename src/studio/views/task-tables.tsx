@@ -1,15 +1,15 @@
 import type { Scheduler, TaskSet } from '../../protocols/scheduling/state.ts'
 import type { TaskRunner } from '../../protocols/scheduling/worker.ts'
-import type { Standing } from '../model/marks.ts'
+import type { NodeStatus } from '../model/marks.ts'
 
 /** Rows beyond these are only counted. */
-const rowsAtMost = 40
+const maxRows = 40
 
 export interface Row {
   readonly name: string
   readonly cells: readonly (string | number)[]
   /** The colour of its first cell. */
-  readonly look?: 'good' | 'open' | 'bad' | ''
+  readonly tone?: 'good' | 'open' | 'bad' | ''
   readonly isDown?: boolean
 }
 
@@ -28,19 +28,19 @@ export function Table({ columns, rows }: { columns: readonly string[]; rows: rea
         </tr>
       </thead>
       <tbody>
-        {rows.slice(0, rowsAtMost).map(({ name, cells, look, isDown }) => (
+        {rows.slice(0, maxRows).map(({ name, cells, tone, isDown }) => (
           <tr key={name} class={isDown ? 'down' : ''}>
             <th scope="row">{name}</th>
-            {cells.map((cell, at) => (
-              <td key={columns[at + 1]} class={at === 0 ? look : ''}>
+            {cells.map((cell, column) => (
+              <td key={columns[column + 1]} class={column === 0 ? tone : ''}>
                 {cell}
               </td>
             ))}
           </tr>
         ))}
-        {rows.length > rowsAtMost && (
+        {rows.length > maxRows && (
           <tr>
-            <td colSpan={columns.length}>and {rows.length - rowsAtMost} more</td>
+            <td colSpan={columns.length}>and {rows.length - maxRows} more</td>
           </tr>
         )}
       </tbody>
@@ -50,13 +50,13 @@ export function Table({ columns, rows }: { columns: readonly string[]; rows: rea
 
 export const progressColumns = ['done', 'running', 'idle']
 
-export function progressOf({ name, counts: { completed, inProgress, idle }, tasks }: TaskSet): Row {
-  const look = completed === tasks.length ? 'good' : inProgress > 0 ? 'open' : ''
-  return { name, look, cells: [`${completed}/${tasks.length}`, inProgress, idle] }
+export function createProgressRow({ name, counts: { completed, inProgress, idle }, tasks }: TaskSet): Row {
+  const tone = completed === tasks.length ? 'good' : inProgress > 0 ? 'open' : ''
+  return { name, tone, cells: [`${completed}/${tasks.length}`, inProgress, idle] }
 }
 
-/** How busy a worker of any framework is; of a master there is nothing to say. */
-export function standingOfEither(state: unknown): Standing | null {
+/** A worker's number of running tasks, in any framework; `null` for a master. */
+export function getWorkerStatus(state: unknown): NodeStatus | null {
   const node = state as { readonly scheduler: Scheduler } | TaskRunner
   if ('scheduler' in node) return null
   const { length } = Object.keys(node.attempts)

@@ -1,31 +1,37 @@
-import { isOpen, type Site, type Standing as SiteStanding } from '../../protocols/three-phase-commit/site.ts'
+import {
+  isOpen,
+  type Site,
+  type TransactionState as SiteStanding,
+} from '../../protocols/three-phase-commit/site.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 import { TransactionTable } from './transaction-table.tsx'
 
-/** Three-phase commit: how each transaction stands at each site. */
+/** Three-phase commit: each transaction's status at each site. */
 export default {
   title: 'Transactions of three-phase commit',
   kinds: ['three-phase-commit'],
-  standing(state) {
-    const standings = Object.values((state as Site).transactions)
-    const open = standings.find(isOpen)
+  getStatus(state) {
+    const transactions = Object.values((state as Site).transactions)
+    const open = transactions.find(isOpen)
     if (open) return { role: open.round ? 'coordinates' : open.status, epoch: '', strong: true }
-    return { role: standings.at(-1)?.status ?? 'idle', epoch: '', strong: false }
+    return { role: transactions.at(-1)?.status ?? 'idle', epoch: '', strong: false }
   },
-  Picture: Transactions,
+  Panel: Transactions,
 } satisfies ProtocolView
 
 function Transactions({ nodes }: { nodes: readonly ViewedNode[] }) {
-  const namesIn = (state: unknown) => Object.keys((state as Site).transactions)
-  const standingOf = (state: unknown, name: string) => inWords((state as Site).transactions[name])
-  return <TransactionTable nodes={nodes} namesIn={namesIn} standingOf={standingOf} />
+  const listTransactions = (state: unknown) => Object.keys((state as Site).transactions)
+  const describeStatus = (state: unknown, name: string) => formatStatus((state as Site).transactions[name])
+  return (
+    <TransactionTable nodes={nodes} listTransactions={listTransactions} describeStatus={describeStatus} />
+  )
 }
 
-function inWords(standing: SiteStanding | undefined): [tone: string, text: string] {
-  if (standing === undefined) return ['', '']
-  if (!isOpen(standing)) return standing.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
-  const { status, round, recovered } = standing
-  const what = status === 'committable' ? 'pre-committed' : '? voted yes'
-  if (round) return ['open', `${what}; waits for ${round.awaits}`]
-  return ['open', recovered ? `${what}; recovers` : what]
+function formatStatus(transaction: SiteStanding | undefined): [tone: string, text: string] {
+  if (transaction === undefined) return ['', '']
+  if (!isOpen(transaction)) return transaction.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
+  const { status, round, recovered } = transaction
+  const label = status === 'committable' ? 'pre-committed' : '? voted yes'
+  if (round) return ['open', `${label}; waits for ${round.awaits}`]
+  return ['open', recovered ? `${label}; recovers` : label]
 }

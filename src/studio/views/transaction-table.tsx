@@ -1,20 +1,20 @@
 import type { ViewedNode } from './protocol-view.ts'
 
-/** How many transactions are shown, the latest. */
-const most = 10
+/** Only the most recent transactions are shown. */
+const maxTransactions = 10
 
 interface TransactionTableProps {
   readonly nodes: readonly ViewedNode[]
   /** The transactions that a site knows of. */
-  readonly namesIn: (state: unknown) => readonly string[]
-  /** How a transaction stands at a site: its tone, and in words. */
-  readonly standingOf: (state: unknown, transaction: string) => [tone: string, text: string]
+  readonly listTransactions: (state: unknown) => readonly string[]
+  /** A transaction's status at a site, as a CSS class and text. */
+  readonly describeStatus: (state: unknown, transaction: string) => [tone: string, text: string]
 }
 
-/** How each transaction stands at each site. */
-export function TransactionTable({ nodes, namesIn, standingOf }: TransactionTableProps) {
-  const names = new Set(nodes.flatMap(({ state }) => namesIn(state)))
-  const shown = [...names].slice(-most)
+/** Each transaction's status at each site. */
+export function TransactionTable({ nodes, listTransactions, describeStatus }: TransactionTableProps) {
+  const names = new Set(nodes.flatMap(({ state }) => listTransactions(state)))
+  const shown = [...names].slice(-maxTransactions)
   if (shown.length === 0) return <p class="empty">No transaction has begun.</p>
   return (
     <table class="grid">
@@ -33,7 +33,7 @@ export function TransactionTable({ nodes, namesIn, standingOf }: TransactionTabl
           <tr key={transaction}>
             <th scope="row">{transaction}</th>
             {nodes.map(({ id, state }) => {
-              const [tone, text] = standingOf(state, transaction)
+              const [tone, text] = describeStatus(state, transaction)
               return (
                 <td key={id} class={tone}>
                   {text}

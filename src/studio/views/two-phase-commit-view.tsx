@@ -1,43 +1,45 @@
 import type { Coordinator } from '../../protocols/two-phase-commit/coordinator.ts'
 import type { Participant } from '../../protocols/two-phase-commit/participant.ts'
-import type { Standing } from '../model/marks.ts'
+import type { NodeStatus } from '../model/marks.ts'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 import { TransactionTable } from './transaction-table.tsx'
 
-/** Two-phase commit: how each transaction stands at each site. */
+/** Two-phase commit: each transaction's status at each site. */
 export default {
   title: 'Transactions of two-phase commit',
   kinds: ['coordinator', 'participant'],
-  standing(state): Standing | null {
+  getStatus(state): NodeStatus | null {
     if (isCoordinator(state)) {
       const [voting, committed] = [Object.keys(state.voting).length, Object.keys(state.committed).length]
       if (voting > 0) return { role: 'voting', epoch: '', strong: true }
       return { role: committed > 0 ? 'committing' : 'idle', epoch: '', strong: committed > 0 }
     }
-    const standings = Object.values((state as Participant).transactions)
-    const uncertain = standings.filter(({ status }) => status === 'uncertain').length
+    const transactions = Object.values((state as Participant).transactions)
+    const uncertain = transactions.filter(({ status }) => status === 'uncertain').length
     if (uncertain > 0) return { role: 'uncertain', epoch: '', strong: true }
-    return { role: standings.at(-1)?.status ?? 'idle', epoch: '', strong: false }
+    return { role: transactions.at(-1)?.status ?? 'idle', epoch: '', strong: false }
   },
-  Picture: Transactions,
+  Panel: Transactions,
 } satisfies ProtocolView
 
 function Transactions({ nodes }: { nodes: readonly ViewedNode[] }) {
-  return <TransactionTable nodes={nodes} namesIn={namesIn} standingOf={standingOf} />
+  return (
+    <TransactionTable nodes={nodes} listTransactions={listTransactions} describeStatus={describeStatus} />
+  )
 }
 
 function isCoordinator(state: unknown): state is Coordinator {
   return typeof state === 'object' && state !== null && 'voting' in state
 }
 
-function namesIn(state: unknown): string[] {
+function listTransactions(state: unknown): string[] {
   if (!isCoordinator(state)) return Object.keys((state as Participant).transactions)
   const logged = [...state.log, ...state.tail].map(({ transaction }) => transaction)
   return [...logged, ...Object.keys(state.voting), ...Object.keys(state.committed)]
 }
 
-/** How a transaction stands at a site: its tone, and in words. */
-function standingOf(state: unknown, transaction: string): [tone: string, text: string] {
+/** A transaction's status at a site, as a CSS class and text. */
+function describeStatus(state: unknown, transaction: string): [tone: string, text: string] {
   if (isCoordinator(state)) {
     const voting = state.voting[transaction]
     if (voting) return ['open', `${voting.yes.length} of ${voting.participants.length} voted yes`]
@@ -47,8 +49,8 @@ function standingOf(state: unknown, transaction: string): [tone: string, text: s
     if (last === undefined) return ['', '']
     return last.type === 'abort' ? ['bad', '✗ abort'] : ['good', '✓ commit, done']
   }
-  const standing = (state as Participant).transactions[transaction]
-  if (standing === undefined) return ['', '']
-  if (standing.status === 'uncertain') return ['open', '? voted yes']
-  return standing.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
+  const record = (state as Participant).transactions[transaction]
+  if (record === undefined) return ['', '']
+  if (record.status === 'uncertain') return ['open', '? voted yes']
+  return record.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
 }

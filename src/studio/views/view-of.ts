@@ -1,16 +1,19 @@
 import type { RecordedNode } from '../../explore/recording/recording.ts'
-import { type Standing, standingByFields, usualStanding } from '../model/marks.ts'
-import { carriedViews } from './carried-views.ts'
+import { getStatusFromFields, inferStatus, type NodeStatus } from '../model/marks.ts'
+import { embeddedViews } from './carried-views.ts'
 
-/** What a node is, by the fields that its protocol names, its view, or else by the usual names of its fields. */
-export function standingOf({ id, kind, lane }: RecordedNode, state: unknown): Standing | null {
-  if (lane) return standingByFields(lane, state)
-  const view = carriedViews.find(({ kinds }) => kinds.includes(kind))
-  if (!view) return usualStanding(state)
+/**
+ * A node's role and epoch: from its declared `lane` fields, else its protocol view, else
+ * conventional field names.
+ */
+export function getNodeStatus({ id, kind, lane }: RecordedNode, state: unknown): NodeStatus | null {
+  if (lane) return getStatusFromFields(lane, state)
+  const view = embeddedViews.find(({ kinds }) => kinds.includes(kind))
+  if (!view) return inferStatus(state)
   try {
-    return view.standing(state, id)
+    return view.getStatus(state, id)
   } catch {
-    // A protocol of the reader's own may have a kind of the same name, and other states.
-    return usualStanding(state)
+    // A user's protocol may reuse a built-in kind name with a different state shape.
+    return inferStatus(state)
   }
 }

@@ -3,15 +3,18 @@ import { shortJson } from '../../trace/short-json.ts'
 import { LogBoxes } from './log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** Viewstamped replication: each replica's log in the colour of the view that it is of, the committed part filled. */
+/**
+ * Viewstamped replication: each replica's log, coloured by its last normal view and filled where
+ * committed.
+ */
 export default {
   title: 'Logs of viewstamped replication',
   kinds: ['viewstamped-replication'],
-  standing(state) {
+  getStatus(state) {
     const { status, viewNumber } = state as ViewstampedReplica
     return { role: roles[status.type], epoch: String(viewNumber), strong: status.type === 'primary' }
   },
-  Picture: Logs,
+  Panel: Logs,
 } satisfies ProtocolView
 
 const roles: Readonly<Record<ViewstampedReplica['status']['type'], string>> = {
@@ -33,13 +36,13 @@ function Logs({ nodes }: { nodes: readonly ViewedNode[] }) {
           up,
           note: `${roles[status.type]}, view ${viewNumber}`,
           first,
-          boxes: log.map((entry, place) => {
-            const isSettled = first + place <= commitNumber
+          boxes: log.map((entry, offset) => {
+            const isCommitted = first + offset <= commitNumber
             return {
               text: String(lastNormalView),
               epoch: String(lastNormalView),
-              isSettled,
-              title: `operation ${first + place}: ${shortJson(entry, 120)}${isSettled ? ', committed' : ''}`,
+              isCommitted,
+              title: `operation ${first + offset}: ${shortJson(entry, 120)}${isCommitted ? ', committed' : ''}`,
             }
           }),
         }

@@ -5,12 +5,12 @@ import { shortJson } from '../../trace/short-json.ts'
 import { LogBoxes } from './log-boxes.tsx'
 import type { ProtocolView, ViewedNode } from './protocol-view.ts'
 
-/** ZooKeeper: each server's history by epochs, and the znodes and sessions that it has come to. */
+/** ZooKeeper: each server's history by epoch, and the resulting znodes and sessions. */
 export default {
   title: 'Servers of ZooKeeper',
   kinds: ['zookeeper', 'zab'],
-  standing(state) {
-    const { role, currentEpoch } = zabOf(state)
+  getStatus(state) {
+    const { role, currentEpoch } = getZabState(state)
     const isReady = role.type === 'looking' || role.phase === 'broadcast'
     return {
       role: isReady ? role.type : `${role.type}: ${role.phase}`,
@@ -18,7 +18,7 @@ export default {
       strong: role.type === 'leading',
     }
   },
-  Picture: Ensemble,
+  Panel: Ensemble,
 } satisfies ProtocolView
 
 function Ensemble({ nodes }: { nodes: readonly ViewedNode[] }) {
@@ -27,18 +27,18 @@ function Ensemble({ nodes }: { nodes: readonly ViewedNode[] }) {
     <>
       <LogBoxes
         rows={nodes.map(({ id, up, state }) => {
-          const { history, purged, lastCommitted, role, currentEpoch } = zabOf(state)
+          const { history, purged, lastCommitted, role, currentEpoch } = getZabState(state)
           const committed = lastCommitted - purged.length
           return {
             id,
             up,
             note: `${role.type}, epoch ${currentEpoch}`,
             first: purged.length + 1,
-            boxes: history.map(({ zxid: [epoch, counter], value }, place) => ({
+            boxes: history.map(({ zxid: [epoch, counter], value }, offset) => ({
               text: String(epoch),
               epoch: String(epoch),
-              isSettled: place < committed,
-              title: `zxid ${epoch}.${counter}: ${shortJson(value, 120)}${place < committed ? ', committed' : ''}`,
+              isCommitted: offset < committed,
+              title: `zxid ${epoch}.${counter}: ${shortJson(value, 120)}${offset < committed ? ', committed' : ''}`,
             })),
           }
         })}
@@ -49,18 +49,18 @@ function Ensemble({ nodes }: { nodes: readonly ViewedNode[] }) {
   )
 }
 
-/** As the server that is furthest has them, with the sessions by which clients are at any. */
+/** The znodes of the most up-to-date server, with the sessions of clients at any server. */
 function Znodes({ servers }: { servers: readonly ViewedNode[] }) {
   const latest = servers.reduce((best, server) =>
-    isAfter(serverOf(server).lastZxid, serverOf(best).lastZxid) ? server : best,
+    isAfter(getServer(server).lastZxid, getServer(best).lastZxid) ? server : best,
   )
-  const { znodes, sessions } = serverOf(latest).tree
+  const { znodes, sessions } = getServer(latest).tree
   const clients = servers.flatMap((server) =>
-    Object.values(serverOf(server).clients).map(({ session, isConnected, watches }) => {
+    Object.values(getServer(server).clients).map(({ session, isConnected, watches }) => {
       return { session, at: isConnected ? server.id : null, watched: Object.values(watches).flat() }
     }),
   )
-  // In the order of their creation, as queues stand; and one may watch for a znode that is not there yet.
+  // Creation order, which is also queue order. A watch may be on a znode that does not exist yet.
   const paths = new Set([...Object.keys(znodes), ...clients.flatMap(({ watched }) => watched)])
   return (
     <>
@@ -69,7 +69,7 @@ function Znodes({ servers }: { servers: readonly ViewedNode[] }) {
           <tr>
             <th scope="col">Znode, as {latest.id} has it</th>
             <th scope="col">Data</th>
-            <th scope="col">Goes with</th>
+            <th scope="col">Ephemeral owner</th>
             <th scope="col">Watched by</th>
           </tr>
         </thead>
@@ -111,12 +111,12 @@ function Znodes({ servers }: { servers: readonly ViewedNode[] }) {
   )
 }
 
-function serverOf({ state }: ViewedNode): ZookeeperServer {
+function getServer({ state }: ViewedNode): ZookeeperServer {
   return state as ZookeeperServer
 }
 
-/** Zab serves alone, and as a part of ZooKeeper. */
-function zabOf(state: unknown): ZabServer {
+/** Zab runs either standalone or nested in ZooKeeper. */
+function getZabState(state: unknown): ZabServer {
   const { parts } = state as { readonly parts?: { readonly zab: { '': { readonly state: ZabServer } } } }
   return parts?.zab[''].state ?? (state as ZabServer)
 }

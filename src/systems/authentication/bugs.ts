@@ -1,7 +1,7 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** Authenticated messages with one rule broken, by the names that the option `bug` of `correspondent` takes. */
+/** Planted bugs, each breaking one rule. Pass a key as the `bug` option of `correspondent`. */
 export const authenticationBugs = {
   'leaves-out-the-receiver': {
     id: 'AU1',

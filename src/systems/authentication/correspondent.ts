@@ -1,5 +1,5 @@
 import { type Arrivals, checkArrivals, evenly } from '../../node/arrivals.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -14,32 +14,41 @@ import {
   newEndpoint,
   type Sealed,
   type SealVerdict,
-  sealBy,
-  unsealBy,
+  sealWithRules,
+  unsealWithRules,
 } from './endpoint.ts'
 import { rules } from './rules.ts'
 
-/** How a correspondent is set up. */
+/** Options of `correspondent`. */
 export interface CorrespondentOptions extends EndpointOptions {
-  /** When it writes to one of the others; `evenly(50)` unless told. */
+  /**
+   * When it sends a message to a random peer.
+   * @defaultValue `evenly(50)`
+   */
   readonly arrivals?: Arrivals
-  /** Who carries its messages, such as a `meddler`; they go straight unless told. */
+  /** A relay for its messages, such as a `meddler`. By default they are sent directly. */
   readonly via?: NodeId
-  /** After how many messages it takes the next secret, while there is one; 100 unless told. */
+  /**
+   * Rotates to the next secret, if there is one, after this many messages.
+   * @defaultValue 100
+   */
   readonly changeKeyAfter?: number
   /** A planted bug, by its name in `authenticationBugs`. */
   readonly bug?: AuthenticationBug
 }
 
-/** A node that exchanges sealed letters with the others of its kind. */
+/** State of a node that exchanges authenticated messages ("letters") with its peers. */
 export interface Correspondent {
   endpoint: Endpoint
   letters: number
-  /** What it has sent and received since it started, for properties and the page. */
+  /**
+   * Messages sent and received since boot, each with its outcome (`fate`). For properties and the
+   * viewer.
+   */
   readonly log: { readonly fate: 'sent' | SealVerdict; readonly sealed: Sealed }[]
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   ...endpointOptions,
   arrivals: checkArrivals(evenly(50)),
   via: is.nullable(is.name()),
@@ -48,7 +57,7 @@ const checked = is.settings({
 })
 
 function resolveCorrespondentOptions(options: CorrespondentOptions) {
-  const { bug, ...settings } = checked(options, 'correspondent')
+  const { bug, ...settings } = parseOptions(options, 'correspondent')
   return { ...settings, rules: withBug(rules, authenticationBugs, bug ?? undefined) }
 }
 
@@ -71,7 +80,7 @@ const node = defineNode<Correspondent, Sealed, ReturnType<typeof resolveCorrespo
         const { via, changeKeyAfter, secrets } = ctx.options
         ctx.after(ctx.options.arrivals, 'write')
         const letter = { type: 'letter', text: `letter ${++state.letters} of ${ctx.self}` }
-        const sealed = sealBy(ctx.options.rules, endpoint, ctx.randomPeer(), letter)
+        const sealed = sealWithRules(ctx.options.rules, endpoint, ctx.randomPeer(), letter)
         log.push({ fate: 'sent', sealed })
         ctx.send(via ?? sealed.to, sealed)
         if (state.letters % changeKeyAfter !== 0 || endpoint.keyId + 1 === secrets.length) return
@@ -81,9 +90,9 @@ const node = defineNode<Correspondent, Sealed, ReturnType<typeof resolveCorrespo
     },
     on: {
       sealed({ endpoint, log }, sealed, ctx) {
-        const fate = unsealBy(ctx.options.rules, endpoint, sealed)
-        log.push({ fate, sealed })
-        if (fate !== 'accepted') ctx.note(`a message is refused as ${fate}`)
+        const verdict = unsealWithRules(ctx.options.rules, endpoint, sealed)
+        log.push({ fate: verdict, sealed })
+        if (verdict !== 'accepted') ctx.note(`a message is refused as ${verdict}`)
         else if (sealed.number < endpoint.inbound[sealed.from]!.highest)
           ctx.note('a late message is accepted')
       },
@@ -91,8 +100,8 @@ const node = defineNode<Correspondent, Sealed, ReturnType<typeof resolveCorrespo
   },
 )
 
-/** Writes sealed letters to the others of its kind, and judges what comes. */
-export const correspondent: NodeFactory<Correspondent, CorrespondentOptions> = configured(
+/** A node that sends authenticated messages to its peers and verifies those it receives. */
+export const correspondent: NodeFactory<Correspondent, CorrespondentOptions> = withParsedOptions(
   node,
   resolveCorrespondentOptions,
 )

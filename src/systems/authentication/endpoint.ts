@@ -5,67 +5,85 @@ import * as is from '../../options/checks.ts'
 import { isFresh, newWindow, type ReplayWindow } from '../../problems/authenticated-messages.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** A message with the proof of who sent it to whom. Anybody can read it. */
+/**
+ * A message with a MAC (`tag`) over its sender, receiver, number and content. It is not encrypted.
+ */
 export interface Sealed<Content extends AnyMessage = AnyMessage> {
   readonly type: 'sealed'
   readonly from: NodeId
-  /** For whoever carries it: the receiver puts its own name under the MAC. */
+  /** For routing only: the receiver verifies the MAC with its own id. */
   readonly to: NodeId
-  /** Which of the secrets its key comes from. */
+  /** Index of the secret that the key is derived from. */
   readonly keyId: number
   readonly number: number
   readonly content: Content
   readonly tag: string
 }
 
-/** What a receiver makes of a message. */
+/** The result of verifying a message. */
 export type SealVerdict = 'accepted' | 'forged' | 'replayed' | 'too old' | 'under a retired key'
 
-/** What all who talk to each other agree on. */
+/** Settings that all communicating endpoints must share. */
 export interface EndpointOptions {
-  /** What keys are made from, in the order in which `changeKey` takes them. */
+  /** Shared secrets for deriving keys, in the order in which `changeKey` rotates through them. */
   readonly secrets: readonly string[]
-  /** A message that is so many numbers behind the highest is too old; 64 unless told. */
+  /**
+   * Size of the replay window: a message this far behind the highest number is too old.
+   * @defaultValue 64
+   */
   readonly windowSize?: number
 }
 
-/** What a receiver knows of one sender. */
+/** A receiver's replay-protection state for one sender. */
 export interface Inbound extends ReplayWindow {
-  /** The lowest number that has come under each key: from there on, earlier keys are retired. */
+  /**
+   * The lowest sequence number seen under each key. From that number on, earlier keys are rejected.
+   */
   readonly firstUnderKey: Record<number, number>
 }
 
-/** One node's end of all its channels: plain data, for a persistent field. */
+/**
+ * One node's state for all its authenticated channels. Plain data, meant for a persistent field.
+ */
 export interface Endpoint extends Required<EndpointOptions> {
   readonly self: NodeId
   keyId: number
-  /** The last number that each receiver was sent. */
+  /** The last sequence number sent to each receiver. */
   readonly sent: Record<NodeId, number>
   inbound: Record<NodeId, Inbound>
 }
 
 export const endpointOptions = { secrets: is.names(), windowSize: is.integer(64) }
 
-/** The endpoint of a node that has sent and received nothing. @throws UsageError for options that make no sense. */
+/**
+ * Creates an endpoint with no history.
+ * @throws UsageError if the options are invalid.
+ */
 export function newEndpoint(self: NodeId, options: EndpointOptions): Endpoint {
   return { ...is.settings(endpointOptions)(options, 'newEndpoint'), self, keyId: 0, sent: {}, inbound: {} }
 }
 
-/** Numbers a message, and puts it under the MAC with its sender and its receiver. */
+/** Assigns the next sequence number and computes the MAC. */
 export function seal<Content extends AnyMessage>(
   endpoint: Endpoint,
   to: NodeId,
   content: Content,
 ): Sealed<Content> {
-  return sealBy(rules, endpoint, to, content)
+  return sealWithRules(rules, endpoint, to, content)
 }
 
-/** Judges whatever has come as a sealed message. Only what is `accepted` may be used, and only that changes the endpoint. */
+/**
+ * Verifies a received message. Use the content only if the result is `accepted`; no other result
+ * changes the endpoint.
+ */
 export function unseal(endpoint: Endpoint, sealed: Sealed): SealVerdict {
-  return unsealBy(rules, endpoint, sealed)
+  return unsealWithRules(rules, endpoint, sealed)
 }
 
-/** Seals with the next secret from now on. @throws UsageError when there is none. */
+/**
+ * Rotates to the next secret.
+ * @throws UsageError if there is none.
+ */
 export function changeKey(endpoint: Endpoint): void {
   if (endpoint.keyId + 1 === endpoint.secrets.length)
     throw new UsageError(
@@ -74,17 +92,17 @@ export function changeKey(endpoint: Endpoint): void {
   endpoint.keyId++
 }
 
-function tagOf(
-  by: Rules,
+function computeTag(
+  activeRules: Rules,
   { secrets }: Endpoint,
   { from, to, keyId, number, content }: Omit<Sealed, 'tag'>,
 ): string {
-  const ends = by.ends(from, to)
-  return hmac(hmac(secrets[keyId]!, ends), [ends, by.signedNumber(number), content])
+  const ends = activeRules.ends(from, to)
+  return hmac(hmac(secrets[keyId]!, ends), [ends, activeRules.signedNumber(number), content])
 }
 
-export function sealBy<Content extends AnyMessage>(
-  by: Rules,
+export function sealWithRules<Content extends AnyMessage>(
+  activeRules: Rules,
   endpoint: Endpoint,
   to: NodeId,
   content: Content,
@@ -92,14 +110,17 @@ export function sealBy<Content extends AnyMessage>(
   const { self: from, keyId, sent } = endpoint
   sent[to] = (sent[to] ?? 0) + 1
   const message = { type: 'sealed', from, to, keyId, number: sent[to], content } as const
-  return { ...message, tag: tagOf(by, endpoint, message) }
+  return { ...message, tag: computeTag(activeRules, endpoint, message) }
 }
 
-export function unsealBy(by: Rules, endpoint: Endpoint, sealed: Sealed): SealVerdict {
+export function unsealWithRules(activeRules: Rules, endpoint: Endpoint, sealed: Sealed): SealVerdict {
   if (!isWellFormed(sealed, endpoint)) return 'forged'
-  const isReal = by.tagsMatch(sealed.tag, tagOf(by, endpoint, { ...sealed, to: endpoint.self }))
-  if (isReal) return admit(endpoint, sealed)
-  if (by.movesWindowFirst()) admit(endpoint, sealed)
+  const isAuthentic = activeRules.tagsMatch(
+    sealed.tag,
+    computeTag(activeRules, endpoint, { ...sealed, to: endpoint.self }),
+  )
+  if (isAuthentic) return admit(endpoint, sealed)
+  if (activeRules.movesWindowFirst()) admit(endpoint, sealed)
   return 'forged'
 }
 
@@ -113,11 +134,13 @@ function isWellFormed({ from, keyId, number, content, tag }: Sealed, { secrets }
 
 function admit({ inbound, windowSize }: Endpoint, { from, keyId, number }: Sealed): SealVerdict {
   inbound[from] ??= { ...newWindow(), firstUnderKey: {} }
-  const known = inbound[from]
-  if (Object.entries(known.firstUnderKey).some(([later, first]) => +later > keyId && number >= first))
+  const window = inbound[from]
+  if (
+    Object.entries(window.firstUnderKey).some(([laterKeyId, first]) => +laterKeyId > keyId && number >= first)
+  )
     return 'under a retired key'
-  if (!isFresh(known, number, windowSize))
-    return number <= known.highest - windowSize ? 'too old' : 'replayed'
-  known.firstUnderKey[keyId] = Math.min(number, known.firstUnderKey[keyId] ?? number)
+  if (!isFresh(window, number, windowSize))
+    return number <= window.highest - windowSize ? 'too old' : 'replayed'
+  window.firstUnderKey[keyId] = Math.min(number, window.firstUnderKey[keyId] ?? number)
   return 'accepted'
 }

@@ -1,5 +1,5 @@
 import type { Random } from '../../kernel/random.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -7,61 +7,68 @@ import * as is from '../../options/checks.ts'
 import type { Sealed } from './endpoint.ts'
 
 /**
- * What is made of a recorded message: it is sent again; under a higher number; to a third node; back to its sender; with
- * other content; or with other content and a tag of one digit or none.
+ * An attack on a recorded message: resend it (`replay`), raise its number (`renumber`), send it to
+ * a third node (`redirect`) or back to its sender (`reflect`), change its content (`rewrite`), or
+ * change its content and cut the tag to at most one digit (`truncate`).
  */
 export type Trick = 'replay' | 'renumber' | 'redirect' | 'reflect' | 'rewrite' | 'truncate'
 
-/** What a meddler tries, and how often. */
+/** Options of `meddler`. */
 export interface MeddlerOptions {
-  /** All unless told. */
+  /**
+   * The attacks to use.
+   * @defaultValue all
+   */
   readonly tricks?: readonly Trick[]
-  /** With which share of the messages that it carries it sends one of its own; `percent(50)` unless told. */
+  /**
+   * Probability, in parts per million, of adding a forgery per relayed message.
+   * @defaultValue `percent(50)`
+   */
   readonly often?: number
 }
 
-/** What a meddler has carried last. */
+/** State of a man in the middle: the most recently relayed messages. */
 export interface Meddler {
   recorded: Sealed[]
 }
 
-const recordedMax = 8
-const content = { type: 'letter', text: 'pay the meddler' }
+const maxRecorded = 8
+const forgedContent = { type: 'letter', text: 'pay the meddler' }
 
-const tricks: Readonly<Record<Trick, (sealed: Sealed, random: Random, somebody: NodeId) => Sealed>> = {
+const tricks: Readonly<Record<Trick, (sealed: Sealed, random: Random, thirdParty: NodeId) => Sealed>> = {
   replay: (sealed) => sealed,
   renumber: (sealed, random) => ({ ...sealed, number: sealed.number + random.int(1, 1_000) }),
   redirect: (sealed, _random, to) => ({ ...sealed, to }),
   reflect: (sealed) => ({ ...sealed, from: sealed.to, to: sealed.from }),
-  rewrite: (sealed) => ({ ...sealed, content }),
+  rewrite: (sealed) => ({ ...sealed, content: forgedContent }),
   truncate: (sealed, random) => ({
     ...sealed,
-    content,
-    number: sealed.number + recordedMax,
+    content: forgedContent,
+    number: sealed.number + maxRecorded,
     tag: sealed.tag.slice(0, random.int(0, 1)),
   }),
 }
 
-const all = Object.keys(tricks) as Trick[]
+const allTricks = Object.keys(tricks) as Trick[]
 
-const checked = is.settings({
+const parseOptions = is.settings({
   tricks: is.satisfying<readonly Trick[]>(
-    `a list of some of ${all.join(', ')}`,
-    (given) => Array.isArray(given) && given.length > 0 && given.every((trick) => all.includes(trick)),
-    all,
+    `a list of some of ${allTricks.join(', ')}`,
+    (value) => Array.isArray(value) && value.length > 0 && value.every((trick) => allTricks.includes(trick)),
+    allTricks,
   ),
   often: is.perMillion(500_000),
 })
 
-const node = defineNode<Meddler, Sealed, ReturnType<typeof checked>>('meddler', {
+const node = defineNode<Meddler, Sealed, ReturnType<typeof parseOptions>>('meddler', {
   initial: () => ({ recorded: [] }),
   on: {
     sealed(state, sealed, ctx) {
       const { random, options } = ctx
-      // Intruders change what it is to carry, too.
+      // Intrusion faults may have altered the address, so validate it.
       const deliver = (message: Sealed) =>
         message.to !== ctx.self && ctx.nodes.includes(message.to) && ctx.send(message.to, message)
-      state.recorded = [...state.recorded, sealed].slice(-recordedMax)
+      state.recorded = [...state.recorded, sealed].slice(-maxRecorded)
       if (random.chance(options.often))
         deliver(tricks[random.pick(options.tricks)](random.pick(state.recorded), random, sealed.to))
       deliver(sealed)
@@ -69,7 +76,11 @@ const node = defineNode<Meddler, Sealed, ReturnType<typeof checked>>('meddler', 
   },
 })
 
-/** Carries sealed messages, and adds some of its own. Unlike `intrusions` it knows their form; it holds no key either. */
-export const meddler: NodeFactory<Meddler, MeddlerOptions> = configured(node, (options: MeddlerOptions) =>
-  checked(options, 'meddler'),
+/**
+ * A man in the middle that relays sealed messages and adds forgeries. Unlike `intrusions`, it knows
+ * the message format; like them, it has no key.
+ */
+export const meddler: NodeFactory<Meddler, MeddlerOptions> = withParsedOptions(
+  node,
+  (options: MeddlerOptions) => parseOptions(options, 'meddler'),
 )

@@ -1,18 +1,18 @@
 import type { Bytes } from '../../kernel/bytes.ts'
 import type { Chunk } from './records.ts'
 
-/** The partitions in a worker's memory, by datasets, the least recently used first. */
+/** A worker's cached partitions, grouped by dataset, least recently used first. */
 export type Cache = Record<
   string,
   { bytes: Bytes; readonly ids: string[]; readonly chunks: Record<string, Chunk> }
 >
 
-/** The first two parts of the name of a partition: `0/rdd3`. */
-export const datasetOf = (id: string): string => id.split('/', 2).join('/')
+/** The first two segments of a partition id: `0/rdd3`. */
+export const getDatasetId = (id: string): string => id.split('/', 2).join('/')
 
 /** Reads a partition, which counts as a use of its dataset. */
 export function readCached(cache: Cache, id: string): Chunk | null {
-  const name = datasetOf(id)
+  const name = getDatasetId(id)
   const dataset = cache[name]
   if (dataset === undefined) return null
   delete cache[name]
@@ -21,23 +21,24 @@ export function readCached(cache: Cache, id: string): Chunk | null {
 }
 
 /**
- * Keeps a partition; those that were evicted for it, or `null` when it does not fit. Partitions of its own dataset stay: a scan of
- * one that is too large would else evict each just before it is needed.
+ * Caches a partition and returns the evicted ids, or `null` if it does not fit. Never evicts from
+ * the same dataset: a scan of an oversized dataset would evict each partition just before it is
+ * needed.
  */
-export function keep(cache: Cache, id: string, chunk: Chunk, size: Bytes): string[] | null {
-  const name = datasetOf(id)
-  const own = cache[name] ?? { bytes: 0, ids: [], chunks: {} }
-  if (own.bytes + chunk.bytes > size) return null
-  own.bytes += chunk.bytes
-  own.ids.push(id)
-  own.chunks[id] = chunk
+export function cachePartition(cache: Cache, id: string, chunk: Chunk, size: Bytes): string[] | null {
+  const name = getDatasetId(id)
+  const dataset = cache[name] ?? { bytes: 0, ids: [], chunks: {} }
+  if (dataset.bytes + chunk.bytes > size) return null
+  dataset.bytes += chunk.bytes
+  dataset.ids.push(id)
+  dataset.chunks[id] = chunk
   delete cache[name]
-  const evicted = size === Infinity ? [] : shrink(cache, size - own.bytes)
-  cache[name] = own
+  const evicted = size === Infinity ? [] : evictDownTo(cache, size - dataset.bytes)
+  cache[name] = dataset
   return evicted
 }
 
-function shrink(cache: Cache, size: Bytes): string[] {
+function evictDownTo(cache: Cache, size: Bytes): string[] {
   const evicted: string[] = []
   let excess = Object.values(cache).reduce((sum, { bytes }) => sum + bytes, -size)
   for (const [name, dataset] of Object.entries(cache)) {

@@ -9,11 +9,11 @@ import type { MachineOptions } from '../../node/machine.ts'
 import * as is from '../../options/checks.ts'
 import {
   checkFactor,
+  resolveSchedulerSettings,
   type SchedulerOptions,
   type SchedulerSettings,
   type Submission,
-  schedulerExpectations,
-  schedulerSettings,
+  schedulerOptionChecks,
   validateSubmissions,
 } from '../../protocols/scheduling/options.ts'
 import { fits } from '../../protocols/scheduling/resources.ts'
@@ -21,27 +21,45 @@ import type { WorkerSettings } from '../../protocols/scheduling/worker.ts'
 import { hdfsCluster } from '../hdfs/cluster.ts'
 import type { HdfsOptions } from '../hdfs/options.ts'
 import type { HdfsClientOptions } from '../hdfs/requests.ts'
-import { chunkOf, type Records } from './records.ts'
+import { createChunk, type Records } from './records.ts'
 
-/** The machines, the data and the scheduler, which MapReduce and Spark take alike; all of it optional. */
+/** Options for machines, data and scheduling, shared by MapReduce and Spark. */
 export interface BatchClusterOptions extends SchedulerOptions {
-  /** 2 unless told. */
+  /** @defaultValue 2 */
   readonly racks?: number
-  /** 2 unless told. */
+  /** @defaultValue 2 */
   readonly machinesPerRack?: number
-  /** Of each worker; 2 unless told. */
+  /**
+   * CPUs per worker.
+   * @defaultValue 2
+   */
   readonly cpus?: number
-  /** Of each worker, in the units of jobs' demands; one for each CPU unless told. */
+  /**
+   * Memory per worker, in the same units as a job's `demand`.
+   * @defaultValue one unit per CPU
+   */
   readonly memory?: number
-  /** The records that HDFS has from the start, by their paths. */
+  /** The initial contents of HDFS: records by path. */
   readonly files?: Readonly<Record<string, readonly unknown[]>>
-  /** As how many bytes each byte of a record counts, a number having 8 and a string its length; 1 unless told. */
+  /**
+   * Simulated bytes per actual record byte. A number has 8 bytes and a string its length.
+   * @defaultValue 1
+   */
   readonly scale?: number
-  /** How many bytes a second a task takes in and puts out; 50 MB unless told. */
+  /**
+   * A task's throughput over its input and output, in bytes per second.
+   * @defaultValue 50 MB
+   */
   readonly speed?: Bytes
-  /** What a task costs besides, µs; 100 ms unless told. */
+  /**
+   * Fixed cost per task, in µs.
+   * @defaultValue 100 ms
+   */
   readonly taskOverhead?: Micros
-  /** How often a task may throw before its job fails; 4 unless told. */
+  /**
+   * A job fails once one of its tasks has thrown this many times.
+   * @defaultValue 4
+   */
   readonly maxAttempts?: number
   /** Further options of `hdfsCluster`, such as `blockSize` and `replication`. */
   readonly hdfs?: Omit<HdfsOptions<NodeId, boolean>, 'racks' | 'files'>
@@ -65,8 +83,8 @@ export type BatchSettings = SchedulerSettings &
     readonly workers: number
   }
 
-export const clusterExpectations = {
-  ...schedulerExpectations,
+export const clusterValidators = {
+  ...schedulerOptionChecks,
   racks: is.integer(),
   machinesPerRack: is.integer(),
   cpus: is.integer(),
@@ -81,27 +99,30 @@ export const clusterExpectations = {
 
 export const isPath = (value: unknown): boolean => typeof value === 'string' && /^(\/[^/\s]+)+$/.test(value)
 
-export const aPath = is.satisfying("a path such as '/in/words'", isPath)
+export const validatePath = is.satisfying("a path such as '/in/words'", isPath)
 
-const isBelow = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`)
+const isInDirectory = (path: string, directory: string): boolean => `${path}/`.startsWith(`${directory}/`)
 
 /** The records of a file, or of all files in a directory. */
-export function recordsAt(files: Readonly<Record<string, Records>>, path: string): Records {
+export function readRecords(files: Readonly<Record<string, Records>>, path: string): Records {
   return (
     files[path] ??
     Object.keys(files)
-      .filter((file) => isBelow(file, path))
+      .filter((file) => isInDirectory(file, path))
       .sort()
       .flatMap((file) => files[file]!)
   )
 }
 
-/** HDFS with a worker beside each DataNode, and a master on a machine of its own. @throws UsageError for tasks that fit nowhere. */
-export function batchCluster<Name extends NodeId, Master, WorkerState>(
+/**
+ * Builds HDFS with a worker beside each DataNode, and a master on its own machine.
+ * @throws UsageError if a task's demand exceeds a worker's capacity.
+ */
+export function createBatchCluster<Name extends NodeId, Master, WorkerState>(
   options: BatchClusterOptions,
   jobs: readonly Submission[],
   master: Name,
-  nodesOf: (settings: BatchSettings) => readonly [NodeSpec<Master>, NodeSpec<WorkerState>],
+  createNodes: (settings: BatchSettings) => readonly [NodeSpec<Master>, NodeSpec<WorkerState>],
 ): BatchCluster<Record<Name, NodeSpec<Master>>, WorkerState> {
   const { racks = 2, machinesPerRack = 2, cpus = 2, memory = cpus, scale = 1 } = options
   const { speed = megabytes(50), taskOverhead = ms(100), maxAttempts = 4 } = options
@@ -114,9 +135,9 @@ export function batchCluster<Name extends NodeId, Master, WorkerState>(
       )
   const files = clone(options.files ?? {})
   const chunks = Object.entries(files).map(([path, records]) => {
-    aPath(path, 'the name of a file')
+    validatePath(path, 'the name of a file')
     is.list(is.anything)(records, `the file ${path}`)
-    return [path, chunkOf(records, scale)] as const
+    return [path, createChunk(records, scale)] as const
   })
   const machines: Record<string, MachineOptions<`${'w' | 'd'}${number}`>> = {}
   const dataNodes: Record<string, NodeId[]> = {}
@@ -134,8 +155,8 @@ export function batchCluster<Name extends NodeId, Master, WorkerState>(
     racks: dataNodes,
     files: Object.fromEntries(chunks),
   })
-  const [ofMaster, ofWorker] = nodesOf({
-    ...schedulerSettings(options),
+  const [masterSpec, workerSpec] = createNodes({
+    ...resolveSchedulerSettings(options),
     master,
     capacity,
     scale,
@@ -147,8 +168,8 @@ export function batchCluster<Name extends NodeId, Master, WorkerState>(
     workers: workers.length,
   })
   const nodes = {
-    [master]: ofMaster,
-    ...Object.fromEntries(workers.map((id) => [id, ofWorker])),
+    [master]: masterSpec,
+    ...Object.fromEntries(workers.map((id) => [id, workerSpec])),
     ...hdfs.nodes,
   }
   return { nodes, machines, workers, files } as BatchCluster<Record<Name, NodeSpec<Master>>, WorkerState>

@@ -2,10 +2,10 @@ import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import { classify } from '../../data/kind.ts'
 
-/** Sums of fractions come out a little differently when they are added in another order. */
+/** Floating-point sums depend slightly on the order of addition. */
 const tolerance = 1e-9
 
-function isAlike(a: unknown, b: unknown): boolean {
+function isApproximatelyEqual(a: unknown, b: unknown): boolean {
   if (a === b || Object.is(a, b)) return true
   if (typeof a === 'number' && typeof b === 'number')
     return (
@@ -15,22 +15,28 @@ function isAlike(a: unknown, b: unknown): boolean {
     )
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
   if (Array.isArray(a))
-    return Array.isArray(b) && a.length === b.length && a.every((item, at) => isAlike(item, b[at]))
+    return (
+      Array.isArray(b) &&
+      a.length === b.length &&
+      a.every((item, index) => isApproximatelyEqual(item, b[index]))
+    )
   if (classify(a) !== 'record' || classify(b) !== 'record') return equal(a, b)
   return Object.keys({ ...a, ...b }).every((name) =>
-    isAlike(a[name as keyof object], b[name as keyof object]),
+    isApproximatelyEqual(a[name as keyof object], b[name as keyof object]),
   )
 }
 
-const shown = (value: unknown) => (value === undefined ? 'nothing' : formatValue(value)).slice(0, 200)
+const formatBriefly = (value: unknown) => (value === undefined ? 'nothing' : formatValue(value)).slice(0, 200)
 
-/** How the cluster's result differs from that of one machine, in words; `null` when it does not, but for rounding. */
-export function differenceOf(got: unknown, expected: unknown): string | null {
-  if (isAlike(got, expected)) return null
-  if (!Array.isArray(got) || !Array.isArray(expected))
-    return `${shown(got)}, where one machine gets ${shown(expected)}`
-  if (got.length !== expected.length)
-    return `${got.length} records, where one machine gets ${expected.length}`
-  const at = got.findIndex((record, index) => !isAlike(record, expected[index]))
-  return `${shown(got[at])} as record ${at}, where one machine gets ${shown(expected[at])}`
+/**
+ * Describes how the cluster's result differs from the sequential one; `null` if only by rounding.
+ */
+export function describeMismatch(actual: unknown, expected: unknown): string | null {
+  if (isApproximatelyEqual(actual, expected)) return null
+  if (!Array.isArray(actual) || !Array.isArray(expected))
+    return `${formatBriefly(actual)}, where one machine gets ${formatBriefly(expected)}`
+  if (actual.length !== expected.length)
+    return `${actual.length} records, where one machine gets ${expected.length}`
+  const mismatchIndex = actual.findIndex((record, index) => !isApproximatelyEqual(record, expected[index]))
+  return `${formatBriefly(actual[mismatchIndex])} as record ${mismatchIndex}, where one machine gets ${formatBriefly(expected[mismatchIndex])}`
 }

@@ -5,14 +5,15 @@ import { hdfsClient } from '../hdfs/client.ts'
 import type { HdfsAnswer, HdfsRequest } from '../hdfs/requests.ts'
 import type { BatchSettings } from './cluster.ts'
 import type { BatchMaster, MasterContext, PendingOutput } from './master-state.ts'
-import { splitsOf } from './splits.ts'
+import { computeSplits } from './splits.ts'
 
 /**
- * What a master does in HDFS: it finds the splits of inputs, and commits outputs. An attempt writes a file of its own and, if the
- * master lets it, renames it into the job's directory; one more rename makes that directory the output.
+ * A master's HDFS operations: finding input splits and committing outputs. An attempt writes a
+ * private file and, with the master's permission, renames it into the job's staging directory. A
+ * final rename publishes that directory as the output.
  */
 
-type Searching = {
+type SplitSearch = {
   readonly job: number
   readonly search: number
   readonly input: number
@@ -20,8 +21,8 @@ type Searching = {
   readonly file: number
 }
 
-type About =
-  | ({ readonly step: 'search' } & Searching)
+type RequestContext =
+  | ({ readonly step: 'search' } & SplitSearch)
   | {
       readonly step: 'fence'
       readonly job: number
@@ -36,18 +37,23 @@ const stagingRoot = '/_temporary'
 
 export const masterDfs: Part<unknown> = part('dfs', hdfsClient, {
   options: ({ hdfs }: BatchSettings) => hdfs,
-  answered(state: BatchMaster, answer: HdfsAnswer, ctx: MasterContext, about: About) {
-    if (about.step === 'search') searched(state, answer, about, ctx)
-    else if (about.step === 'fence') fence(state, about, ctx)
-    else if (about.step === 'commit') committed(state, answer, about.job, ctx)
+  answered(state: BatchMaster, response: HdfsAnswer, ctx: MasterContext, context: RequestContext) {
+    if (context.step === 'search') onSearchResponse(state, response, context, ctx)
+    else if (context.step === 'fence') fence(state, context, ctx)
+    else if (context.step === 'commit') onCommitResponse(state, response, context.job, ctx)
   },
 })
 
-function ask(state: BatchMaster, request: HdfsRequest, about: About, ctx: MasterContext): void {
-  masterDfs.ask(state, ctx, request, about)
+function requestHdfs(
+  state: BatchMaster,
+  request: HdfsRequest,
+  context: RequestContext,
+  ctx: MasterContext,
+): void {
+  masterDfs.ask(state, ctx, request, context)
 }
 
-/** Ends with the message `splitsFound`, or `filesRefused`. */
+/** Completes with the self-message `splitsFound` or `filesRefused`. */
 export function findSplits(
   state: BatchMaster,
   job: number,
@@ -58,22 +64,28 @@ export function findSplits(
   if (paths.length === 0) ctx.work(0, { type: 'splitsFound', job, splits: [] })
   else state.searches[job] = { id: search, splits: paths.map(() => []), unanswered: paths.length }
   for (const [input, path] of paths.entries())
-    ask(state, { type: 'list', path }, { step: 'search', job, search, input, path, file: 0 }, ctx)
+    requestHdfs(state, { type: 'list', path }, { step: 'search', job, search, input, path, file: 0 }, ctx)
 }
 
-function searched(state: BatchMaster, answer: HdfsAnswer, about: Searching, ctx: MasterContext): void {
-  const { job, input } = about
+function onSearchResponse(
+  state: BatchMaster,
+  response: HdfsAnswer,
+  context: SplitSearch,
+  ctx: MasterContext,
+): void {
+  const { job, input } = context
   const search = state.searches[job]
-  if (search?.id !== about.search) return
-  if (answer.type === 'located') search.splits[input]![about.file] = splitsOf(about.path, answer.blocks)
-  else if (answer.type === 'listed' && answer.files.length > 0) {
-    search.unanswered += answer.files.length
-    search.splits[input] = answer.files.map(() => [])
-    for (const [file, { path }] of answer.files.entries())
-      ask(state, { type: 'locate', path }, { ...about, step: 'search', path, file }, ctx)
+  if (search?.id !== context.search) return
+  if (response.type === 'located')
+    search.splits[input]![context.file] = computeSplits(context.path, response.blocks)
+  else if (response.type === 'listed' && response.files.length > 0) {
+    search.unanswered += response.files.length
+    search.splits[input] = response.files.map(() => [])
+    for (const [file, { path }] of response.files.entries())
+      requestHdfs(state, { type: 'locate', path }, { ...context, step: 'search', path, file }, ctx)
   } else {
     delete state.searches[job]
-    ctx.work(0, { type: 'filesRefused', job, error: `there is no file at ${about.path}` })
+    ctx.work(0, { type: 'filesRefused', job, error: `there is no file at ${context.path}` })
     return
   }
   if (--search.unanswered > 0) return
@@ -89,19 +101,23 @@ export function beginOutput(state: BatchMaster, job: number, path: string, tasks
   }
 }
 
-const partName = (task: number, attempt: AttemptId) => `part-${String(task).padStart(5, '0')}-${attempt}`
+const formatPartName = (task: number, attempt: AttemptId) =>
+  `part-${String(task).padStart(5, '0')}-${attempt}`
 
-/** Where an attempt writes, and where that is once it has committed. */
-export function partOf({ staging }: PendingOutput, { id, index }: Pick<Attempt, 'id' | 'index'>) {
+/** An attempt's temporary path and its path once committed. */
+export function getPartPaths({ staging }: PendingOutput, { id, index }: Pick<Attempt, 'id' | 'index'>) {
   return {
     to: 'file',
     temporary: `${staging}/attempts/${id}`,
-    path: `${staging}/committed/${partName(index, id)}`,
+    path: `${staging}/committed/${formatPartName(index, id)}`,
   } as const
 }
 
-/** Lets the first attempt of a task commit that asks. Others get no answer, and go on asking until they are killed or it is gone. */
-export function arbitrate(
+/**
+ * Grants the commit to the first attempt of a task that requests it. Others get no reply and retry
+ * until they are killed or the committer is lost.
+ */
+export function arbitrateCommit(
   state: BatchMaster,
   attempt: Attempt,
   mayCommit: (committer: AttemptId | null) => boolean,
@@ -116,41 +132,47 @@ export function arbitrate(
   } else if (committer !== null && committer !== 'being fenced' && !(committer in state.scheduler.attempts)) {
     ctx.note('a lost committer is fenced')
     output.committers[index] = 'being fenced'
-    // It may have renamed its file, or be about to. In this order neither leaves anything behind.
-    const { temporary, path } = partOf(output, { id: committer, index })
+    // The lost attempt may have renamed its file or be about to. Deleting in this order covers both
+    // cases.
+    const { temporary, path } = getPartPaths(output, { id: committer, index })
     fence(state, { step: 'fence', job, staging: output.staging, task: index, left: [temporary, path] }, ctx)
   } else if (committer !== id) ctx.note('a second attempt may not commit')
 }
 
-function fence(state: BatchMaster, about: Extract<About, { step: 'fence' }>, ctx: MasterContext): void {
-  const output = state.outputs[about.job]
-  if (output?.staging !== about.staging) return
-  const [path, ...left] = about.left
-  if (path === undefined) output.committers[about.task] = null
-  else ask(state, { type: 'delete', path }, { ...about, left }, ctx)
+function fence(
+  state: BatchMaster,
+  context: Extract<RequestContext, { step: 'fence' }>,
+  ctx: MasterContext,
+): void {
+  const output = state.outputs[context.job]
+  if (output?.staging !== context.staging) return
+  const [path, ...left] = context.left
+  if (path === undefined) output.committers[context.task] = null
+  else requestHdfs(state, { type: 'delete', path }, { ...context, left }, ctx)
 }
 
-/** Ends with the message `outputCommitted`, or `filesRefused`. */
+/** Completes with the self-message `outputCommitted` or `filesRefused`. */
 export function commitOutput(state: BatchMaster, job: number, ctx: MasterContext): void {
   const { staging, path } = state.outputs[job]!
-  ask(state, { type: 'rename', path: `${staging}/committed`, to: path }, { step: 'commit', job }, ctx)
+  requestHdfs(state, { type: 'rename', path: `${staging}/committed`, to: path }, { step: 'commit', job }, ctx)
 }
 
-function committed(state: BatchMaster, answer: HdfsAnswer, job: number, ctx: MasterContext): void {
+function onCommitResponse(state: BatchMaster, response: HdfsAnswer, job: number, ctx: MasterContext): void {
   const { path, committers } = state.outputs[job]!
-  if (answer.type === 'refused')
-    ctx.work(0, { type: 'filesRefused', job, error: `HDFS refuses the output ${path}: ${answer.why}` })
+  if (response.type === 'refused')
+    ctx.work(0, { type: 'filesRefused', job, error: `HDFS refuses the output ${path}: ${response.why}` })
   else
     ctx.work(0, {
       type: 'outputCommitted',
       job,
-      files: committers.map((attempt, task) => `${path}/${partName(task, attempt!)}`),
+      files: committers.map((attempt, task) => `${path}/${formatPartName(task, attempt!)}`),
     })
 }
 
-/** Deletes what attempts have left, whether the job has committed or not. */
+/** Deletes the staging directory, whether or not the job committed. */
 export function endOutput(state: BatchMaster, job: number, ctx: MasterContext): void {
   const output = state.outputs[job]
-  if (output !== undefined) ask(state, { type: 'delete', path: output.staging }, { step: 'clean up' }, ctx)
+  if (output !== undefined)
+    requestHdfs(state, { type: 'delete', path: output.staging }, { step: 'clean up' }, ctx)
   delete state.outputs[job]
 }

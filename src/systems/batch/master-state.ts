@@ -1,25 +1,25 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Context } from '../../node/context.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
-import { submittedAt } from '../../protocols/scheduling/options.ts'
+import { getSubmitTime } from '../../protocols/scheduling/options.ts'
 import { newScheduler, type Scheduler, type SchedulerTimeout } from '../../protocols/scheduling/state.ts'
 import type { BatchSettings } from './cluster.ts'
 import type { BatchMessage, Split } from './messages.ts'
 
-/** How a job or an application has ended. */
+/** The outcome of a MapReduce job or Spark application. */
 export interface JobOutcome<Result = unknown> {
   readonly name: string
-  /** Its place among those of the cluster. */
+  /** Index into the cluster's list of jobs. */
   readonly job: number
-  /** From its submission to its end, µs. */
+  /** Time from submission to completion, in µs. */
   readonly took: Micros
-  /** Why it has failed; `null` when it has succeeded. */
+  /** The reason for failure; `null` on success. */
   readonly error: string | null
   /** The counters of a MapReduce job, or what a Spark program has returned; `null` after a failure. */
   readonly result: Result | null
 }
 
-/** A directory of parts that is being written. */
+/** An output directory that is still being written. */
 export interface PendingOutput {
   readonly path: string
   readonly staging: string
@@ -27,24 +27,27 @@ export interface PendingOutput {
   readonly committers: (AttemptId | 'being fenced' | null)[]
 }
 
-/** What the master of MapReduce and the driver of Spark have in common. */
+/** State shared by the MapReduce master and the Spark driver. */
 export interface BatchMaster<Result = unknown> {
   readonly scheduler: Scheduler
-  /** In the order of their ends. */
+  /** In order of completion. */
   readonly outcomes: JobOutcome<Result>[]
   readonly jobCount: number
   hasRun: boolean
-  /** By job: the splits of each file of each input, and how many answers they still wait for. */
+  /**
+   * Pending split look-ups by job: splits by input and file, and the number of outstanding
+   * responses.
+   */
   readonly searches: Record<number, { readonly id: number; readonly splits: Split[][][]; unanswered: number }>
   readonly outputs: Record<number, PendingOutput>
-  /** Tells searches and outputs from earlier ones of the same job. */
+  /** A counter that distinguishes look-ups and outputs from earlier ones of the same job. */
   serial: number
 }
 
 export type MasterTimeout = SchedulerTimeout | 'submit'
 export type MasterContext = Context<BatchMessage, BatchSettings, MasterTimeout>
 
-export function newBatchMaster<Result>({ jobs }: BatchSettings): BatchMaster<Result> {
+export function createBatchMaster<Result>({ jobs }: BatchSettings): BatchMaster<Result> {
   return {
     scheduler: newScheduler(),
     outcomes: [],
@@ -56,11 +59,11 @@ export function newBatchMaster<Result>({ jobs }: BatchSettings): BatchMaster<Res
   }
 }
 
-/** A master that has crashed aborts all that had not ended, as that of the MapReduce paper does. */
+/** After a crash the master aborts all unfinished jobs, as in the MapReduce paper. */
 export function bootMaster(state: BatchMaster, ctx: MasterContext): void {
   const ended = new Set(state.outcomes.map(({ job }) => job))
   for (const [job, submission] of ctx.options.jobs.entries())
-    if (!state.hasRun) ctx.after(submittedAt(submission), 'submit', String(job))
+    if (!state.hasRun) ctx.after(getSubmitTime(submission), 'submit', String(job))
     else if (!ended.has(job))
       recordOutcome(state, job, { error: `the ${ctx.self} has crashed`, result: null }, ctx)
   state.hasRun = true
@@ -69,17 +72,21 @@ export function bootMaster(state: BatchMaster, ctx: MasterContext): void {
 export function recordOutcome<Result>(
   state: BatchMaster<Result>,
   job: number,
-  end: Pick<JobOutcome<Result>, 'error' | 'result'>,
+  outcome: Pick<JobOutcome<Result>, 'error' | 'result'>,
   ctx: MasterContext,
 ): void {
   const submission = ctx.options.jobs[job]!
-  const took = Math.max(0, ctx.now - submittedAt(submission))
-  state.outcomes.push({ name: submission.name, job, took, ...end })
-  if (end.error === null && ctx.options.measured) ctx.measure('job time', took, 'µs')
-  tellWorkers(state, { type: 'discard', job }, ctx)
+  const took = Math.max(0, ctx.now - getSubmitTime(submission))
+  state.outcomes.push({ name: submission.name, job, took, ...outcome })
+  if (outcome.error === null && ctx.options.measured) ctx.measure('job time', took, 'µs')
+  broadcastToWorkers(state, { type: 'discard', job }, ctx)
 }
 
-export function tellWorkers({ scheduler }: BatchMaster, message: BatchMessage, ctx: MasterContext): void {
+export function broadcastToWorkers(
+  { scheduler }: BatchMaster,
+  message: BatchMessage,
+  ctx: MasterContext,
+): void {
   ctx.broadcast(
     message,
     Object.values(scheduler.workers).map(({ connection }) => connection),

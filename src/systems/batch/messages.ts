@@ -2,7 +2,10 @@ import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { AttemptId, SchedulingMessage } from '../../protocols/scheduling/messages.ts'
 import type { Chunk } from './records.ts'
 
-/** What a worker keeps for others: a region of map output on its disk, or without a region a partition in its memory. */
+/**
+ * Data stored at a worker: a region of map output on disk or, if `region` is `null`, a cached
+ * partition.
+ */
 export interface StoredInput {
   readonly slot: number
   readonly worker: NodeId
@@ -10,16 +13,16 @@ export interface StoredInput {
   readonly region: number | null
 }
 
-/** Where the records of one of a task's slots come from: a worker, or a file or one of its blocks. */
+/** The source of one input slot of a task: a worker, or an HDFS file or block. */
 export type Input = StoredInput | { readonly slot: number; readonly path: string; readonly block?: number }
 
-/** What a worker needs to know of a task, whatever it computes. */
+/** The framework-independent description of a task. */
 export interface BatchTask {
-  /** For people: `map 3`. */
+  /** Display name, such as `map 3`. */
   readonly name: string
   readonly job: number
   readonly slots: number
-  /** Those that are not known yet come by `moreInputs`. */
+  /** Inputs not yet available arrive later, in `moreInputs` messages. */
   readonly inputs: readonly Input[]
   readonly output:
     | { readonly to: 'disk'; readonly id: string }
@@ -27,7 +30,7 @@ export interface BatchTask {
     | { readonly to: 'master' }
 }
 
-/** How an attempt ended: `failed` by the user's function, `hindered` by the file system. */
+/** An attempt's outcome: `failed` if user code threw, `hindered` if the file system failed. */
 export type Report<Facts> =
   | { readonly type: 'succeeded'; readonly facts: Facts; readonly result: Chunk | null }
   | { readonly type: 'failed'; readonly error: string; readonly record?: number }
@@ -37,7 +40,7 @@ export type Report<Facts> =
 export interface Split {
   readonly path: string
   readonly blocks: readonly number[]
-  /** How many records it has. */
+  /** Number of records. */
   readonly length: number
   readonly near: readonly NodeId[]
 }

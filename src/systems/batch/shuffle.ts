@@ -2,17 +2,17 @@ import type { NodeId } from '../../node/context.ts'
 import { type AttemptId, pingsPerTimeout } from '../../protocols/scheduling/messages.ts'
 import { readCached } from './cache.ts'
 import type { Messages, StoredInput } from './messages.ts'
-import { type Chunk, grouped } from './records.ts'
+import { type Chunk, groupByKey } from './records.ts'
 import type { BatchWorker, WorkerContext } from './worker-state.ts'
 
-/** Asks each worker for all that it has of some inputs. */
+/** Sends one fetch request to each worker that stores some of the inputs. */
 export function fetchInputs(
   state: BatchWorker,
   attempt: AttemptId,
-  all: readonly StoredInput[],
+  requested: readonly StoredInput[],
   ctx: WorkerContext,
 ): void {
-  for (const [worker, inputs] of grouped(all.map((input) => [input.worker, input] as const))) {
+  for (const [worker, inputs] of groupByKey(requested.map((input) => [input.worker, input] as const))) {
     const request = `f${++state.fetchCount}`
     state.sources[worker] ??= {
       connection: worker === ctx.self ? null : ctx.connect(worker),
@@ -24,7 +24,7 @@ export function fetchInputs(
     if (connection === null) readStored(state, { request, inputs }, 'readLocally', ctx)
     else {
       ctx.send(connection, { type: 'fetch', request, inputs })
-      probeLater(state, ctx)
+      scheduleProbe(state, ctx)
     }
   }
 }
@@ -35,26 +35,29 @@ export function readStored(
   type: 'served' | 'readLocally',
   ctx: WorkerContext,
 ): void {
-  let disk = 0
+  let diskBytes = 0
   const chunks = inputs.map(({ id, region }) => {
     if (region === null) return readCached(state.cache, id)
     const chunk = state.mapOutputs[id]?.[region] ?? null
-    disk += chunk?.bytes ?? 0
+    diskBytes += chunk?.bytes ?? 0
     return chunk
   })
-  // What is in memory waits neither for the disk nor, if it is for another worker, for a core.
-  if (disk === 0 && type === 'served') ctx.reply({ type: 'fetched', request, chunks })
-  else ctx.work(disk === 0 ? 0 : { disk }, { type, request, chunks })
+  // Cached data needs no disk time and, when served to another worker, no core either.
+  if (diskBytes === 0 && type === 'served') ctx.reply({ type: 'fetched', request, chunks })
+  else ctx.work(diskBytes === 0 ? 0 : { disk: diskBytes }, { type, request, chunks })
 }
 
-export function fill({ attempts }: BatchWorker, id: AttemptId, slot: number, chunk: Chunk): void {
+export function fillSlot({ attempts }: BatchWorker, id: AttemptId, slot: number, chunk: Chunk): void {
   const attempt = attempts[id]
   if (attempt?.phase !== 'reading' || attempt.chunks[slot] !== null) return
   attempt.chunks[slot] = chunk
   attempt.missing--
 }
 
-/** Gives an attempt what has come for it, and tells the master what has not; the attempt, if it was still reading. */
+/**
+ * Stores fetched chunks and reports missing ones to the master. Returns the attempt if it is still
+ * reading.
+ */
 export function endFetch(
   state: BatchWorker,
   worker: NodeId,
@@ -68,14 +71,14 @@ export function endFetch(
   const running = state.attempts[attempt]
   if (running?.phase !== 'reading') return null
   for (const [index, chunk] of chunks.entries())
-    if (chunk !== null) fill(state, attempt, inputs[index]!.slot, chunk)
+    if (chunk !== null) fillSlot(state, attempt, inputs[index]!.slot, chunk)
   const failed = inputs.filter(({ slot }) => running.chunks[slot] === null)
   if (failed.length > 0) ctx.send(state.master!, { type: 'fetchFailed', attempt, inputs: failed })
   return attempt
 }
 
-/** Who resets a connection is there, and may well have what was asked for. */
-export function fetchAgain(state: BatchWorker, worker: NodeId, ctx: WorkerContext): void {
+/** A connection reset shows that the source is alive, so it may still have the data. */
+export function retryFetches(state: BatchWorker, worker: NodeId, ctx: WorkerContext): void {
   const { fetches } = state.sources[worker]!
   delete state.sources[worker]
   for (const { attempt, inputs } of Object.values(fetches))
@@ -89,18 +92,21 @@ export function loseSource(state: BatchWorker, worker: NodeId, ctx: WorkerContex
   delete state.sources[worker]
 }
 
-/** A fetch may rightly take any time, so what times out is a source that no longer answers pings. */
-export function probe(state: BatchWorker, ctx: WorkerContext): void {
+/**
+ * A fetch may legitimately take any time, so a source is given up only when it stops answering
+ * pings.
+ */
+export function probeSources(state: BatchWorker, ctx: WorkerContext): void {
   state.isProbing = false
   for (const [worker, source] of Object.entries(state.sources)) {
     if (worker === ctx.self || Object.keys(source.fetches).length === 0) continue
     if (source.unansweredPings++ < pingsPerTimeout) ctx.send(worker, { type: 'ping' })
     else loseSource(state, worker, ctx)
-    probeLater(state, ctx)
+    scheduleProbe(state, ctx)
   }
 }
 
-function probeLater(state: BatchWorker, ctx: WorkerContext): void {
+function scheduleProbe(state: BatchWorker, ctx: WorkerContext): void {
   if (!state.isProbing) ctx.after(Math.ceil(ctx.options.workerTimeout / pingsPerTimeout), 'probe')
   state.isProbing = true
 }

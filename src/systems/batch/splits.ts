@@ -1,11 +1,11 @@
 import type { LocatedBlock } from '../hdfs/requests.ts'
 import type { Split } from './messages.ts'
 
-/** A last split may be so many times as large as the others, as in Hadoop. */
+/** The last split may be up to this multiple of the block size, as in Hadoop. */
 const slop = 1.1
 
-/** One split for each block of a file, but that a small rest goes with the block before it. */
-export function splitsOf(
+/** One split per block, except that a small last block joins the previous split. */
+export function computeSplits(
   path: string,
   blocks: readonly Pick<LocatedBlock, 'bytes' | 'length' | 'locations'>[],
 ): Split[] {
@@ -15,12 +15,12 @@ export function splitsOf(
     length,
     near: locations,
   }))
-  const [before, last] = [blocks.at(-2), blocks.at(-1)]
+  const [previous, last] = [blocks.at(-2), blocks.at(-1)]
   if (last === undefined) return [{ path, blocks: [], length: 0, near: [] }]
-  if (before === undefined || before.bytes + last.bytes > slop * before.bytes) return splits
+  if (previous === undefined || previous.bytes + last.bytes > slop * previous.bytes) return splits
   const both = [blocks.length - 2, blocks.length - 1]
   return [
     ...splits.slice(0, -2),
-    { path, blocks: both, length: before.length + last.length, near: before.locations },
+    { path, blocks: both, length: previous.length + last.length, near: previous.locations },
   ]
 }

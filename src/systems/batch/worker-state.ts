@@ -12,20 +12,20 @@ export interface RunningAttempt {
   readonly demand: Resources
   readonly task: BatchTask
   phase: 'reading' | 'computing' | 'writing' | 'asking to commit' | 'committing' | 'hindered'
-  /** Its input by slots, and once it computes its output by regions. */
+  /** Input chunks by slot while reading; afterwards, output chunks by region. */
   chunks: (Chunk | null)[]
   missing: number
   report: Report<unknown> | null
 }
 
-/** A worker from which this one fetches, or this one itself. */
+/** A worker that this one fetches from, possibly itself. */
 export interface Source {
   readonly connection: Connection | null
   readonly fetches: Record<string, { readonly attempt: AttemptId; readonly inputs: readonly StoredInput[] }>
   unansweredPings: number
 }
 
-/** The state of a worker of MapReduce, and what an executor of Spark has in common with it. */
+/** State of a MapReduce worker; a Spark executor extends it. */
 export interface BatchWorker extends TaskRunner {
   readonly attempts: Record<AttemptId, RunningAttempt>
   /** On its disk: the regions of each map output. */
@@ -36,7 +36,7 @@ export interface BatchWorker extends TaskRunner {
   isProbing: boolean
 }
 
-/** What the functions of a task have made of its input; `cost` is what they take besides moving bytes. */
+/** The result of running a task's user code. `cost` is its compute time, on top of moving bytes. */
 export type Computation<Facts> =
   | {
       readonly type: 'succeeded'
@@ -50,7 +50,7 @@ export const workerTimeouts = ['register', 'probe', 'askToCommit', 'giveUp'] as 
 export type WorkerTimeout = (typeof workerTimeouts)[number]
 export type WorkerContext<Settings = BatchSettings> = Context<BatchMessage, Settings, WorkerTimeout>
 
-export function newBatchWorker({ capacity }: BatchSettings): BatchWorker {
+export function createBatchWorker({ capacity }: BatchSettings): BatchWorker {
   return {
     capacity,
     master: null,

@@ -4,13 +4,26 @@ import type { NodeFactory } from '../../node/definition.ts'
 import { type Part, part } from '../../node/parts/part.ts'
 import type { Sizes } from '../../node/sizes.ts'
 import type { AttemptId } from '../../protocols/scheduling/messages.ts'
-import { abandon, finish, loseMaster, register } from '../../protocols/scheduling/worker.ts'
+import {
+  abandonAttempt,
+  finishAttempt,
+  handleLostMaster,
+  register,
+} from '../../protocols/scheduling/worker.ts'
 import { hdfsClient } from '../hdfs/client.ts'
 import type { HdfsAnswer, HdfsRequest } from '../hdfs/requests.ts'
 import type { BatchSettings } from './cluster.ts'
 import type { BatchMessage, BatchTask, Input, Report } from './messages.ts'
-import { bytesOf, type Chunk, chunkOf } from './records.ts'
-import { endFetch, fetchAgain, fetchInputs, fill, loseSource, probe, readStored } from './shuffle.ts'
+import { type Chunk, createChunk, sumBytes } from './records.ts'
+import {
+  endFetch,
+  fetchInputs,
+  fillSlot,
+  loseSource,
+  probeSources,
+  readStored,
+  retryFetches,
+} from './shuffle.ts'
 import {
   type BatchWorker,
   type Computation,
@@ -19,10 +32,10 @@ import {
   workerTimeouts,
 } from './worker-state.ts'
 
-/** What the workers of MapReduce and of Spark do differently. */
-export interface Runtime<State, Settings, Task> {
+/** The hooks in which MapReduce and Spark workers differ. */
+export interface WorkerRuntime<State, Settings, Task> {
   initial(settings: Settings): State
-  launched?(state: State, task: Task): void
+  onLaunch?(state: State, task: Task): void
   compute(
     state: State,
     task: Task,
@@ -31,42 +44,47 @@ export interface Runtime<State, Settings, Task> {
   ): Computation<unknown>
 }
 
-interface About {
+interface RequestContext {
   readonly attempt: AttemptId
   readonly path: string
-  /** Of a read. */
+  /** The input slot of a read; `null` for other requests. */
   readonly slot: number | null
 }
 
-const header = 100
+const headerBytes = 100
 
 const sizes: Sizes<BatchMessage> = {
-  fetch: ({ inputs }) => header * inputs.length,
-  fetched: ({ chunks }) => header + bytesOf(chunks.filter((chunk) => chunk !== null)),
+  fetch: ({ inputs }) => headerBytes * inputs.length,
+  fetched: ({ chunks }) => headerBytes + sumBytes(chunks.filter((chunk) => chunk !== null)),
   statusUpdate(message) {
     const report = message.report as Report<unknown>
-    return header + (report.type === 'succeeded' ? (report.result?.bytes ?? 0) : 0)
+    return headerBytes + (report.type === 'succeeded' ? (report.result?.bytes ?? 0) : 0)
   },
 }
 
-/** A kind of worker. Each attempt reads all its input, computes, writes, and reports. */
-export function batchWorker<
+/**
+ * Defines a worker node. Each attempt reads all its input, computes, writes its output and reports.
+ */
+export function defineBatchWorker<
   State extends BatchWorker,
   Settings extends BatchSettings,
   Task extends BatchTask,
->(kind: string, runtime: Runtime<State, Settings, Task>): NodeFactory<State, Settings> {
+>(kind: string, runtime: WorkerRuntime<State, Settings, Task>): NodeFactory<State, Settings> {
   type Ctx = WorkerContext<Settings>
 
-  const dfs: Part<unknown> = part('dfs', hdfsClient, { options: ({ hdfs }: Settings) => hdfs, answered })
+  const dfs: Part<unknown> = part('dfs', hdfsClient, {
+    options: ({ hdfs }: Settings) => hdfs,
+    answered: onHdfsResponse,
+  })
 
-  function ask(
+  function requestHdfs(
     state: State,
     attempt: AttemptId,
     request: Extract<HdfsRequest, { path: string }>,
     ctx: Ctx,
     slot: number | null = null,
   ): void {
-    dfs.ask(state, ctx, request, { attempt, path: request.path, slot } satisfies About)
+    dfs.ask(state, ctx, request, { attempt, path: request.path, slot } satisfies RequestContext)
   }
 
   function read(
@@ -78,7 +96,7 @@ export function batchWorker<
     if (running?.phase !== 'reading') return
     const needed = inputs.filter(({ slot }) => running.chunks[slot] === null)
     for (const { slot, ...file } of needed.filter((input) => 'path' in input))
-      ask(state, attempt, { type: 'read', ...file }, ctx, slot)
+      requestHdfs(state, attempt, { type: 'read', ...file }, ctx, slot)
     fetchInputs(
       state,
       attempt,
@@ -94,14 +112,19 @@ export function batchWorker<
     if (running?.phase !== 'reading' || running.missing > 0) return
     const { scale, speed, taskOverhead } = ctx.options
     const input = running.chunks as Chunk[]
-    const made = runtime.compute(state, running.task as Task, input, ctx)
-    const output = made.type === 'succeeded' ? made.regions.map((records) => chunkOf(records, scale)) : []
+    const computation = runtime.compute(state, running.task as Task, input, ctx)
+    const output =
+      computation.type === 'succeeded'
+        ? computation.regions.map((records) => createChunk(records, scale))
+        : []
     const result = running.task.output.to === 'master' ? output[0]! : null
     running.phase = 'computing'
     running.chunks = output
-    running.report = made.type === 'succeeded' ? { type: 'succeeded', facts: made.facts, result } : made
+    running.report =
+      computation.type === 'succeeded' ? { type: 'succeeded', facts: computation.facts, result } : computation
     const cost =
-      (seconds(1) * (bytesOf(input) + bytesOf(output))) / speed + (made.type === 'succeeded' ? made.cost : 0)
+      (seconds(1) * (sumBytes(input) + sumBytes(output))) / speed +
+      (computation.type === 'succeeded' ? computation.cost : 0)
     ctx.work(taskOverhead + Math.ceil(cost), { type: 'computed', attempt })
   }
 
@@ -112,8 +135,8 @@ export function batchWorker<
     const chunks = running.chunks as Chunk[]
     running.phase = 'writing'
     if (running.report!.type === 'failed' || output.to === 'master') report(state, ctx, attempt)
-    else if (output.to === 'disk') ctx.work({ disk: bytesOf(chunks) }, { type: 'spilled', attempt })
-    else ask(state, attempt, { type: 'put', path: output.temporary, ...chunks[0]! }, ctx)
+    else if (output.to === 'disk') ctx.work({ disk: sumBytes(chunks) }, { type: 'spilled', attempt })
+    else requestHdfs(state, attempt, { type: 'put', path: output.temporary, ...chunks[0]! }, ctx)
   }
 
   function commit(state: State, { attempt }: { attempt: AttemptId }, ctx: Ctx): void {
@@ -123,19 +146,24 @@ export function batchWorker<
     running.phase = 'committing'
     ctx.cancel('askToCommit', attempt)
     if (temporary === path) report(state, ctx, attempt)
-    else ask(state, attempt, { type: 'rename', path: temporary, to: path }, ctx)
+    else requestHdfs(state, attempt, { type: 'rename', path: temporary, to: path }, ctx)
   }
 
-  function answered(state: State, answer: HdfsAnswer, ctx: Ctx, { attempt, path, slot }: About): void {
+  function onHdfsResponse(
+    state: State,
+    response: HdfsAnswer,
+    ctx: Ctx,
+    { attempt, path, slot }: RequestContext,
+  ): void {
     const running = state.attempts[attempt]
     if (running === undefined || running.phase === 'hindered') return
-    if (answer.type === 'refused') {
+    if (response.type === 'refused') {
       running.phase = 'hindered'
-      running.report = { type: 'hindered', error: `HDFS refuses ${path}: ${answer.why}` }
-      // Not at once, as the next attempt would find HDFS no better.
+      running.report = { type: 'hindered', error: `HDFS refuses ${path}: ${response.why}` }
+      // Report after a delay, since an immediate retry would hit the same HDFS failure.
       ctx.after(seconds(1), 'giveUp', attempt)
-    } else if (answer.type === 'records') {
-      fill(state, attempt, slot!, { records: [...answer.records], bytes: answer.bytes })
+    } else if (response.type === 'records') {
+      fillSlot(state, attempt, slot!, { records: [...response.records], bytes: response.bytes })
       computeIfReady(state, attempt, ctx)
     } else if (running.phase === 'committing') report(state, ctx, attempt)
     else {
@@ -153,8 +181,8 @@ export function batchWorker<
     sizes,
     boot: register,
     on: {
-      launch(state, { attempt, demand, task: told }, ctx) {
-        const task = told as Task
+      launch(state, { attempt, demand, task: rawTask }, ctx) {
+        const task = rawTask as Task
         const chunks = new Array(task.slots).fill(null)
         state.attempts[attempt] = {
           demand,
@@ -164,7 +192,7 @@ export function batchWorker<
           missing: task.slots,
           report: null,
         }
-        runtime.launched?.(state, task)
+        runtime.onLaunch?.(state, task)
         read(state, { attempt, inputs: task.inputs }, ctx)
       },
       moreInputs: read,
@@ -181,7 +209,7 @@ export function batchWorker<
         report(state, ctx, attempt)
       },
       canCommit: commit,
-      kill: abandon,
+      kill: abandonAttempt,
       discard({ mapOutputs, cache }, { job }) {
         for (const store of [mapOutputs, cache])
           for (const id of Object.keys(store)) if (id.startsWith(`${job}/`)) delete store[id]
@@ -193,15 +221,15 @@ export function batchWorker<
       },
       disconnected(state, { reason }, ctx) {
         if (ctx.connection === state.sources[ctx.from]?.connection) {
-          if (reason === 'reset') fetchAgain(state, ctx.from, ctx)
+          if (reason === 'reset') retryFetches(state, ctx.from, ctx)
           else loseSource(state, ctx.from, ctx)
         }
         if (ctx.connection !== state.master) return
         state.cache = {}
-        loseMaster(state, ctx)
+        handleLostMaster(state, ctx)
       },
     },
-    timeout: { register, probe, askToCommit, giveUp: report },
+    timeout: { register, probe: probeSources, askToCommit, giveUp: report },
     steady: workerTimeouts,
   })
 }
@@ -213,5 +241,5 @@ function askToCommit(state: BatchWorker, ctx: WorkerContext, attempt: AttemptId)
 }
 
 function report(state: BatchWorker, ctx: WorkerContext, attempt: AttemptId): void {
-  if (attempt in state.attempts) finish(state, attempt, state.attempts[attempt]!.report, ctx)
+  if (attempt in state.attempts) finishAttempt(state, attempt, state.attempts[attempt]!.report, ctx)
 }

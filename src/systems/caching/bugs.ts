@@ -1,7 +1,10 @@
 import { type Mutant, withBug } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Memcache with one rule broken, by the names that the option `bug` of the node in question takes. */
+/**
+ * Planted bugs, each breaking one rule of memcache. Pass a key as the `bug` option of the affected
+ * node.
+ */
 export const cachingBugs = {
   'stores-without-a-token': {
     id: 'CC1',
@@ -39,7 +42,7 @@ export const cachingBugs = {
 /** The name of a planted bug of caching. */
 export type CachingBug = keyof typeof cachingBugs
 
-/** Settings with rules in the place of the name of a bug. */
+/** Replaces the `bug` name in the settings by the resulting rules. */
 export function withRules<Settings extends { readonly bug: CachingBug | null }>({
   bug,
   ...settings

@@ -1,6 +1,6 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -9,19 +9,31 @@ import * as is from '../../options/checks.ts'
 import { type CachingBug, withRules } from './bugs.ts'
 import type { CachingMessage, LoggedWrite } from './messages.ts'
 
-/** How a database is set up; all of it optional. */
+/** Options of `database`. */
 export interface DatabaseOptions {
   /** The cache servers of its region, which it invalidates from its log. */
   readonly caches?: readonly NodeId[]
   /** The databases to which it ships its log. */
   readonly replicas?: readonly NodeId[]
-  /** Whether it gets its writes from another database; not so unless told. */
+  /**
+   * Whether it receives its writes from a master database.
+   * @defaultValue false
+   */
   readonly isReplica?: boolean
-  /** For how long writes are collected before they are shipped, and shipped again, µs; 50 ms unless told. */
+  /**
+   * Interval for batching and resending the log, in µs.
+   * @defaultValue 50 ms
+   */
   readonly shipEvery?: Micros
-  /** How long a read takes; 5 ms unless told. */
+  /**
+   * Service time of a read.
+   * @defaultValue 5 ms
+   */
   readonly work?: Duration
-  /** How many reads it does at once; 4 unless told. */
+  /**
+   * Number of concurrent reads.
+   * @defaultValue 4
+   */
   readonly slots?: number
   /** A planted bug of databases, by its name in `cachingBugs`. */
   readonly bug?: CachingBug
@@ -31,14 +43,14 @@ export interface DatabaseOptions {
 export interface Database {
   readonly isReplica: boolean
   log: LoggedWrite[]
-  /** Of each key that was written; all others have the version 0. */
+  /** The latest version of each written key; other keys have version 0. */
   versions: Record<string, number>
   /** How much of the log each replica and cache has confirmed. */
   confirmed: Record<NodeId, number>
   isShipping: boolean
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   caches: is.names([]),
   replicas: is.names([]),
   isReplica: is.boolean(false),
@@ -48,15 +60,18 @@ const checked = is.settings({
   bug: is.nullable(is.oneOf(['leaves-invalidation-to-writers'])),
 })
 
-const resolveDatabaseOptions = (options: DatabaseOptions) => withRules(checked(options, 'database'))
+const resolveDatabaseOptions = (options: DatabaseOptions) => withRules(parseOptions(options, 'database'))
 type Settings = ReturnType<typeof resolveDatabaseOptions>
 type Ctx = Context<CachingMessage, Settings, 'ship'>
 
-/** Who is down for long is not sent an ever longer log. */
-const batchMax = 1_000
+/** Bounds the messages sent to a follower that has been down for long. */
+const maxBatchSize = 1_000
 
-/** The truth behind the caches. Invalidations come out of its log, so that lost ones can be sent again. */
-export const database: NodeFactory<Database, DatabaseOptions> = configured(
+/**
+ * The source of truth behind the caches. Invalidations are derived from its log, so lost ones can
+ * be resent.
+ */
+export const database: NodeFactory<Database, DatabaseOptions> = withParsedOptions(
   defineNode<Database, CachingMessage, Settings, 'ship'>('cached-database', {
     initial: ({ isReplica }) => ({ isReplica, log: [], versions: {}, confirmed: {}, isShipping: false }),
     persistent: ['log', 'confirmed'],
@@ -108,7 +123,7 @@ function ship(state: Database, ctx: Ctx): void {
   for (const follower of rules.invalidates(state.isReplica) ? [...replicas, ...caches] : replicas) {
     const after = state.confirmed[follower] ?? 0
     if (after >= state.log.length) continue
-    ctx.send(follower, { type: 'log', after, writes: state.log.slice(after, after + batchMax) })
+    ctx.send(follower, { type: 'log', after, writes: state.log.slice(after, after + maxBatchSize) })
     state.isShipping = true
   }
   if (state.isShipping) ctx.after(shipEvery, 'ship')

@@ -1,17 +1,20 @@
 import type { Micros } from '../../kernel/time.ts'
 
-/** What a cache has for a key. */
+/** A cache entry. */
 export interface Item {
   readonly version: number
-  /** By the steady clock; `null` for never. */
+  /** On the monotonic clock; `null` for never. */
   expiresAt: Micros | null
-  /** It was deleted, and is kept only for those who ask for stale values. */
+  /** Deleted, but retained for clients that accept stale values. */
   isDeleted: boolean
   older: string | null
   newer: string | null
 }
 
-/** Items, linked by their keys in the order of use: a node's state is plain data. */
+/**
+ * An LRU list. Items are linked by key rather than by reference, because node state must be plain
+ * data.
+ */
 export interface Items {
   byKey: Record<string, Item>
   count: number
@@ -19,7 +22,9 @@ export interface Items {
   newest: string | null
 }
 
-/** Makes an item the most recently used; beyond the capacity the least recently used one goes. */
+/**
+ * Inserts an item as the most recently used, evicting the least recently used one if over capacity.
+ */
 export function put(items: Items, key: string, item: Omit<Item, 'older' | 'newer'>, capacity: number): void {
   const { version, expiresAt, isDeleted } = item
   remove(items, key)

@@ -1,5 +1,5 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -8,34 +8,58 @@ import { type CachingBug, withRules } from './bugs.ts'
 import { type Item, type Items, put, remove } from './items.ts'
 import type { CachingMessage } from './messages.ts'
 
-/** How a cache server is set up; times are µs. */
+/** Options of `memcached`. Times are in µs. */
 export interface MemcachedOptions {
-  /** How many items it holds; any number unless told. */
+  /**
+   * Maximum number of items.
+   * @defaultValue unlimited
+   */
   readonly capacity?: number
-  /** How long an item lives; for ever unless told. A Gutter server needs a short one, as nobody invalidates it. */
+  /**
+   * Lifetime of an item. A Gutter server needs a short one, since it receives no invalidations.
+   * @defaultValue unlimited
+   */
   readonly ttl?: Micros
-  /** How long a lease keeps others from filling its key; 10 s unless told. */
+  /**
+   * How long a lease blocks other clients from filling its key.
+   * @defaultValue 10 s
+   */
   readonly leaseFor?: Micros
-  /** How long a deleted value is kept for those who accept stale ones; 1 s unless told. */
+  /**
+   * How long a deleted value is retained for clients that accept stale values.
+   * @defaultValue 1 s
+   */
   readonly staleFor?: Micros
-  /** For how long after a delete it refuses values from a warm cluster; 2 s unless told. */
+  /**
+   * How long after a delete it rejects values from a warm cluster.
+   * @defaultValue 2 s
+   */
   readonly holdOff?: Micros
-  /** How long a remote marker stays if its write never comes through the log; 10 s unless told. */
+  /**
+   * Lifetime of a remote marker whose write never arrives through the log.
+   * @defaultValue 10 s
+   */
   readonly markerFor?: Micros
   /** A planted bug of caches, by its name in `cachingBugs`. */
   readonly bug?: CachingBug
 }
 
-/** A cache server; a crash takes everything. */
+/** State of a cache server; all of it is volatile. */
 export interface Memcached {
   readonly leaseFor: Micros
   items: Items
-  /** Of keys that are being filled: the valid token, given `at`, and how many were `granted` `since` the first. */
+  /**
+   * Per key being filled: the valid token, its issue time (`at`), the first token's issue time
+   * (`since`) and the number `granted`.
+   */
   leases: Record<string, { token: number; at: Micros; since: Micros; granted: number }>
   heldOffUntil: Record<string, Micros>
-  /** One for each write under way, so that an earlier write's invalidation leaves that of a later one. */
+  /**
+   * One marker per write in flight, so that an earlier write's invalidation does not remove a later
+   * write's marker.
+   */
   markers: Record<string, { name: string; until: Micros }[]>
-  /** Up to where in the database's log it has deleted. */
+  /** The position in the database's log up to which invalidations are applied. */
   position: number
   /** The key that was last leased or stored, for properties. */
   lastKey: string
@@ -43,7 +67,7 @@ export interface Memcached {
   misses: number
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   capacity: is.integer(Number.MAX_SAFE_INTEGER),
   ttl: is.nullable(is.time()),
   leaseFor: is.time(seconds(10)),
@@ -53,12 +77,12 @@ const checked = is.settings({
   bug: is.nullable(is.oneOf(['stores-without-a-token', 'leases-to-every-miss', 'adds-without-hold-off'])),
 })
 
-const resolveMemcachedOptions = (options: MemcachedOptions) => withRules(checked(options, 'memcached'))
+const resolveMemcachedOptions = (options: MemcachedOptions) => withRules(parseOptions(options, 'memcached'))
 type Settings = ReturnType<typeof resolveMemcachedOptions>
 type Ctx = Context<CachingMessage, Settings, never>
 
-/** A cache server with leases, which evicts what was least recently used. */
-export const memcached: NodeFactory<Memcached, MemcachedOptions> = configured(
+/** A cache server with leases and LRU eviction. */
+export const memcached: NodeFactory<Memcached, MemcachedOptions> = withParsedOptions(
   defineNode<Memcached, CachingMessage, Settings>('memcached', {
     initial: ({ leaseFor }) => ({
       leaseFor,
@@ -73,8 +97,8 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = configured(
     }),
     on: {
       get: (state, { id, key }, ctx) =>
-        ctx.reply(hit(state, id, key, ctx) ?? leaseOrWait(state, id, key, ctx)),
-      peek: (state, { id, key }, ctx) => ctx.reply(hit(state, id, key, ctx) ?? { type: 'miss', id }),
+        ctx.reply(tryHit(state, id, key, ctx) ?? leaseOrWait(state, id, key, ctx)),
+      peek: (state, { id, key }, ctx) => ctx.reply(tryHit(state, id, key, ctx) ?? { type: 'miss', id }),
       set(state, { key, version, token }, ctx) {
         if (ctx.options.rules.acceptsSet(state.leases[key]?.token === token)) store(state, key, version, ctx)
         else ctx.note('a set is refused')
@@ -82,7 +106,7 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = configured(
       add(state, { id, key, version }, ctx) {
         const isHeldOff = ctx.steadyNow < (state.heldOffUntil[key] ?? ctx.steadyNow)
         const isAdded =
-          itemOf(state, key, ctx)?.isDeleted !== false && ctx.options.rules.acceptsAdd(isHeldOff)
+          getUnexpiredItem(state, key, ctx)?.isDeleted !== false && ctx.options.rules.acceptsAdd(isHeldOff)
         if (isAdded) store(state, key, version, ctx)
         ctx.note(isAdded ? 'a warm value is added' : 'an add is refused')
         ctx.reply(isAdded ? { type: 'added', id, version } : { type: 'notAdded', id })
@@ -93,17 +117,18 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = configured(
       },
       mark(state, { id, key, marker }, ctx) {
         state.markers[key] = [
-          ...markersOf(state, key, ctx),
+          ...getActiveMarkers(state, key, ctx),
           { name: marker, until: ctx.steadyNow + ctx.options.markerFor },
         ]
         ctx.reply({ type: 'done', id })
       },
       log(state, { after, writes }, ctx) {
-        // What lies before `after` was deleted in an earlier life, of which neither item nor lease is left.
+        // Writes before `after` were handled by an earlier incarnation, whose items and leases are
+        // gone.
         for (const { key, marker } of writes.slice(Math.max(0, state.position - after))) {
           invalidate(state, key, ctx)
           if (key in state.markers)
-            state.markers[key] = markersOf(state, key, ctx).filter(({ name }) => name !== marker)
+            state.markers[key] = getActiveMarkers(state, key, ctx).filter(({ name }) => name !== marker)
         }
         state.position = Math.max(state.position, after + writes.length)
         ctx.reply({ type: 'caughtUp', position: state.position })
@@ -113,18 +138,18 @@ export const memcached: NodeFactory<Memcached, MemcachedOptions> = configured(
   resolveMemcachedOptions,
 )
 
-function itemOf({ items }: Memcached, key: string, ctx: Ctx): Item | undefined {
+function getUnexpiredItem({ items }: Memcached, key: string, ctx: Ctx): Item | undefined {
   const expiresAt = items.byKey[key]?.expiresAt ?? null
   if (expiresAt !== null && expiresAt <= ctx.steadyNow) remove(items, key)
   return items.byKey[key]
 }
 
-function markersOf({ markers }: Memcached, key: string, ctx: Ctx) {
+function getActiveMarkers({ markers }: Memcached, key: string, ctx: Ctx) {
   return markers[key]?.filter(({ until }) => until > ctx.steadyNow) ?? []
 }
 
-function hit(state: Memcached, id: number, key: string, ctx: Ctx): CachingMessage | null {
-  const item = itemOf(state, key, ctx)
+function tryHit(state: Memcached, id: number, key: string, ctx: Ctx): CachingMessage | null {
+  const item = getUnexpiredItem(state, key, ctx)
   if (item === undefined || item.isDeleted) {
     state.misses++
     return null
@@ -137,10 +162,10 @@ function hit(state: Memcached, id: number, key: string, ctx: Ctx): CachingMessag
 function leaseOrWait(state: Memcached, id: number, key: string, ctx: Ctx): CachingMessage {
   const at = ctx.steadyNow
   const lease = state.leases[key]
-  const isMarked = markersOf(state, key, ctx).length > 0
+  const isMarked = getActiveMarkers(state, key, ctx).length > 0
   if (!ctx.options.rules.grantsLease(lease !== undefined && at - lease.at < state.leaseFor))
     return { type: 'wait', id, stale: state.items.byKey[key]?.version ?? null, isMarked }
-  // Drawn, as a counter would begin anew after a crash and make old tokens valid.
+  // Random, because a counter would restart after a crash and revalidate old tokens.
   const token = ctx.random.int(1, Number.MAX_SAFE_INTEGER)
   state.leases[key] = { token, at, since: lease?.since ?? at, granted: (lease?.granted ?? 0) + 1 }
   state.lastKey = key
@@ -162,7 +187,7 @@ function store(state: Memcached, key: string, version: number, ctx: Ctx): void {
 function invalidate(state: Memcached, key: string, ctx: Ctx): void {
   delete state.leases[key]
   state.heldOffUntil[key] = ctx.steadyNow + ctx.options.holdOff
-  const item = itemOf(state, key, ctx)
+  const item = getUnexpiredItem(state, key, ctx)
   if (item === undefined || item.isDeleted) return
   item.isDeleted = true
   item.expiresAt = ctx.steadyNow + ctx.options.staleFor

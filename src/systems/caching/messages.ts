@@ -1,11 +1,14 @@
-/** A write in the database's log. Its position there, from 1, is the version of its key: versions stand for values. */
+/**
+ * A write in the database's log. Its 1-based position is the key's version, which stands in for the
+ * value.
+ */
 export interface LoggedWrite {
   readonly key: string
   /** The remote marker that its invalidation removes. */
   readonly marker: string | null
 }
 
-/** What web servers, caches and databases say to each other. An answer has the `id` of its question. */
+/** Messages between web servers, caches and databases. A response carries its request's `id`. */
 export type CachingMessage =
   | { type: 'get'; id: number; key: string }
   /** A get that takes no lease. */
@@ -13,7 +16,7 @@ export type CachingMessage =
   | { type: 'hit'; id: number; version: number }
   | { type: 'miss'; id: number }
   | { type: 'lease'; id: number; token: number; isMarked: boolean }
-  /** Somebody else has the lease; `stale` is what was deleted a moment ago. */
+  /** Another client holds the lease; `stale` is the recently deleted version, if any. */
   | { type: 'wait'; id: number; stale: number | null; isMarked: boolean }
   | { type: 'set'; key: string; version: number; token: number }
   | { type: 'add'; id: number; key: string; version: number }
@@ -27,6 +30,6 @@ export type CachingMessage =
   | { type: 'row'; id: number; version: number }
   | { type: 'write'; id: number; key: string; marker: string | null }
   | { type: 'written'; id: number; version: number }
-  /** The writes behind a position: a replica applies them, a cache deletes their keys. */
+  /** The writes after a log position: a replica applies them, and a cache deletes their keys. */
   | { type: 'log'; after: number; writes: readonly LoggedWrite[] }
   | { type: 'caughtUp'; position: number }

@@ -1,21 +1,21 @@
-import { type Property, remembering } from '../../checkers/property.ts'
+import { createMemoryProperty, type Property } from '../../checkers/property.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { type Database, database } from './database.ts'
 import { type Memcached, memcached } from './memcached.ts'
 import { type WebServer, webServer } from './web-server.ts'
 
-/** Which write replaced which, as far as any database has the log. */
-interface Succession {
+/** The order of writes to each key, from the longest database log seen so far. */
+interface WriteOrder {
   length: number
   latest: Record<string, number>
-  /** By `key@version`. */
+  /** The version that replaced `key@version`. */
   next: Record<string, number>
 }
 
-const noWrites = (): Succession => ({ length: 0, latest: {}, next: {} })
+const createWriteOrder = (): WriteOrder => ({ length: 0, latest: {}, next: {} })
 
-function follow(writes: Succession, { log }: Database): null {
+function recordNewWrites(writes: WriteOrder, { log }: Database): null {
   while (writes.length < log.length) {
     const { key } = log[writes.length++]!
     writes.next[`${key}@${writes.latest[key] ?? 0}`] = writes.length
@@ -25,13 +25,13 @@ function follow(writes: Succession, { log }: Database): null {
 }
 
 /** No cache stores a value after the invalidation of a later write has reached it through the log. */
-export const noStaleSet: Property = remembering('no stale set', [database.kind, memcached.kind], {
-  memory: noWrites,
+export const noStaleSet: Property = createMemoryProperty('no stale set', [database.kind, memcached.kind], {
+  memory: createWriteOrder,
   observer:
     () =>
-    (writes, seen, { id }) => {
-      const state = seen as Database | Memcached
-      if ('log' in state) return follow(writes, state)
+    (writes, rawState, { id }) => {
+      const state = rawState as Database | Memcached
+      if ('log' in state) return recordNewWrites(writes, state)
       const { lastKey, items, position } = state
       const item = items.byKey[lastKey]
       if (item === undefined || item.isDeleted || position === 0) return null
@@ -39,13 +39,13 @@ export const noStaleSet: Property = remembering('no stale set', [database.kind, 
       return (
         next === undefined ||
         next > position ||
-        `${id} has version ${item.version} of ${lastKey}, after it was told of version ${next}`
+        `${id} has version ${item.version} of ${lastKey}, after the invalidation for version ${next}`
       )
     },
 })
 
-/** Until a key is filled or deleted, a cache gives out one token for it in each `leaseFor`. */
-export const oneFillAtATime: Property = remembering('one fill at a time', [memcached.kind], {
+/** Until a key is filled or deleted, a cache issues at most one token for it per `leaseFor`. */
+export const oneFillAtATime: Property = createMemoryProperty('one fill at a time', [memcached.kind], {
   memory: () => ({}),
   observer:
     () =>
@@ -60,23 +60,33 @@ export const oneFillAtATime: Property = remembering('one fill at a time', [memca
     },
 })
 
-/** A web server reads nothing older than what it has written itself. That is promised only while its caches answer. */
-export const writersReadTheirWrites: Property = remembering('writers read their writes', [webServer.kind], {
-  memory: () => ({}),
-  observer:
-    () =>
-    (_memory, state, { id }) => {
-      const { lastRead } = state as WebServer
-      if (lastRead === null || lastRead.ownVersion === 0) return null
-      const { key, version, ownVersion } = lastRead
-      return (
-        version >= ownVersion ||
-        `${id} wrote version ${ownVersion} of ${key}, and then read version ${version}`
-      )
-    },
-})
+/**
+ * A web server never reads a version older than its own last write. Guaranteed only while its
+ * caches respond.
+ */
+export const writersReadTheirWrites: Property = createMemoryProperty(
+  'writers read their writes',
+  [webServer.kind],
+  {
+    memory: () => ({}),
+    observer:
+      () =>
+      (_memory, state, { id }) => {
+        const { lastRead } = state as WebServer
+        if (lastRead === null || lastRead.ownVersion === 0) return null
+        const { key, version, ownVersion } = lastRead
+        return (
+          version >= ownVersion ||
+          `${id} wrote version ${ownVersion} of ${key}, and then read version ${version}`
+        )
+      },
+  },
+)
 
-/** A read that begins more than `within` µs after a write, and as long after `healAt`, returns nothing older. */
+/**
+ * A read that starts more than `within` µs after both a write and `healAt` returns that version or
+ * a newer one.
+ */
 export function readersSeeTheLastWrite(within: Micros): Property {
   is.time()(within, 'within of readersSeeTheLastWrite(within)')
   return {
@@ -84,12 +94,12 @@ export function readersSeeTheLastWrite(within: Micros): Property {
     type: 'always',
     kinds: [database.kind, webServer.kind],
     monitor() {
-      const writes = noWrites()
+      const writes = createWriteOrder()
       const writtenAt: Micros[] = []
-      const judged: number[] = []
+      const lastCheckedRead: number[] = []
       let healedAt = Number.POSITIVE_INFINITY
       let exercised = 0
-      const judge = (
+      const checkRead = (
         reader: string,
         { key, version, took }: NonNullable<WebServer['lastRead']>,
         now: Micros,
@@ -104,15 +114,15 @@ export function readersSeeTheLastWrite(within: Micros): Property {
           : `${reader} read version ${version} of ${key}, ${formatTime(age)} after version ${next} was written`
       }
       return {
-        changed({ id, index, state: seen }, now) {
-          const state = seen as Database | WebServer
+        changed({ id, index, state: rawState }, now) {
+          const state = rawState as Database | WebServer
           if ('log' in state) {
             while (writtenAt.length < state.log.length) writtenAt.push(now)
-            return follow(writes, state)
+            return recordNewWrites(writes, state)
           }
-          if (state.lastRead === null || state.lastRead.id === judged[index]) return null
-          judged[index] = state.lastRead.id
-          return judge(id, state.lastRead, now)
+          if (state.lastRead === null || state.lastRead.id === lastCheckedRead[index]) return null
+          lastCheckedRead[index] = state.lastRead.id
+          return checkRead(id, state.lastRead, now)
         },
         healed(now) {
           healedAt = now

@@ -4,9 +4,14 @@ export const rules = {
   acceptsSet: (hasToken: boolean): boolean => hasToken,
   /** While one client fills a key, the others wait (§3.2.1). */
   grantsLease: (isLeased: boolean): boolean => !isLeased,
-  /** The database first: a reader between the two steps would else put the old value back. */
+  /**
+   * Write the database first; otherwise a read between the two steps would restore the old value.
+   */
   stepsOfWrite: (): readonly ('write' | 'delete')[] => ['write', 'delete'],
-  /** Each region's own database invalidates its caches, so that no invalidation is ahead of its data (§5). */
+  /**
+   * Each region's own database invalidates its caches, so that invalidations never overtake the
+   * data (§5).
+   */
   invalidates: (_isReplica: boolean): boolean => true,
   /** For a while after a delete, the warm cluster may still have the old value (§4.3). */
   acceptsAdd: (isHeldOff: boolean): boolean => !isHeldOff,

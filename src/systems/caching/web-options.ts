@@ -4,55 +4,73 @@ import { checkArrivals } from '../../node/arrivals.ts'
 import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { hashRing } from '../../protocols/consistent-hashing/placement/hash-ring.ts'
-import { type KeyOptions, keyChooser } from '../../workloads/keys.ts'
+import { createKeyChooser, type KeyOptions } from '../../workloads/keys.ts'
 import { type CachingBug, withRules } from './bugs.ts'
 
-/** Whom a web server asks, and what for; times are µs. */
+/** Options of `webServer`. Times are in µs. */
 export interface WebServerOptions extends KeyOptions {
   /** The cache servers of its cluster, among which keys are hashed. */
   readonly caches: readonly NodeId[]
   /** The database of its region. */
   readonly database: NodeId
-  /** When reads and writes come: `poisson(100)`. */
+  /** The arrival process of reads and writes, such as `poisson(100)`. */
   readonly arrivals: Arrivals
-  /** The share of writes, in millionths; 5 % unless told. */
+  /**
+   * The share of writes, in parts per million.
+   * @defaultValue 5%
+   */
   readonly writes?: number
-  /** How many keys there are; 10 unless told. */
+  /**
+   * Number of keys.
+   * @defaultValue 10
+   */
   readonly keys?: number
   /** Where writes go, if `database` is a replica. */
   readonly master?: NodeId
-  /** With a `master`: whether a key is read there until its write has reached the replica; so it is unless told. */
+  /**
+   * With a `master`: read a key from the master until its write has reached the replica.
+   * @defaultValue true
+   */
   readonly remoteMarkers?: boolean
-  /** The cache servers that stand in for one that does not answer. */
+  /** Fallback cache servers for when a regular one does not respond. */
   readonly gutter?: readonly NodeId[]
-  /** The cache servers of a warm cluster, which are asked before the database. */
+  /** The cache servers of a warm cluster, tried before the database. */
   readonly warm?: readonly NodeId[]
-  /** Whether it takes a value that was just deleted rather than wait for a fill; not so unless told. */
+  /**
+   * Whether to use a recently deleted value instead of waiting for a fill.
+   * @defaultValue false
+   */
   readonly acceptsStale?: boolean
-  /** How long it waits for another's fill before it asks again; 10 ms unless told. */
+  /**
+   * Delay before retrying while another client fills the key.
+   * @defaultValue 10 ms
+   */
   readonly waitFor?: Micros
-  /** After so many waits it reads the database without filling; 10 unless told. */
+  /**
+   * After this many waits, reads the database without filling the cache.
+   * @defaultValue 10
+   */
   readonly waits?: number
-  /** How long a cache may take; 100 ms unless told. */
+  /** @defaultValue 100 ms */
   readonly cacheTimeout?: Micros
-  /** How long a database may take; 1 s unless told. */
+  /** @defaultValue 1 s */
   readonly databaseTimeout?: Micros
   /** A planted bug of web servers, by its name in `cachingBugs`. */
   readonly bug?: CachingBug
 }
 
-/** A list of cache servers, as a function from a key to its server. */
-function pool(given: unknown, where: string): (key: string) => NodeId {
+/** Parses a list of cache servers into a function from a key to its server. */
+function parseServerPool(value: unknown, where: string): (key: string) => NodeId {
   const ring = hashRing(
     is
-      .names()(given, where)
+      .names()(value, where)
       .map((id) => ({ id })),
   )
   return (key) => ring.place(key, 1)[0]!
 }
 
-const checked = is.settings({
-  caches: pool,
+const parseOptions = is.settings({
+  caches: parseServerPool,
   database: is.name(),
   arrivals: checkArrivals(),
   writes: is.perMillion(50_000),
@@ -60,8 +78,8 @@ const checked = is.settings({
   skew: is.oneOf([0, 1, 2], 0),
   master: is.nullable(is.name()),
   remoteMarkers: is.boolean(true),
-  gutter: is.nullable(pool),
-  warm: is.nullable(pool),
+  gutter: is.nullable(parseServerPool),
+  warm: is.nullable(parseServerPool),
   acceptsStale: is.boolean(false),
   waitFor: is.time(ms(10)),
   waits: is.integer(10, 0),
@@ -71,8 +89,8 @@ const checked = is.settings({
 })
 
 export function resolveWebServerOptions(options: WebServerOptions) {
-  const settings = withRules(checked(options, 'webServer'))
-  return { ...settings, drawKey: keyChooser(settings) }
+  const settings = withRules(parseOptions(options, 'webServer'))
+  return { ...settings, drawKey: createKeyChooser(settings) }
 }
 
 export type WebServerSettings = ReturnType<typeof resolveWebServerOptions>

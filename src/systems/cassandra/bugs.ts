@@ -1,7 +1,10 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Cassandra with one rule broken, by the names that the option `bug` of nodes and clients takes. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option of nodes and
+ * clients.
+ */
 export const cassandraBugs = {
   'leaves-old-proposals-behind': {
     id: 'CA1',
@@ -11,19 +14,19 @@ export const cassandraBugs = {
   },
   'overlooks-accepted-proposals': {
     id: 'CA2',
-    brokenRule: 'A coordinator that meets an accepted proposal goes on with its own.',
+    brokenRule: 'A coordinator ignores an in-progress accepted proposal and proposes its own.',
     violates: 'linearizability',
     rules: { finishes: () => false },
   },
   'purges-what-one-never-got': {
     id: 'CA4',
-    brokenRule: 'A tombstone goes when its grace is over, though a replica has never got it.',
+    brokenRule: 'A tombstone is purged after its grace period although a replica never received it.',
     violates: 'deleted data stays deleted',
     rules: { mayPurge: () => true },
   },
   'delivers-hints-as-new-writes': {
     id: 'CA5',
-    brokenRule: 'A hint is written with the time of its delivery, not with that of the write.',
+    brokenRule: 'A hint is written with its delivery time instead of the original timestamp.',
     violates: 'a newer write stays',
     rules: {
       hintFor: ({ deletion, cells }, now) => ({
@@ -36,25 +39,25 @@ export const cassandraBugs = {
   },
   'repairs-behind-the-answer': {
     id: 'CA7',
-    brokenRule: 'A read answers at once, and repairs the replicas that lag behind afterwards.',
+    brokenRule: 'A read returns at once and repairs stale replicas in the background.',
     violates: 'monotonic quorum reads',
     rules: { waitsForRepair: () => false },
   },
   'counts-hints': {
     id: 'CA8',
-    brokenRule: 'A write that is kept as a hint counts as if the replica had it.',
+    brokenRule: 'A stored hint counts as an acknowledgement from the replica.',
     violates: 'quorum reads see quorum writes',
     rules: { whoHas: (replicas, hinted) => [...replicas, ...hinted] },
   },
   'coordinators-use-their-own-ring': {
     id: 'CA9',
-    brokenRule: 'While a node joins, coordinators take for the replicas of a key whom they think best.',
+    brokenRule: 'While a node joins, each coordinator picks replicas from its own version of the ring.',
     violates: 'linearizability',
     rules: { isSameRing: () => true, mayGoOn: () => true },
   },
   'repeats-a-compare-and-set': {
     id: 'CA10',
-    brokenRule: 'The driver repeats a compare-and-set that has timed out by itself.',
+    brokenRule: 'The driver automatically retries a compare-and-set that timed out.',
     violates: 'linearizability',
     rules: { mayRepeat: () => true },
   },

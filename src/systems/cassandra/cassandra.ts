@@ -2,36 +2,50 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
 import {
-  answerAck,
-  answerSyn,
-  echoed,
-  gossip,
-  meetMembers,
-  newGossip,
+  createGossipState,
+  handleDigestAck,
+  handleDigestAck2,
+  handleDigestSyn,
+  handleEchoReply,
+  runGossipRound,
   startGossip,
-  takeAck2,
+  trackRingMembers,
 } from './gossip.ts'
-import { hinted } from './hints.ts'
-import type { Answer, CassandraMessage, Messages, Statement } from './messages.ts'
-import { agreedRing, decommission, move, newMoving, ringKnown, streamCame, streamTaken } from './movement.ts'
+import { handleHintAck } from './hints.ts'
+import type { CassandraMessage, Messages, Statement, StatementResponse } from './messages.ts'
+import {
+  advanceRingChange,
+  createMovingState,
+  decommission,
+  handleRingKnown,
+  handleStream,
+  handleStreamAck,
+  takeAgreedRing,
+} from './movement.ts'
 import { type CassandraOptions, type CassandraSettings, resolveCassandraOptions } from './options.ts'
-import { accept, commit, promise } from './paxos-registers.ts'
-import { coordinateRead, readAnswered, repairAcknowledged, sendRead, speculate } from './reads.ts'
-import { agree, compareTrees, repair, synchronise, synchronised, validate } from './repair.ts'
-import { purge, purgeAllLater, read, takeHint, write } from './replica.ts'
-import { firstRing, type Ring } from './ring.ts'
-import { answer, type CassandraNode, type Ctx, endRequest, type Timeout } from './state.ts'
-import { cleanUp, stream } from './streaming.ts'
+import { handleCommit, handlePrepare, handlePropose } from './paxos-registers.ts'
+import {
+  coordinateRead,
+  handleReadRepairAck,
+  handleReadResponse,
+  retrySpeculatively,
+  sendRead,
+} from './reads.ts'
+import { compareTrees, handleSync, handleSynced, handleValidation, markRepaired, repair } from './repair.ts'
+import { handleHint, handleMutation, handleRead, purgeTombstones, scheduleAllPurges } from './replica.ts'
+import { createInitialRing, type Ring } from './ring.ts'
+import { type CassandraNode, type Ctx, endRequest, respond, type Timeout } from './state.ts'
+import { dropUnownedKeys, streamKeysTo } from './streaming.ts'
 import {
   accepted,
   committed,
   coordinateTransaction,
+  handleRejected,
   promised,
-  rejected,
   restartTransaction,
-  tryAgain,
+  retryTransaction,
 } from './transactions.ts'
-import { coordinateWrite, giveUpWrite, sendWrite, writeAcknowledged } from './writes.ts'
+import { coordinateWrite, handleWriteAck, sendWrite, timeOutWrite } from './writes.ts'
 
 const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Timeout>('cassandra', {
   initial: () => ({
@@ -44,20 +58,20 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
     repaired: {},
     repair: null,
     hasLeft: false,
-    moving: newMoving(),
+    moving: createMovingState(),
     requests: {},
     requestCount: 0,
     lastTimestamp: 0,
-    gossip: newGossip(),
+    gossip: createGossipState(),
   }),
   persistent: ['generation', 'ring', 'rows', 'hints', 'hintCount', 'paxos', 'repaired', 'hasLeft'],
   logs: ['rows', 'hints', 'paxos'],
   boot(state, ctx) {
     state.generation++
-    if (!ctx.options.bootstrap) state.ring ??= firstRing([ctx.self, ...ctx.peers])
+    if (!ctx.options.bootstrap) state.ring ??= createInitialRing([ctx.self, ...ctx.peers])
     startGossip(state, ctx)
-    purgeAllLater(state, ctx)
-    move(state, ctx)
+    scheduleAllPurges(state, ctx)
+    advanceRingChange(state, ctx)
   },
   on: {
     select: whenReady((state, statement: Messages['select'], ctx) => {
@@ -71,69 +85,69 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
       else coordinateTransaction(state, statement, ctx)
     }),
     delete: whenReady(coordinateWrite),
-    mutation: write,
-    readRepair: write,
+    mutation: handleMutation,
+    readRepair: handleMutation,
     mutated(state, { request: name }, ctx) {
       const request = state.requests[name]
-      if (request?.type === 'write') writeAcknowledged(state, name, request, ctx)
-      else if (request?.type === 'read') repairAcknowledged(state, name, request, ctx)
+      if (request?.type === 'write') handleWriteAck(state, name, request, ctx)
+      else if (request?.type === 'read') handleReadRepairAck(state, name, request, ctx)
     },
-    read,
-    readResponse: readAnswered,
-    hint: takeHint,
-    hinted,
-    paxosPrepare: promise,
+    read: handleRead,
+    readResponse: handleReadResponse,
+    hint: handleHint,
+    hinted: handleHintAck,
+    paxosPrepare: handlePrepare,
     paxosPromise: promised,
-    paxosPropose: accept,
+    paxosPropose: handlePropose,
     paxosAccepted: accepted,
-    paxosCommit: commit,
+    paxosCommit: handleCommit,
     paxosCommitted: committed,
-    paxosRejected: rejected,
+    paxosRejected: handleRejected,
     repair,
-    validation: validate,
+    validation: handleValidation,
     validated: compareTrees,
-    sync: synchronise,
-    synced: synchronised,
-    agreed: agree,
-    gossipDigestSyn: answerSyn,
-    gossipDigestAck: answerAck,
-    gossipDigestAck2: takeAck2,
+    sync: handleSync,
+    synced: handleSynced,
+    agreed: markRepaired,
+    gossipDigestSyn: handleDigestSyn,
+    gossipDigestAck: handleDigestAck,
+    gossipDigestAck2: handleDigestAck2,
     echo: (_state, _message, ctx) => ctx.reply({ type: 'echoed' }),
-    echoed,
+    echoed: handleEchoReply,
     ring(state, { ring }, ctx) {
-      install(state, ring, ctx)
+      installRing(state, ring, ctx)
       ctx.reply({ type: 'ringKnown', epoch: state.ring!.epoch })
     },
-    ringKnown,
+    ringKnown: handleRingKnown,
     streamWanted(state, { ring }, ctx) {
-      install(state, ring, ctx)
-      if (state.ring!.epoch === ring.epoch) stream(state, ctx.from, ctx)
+      installRing(state, ring, ctx)
+      if (state.ring!.epoch === ring.epoch) streamKeysTo(state, ctx.from, ctx)
     },
-    stream: streamCame,
-    streamTaken,
+    stream: handleStream,
+    streamTaken: handleStreamAck,
     decommission,
-    // What the keepers of the ring answer to the node's own transactions.
-    compared: agreed,
-    timedOut: agreed,
-    unavailable: agreed,
-    // Clients come back over another connection.
+    // Responses to this node's own ring-change transactions.
+    compared: handleRingProposalResult,
+    timedOut: handleRingProposalResult,
+    unavailable: handleRingProposalResult,
+    // Clients reconnect on their own.
     disconnected: ignore,
     ringWanted(state, _message, ctx) {
       if (state.ring !== null) ctx.reply({ type: 'ring', ring: state.ring })
     },
   },
   timeout: {
-    gossip,
-    speculate,
-    purge,
-    'back-off': tryAgain,
-    move,
+    gossip: runGossipRound,
+    speculate: retrySpeculatively,
+    purge: purgeTombstones,
+    'back-off': retryTransaction,
+    move: advanceRingChange,
     timeout(state, ctx, name) {
       const request = state.requests[name]
       if (request === undefined) return
-      if (request.type === 'write') giveUpWrite(state, name, request, ctx)
+      if (request.type === 'write') timeOutWrite(state, name, request, ctx)
       else {
-        answer(request.caller, { type: 'timedOut' }, ctx)
+        respond(request.caller, { type: 'timedOut' }, ctx)
         endRequest(state, name, ctx)
       }
     },
@@ -142,39 +156,41 @@ const node = defineNode<CassandraNode, CassandraMessage, CassandraSettings, Time
 })
 
 /**
- * A node of a Cassandra cluster (Lakshman & Malik, "Cassandra: a decentralized structured storage system", 2010); all of a scenario
- * are one cluster.
+ * A Cassandra node (Lakshman & Malik, "Cassandra: a decentralized structured storage system",
+ * 2010). All such nodes in a scenario form one cluster.
  */
 export const cassandra: NodeFactory<CassandraNode, CassandraOptions> = Object.assign(
   (options: CassandraOptions = {}) => node(resolveCassandraOptions(options)),
   { kind: node.kind, definition: node.definition! },
 )
 
-function whenReady<Asked extends Statement>(
-  coordinate: (state: CassandraNode, statement: Asked, ctx: Ctx) => void,
-) {
-  return (state: CassandraNode, statement: Asked, ctx: Ctx) => {
+/**
+ * Wraps a statement handler so that it replies `unavailable` while the node has no ring or has
+ * left.
+ */
+function whenReady<S extends Statement>(coordinate: (state: CassandraNode, statement: S, ctx: Ctx) => void) {
+  return (state: CassandraNode, statement: S, ctx: Ctx) => {
     if (state.ring === null || state.hasLeft) ctx.reply({ type: 'unavailable' })
     else coordinate(state, statement, ctx)
   }
 }
 
-function agreed(state: CassandraNode, message: Answer, ctx: Ctx): void {
-  const ring = agreedRing(state, message)
+function handleRingProposalResult(state: CassandraNode, message: StatementResponse, ctx: Ctx): void {
+  const ring = takeAgreedRing(state, message)
   if (ring === null) return
-  install(state, ring, ctx)
-  move(state, ctx)
+  installRing(state, ring, ctx)
+  advanceRingChange(state, ctx)
 }
 
-/** Goes by a later ring from now on, with all that is under way. */
-function install(state: CassandraNode, ring: Ring, ctx: Ctx): void {
+/** Switches to a newer ring and restarts all in-flight requests against it. */
+function installRing(state: CassandraNode, ring: Ring, ctx: Ctx): void {
   if (ring.epoch <= (state.ring?.epoch ?? 0)) return
   if (state.ring?.members.includes(ctx.self) && !ring.members.includes(ctx.self)) state.hasLeft = true
   state.ring = ring
   state.moving.knownTo = []
   state.moving.streamed = []
-  meetMembers(state, ring, ctx)
-  if (ring.moving === null) cleanUp(state, ctx)
+  trackRingMembers(state, ring, ctx)
+  if (ring.moving === null) dropUnownedKeys(state, ctx)
   for (const [name, request] of Object.entries(state.requests))
     if (request.type === 'write') sendWrite(state, name, request, ctx)
     else if (request.type === 'read') sendRead(state, name, request, ctx)

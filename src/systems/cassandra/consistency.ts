@@ -1,10 +1,10 @@
 import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
-import type { PlaceOf } from './ring.ts'
+import type { LocateNode } from './ring.ts'
 
 const counts = { ONE: 1, TWO: 2, THREE: 3 } as const
 
-/** How many replicas must have answered before a statement returns. */
+/** Consistency levels: how many replicas must respond before a statement returns. */
 export const consistencies = [
   'ANY',
   'ONE',
@@ -20,8 +20,8 @@ export const consistencies = [
 /** A consistency level: `ANY` is for writes alone, and the `LOCAL` ones count replicas of the coordinator's site only. */
 export type Consistency = (typeof consistencies)[number]
 
-/** So many answers are needed from a site; from anywhere where it is `null`. */
-export interface Need {
+/** `count` responses are required from `site`, or from any site if it is `null`. */
+export interface AckRequirement {
   readonly site: string | null
   readonly count: number
 }
@@ -29,31 +29,32 @@ export interface Need {
 const majority = (replicas: number) => Math.floor(replicas / 2) + 1
 
 /**
- * What a consistency level asks for, where sites have so many replicas (`factors`) and the coordinator stands in `site`. Of those who
- * are pending as many more have to answer as there are, so that what is written is found by the old ring and by the new one.
+ * Returns the responses that a consistency level requires, given each site's replication factor and
+ * the coordinator's `site`. Each pending replica adds one, so that a write is visible under both
+ * the old and the new ring.
  */
-export function needsOf(
+export function requiredAcks(
   consistency: Consistency,
   factors: ReadonlyMap<string, number>,
   site: string,
   pending: readonly NodeId[] = [],
-  placeOf: PlaceOf = () => ({ site, rack: '' }),
-): readonly Need[] {
-  const pendingIn = (place: string) => pending.filter((node) => placeOf(node).site === place).length
-  const quorumOf = (place: string): Need => ({
-    site: place,
-    count: majority(factors.get(place) ?? 0) + pendingIn(place),
+  locate: LocateNode = () => ({ site, rack: '' }),
+): readonly AckRequirement[] {
+  const pendingIn = (siteName: string) => pending.filter((node) => locate(node).site === siteName).length
+  const siteQuorum = (siteName: string): AckRequirement => ({
+    site: siteName,
+    count: majority(factors.get(siteName) ?? 0) + pendingIn(siteName),
   })
-  const all = [...factors.values()].reduce((sum, factor) => sum + factor, 0)
+  const totalReplicas = [...factors.values()].reduce((sum, factor) => sum + factor, 0)
   switch (consistency) {
     case 'QUORUM':
-      return [{ site: null, count: majority(all) + pending.length }]
+      return [{ site: null, count: majority(totalReplicas) + pending.length }]
     case 'ALL':
-      return [{ site: null, count: all + pending.length }]
+      return [{ site: null, count: totalReplicas + pending.length }]
     case 'LOCAL_QUORUM':
-      return [quorumOf(site)]
+      return [siteQuorum(site)]
     case 'EACH_QUORUM':
-      return [...factors].flatMap(([place, factor]) => (factor > 0 ? [quorumOf(place)] : []))
+      return [...factors].flatMap(([siteName, factor]) => (factor > 0 ? [siteQuorum(siteName)] : []))
     case 'LOCAL_ONE':
       return [{ site, count: 1 + pendingIn(site) }]
     case 'ANY':
@@ -63,12 +64,16 @@ export function needsOf(
   }
 }
 
-/** Whether those who have answered are enough. */
-export function isMet(needs: readonly Need[], answered: readonly NodeId[], placeOf: PlaceOf): boolean {
+/** Whether the responders satisfy every requirement. */
+export function isMet(
+  needs: readonly AckRequirement[],
+  responders: readonly NodeId[],
+  locate: LocateNode,
+): boolean {
   return needs.every(({ site, count }) =>
     site === null
-      ? answered.length >= count
-      : answered.filter((node) => placeOf(node).site === site).length >= count,
+      ? responders.length >= count
+      : responders.filter((node) => locate(node).site === site).length >= count,
   )
 }
 

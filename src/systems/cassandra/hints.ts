@@ -3,8 +3,11 @@ import type { Messages } from './messages.ts'
 import type { Row } from './rows.ts'
 import { type CassandraNode, type Ctx, isUp } from './state.ts'
 
-/** Keeps a write for a node that has not got it, unless it has been away for so long that only a repair can help; says whether it did. */
-export function hint(state: CassandraNode, node: NodeId, key: string, row: Row, ctx: Ctx): boolean {
+/**
+ * Stores a write for a replica that missed it, unless the replica has been down longer than the
+ * hint window. Returns whether the hint was stored.
+ */
+export function storeHint(state: CassandraNode, node: NodeId, key: string, row: Row, ctx: Ctx): boolean {
   const since = state.gossip.down[node]
   if (!ctx.options.hintedHandoff) return false
   if (since !== undefined && ctx.steadyNow - since > ctx.options.hintWindow) return false
@@ -13,18 +16,18 @@ export function hint(state: CassandraNode, node: NodeId, key: string, row: Row, 
   return true
 }
 
-/** Hands over what was kept for nodes that are up again. */
+/** Sends stored hints to the nodes that are up again. */
 export function deliverHints(state: CassandraNode, ctx: Ctx): void {
   const { gcGrace, rules } = ctx.options
   for (const [name, { node, key, row, storedAt }] of Object.entries(state.hints)) {
-    // What deleted it since may be gone: it would rise again.
+    // A later tombstone may have been purged by now, so this hint could resurrect deleted data.
     if (ctx.now - storedAt >= gcGrace) delete state.hints[name]
     else if (isUp(state, node))
       ctx.send(node, { type: 'hint', hint: name, key, row: rules.hintFor(row, ctx.now) })
   }
 }
 
-export function hinted(state: CassandraNode, { hint: name }: Messages['hinted'], ctx: Ctx): void {
+export function handleHintAck(state: CassandraNode, { hint: name }: Messages['hinted'], ctx: Ctx): void {
   if (state.hints[name] === undefined) return
   delete state.hints[name]
   ctx.note('a hint is delivered')

@@ -1,49 +1,50 @@
 import { formatValue } from '../../data/format.ts'
-import { digestOfText } from './rows.ts'
+import { digestText } from './rows.ts'
 
-/** A tree has 32,768 leaves, as Cassandra's have at most; each is a part of the ring. */
+/** A tree has 32,768 leaves, Cassandra's maximum. Each covers a token range. */
 const FIRST_LEAF = 32_768
 /** Digests are below 2^52. */
-const WIDTH = 4_503_599_627_370_496 / FIRST_LEAF
+const LEAF_WIDTH = 4_503_599_627_370_496 / FIRST_LEAF
 
 /**
- * Hashes over the rows of a node (Merkle, "A digital signature based on a conventional encryption function", 1987): the root is number 1,
- * below n are 2n and 2n + 1, and where there are no rows there is no hash.
+ * A sparse hash tree over a node's rows (Merkle, "A digital signature based on a conventional
+ * encryption function", 1987). The root has index 1 and the children of n are 2n and 2n + 1. Empty
+ * subtrees have no entry.
  */
 export type MerkleTree = Readonly<Record<number, number>>
 
 /** The leaf to which a key belongs. */
-export function leafOf(key: string): number {
-  return FIRST_LEAF + Math.floor(digestOfText(key) / WIDTH)
+export function leafForKey(key: string): number {
+  return FIRST_LEAF + Math.floor(digestText(key) / LEAF_WIDTH)
 }
 
-/** @param digests of the rows, by key */
-export function merkleTree(digests: Readonly<Record<string, number>>): MerkleTree {
+/** Builds a tree from row digests indexed by key. */
+export function buildMerkleTree(digests: Readonly<Record<string, number>>): MerkleTree {
   const texts = new Map<number, string>()
   for (const key of Object.keys(digests).sort()) {
-    const leaf = leafOf(key)
+    const leaf = leafForKey(key)
     texts.set(leaf, `${texts.get(leaf) ?? ''}${formatValue(key)}${digests[key]!}`)
   }
   const tree: Record<number, number> = {}
   let level = new Set<number>()
   for (const [leaf, text] of texts) {
-    tree[leaf] = digestOfText(text)
+    tree[leaf] = digestText(text)
     level.add(leaf >> 1)
   }
   while (level.size > 0) {
-    const above = new Set<number>()
+    const parents = new Set<number>()
     for (const node of level) {
-      tree[node] = digestOfText(`${tree[2 * node] ?? 0} ${tree[2 * node + 1] ?? 0}`)
-      if (node > 1) above.add(node >> 1)
+      tree[node] = digestText(`${tree[2 * node] ?? 0} ${tree[2 * node + 1] ?? 0}`)
+      if (node > 1) parents.add(node >> 1)
     }
-    level = above
+    level = parents
   }
   return tree
 }
 
 /** The leaves in which two trees differ, found from the root down. */
-export function differences(a: MerkleTree, b: MerkleTree, from = 1): readonly number[] {
+export function findDifferingLeaves(a: MerkleTree, b: MerkleTree, from = 1): readonly number[] {
   if (a[from] === b[from]) return []
   if (from >= FIRST_LEAF) return [from]
-  return [...differences(a, b, 2 * from), ...differences(a, b, 2 * from + 1)]
+  return [...findDifferingLeaves(a, b, 2 * from), ...findDifferingLeaves(a, b, 2 * from + 1)]
 }

@@ -7,12 +7,12 @@ import type { MerkleTree } from './merkle-tree.ts'
 import type { Ring } from './ring.ts'
 import type { Columns, Row } from './rows.ts'
 
-/** What an operator has a node do. */
+/** An operator command; `command` is its id. */
 export interface Command {
   readonly command: number
 }
 
-/** That it is done. */
+/** Reports that an operator command has completed. */
 export interface Done {
   readonly type: 'done'
   readonly command: number
@@ -21,32 +21,32 @@ export interface Done {
 /** Lightweight transactions are ordered among all replicas, or among those of the coordinator's site. */
 export type SerialConsistency = 'SERIAL' | 'LOCAL_SERIAL'
 
-/** What is agreed on of a key: the next thing written to it, or `null` for nothing at all. */
+/** A Paxos proposal for a key: the next write, or a no-op if `row` is `null`. */
 export interface Proposal {
   readonly ballot: Ballot
   readonly row: Row | null
 }
 
-/** What a replica remembers of the lightweight transactions on a key. */
+/** A replica's Paxos state for one key. */
 export interface PaxosRegisters {
   readonly promised: Ballot | null
   readonly accepted: Proposal | null
   readonly committed: Proposal | null
 }
 
-/** What a replica tells who has its promise. */
-export interface Promised {
+/** The payload of a replica's reply to a prepare. */
+export interface PaxosPromise {
   readonly accepted: Proposal | null
   readonly committed: Proposal | null
   readonly row: Row
 }
 
-/** What clients ask of any node, which then coordinates it. */
+/** A client request. Any node can coordinate it. */
 export type Statement =
   | {
       readonly type: 'select'
       readonly key: string
-      /** The serial ones see every lightweight transaction that has returned. */
+      /** The serial levels see every completed lightweight transaction. */
       readonly consistency: Consistency | SerialConsistency
     }
   | {
@@ -54,12 +54,21 @@ export type Statement =
       readonly key: string
       /** `null` deletes a column. */
       readonly set: Columns
-      /** Makes it a lightweight transaction: it is written only if the columns have these values, `null` for none. */
+      /**
+       * Makes the update a lightweight transaction that applies only if the columns have these
+       * values (`null` for unset).
+       */
       readonly if?: Columns
-      /** Whose replicas agree on a lightweight transaction; `SERIAL` unless told. */
+      /**
+       * Which replicas run Paxos for a lightweight transaction.
+       * @defaultValue `'SERIAL'`
+       */
       readonly serial?: SerialConsistency
       readonly consistency: Consistency
-      /** Which write wins; the time by the coordinator's clock unless told. */
+      /**
+       * Last-write-wins timestamp in µs.
+       * @defaultValue the coordinator's clock
+       */
       readonly timestamp?: Micros
     }
   | {
@@ -69,18 +78,18 @@ export type Statement =
       readonly timestamp?: Micros
     }
 
-/** What a coordinator answers. */
-export type Answer =
+/** A coordinator's response to a statement. */
+export type StatementResponse =
   | { readonly type: 'selected'; readonly columns: Columns }
   | { readonly type: 'written' }
-  /** Of a lightweight transaction; the columns are what it found. */
+  /** Result of a lightweight transaction; `columns` are the values it read. */
   | { readonly type: 'compared'; readonly isApplied: boolean; readonly columns: Columns }
   /** Too few replicas are up: nothing was done. */
   | { readonly type: 'unavailable' }
-  /** Too few replicas have answered in time. What was to be written may be there, now or later, or not. */
+  /** Too few replicas responded in time. A write may or may not take effect, now or later. */
   | { readonly type: 'timedOut' }
 
-/** A write on its way to a replica. */
+/** A write sent to a replica. */
 export interface Mutation {
   readonly request: string
   readonly epoch: number
@@ -88,22 +97,25 @@ export interface Mutation {
   readonly row: Row
 }
 
-/** A proposal on its way to a replica, to be accepted or to be written. */
-export interface Proposed {
+/** A proposal sent to a replica to be accepted or committed. */
+export interface ProposalRequest {
   readonly request: string
   readonly epoch: number
   readonly key: string
   readonly proposal: Proposal
 }
 
-/** How often a node has started, and how often it has shown a sign of life since. */
+/** `generation` counts a node's starts; `version` counts its heartbeats since the last start. */
 export type Heartbeat = readonly [generation: number, version: number]
 
-/** What nodes tell each other; `epoch` is that of the ring by which a coordinator chose its replicas. */
+/**
+ * All Cassandra messages. `epoch` identifies the ring from which the coordinator chose the
+ * replicas.
+ */
 export type CassandraMessage =
   | Disconnected
   | Statement
-  | Answer
+  | StatementResponse
   | ({ readonly type: 'repair' } & Command)
   | ({ readonly type: 'decommission' } & Command)
   | Done
@@ -139,12 +151,12 @@ export type CassandraMessage =
       readonly type: 'paxosPromise'
       readonly request: string
       readonly ballot: Ballot
-    } & Promised)
-  | ({ readonly type: 'paxosPropose' } & Proposed)
+    } & PaxosPromise)
+  | ({ readonly type: 'paxosPropose' } & ProposalRequest)
   | { readonly type: 'paxosAccepted'; readonly request: string; readonly ballot: Ballot }
-  | ({ readonly type: 'paxosCommit' } & Proposed)
+  | ({ readonly type: 'paxosCommit' } & ProposalRequest)
   | { readonly type: 'paxosCommitted'; readonly request: string; readonly ballot: Ballot }
-  /** The replica has promised more to another coordinator. */
+  /** The replica has promised a higher ballot. */
   | {
       readonly type: 'paxosRejected'
       readonly request: string

@@ -1,43 +1,58 @@
 import { ms } from '../../kernel/time.ts'
-import type { Answer, Messages } from './messages.ts'
-import { membersAfter, type Ring, ringKey } from './ring.ts'
-import { answer, type CassandraNode, type Ctx, type Moving } from './state.ts'
-import { stream, takeStream } from './streaming.ts'
+import type { Messages, StatementResponse } from './messages.ts'
+import { membersAfterMove, type Ring, ringKey } from './ring.ts'
+import { type CassandraNode, type Ctx, type RingChangeProgress, respond } from './state.ts'
+import { applyStream, streamKeysTo } from './streaming.ts'
 
-const AGAIN = ms(200)
+const RETRY_INTERVAL = ms(200)
 
-export const newMoving = (): Moving => ({ commands: [], proposed: null, knownTo: [], streamed: [] })
+export const createMovingState = (): RingChangeProgress => ({
+  commands: [],
+  proposed: null,
+  knownTo: [],
+  streamed: [],
+})
 
 /**
- * A node that joins or leaves takes the whole cluster from one ring to the next. First writes go to the old replicas and to the new
- * ones, then reads go to the new ones, then writes leave out the old ones. Every ring is agreed on by a lightweight transaction among
- * the keepers, and no step is taken before all members know of the last: so two quorums always meet, be their coordinators a ring apart.
+ * Drives this node's join or leave, which moves the cluster through three rings: writes go to both
+ * old and new replicas, then reads switch to the new replicas, then writes drop the old ones. The
+ * keepers agree on each ring with a lightweight transaction, and no step starts until all members
+ * know the previous one. Quorums therefore intersect even when their coordinators are one epoch
+ * apart.
  */
-export function move(state: CassandraNode, ctx: Ctx): void {
+export function advanceRingChange(state: CassandraNode, ctx: Ctx): void {
   const { ring, moving } = state
   if (ring === null) {
     if (ctx.peers.length > 0) ctx.send(ctx.randomPeer(), { type: 'ringWanted' })
   } else if (ring.moving?.node === ctx.self) {
-    if (!isWaiting(state, ring, ctx)) change(state, nextRing(ring), ctx)
+    if (!requestOutstandingAcks(state, ring, ctx)) proposeRing(state, nextRing(ring), ctx)
   } else {
-    const type = wish(state, ring, ctx)
+    const type = desiredChange(state, ring, ctx)
     if (type === null) {
-      for (const { caller, command } of moving.commands) answer(caller, { type: 'done', command }, ctx)
+      for (const { caller, command } of moving.commands) respond(caller, { type: 'done', command }, ctx)
       moving.commands = []
       return
     }
     if (ring.moving === null)
-      change(state, { ...ring, epoch: ring.epoch + 1, moving: { node: ctx.self, type, reads: 'old' } }, ctx)
+      proposeRing(
+        state,
+        { ...ring, epoch: ring.epoch + 1, moving: { node: ctx.self, type, reads: 'old' } },
+        ctx,
+      )
   }
-  ctx.after(AGAIN, 'move')
+  ctx.after(RETRY_INTERVAL, 'move')
 }
 
-function wish({ moving, hasLeft }: CassandraNode, { members }: Ring, ctx: Ctx): 'join' | 'leave' | null {
+function desiredChange(
+  { moving, hasLeft }: CassandraNode,
+  { members }: Ring,
+  ctx: Ctx,
+): 'join' | 'leave' | null {
   if (members.includes(ctx.self)) return moving.commands.length > 0 ? 'leave' : null
   return ctx.options.bootstrap && !hasLeft ? 'join' : null
 }
 
-/** Has this node leave. */
+/** Starts removing this node from the ring. */
 export function decommission(state: CassandraNode, { command }: Messages['decommission'], ctx: Ctx): void {
   const { ring, moving } = state
   if (ring === null) return
@@ -49,17 +64,20 @@ export function decommission(state: CassandraNode, { command }: Messages['decomm
     ...moving.commands.filter((known) => known.command !== command),
     { command, caller: ctx.caller },
   ]
-  move(state, ctx)
+  advanceRingChange(state, ctx)
 }
 
 function nextRing(ring: Ring): Ring {
   const epoch = ring.epoch + 1
   if (ring.moving!.reads === 'old') return { ...ring, epoch, moving: { ...ring.moving!, reads: 'new' } }
-  return { ...ring, epoch, members: membersAfter(ring), moving: null }
+  return { ...ring, epoch, members: membersAfterMove(ring), moving: null }
 }
 
-/** Whether somebody has yet to hear of the ring, or the keys that change hands are still to come. */
-function isWaiting(state: CassandraNode, ring: Ring, ctx: Ctx): boolean {
+/**
+ * Contacts the members that have not acknowledged the ring or finished streaming. Returns whether
+ * the step must wait for any.
+ */
+function requestOutstandingAcks(state: CassandraNode, ring: Ring, ctx: Ctx): boolean {
   const { knownTo, streamed } = state.moving
   const others = ring.members.filter((member) => member !== ctx.self)
   const unaware = others.filter((member) => !knownTo.includes(member))
@@ -68,58 +86,61 @@ function isWaiting(state: CassandraNode, ring: Ring, ctx: Ctx): boolean {
     return true
   }
   const { type, reads } = ring.moving!
-  const left = others.filter((member) => !streamed.includes(member))
-  if (reads === 'new' || left.length === 0) return false
-  if (type === 'join') ctx.broadcast({ type: 'streamWanted', ring }, left)
-  else for (const member of left) stream(state, member, ctx)
+  const unstreamed = others.filter((member) => !streamed.includes(member))
+  if (reads === 'new' || unstreamed.length === 0) return false
+  if (type === 'join') ctx.broadcast({ type: 'streamWanted', ring }, unstreamed)
+  else for (const member of unstreamed) streamKeysTo(state, member, ctx)
   return true
 }
 
-/** Has the keepers agree on the ring that follows the one that this node knows. */
-function change({ moving }: CassandraNode, next: Ring, ctx: Ctx): void {
+/** Proposes the next ring to the keepers with a compare-and-set on the epoch. */
+function proposeRing({ moving }: CassandraNode, next: Ring, ctx: Ctx): void {
   if (moving.proposed !== null) return
   moving.proposed = next
-  const before = next.epoch - 1
+  const previousEpoch = next.epoch - 1
   ctx.send(ctx.self, {
     type: 'update',
     key: ringKey,
-    if: { epoch: before === 1 ? null : before },
+    if: { epoch: previousEpoch === 1 ? null : previousEpoch },
     set: { epoch: next.epoch, ring: next },
     consistency: 'QUORUM',
   })
 }
 
-/** What the keepers have agreed on, if this answer to the node's own transaction tells. */
-export function agreedRing({ moving }: CassandraNode, message: Answer): Ring | null {
+/**
+ * Clears the pending proposal and returns the agreed ring, or `null` if the response does not
+ * reveal it.
+ */
+export function takeAgreedRing({ moving }: CassandraNode, message: StatementResponse): Ring | null {
   const { proposed } = moving
   moving.proposed = null
   if (message.type !== 'compared') return null
   return message.isApplied ? proposed : ((message.columns.ring as Ring | undefined) ?? null)
 }
 
-export function ringKnown(state: CassandraNode, { epoch }: Messages['ringKnown'], ctx: Ctx): void {
-  takeNote(state, 'knownTo', epoch, ctx)
+export function handleRingKnown(state: CassandraNode, { epoch }: Messages['ringKnown'], ctx: Ctx): void {
+  recordAck(state, 'knownTo', epoch, ctx)
 }
 
-export function streamTaken(state: CassandraNode, { epoch }: Messages['streamTaken'], ctx: Ctx): void {
-  takeNote(state, 'streamed', epoch, ctx)
+export function handleStreamAck(state: CassandraNode, { epoch }: Messages['streamTaken'], ctx: Ctx): void {
+  recordAck(state, 'streamed', epoch, ctx)
 }
 
-export function streamCame(state: CassandraNode, message: Messages['stream'], ctx: Ctx): void {
-  if (!takeStream(state, message, ctx)) return
-  if (state.ring!.moving?.node === ctx.self) takeNote(state, 'streamed', message.epoch, ctx)
+export function handleStream(state: CassandraNode, message: Messages['stream'], ctx: Ctx): void {
+  if (!applyStream(state, message, ctx)) return
+  if (state.ring!.moving?.node === ctx.self) recordAck(state, 'streamed', message.epoch, ctx)
   else ctx.reply({ type: 'streamTaken', epoch: message.epoch })
 }
 
-/** The node that moves goes on as soon as the last of the others has answered. */
-function takeNote(
+/** Records a member's acknowledgement, and advances the ring change after the last one. */
+function recordAck(
   { ring, moving }: CassandraNode,
-  of: 'knownTo' | 'streamed',
+  field: 'knownTo' | 'streamed',
   epoch: number,
   ctx: Ctx,
 ): void {
-  if (ring?.moving?.node !== ctx.self || epoch !== ring.epoch || moving[of].includes(ctx.from)) return
-  moving[of].push(ctx.from)
+  if (ring?.moving?.node !== ctx.self || epoch !== ring.epoch || moving[field].includes(ctx.from)) return
+  moving[field].push(ctx.from)
   const others = ring.members.filter((member) => member !== ctx.self)
-  if (others.every((member) => moving[of].includes(member))) ctx.after(1, 'move')
+  if (others.every((member) => moving[field].includes(member))) ctx.after(1, 'move')
 }

@@ -1,5 +1,5 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
@@ -7,19 +7,19 @@ import type { Done, Messages } from './messages.ts'
 
 type Command = Messages['repair'] | Messages['decommission']
 
-/** What an operator does, and when. */
+/** Options of `nodetool`: the commands to run, and when. */
 export interface NodetoolOptions {
   readonly commands: readonly {
-    /** How long after the start, µs. */
+    /** Delay from the start, in µs. */
     readonly after: Micros
     readonly node: NodeId
     readonly command: Command['type']
   }[]
 }
 
-/** An operator, as properties see it. */
+/** State of a `nodetool` operator. */
 export interface Nodetool {
-  /** The commands that are done, by their places in the list. */
+  /** Indexes of the completed commands. */
   done: number[]
 }
 
@@ -27,7 +27,7 @@ const definition = defineNode<Nodetool, Command | Done, NodetoolOptions, 'run'>(
   client: true,
   initial: () => ({ done: [] }),
   boot(_state, ctx) {
-    for (const [place, { after }] of ctx.options.commands.entries()) ctx.after(after, 'run', String(place))
+    for (const [index, { after }] of ctx.options.commands.entries()) ctx.after(after, 'run', String(index))
   },
   on: {
     done(state, { command }, ctx) {
@@ -36,10 +36,10 @@ const definition = defineNode<Nodetool, Command | Done, NodetoolOptions, 'run'>(
     },
   },
   timeout: {
-    run(_state, ctx, place) {
-      const { node, command } = ctx.options.commands[Number(place)]!
-      ctx.send(node, { type: command, command: Number(place) })
-      ctx.after(seconds(1), 'run', place)
+    run(_state, ctx, index) {
+      const { node, command } = ctx.options.commands[Number(index)]!
+      ctx.send(node, { type: command, command: Number(index) })
+      ctx.after(seconds(1), 'run', index)
     },
   },
   steady: ['run'],
@@ -58,7 +58,7 @@ const checkOptions = is.options<NodetoolOptions>(
   ['commands'],
 )
 
-/** An operator, who asks again every second until a node has done what it was told. */
-export const nodetool = configured(definition, (options: NodetoolOptions) =>
+/** An operator that resends each command every second until the node reports it done. */
+export const nodetool = withParsedOptions(definition, (options: NodetoolOptions) =>
   checkOptions(options, 'nodetool()'),
 )

@@ -6,29 +6,62 @@ import type { Rules } from './rules.ts'
 
 const hours = (count: number) => minutes(60 * count)
 
-/** How the nodes of a cluster are set up, all alike; all of it optional. */
+/** Options of `cassandra`. All nodes of a cluster should use the same ones. */
 export interface CassandraOptions {
-  /** How many replicas a key has in every site, or in each by its name: `{ east: 3, west: 2 }`; 3 unless told. */
+  /**
+   * Replication factor, for every site or by site name (`{ east: 3, west: 2 }`).
+   * @defaultValue 3
+   */
   readonly replication?: Replication
-  /** How many tokens a node has on the ring; 16 unless told. */
+  /**
+   * Tokens per node on the ring.
+   * @defaultValue 16
+   */
   readonly virtualNodes?: number
-  /** For how long a coordinator waits for replicas, µs; 2 s unless told. */
+  /**
+   * How long a coordinator waits for replicas, in µs.
+   * @defaultValue 2 s
+   */
   readonly timeout?: Micros
-  /** After how long a read asks further replicas, µs; 50 ms unless told. */
+  /**
+   * Delay in µs before a read contacts further replicas.
+   * @defaultValue 50 ms
+   */
   readonly speculativeRetry?: Micros
-  /** How often a node gossips with another one, µs; 1 s unless told. */
+  /**
+   * Gossip interval in µs.
+   * @defaultValue 1 s
+   */
   readonly gossipEvery?: Micros
-  /** From which level of phi on a node is taken to be down; 8 unless told. */
+  /**
+   * The phi value above which a node is marked down.
+   * @defaultValue 8
+   */
   readonly phiThreshold?: number
-  /** Whether writes are kept for nodes that miss them; they are unless told. */
+  /**
+   * Store hints for replicas that miss writes.
+   * @defaultValue true
+   */
   readonly hintedHandoff?: boolean
-  /** For how long hints are kept for a node that is down, µs; 3 h unless told. */
+  /**
+   * Downtime in µs after which no new hints are stored for a node.
+   * @defaultValue 3 h
+   */
   readonly hintWindow?: Micros
-  /** For how long a tombstone is kept, µs; 10 days unless told. */
+  /**
+   * How long a tombstone is retained, in µs.
+   * @defaultValue 10 days
+   */
   readonly gcGrace?: Micros
-  /** Whether tombstones stay for longer than that until a repair has found that all replicas have them; not so unless told. */
+  /**
+   * Retain expired tombstones until a repair confirms that all replicas have them.
+   * @defaultValue false
+   */
   readonly onlyPurgeRepairedTombstones?: boolean
-  /** Whether it is to join a cluster that is there already, as nodes do that come later; not so unless told. */
+  /**
+   * Join an existing cluster instead of being a founding member.
+   * @defaultValue false
+   */
   readonly bootstrap?: boolean
   /** A planted bug, by its name in `cassandraBugs`. */
   readonly bug?: CassandraBug
@@ -41,8 +74,8 @@ const isCount = (value: unknown) => Number.isSafeInteger(value) && (value as num
 const checkOptions = is.options<CassandraOptions>({
   replication: is.satisfying(
     'a whole number of replicas, 1 or more, or one for each site, such as { east: 3, west: 2 }',
-    (given) => {
-      const factors = is.isObject(given) ? Object.values(given) : [given]
+    (value) => {
+      const factors = is.isObject(value) ? Object.values(value) : [value]
       return factors.length > 0 && factors.every(isCount)
     },
   ),
@@ -59,7 +92,10 @@ const checkOptions = is.options<CassandraOptions>({
   bug: is.anything,
 })
 
-/** The options with what was left open. @throws UsageError for those that make no sense. */
+/**
+ * Validates the options and fills in defaults.
+ * @throws UsageError if an option is invalid.
+ */
 export function resolveCassandraOptions(options: CassandraOptions): CassandraSettings {
   checkOptions(options, 'cassandra()')
   return {

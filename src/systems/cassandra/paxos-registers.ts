@@ -1,21 +1,24 @@
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
-import type { Messages, PaxosRegisters, Proposed } from './messages.ts'
-import { isOfRing, keep } from './replica.ts'
+import type { Messages, PaxosRegisters, ProposalRequest } from './messages.ts'
+import { applyWrite, checkRingEpoch } from './replica.ts'
 import { emptyRow } from './rows.ts'
 import type { CassandraNode, Ctx } from './state.ts'
 
-const untouched: PaxosRegisters = Object.freeze({ promised: null, accepted: null, committed: null })
+const emptyRegisters: PaxosRegisters = Object.freeze({ promised: null, accepted: null, committed: null })
 
-/** Of two with the same round the first is heard alone: rounds are the times of writes, and no two may have the same. */
+/**
+ * Only the first ballot of a round is promised: rounds become write timestamps, which must be
+ * unique.
+ */
 function mayPromise({ promised }: PaxosRegisters, ballot: Ballot): boolean {
   return promised === null || ballot.round > promised.round || compareBallots(ballot, promised) === 0
 }
 
-/** A promise to accept nothing older, with all that the coordinator has to know of the key. */
-export function promise(state: CassandraNode, message: Messages['paxosPrepare'], ctx: Ctx): void {
+/** Promises to accept no lower ballot, and replies with the key's Paxos state and row. */
+export function handlePrepare(state: CassandraNode, message: Messages['paxosPrepare'], ctx: Ctx): void {
   const { request, epoch, key, ballot } = message
-  if (!isOfRing(state, epoch, ctx)) return
-  const registers = state.paxos[key] ?? untouched
+  if (!checkRingEpoch(state, epoch, ctx)) return
+  const registers = state.paxos[key] ?? emptyRegisters
   if (!mayPromise(registers, ballot)) {
     ctx.reply({ type: 'paxosRejected', request, ballot, promised: registers.promised! })
     return
@@ -25,11 +28,11 @@ export function promise(state: CassandraNode, message: Messages['paxosPrepare'],
   ctx.reply({ type: 'paxosPromise', request, ballot, accepted, committed, row: state.rows[key] ?? emptyRow })
 }
 
-export function accept(state: CassandraNode, message: Proposed, ctx: Ctx): void {
+export function handlePropose(state: CassandraNode, message: ProposalRequest, ctx: Ctx): void {
   const { request, epoch, key, proposal } = message
-  if (!isOfRing(state, epoch, ctx)) return
+  if (!checkRingEpoch(state, epoch, ctx)) return
   const { ballot } = proposal
-  const registers = state.paxos[key] ?? untouched
+  const registers = state.paxos[key] ?? emptyRegisters
   if (!mayPromise(registers, ballot)) {
     ctx.reply({ type: 'paxosRejected', request, ballot, promised: registers.promised! })
     return
@@ -38,18 +41,18 @@ export function accept(state: CassandraNode, message: Proposed, ctx: Ctx): void 
   ctx.reply({ type: 'paxosAccepted', request, ballot })
 }
 
-/** What was chosen is written, and forgotten as a proposal. */
-export function commit(state: CassandraNode, message: Proposed, ctx: Ctx): void {
+/** Applies a chosen proposal and clears it from the accepted register. */
+export function handleCommit(state: CassandraNode, message: ProposalRequest, ctx: Ctx): void {
   const { request, epoch, key, proposal } = message
-  if (!isOfRing(state, epoch, ctx)) return
+  if (!checkRingEpoch(state, epoch, ctx)) return
   const { ballot, row } = proposal
-  const { promised, accepted, committed } = state.paxos[key] ?? untouched
+  const { promised, accepted, committed } = state.paxos[key] ?? emptyRegisters
   if (compareBallots(ballot, committed?.ballot ?? null) > 0)
     state.paxos[key] = {
       promised,
       accepted: compareBallots(accepted?.ballot ?? null, ballot) > 0 ? accepted : null,
       committed: proposal,
     }
-  keep(state, key, row!, ctx)
+  applyWrite(state, key, row!, ctx)
   ctx.reply({ type: 'paxosCommitted', request, ballot })
 }

@@ -1,34 +1,34 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Messages, Mutation } from './messages.ts'
-import { digestOf, emptyRow, lastDeleted, merged, type Row, withoutTombstones } from './rows.ts'
-import { type CassandraNode, type Ctx, layoutOf } from './state.ts'
+import { digestRow, emptyRow, latestDeletionTime, mergeRows, type Row, withoutTombstones } from './rows.ts'
+import { type CassandraNode, type Ctx, getLayout } from './state.ts'
 
-/** Keeps a write, but for what is older than what the replica has. */
-export function keep(state: CassandraNode, key: string, row: Row, ctx: Ctx): void {
-  const known = state.rows[key]
-  const now = merged(known ?? emptyRow, row)
-  if (now === known || now === emptyRow) return
-  state.rows[key] = now
-  purgeLater(key, now, ctx)
+/** Merges a write into the local row; the newer version of each cell wins. */
+export function applyWrite(state: CassandraNode, key: string, row: Row, ctx: Ctx): void {
+  const existing = state.rows[key]
+  const updated = mergeRows(existing ?? emptyRow, row)
+  if (updated === existing || updated === emptyRow) return
+  state.rows[key] = updated
+  schedulePurge(key, updated, ctx)
 }
 
-/** A tombstone goes when its grace is over. */
-function purgeLater(key: string, row: Row, ctx: Ctx): void {
-  const deletedAt = lastDeleted(row)
+/** Schedules the row's tombstones for purging at the end of their grace period. */
+function schedulePurge(key: string, row: Row, ctx: Ctx): void {
+  const deletedAt = latestDeletionTime(row)
   if (deletedAt !== null) ctx.after(Math.max(1, deletedAt + ctx.options.gcGrace - ctx.now), 'purge', key)
 }
 
-export function purge(state: CassandraNode, ctx: Ctx, key: string): void {
+export function purgeTombstones(state: CassandraNode, ctx: Ctx, key: string): void {
   const row = state.rows[key]
-  const deletedAt = row === undefined ? null : lastDeleted(row)
+  const deletedAt = row === undefined ? null : latestDeletionTime(row)
   if (deletedAt === null) return
-  if (!isOver(deletedAt, ctx)) {
-    purgeLater(key, row!, ctx)
+  if (!isGraceOver(deletedAt, ctx)) {
+    schedulePurge(key, row!, ctx)
     return
   }
   const { onlyPurgeRepairedTombstones, rules } = ctx.options
-  // A repair will come back to it.
-  if (onlyPurgeRepairedTombstones && !rules.mayPurge(state.repaired[key] === digestOf(row!))) return
+  // Retried when a repair confirms that all replicas have the tombstone.
+  if (onlyPurgeRepairedTombstones && !rules.mayPurge(state.repaired[key] === digestRow(row!))) return
   delete state.repaired[key]
   const rest = withoutTombstones(row!)
   if (rest === null) delete state.rows[key]
@@ -36,45 +36,48 @@ export function purge(state: CassandraNode, ctx: Ctx, key: string): void {
   ctx.note('a tombstone goes')
 }
 
-const isOver = (deletedAt: Micros, ctx: Ctx) => deletedAt + ctx.options.gcGrace <= ctx.now
+const isGraceOver = (deletedAt: Micros, ctx: Ctx) => deletedAt + ctx.options.gcGrace <= ctx.now
 
-/** Timers don't outlive a crash, tombstones do. */
-export function purgeAllLater({ rows }: CassandraNode, ctx: Ctx): void {
-  for (const [key, row] of Object.entries(rows)) purgeLater(key, row, ctx)
+/** Re-arms the purge timers at boot: tombstones survive a crash, but timers do not. */
+export function scheduleAllPurges({ rows }: CassandraNode, ctx: Ctx): void {
+  for (const [key, row] of Object.entries(rows)) schedulePurge(key, row, ctx)
 }
 
-/** Stands for the epoch where it does not matter: the keepers of the ring are always the same. */
+/**
+ * An epoch that matches every ring. Used for the ring key, whose replicas (the keepers) never
+ * change.
+ */
 export const ANY_RING = -1
 
 /**
- * A replica serves who goes by the same ring. Others are told of the later one, so that no statement is served half by the old
- * replicas and half by the new ones.
+ * Returns whether the sender uses this replica's ring. If not, sends or requests the newer ring, so
+ * that no statement is served by a mix of old and new replicas.
  */
-export function isOfRing(state: CassandraNode, epoch: number, ctx: Ctx): boolean {
-  const own = state.ring?.epoch ?? 0
-  if (epoch === ANY_RING || ctx.options.rules.isSameRing(own, epoch)) return true
-  if (epoch < own) ctx.reply({ type: 'ring', ring: state.ring! })
+export function checkRingEpoch(state: CassandraNode, epoch: number, ctx: Ctx): boolean {
+  const ownEpoch = state.ring?.epoch ?? 0
+  if (epoch === ANY_RING || ctx.options.rules.isSameRing(ownEpoch, epoch)) return true
+  if (epoch < ownEpoch) ctx.reply({ type: 'ring', ring: state.ring! })
   else ctx.reply({ type: 'ringWanted' })
   return false
 }
 
-export function write(state: CassandraNode, { request, epoch, key, row }: Mutation, ctx: Ctx): void {
-  if (!isOfRing(state, epoch, ctx)) return
-  keep(state, key, row, ctx)
+export function handleMutation(state: CassandraNode, { request, epoch, key, row }: Mutation, ctx: Ctx): void {
+  if (!checkRingEpoch(state, epoch, ctx)) return
+  applyWrite(state, key, row, ctx)
   ctx.reply({ type: 'mutated', request })
 }
 
-export function read(state: CassandraNode, message: Messages['read'], ctx: Ctx): void {
+export function handleRead(state: CassandraNode, message: Messages['read'], ctx: Ctx): void {
   const { request, epoch, key, isDigest } = message
-  if (!isOfRing(state, epoch, ctx)) return
+  if (!checkRingEpoch(state, epoch, ctx)) return
   const row = state.rows[key] ?? emptyRow
-  ctx.reply({ type: 'readResponse', request, digest: digestOf(row), row: isDigest ? null : row })
+  ctx.reply({ type: 'readResponse', request, digest: digestRow(row), row: isDigest ? null : row })
 }
 
-/** What was kept for this node while it was away; by now others may have the key. */
-export function takeHint(state: CassandraNode, { hint, key, row }: Messages['hint'], ctx: Ctx): void {
+/** Applies a hint, unless this node no longer replicates the key. */
+export function handleHint(state: CassandraNode, { hint, key, row }: Messages['hint'], ctx: Ctx): void {
   if (state.ring === null) return
-  const { natural, pending } = layoutOf(state.ring, ctx).replicasOf(key)
-  if (natural.includes(ctx.self) || pending.includes(ctx.self)) keep(state, key, row, ctx)
+  const { natural, pending } = getLayout(state.ring, ctx).replicasOf(key)
+  if (natural.includes(ctx.self) || pending.includes(ctx.self)) applyWrite(state, key, row, ctx)
   ctx.reply({ type: 'hinted', hint })
 }

@@ -5,27 +5,33 @@ import type { Row } from './rows.ts'
 
 /** The rules of Cassandra that planted bugs break. */
 export const rules = {
-  /** Who counts as having a write: a hint is no replica, but for ANY. */
+  /** The nodes that count as having acknowledged a write. Hints count only at level ANY. */
   whoHas: (
     replicas: readonly NodeId[],
     hinted: readonly NodeId[],
     consistency: Consistency,
   ): readonly NodeId[] => (consistency === 'ANY' ? [...replicas, ...hinted] : replicas),
-  /** A hint is the write as it was, with its time. */
+  /** The row delivered for a hint: the original write, with its original timestamps. */
   hintFor: (row: Row, _now: Micros): Row => row,
-  /** A replica serves coordinators that go by the same ring. */
+  /** A replica serves only coordinators with the same ring epoch. */
   isSameRing: (own: number, epoch: number): boolean => own === epoch,
-  /** A node that joins or leaves waits until all members know of its last step. */
+  /** A join or leave proceeds only when all members know its previous step. */
   mayGoOn: (unaware: number): boolean => unaware === 0,
   /** With `onlyPurgeRepairedTombstones` a tombstone stays until all replicas have it. */
   mayPurge: (isRepaired: boolean): boolean => isRepaired,
-  /** A read answers once what it returns is on as many replicas as it has asked. */
+  /** A read returns only after read repair has put the result on enough replicas. */
   waitsForRepair: (): boolean => true,
-  /** A proposal that was accepted and is not known to be committed goes first, as it may have been chosen. */
+  /**
+   * Whether a coordinator first finishes an accepted but uncommitted proposal, which may have been
+   * chosen.
+   */
   finishes: (): boolean => true,
-  /** What changes nothing is proposed as well, so that nothing that was left behind can come later. */
+  /**
+   * Whether a transaction that writes nothing still proposes a no-op, so that no older proposal can
+   * be chosen later.
+   */
   proposesNothing: (): boolean => true,
-  /** What a driver may ask once more when no answer has come: not what would count twice. */
+  /** After a timeout, a driver may retry only idempotent statements. */
   mayRepeat: (isIdempotent: boolean): boolean => isIdempotent,
 }
 

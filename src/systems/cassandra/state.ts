@@ -2,44 +2,44 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import type { Intervals } from '../../protocols/failure-detection/intervals.ts'
 import type { Ballot } from '../../protocols/paxos/ballot.ts'
-import type { Consistency, Need } from './consistency.ts'
+import type { AckRequirement, Consistency } from './consistency.ts'
 import type {
-  Answer,
   CassandraMessage,
   Done,
   Heartbeat,
   Messages,
+  PaxosPromise,
   PaxosRegisters,
-  Promised,
   Proposal,
+  StatementResponse,
 } from './messages.ts'
 import type { CassandraSettings } from './options.ts'
-import { Layout, type PlaceOf, type Ring } from './ring.ts'
+import { type LocateNode, ReplicaLayout, type Ring } from './ring.ts'
 import type { Row } from './rows.ts'
 
-/** A node of a cluster. */
+/** State of a Cassandra node. */
 export interface CassandraNode {
-  /** How often it has started. */
+  /** Number of times the node has started. */
   generation: number
   ring: Ring | null
-  /** What it holds, by key. */
+  /** Local replica data, by key. */
   rows: Record<string, Row>
-  /** Writes for nodes that have not got them, by a name of their own. */
+  /** Stored writes for replicas that missed them, by hint id. */
   hints: Record<string, Hint>
   hintCount: number
-  /** What it has promised, by key. */
+  /** Paxos acceptor state, by key. */
   paxos: Record<string, PaxosRegisters>
   /** Digests of rows with tombstones that all replicas have. */
   repaired: Record<string, number>
-  /** It was a member, and is none any more. */
+  /** The node has been decommissioned. */
   hasLeft: boolean
-  moving: Moving
-  /** The repair that it is doing. */
+  moving: RingChangeProgress
+  /** The repair that this node is coordinating. */
   repair: Repair | null
-  /** What it coordinates at the moment. */
+  /** In-flight requests that this node coordinates, by id. */
   requests: Record<string, Request>
   requestCount: number
-  /** The time of its latest write, so that no two have the same. */
+  /** The last timestamp it assigned; keeps timestamps unique. */
   lastTimestamp: Micros
   gossip: Gossip
 }
@@ -51,99 +51,110 @@ export interface Hint {
   readonly storedAt: Micros
 }
 
-/** What a node knows that joins or leaves. */
-export interface Moving {
-  /** Who has told it to leave. */
+/** Progress of this node's join or leave. */
+export interface RingChangeProgress {
+  /** Decommission commands awaiting a reply. */
   commands: readonly { readonly command: number; readonly caller: Caller }[]
-  /** The ring on which the keepers are to agree. */
+  /** The ring currently proposed to the keepers. */
   proposed: Ring | null
-  /** Who knows of the present ring, and with whom all has been exchanged that changes hands in it. */
+  /**
+   * Members that have acknowledged the current ring (`knownTo`) and finished streaming for it
+   * (`streamed`).
+   */
   knownTo: NodeId[]
   streamed: NodeId[]
 }
 
-/** A comparison of all keys of which the node is the first replica with the others that hold them. */
+/** An anti-entropy repair of the node's primary range. */
 export interface Repair {
-  /** The first round brings the first replica what others have; a second one passes that on. */
+  /**
+   * Round 1 collects the other replicas' data. If that brought anything new (`hasLearned`), round 2
+   * distributes it.
+   */
   readonly round: 1 | 2
   hasLearned: boolean
   readonly name: string
   readonly command: number
   readonly caller: Caller
-  /** What it had when the repair began, by key. */
+  /** Local row digests at the start of the round, by key. */
   readonly digests: Readonly<Record<string, number>>
   waitsFor: readonly NodeId[]
-  /** The leaves in which others differ. */
+  /** The Merkle leaves that differ, by peer. */
   readonly differing: Record<NodeId, readonly number[]>
 }
 
-/** What a node knows of who is there, and thinks of who is up: each decides that for itself. */
+/** A node's local view of membership and liveness. */
 export interface Gossip {
   heartbeats: Record<NodeId, Heartbeat>
-  /** When it heard of each the last time, and after what times before. */
+  /** Failure detector state by peer: the last heartbeat's arrival time and earlier intervals. */
   heard: Record<NodeId, { last: Micros; intervals: Intervals }>
-  /** Who is down, and since when. */
+  /** The time at which each down node was marked down. */
   down: Record<NodeId, Micros>
-  /** When it is to gossip next, and since when it has never been late to: before, it may have slept through news. */
+  /**
+   * `due` is the time of the next gossip round. `awakeSince` is the end of this node's last pause,
+   * during which it may have missed heartbeats.
+   */
   due: Micros
   awakeSince: Micros
 }
 
-/** A write under way. */
-export interface Writing {
+/** Coordinator state of an in-flight write. */
+export interface WriteRequest {
   readonly type: 'write'
   readonly key: string
   readonly row: Row
   readonly consistency: Consistency
-  /** `null` once it is answered. */
+  /** `null` once the client has its response. */
   caller: Caller | null
-  needs: readonly Need[]
-  /** Who was sent it, who has it, and for whom it is kept as a hint. */
+  needs: readonly AckRequirement[]
   sentTo: NodeId[]
   acknowledgedBy: NodeId[]
   hintedFor: NodeId[]
 }
 
-/** A read under way. */
-export interface Reading {
+/** Coordinator state of an in-flight read. */
+export interface ReadRequest {
   readonly type: 'read'
   readonly key: string
   readonly consistency: Consistency
   readonly caller: Caller
-  needs: readonly Need[]
+  needs: readonly AckRequirement[]
   sentTo: NodeId[]
   responses: Record<NodeId, { readonly digest: number; readonly row: Row | null }>
-  /** What the replicas have together, and who of them has it all, once they are found to differ. */
+  /** Set after a digest mismatch: the merged row, and the replicas that have it. */
   repaired: { readonly row: Row; readonly by: NodeId[] } | null
 }
 
-/** A lightweight transaction under way. */
-export interface Proposing {
+/** Coordinator state of an in-flight lightweight transaction. */
+export interface PaxosRequest {
   readonly type: 'propose'
   readonly statement: Messages['select'] | Messages['update']
   readonly caller: Caller
   ballot: Ballot
-  /** `back-off` when another coordinator has been promised more. */
+  /** `back-off` follows a rejection in favour of a higher ballot. */
   phase: 'prepare' | 'propose' | 'commit' | 'back-off'
-  needs: readonly Need[]
+  needs: readonly AckRequirement[]
   sentTo: readonly NodeId[]
-  promises: Record<NodeId, Promised>
-  /** Who has accepted the proposal, or has committed it. */
+  promises: Record<NodeId, PaxosPromise>
+  /** Replicas that have acknowledged the current propose or commit phase. */
   answeredBy: NodeId[]
   refusedBy: NodeId[]
   proposal: Proposal | null
-  /** What to answer when the proposal is through; `null` for one of others, after which the statement begins anew. */
-  result: Answer | null
+  /**
+   * The response to send once the proposal completes. `null` while finishing another coordinator's
+   * proposal, after which the statement restarts.
+   */
+  result: StatementResponse | null
 }
 
-export type Request = Writing | Reading | Proposing
+export type Request = WriteRequest | ReadRequest | PaxosRequest
 
 export type Timeout = 'gossip' | 'timeout' | 'speculate' | 'purge' | 'back-off' | 'move'
 
 export type Ctx = Context<CassandraMessage, CassandraSettings, Timeout>
 
-/** Begins a request; its name is its own, through restarts, too. */
-export function newRequest(state: CassandraNode, request: Request): string {
+/** Registers a request and returns its id, which is unique across restarts. */
+export function registerRequest(state: CassandraNode, request: Request): string {
   const name = `${state.generation}.${++state.requestCount}`
   state.requests[name] = request
   return name
@@ -156,25 +167,25 @@ export function endRequest(state: CassandraNode, name: string, ctx: Ctx): void {
   ctx.cancel('back-off', name)
 }
 
-export function answer(caller: Caller, message: Answer | Done, ctx: Ctx): void {
+export function respond(caller: Caller, message: StatementResponse | Done, ctx: Ctx): void {
   ctx.replyTo(caller, message)
 }
 
 export const isUp = ({ gossip }: CassandraNode, node: NodeId): boolean => gossip.down[node] === undefined
 
-const layouts = new WeakMap<Ring, Layout>()
+const layouts = new WeakMap<Ring, ReplicaLayout>()
 
-/** Where keys are by the ring that this node knows. */
-export function layoutOf(ring: Ring, ctx: Ctx): Layout {
+/** Returns the cached replica placement for a ring. */
+export function getLayout(ring: Ring, ctx: Ctx): ReplicaLayout {
   let layout = layouts.get(ring)
   if (layout === undefined) {
-    layout = new Layout(ring, placesOf(ctx), ctx.options)
+    layout = new ReplicaLayout(ring, nodeLocator(ctx), ctx.options)
     layouts.set(ring, layout)
   }
   return layout
 }
 
-export function placesOf(ctx: Ctx): PlaceOf {
+export function nodeLocator(ctx: Ctx): LocateNode {
   return (node) => {
     const { site, rack } = ctx.locate(node)
     return { site: site ?? '', rack: rack ?? '' }

@@ -2,35 +2,35 @@ import { equal } from '../../data/equal.ts'
 import { ms } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { type Ballot, compareBallots } from '../../protocols/paxos/ballot.ts'
-import { isMet, needsOf } from './consistency.ts'
-import type { Answer, Messages, Proposal, SerialConsistency } from './messages.ts'
+import { isMet, requiredAcks } from './consistency.ts'
+import type { Messages, Proposal, SerialConsistency, StatementResponse } from './messages.ts'
 import { ANY_RING } from './replica.ts'
 import { isSystemKey } from './ring.ts'
-import { type Columns, emptyRow, merged, type Row, updateOf, valuesOf } from './rows.ts'
+import { type Columns, createUpdate, emptyRow, liveColumns, mergeRows, type Row } from './rows.ts'
 import {
-  answer,
   type CassandraNode,
   type Ctx,
   endRequest,
+  getLayout,
   isUp,
-  layoutOf,
-  newRequest,
-  type Proposing,
-  placesOf,
+  nodeLocator,
+  type PaxosRequest,
+  registerRequest,
+  respond,
 } from './state.ts'
 
 const BACK_OFF = [ms(1), ms(50)] as const
 
 /**
- * A lightweight transaction: the replicas of a key agree by Paxos on what is written to it next. Each has its own ballot, and no
- * coordinator is distinguished.
+ * Coordinates a lightweight transaction: the key's replicas run leaderless Paxos to agree on its
+ * next write.
  */
 export function coordinateTransaction(
   state: CassandraNode,
-  statement: Proposing['statement'],
+  statement: PaxosRequest['statement'],
   ctx: Ctx,
 ): void {
-  const proposing: Proposing = {
+  const transaction: PaxosRequest = {
     type: 'propose',
     statement,
     caller: ctx.caller,
@@ -44,214 +44,244 @@ export function coordinateTransaction(
     proposal: null,
     result: null,
   }
-  const name = newRequest(state, proposing)
+  const name = registerRequest(state, transaction)
   ctx.after(ctx.options.timeout, 'timeout', name)
-  prepare(state, name, proposing, ctx)
+  prepare(state, name, transaction, ctx)
 }
 
-function serialOf({ statement }: Proposing): SerialConsistency {
+function serialConsistency({ statement }: PaxosRequest): SerialConsistency {
   if (statement.type === 'update') return statement.serial ?? 'SERIAL'
   return statement.consistency as SerialConsistency
 }
 
-/** Begins with a ballot above all that it has met; its round is the time of what it writes. */
-function prepare(state: CassandraNode, name: string, proposing: Proposing, ctx: Ctx): void {
-  const { key } = proposing.statement
-  const placeOf = placesOf(ctx)
-  const { site } = placeOf(ctx.self)
+/**
+ * Starts phase 1 with a ballot above all seen so far. The ballot's round becomes the write's
+ * timestamp.
+ */
+function prepare(state: CassandraNode, name: string, transaction: PaxosRequest, ctx: Ctx): void {
+  const { key } = transaction.statement
+  const locate = nodeLocator(ctx)
+  const { site } = locate(ctx.self)
   const { keepers } = state.ring!
-  const layout = layoutOf(state.ring!, ctx)
+  const layout = getLayout(state.ring!, ctx)
   const { natural, pending } = isSystemKey(key) ? { natural: keepers, pending: [] } : layout.replicasOf(key)
-  const isLocal = serialOf(proposing) === 'LOCAL_SERIAL'
-  const electorate = [...natural, ...pending].filter((node) => !isLocal || placeOf(node).site === site)
+  const isLocal = serialConsistency(transaction) === 'LOCAL_SERIAL'
+  const electorate = [...natural, ...pending].filter((node) => !isLocal || locate(node).site === site)
   const level = isLocal ? 'LOCAL_QUORUM' : 'QUORUM'
   const factors = isSystemKey(key) ? new Map([['', keepers.length]]) : layout.factors
-  proposing.needs = needsOf(level, factors, site, pending, placeOf)
-  proposing.sentTo = electorate.filter((node) => isUp(state, node))
-  if (!isMet(proposing.needs, proposing.sentTo, placeOf)) {
-    finish(state, name, proposing, { type: 'unavailable' }, ctx)
+  transaction.needs = requiredAcks(level, factors, site, pending, locate)
+  transaction.sentTo = electorate.filter((node) => isUp(state, node))
+  if (!isMet(transaction.needs, transaction.sentTo, locate)) {
+    finish(state, name, transaction, { type: 'unavailable' }, ctx)
     return
   }
-  state.lastTimestamp = Math.max(ctx.now, state.lastTimestamp + 1, proposing.ballot.round + 1)
-  // No life of a node uses the ballots of another one.
-  proposing.ballot = { round: state.lastTimestamp, proposer: `${ctx.self}.${state.generation}` }
-  proposing.phase = 'prepare'
-  proposing.promises = {}
-  proposing.proposal = null
-  proposing.result = null
-  const { ballot, sentTo } = proposing
+  state.lastTimestamp = Math.max(ctx.now, state.lastTimestamp + 1, transaction.ballot.round + 1)
+  // Including the generation keeps ballots unique across restarts.
+  transaction.ballot = { round: state.lastTimestamp, proposer: `${ctx.self}.${state.generation}` }
+  transaction.phase = 'prepare'
+  transaction.promises = {}
+  transaction.proposal = null
+  transaction.result = null
+  const { ballot, sentTo } = transaction
   ctx.broadcast({ type: 'paxosPrepare', request: name, epoch: epochFor(state, key), key, ballot }, sentTo)
 }
 
 const epochFor = ({ ring }: CassandraNode, key: string) => (isSystemKey(key) ? ANY_RING : ring!.epoch)
 
-/** The transaction that an answer is for, if it is for its present ballot and phase. */
-function awaiting(
+/**
+ * Returns the transaction that a response belongs to, or `null` if its ballot or phase is outdated.
+ */
+function findTransaction(
   state: CassandraNode,
   { request, ballot }: { readonly request: string; readonly ballot: Ballot },
-  phase: Proposing['phase'],
-): Proposing | null {
-  const proposing = state.requests[request]
-  if (proposing?.type !== 'propose' || proposing.phase !== phase) return null
-  const expected = phase === 'commit' ? proposing.proposal!.ballot : proposing.ballot
-  return compareBallots(ballot, expected) === 0 ? proposing : null
+  phase: PaxosRequest['phase'],
+): PaxosRequest | null {
+  const transaction = state.requests[request]
+  if (transaction?.type !== 'propose' || transaction.phase !== phase) return null
+  const expected = phase === 'commit' ? transaction.proposal!.ballot : transaction.ballot
+  return compareBallots(ballot, expected) === 0 ? transaction : null
 }
 
 export function promised(state: CassandraNode, message: Messages['paxosPromise'], ctx: Ctx): void {
-  const proposing = awaiting(state, message, 'prepare')
-  if (proposing === null) return
+  const transaction = findTransaction(state, message, 'prepare')
+  if (transaction === null) return
   const { accepted, committed, row } = message
-  proposing.promises[ctx.from] = { accepted, committed, row }
-  if (isMet(proposing.needs, Object.keys(proposing.promises), placesOf(ctx)))
-    proceed(state, message.request, proposing, ctx)
+  transaction.promises[ctx.from] = { accepted, committed, row }
+  if (isMet(transaction.needs, Object.keys(transaction.promises), nodeLocator(ctx)))
+    handlePromiseQuorum(state, message.request, transaction, ctx)
 }
 
-const latest = (proposals: readonly (Proposal | null)[]): Proposal | null =>
+const highestProposal = (proposals: readonly (Proposal | null)[]): Proposal | null =>
   proposals.reduce((a, b) => (compareBallots(b?.ballot ?? null, a?.ballot ?? null) > 0 ? b : a), null)
 
-/** With a quorum of promises: first what others have left unfinished, then what was asked for. */
-function proceed(state: CassandraNode, name: string, proposing: Proposing, ctx: Ctx): void {
-  const { promises, ballot, statement } = proposing
+/**
+ * With a quorum of promises, first finishes any in-progress proposal and then runs the client's
+ * statement.
+ */
+function handlePromiseQuorum(state: CassandraNode, name: string, transaction: PaxosRequest, ctx: Ctx): void {
+  const { promises, ballot, statement } = transaction
   const { rules } = ctx.options
   const all = Object.values(promises)
-  const accepted = latest(all.map((promise) => promise.accepted))
-  const committed = latest(all.map((promise) => promise.committed))
+  const accepted = highestProposal(all.map((promise) => promise.accepted))
+  const committed = highestProposal(all.map((promise) => promise.committed))
   const isUnfinished = compareBallots(accepted?.ballot ?? null, committed?.ballot ?? null) > 0
-  // Who accepted nothing at all as the latest has seen to it that nothing before can be chosen.
+  // An accepted no-op needs no finishing: it already prevents older proposals from being chosen.
   if (isUnfinished && accepted!.row !== null && rules.finishes()) {
     ctx.note('a coordinator finishes what another one began')
-    propose(state, name, proposing, accepted!.row, null, ctx)
+    propose(state, name, transaction, accepted!.row, null, ctx)
     return
   }
-  const having = Object.keys(promises).filter(
+  const upToDate = Object.keys(promises).filter(
     (node) => compareBallots(promises[node]!.committed?.ballot ?? null, committed?.ballot ?? null) === 0,
   )
-  if (committed !== null && having.length < all.length) {
-    sendCommit(state, name, proposing, committed, having, ctx)
+  if (committed !== null && upToDate.length < all.length) {
+    sendCommit(state, name, transaction, committed, upToDate, ctx)
     return
   }
-  const columns = valuesOf(all.reduce((row, promise) => merged(row, promise.row), emptyRow))
-  if (statement.type === 'update' && holds(statement.if!, columns))
+  const columns = liveColumns(all.reduce((row, promise) => mergeRows(row, promise.row), emptyRow))
+  if (statement.type === 'update' && matchesCondition(statement.if!, columns))
     propose(
       state,
       name,
-      proposing,
-      updateOf(statement.set, ballot.round, ctx.now),
+      transaction,
+      createUpdate(statement.set, ballot.round, ctx.now),
       { type: 'compared', isApplied: true, columns },
       ctx,
     )
   else {
-    const result: Answer =
+    const result: StatementResponse =
       statement.type === 'select'
         ? { type: 'selected', columns }
         : { type: 'compared', isApplied: false, columns }
-    if (rules.proposesNothing()) propose(state, name, proposing, null, result, ctx)
-    else finish(state, name, proposing, result, ctx)
+    if (rules.proposesNothing()) propose(state, name, transaction, null, result, ctx)
+    else finish(state, name, transaction, result, ctx)
   }
 }
 
-function holds(condition: Columns, columns: Columns): boolean {
+function matchesCondition(condition: Columns, columns: Columns): boolean {
   return Object.entries(condition).every(([name, value]) => equal(columns[name] ?? null, value))
 }
 
 function propose(
   state: CassandraNode,
   name: string,
-  proposing: Proposing,
+  transaction: PaxosRequest,
   row: Row | null,
-  result: Answer | null,
+  result: StatementResponse | null,
   ctx: Ctx,
 ): void {
-  const { statement, ballot, sentTo } = proposing
+  const { statement, ballot, sentTo } = transaction
   const proposal = { ballot, row }
-  Object.assign(proposing, { phase: 'propose', proposal, result, answeredBy: [], refusedBy: [] })
+  Object.assign(transaction, { phase: 'propose', proposal, result, answeredBy: [], refusedBy: [] })
   const epoch = epochFor(state, statement.key)
   ctx.broadcast({ type: 'paxosPropose', request: name, epoch, key: statement.key, proposal }, sentTo)
 }
 
 export function accepted(state: CassandraNode, message: Messages['paxosAccepted'], ctx: Ctx): void {
-  const proposing = awaiting(state, message, 'propose')
-  if (proposing === null) return
-  if (!isEnough(proposing, ctx)) {
-    giveUpIfUncertain(state, message.request, proposing, ctx)
+  const transaction = findTransaction(state, message, 'propose')
+  if (transaction === null) return
+  if (!recordAckAndCheckQuorum(transaction, ctx)) {
+    timeOutIfIndeterminate(state, message.request, transaction, ctx)
     return
   }
-  const { proposal, result } = proposing
-  // Nothing is left to write.
-  if (proposal!.row === null) finish(state, message.request, proposing, result!, ctx)
-  else sendCommit(state, message.request, proposing, proposal!, [], ctx)
+  const { proposal, result } = transaction
+  // A no-op needs no commit.
+  if (proposal!.row === null) finish(state, message.request, transaction, result!, ctx)
+  else sendCommit(state, message.request, transaction, proposal!, [], ctx)
 }
 
-/** Takes note of one more answer; whether a quorum has answered now. */
-function isEnough({ answeredBy, needs }: Proposing, ctx: Ctx): boolean {
+/** Records the sender's acknowledgement and returns whether a quorum is reached. */
+function recordAckAndCheckQuorum({ answeredBy, needs }: PaxosRequest, ctx: Ctx): boolean {
   if (answeredBy.includes(ctx.from)) return false
   answeredBy.push(ctx.from)
-  return isMet(needs, answeredBy, placesOf(ctx))
+  return isMet(needs, answeredBy, nodeLocator(ctx))
 }
 
 function sendCommit(
   state: CassandraNode,
   name: string,
-  proposing: Proposing,
+  transaction: PaxosRequest,
   proposal: Proposal,
-  having: NodeId[],
+  upToDate: NodeId[],
   ctx: Ctx,
 ): void {
-  const { statement, sentTo } = proposing
-  Object.assign(proposing, { phase: 'commit', proposal, answeredBy: having })
+  const { statement, sentTo } = transaction
+  Object.assign(transaction, { phase: 'commit', proposal, answeredBy: upToDate })
   const epoch = epochFor(state, statement.key)
-  const lacking = sentTo.filter((node) => !having.includes(node))
+  const lacking = sentTo.filter((node) => !upToDate.includes(node))
   ctx.broadcast({ type: 'paxosCommit', request: name, epoch, key: statement.key, proposal }, lacking)
 }
 
 export function committed(state: CassandraNode, message: Messages['paxosCommitted'], ctx: Ctx): void {
-  const proposing = awaiting(state, message, 'commit')
-  if (proposing === null || !isEnough(proposing, ctx)) return
-  if (proposing.result === null) prepare(state, message.request, proposing, ctx)
-  else finish(state, message.request, proposing, proposing.result, ctx)
+  const transaction = findTransaction(state, message, 'commit')
+  if (transaction === null || !recordAckAndCheckQuorum(transaction, ctx)) return
+  if (transaction.result === null) prepare(state, message.request, transaction, ctx)
+  else finish(state, message.request, transaction, transaction.result, ctx)
 }
 
-/** Somebody else has been promised more: it gets some time, and then it is tried again. */
-export function rejected(state: CassandraNode, message: Messages['paxosRejected'], ctx: Ctx): void {
+/**
+ * A replica has promised a higher ballot: backs off and retries, unless the write may already take
+ * effect.
+ */
+export function handleRejected(state: CassandraNode, message: Messages['paxosRejected'], ctx: Ctx): void {
   const { request, promised: other } = message
-  const proposing = awaiting(state, message, 'prepare') ?? awaiting(state, message, 'propose')
-  if (proposing === null) return
-  const { refusedBy, sentTo } = proposing
-  if (mayTakeEffect(proposing)) {
+  const transaction = findTransaction(state, message, 'prepare') ?? findTransaction(state, message, 'propose')
+  if (transaction === null) return
+  const { refusedBy, sentTo } = transaction
+  if (mayTakeEffect(transaction)) {
     if (!refusedBy.includes(ctx.from)) refusedBy.push(ctx.from)
     if (refusedBy.length < sentTo.length) {
-      giveUpIfUncertain(state, request, proposing, ctx)
+      timeOutIfIndeterminate(state, request, transaction, ctx)
       return
     }
   }
-  proposing.phase = 'back-off'
-  proposing.ballot = { ...proposing.ballot, round: Math.max(proposing.ballot.round, other.round) }
+  transaction.phase = 'back-off'
+  transaction.ballot = { ...transaction.ballot, round: Math.max(transaction.ballot.round, other.round) }
   ctx.after(BACK_OFF, 'back-off', request)
 }
 
-/** Whether what was asked for has been proposed, and changes anything. */
-const mayTakeEffect = ({ result, proposal }: Proposing) => result !== null && proposal?.row != null
+/** Whether the client's own write has been proposed. */
+const mayTakeEffect = ({ result, proposal }: PaxosRequest) => result !== null && proposal?.row != null
 
-/** Where some have accepted it and others have refused it, whoever comes next may finish it or not: nobody can tell. */
-function giveUpIfUncertain(state: CassandraNode, name: string, proposing: Proposing, ctx: Ctx): void {
-  const { refusedBy, answeredBy, sentTo } = proposing
+/**
+ * If some replicas accepted and the others refused, a later coordinator may or may not finish the
+ * proposal, so the outcome is unknown.
+ */
+function timeOutIfIndeterminate(
+  state: CassandraNode,
+  name: string,
+  transaction: PaxosRequest,
+  ctx: Ctx,
+): void {
+  const { refusedBy, answeredBy, sentTo } = transaction
   if (refusedBy.length > 0 && answeredBy.length > 0 && refusedBy.length + answeredBy.length >= sentTo.length)
-    finish(state, name, proposing, { type: 'timedOut' }, ctx)
+    finish(state, name, transaction, { type: 'timedOut' }, ctx)
 }
 
-export function tryAgain(state: CassandraNode, ctx: Ctx, name: string): void {
-  const proposing = state.requests[name]
-  if (proposing?.type === 'propose') prepare(state, name, proposing, ctx)
+export function retryTransaction(state: CassandraNode, ctx: Ctx, name: string): void {
+  const transaction = state.requests[name]
+  if (transaction?.type === 'propose') prepare(state, name, transaction, ctx)
 }
 
-/** By a new ring others may have to agree. */
-export function restartTransaction(state: CassandraNode, name: string, proposing: Proposing, ctx: Ctx): void {
-  // Whether the proposal was or will be chosen, nobody can tell; one that was is written by whoever comes next.
-  if (mayTakeEffect(proposing)) finish(state, name, proposing, { type: 'timedOut' }, ctx)
-  else prepare(state, name, proposing, ctx)
+/** Restarts a transaction after a ring change, because its replicas may have changed. */
+export function restartTransaction(
+  state: CassandraNode,
+  name: string,
+  transaction: PaxosRequest,
+  ctx: Ctx,
+): void {
+  // The proposal may have been chosen, in which case the next coordinator commits it.
+  if (mayTakeEffect(transaction)) finish(state, name, transaction, { type: 'timedOut' }, ctx)
+  else prepare(state, name, transaction, ctx)
 }
 
-function finish(state: CassandraNode, name: string, { caller }: Proposing, message: Answer, ctx: Ctx): void {
-  answer(caller, message, ctx)
+function finish(
+  state: CassandraNode,
+  name: string,
+  { caller }: PaxosRequest,
+  message: StatementResponse,
+  ctx: Ctx,
+): void {
+  respond(caller, message, ctx)
   endRequest(state, name, ctx)
 }

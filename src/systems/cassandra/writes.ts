@@ -1,21 +1,21 @@
 import type { NodeId } from '../../node/context.ts'
-import { isMet, needsOf } from './consistency.ts'
-import { hint } from './hints.ts'
-import type { Answer, Messages } from './messages.ts'
-import { type Row, updateOf } from './rows.ts'
+import { isMet, requiredAcks } from './consistency.ts'
+import { storeHint } from './hints.ts'
+import type { Messages, StatementResponse } from './messages.ts'
+import { createUpdate, type Row } from './rows.ts'
 import {
-  answer,
   type CassandraNode,
   type Ctx,
   endRequest,
+  getLayout,
   isUp,
-  layoutOf,
-  newRequest,
-  placesOf,
-  type Writing,
+  nodeLocator,
+  registerRequest,
+  respond,
+  type WriteRequest,
 } from './state.ts'
 
-/** Any node coordinates any write: it goes to all replicas, and returns when as many have it as its consistency level says. */
+/** Coordinates a write: sends it to all replicas and responds once the consistency level is met. */
 export function coordinateWrite(
   state: CassandraNode,
   statement: Messages['update'] | Messages['delete'],
@@ -24,9 +24,9 @@ export function coordinateWrite(
   const { key, consistency, timestamp = nextTimestamp(state, ctx) } = statement
   const row: Row =
     statement.type === 'update'
-      ? updateOf(statement.set, timestamp, ctx.now)
+      ? createUpdate(statement.set, timestamp, ctx.now)
       : { deletion: { timestamp, deletedAt: ctx.now }, cells: {} }
-  const writing: Writing = {
+  const writing: WriteRequest = {
     type: 'write',
     key,
     row,
@@ -37,7 +37,7 @@ export function coordinateWrite(
     acknowledgedBy: [],
     hintedFor: [],
   }
-  const name = newRequest(state, writing)
+  const name = registerRequest(state, writing)
   ctx.after(ctx.options.timeout, 'timeout', name)
   sendWrite(state, name, writing, ctx)
 }
@@ -47,60 +47,60 @@ function nextTimestamp(state: CassandraNode, ctx: Ctx): number {
   return state.lastTimestamp
 }
 
-/** Sends a write to its replicas, by the ring that the coordinator knows now. */
-export function sendWrite(state: CassandraNode, name: string, writing: Writing, ctx: Ctx): void {
+/** Sends a write to its replicas under the coordinator's current ring. */
+export function sendWrite(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
   const { key, row, consistency } = writing
-  const placeOf = placesOf(ctx)
-  const layout = layoutOf(state.ring!, ctx)
+  const locate = nodeLocator(ctx)
+  const layout = getLayout(state.ring!, ctx)
   const { natural, pending } = layout.replicasOf(key)
   const replicas = [...natural, ...pending]
   const up = replicas.filter((node) => isUp(state, node))
   const down = replicas.filter((node) => !isUp(state, node))
-  writing.needs = needsOf(consistency, layout.factors, placeOf(ctx.self).site, pending, placeOf)
+  writing.needs = requiredAcks(consistency, layout.factors, locate(ctx.self).site, pending, locate)
   writing.acknowledgedBy = []
   if (
     writing.caller !== null &&
-    !isMet(writing.needs, ctx.options.rules.whoHas(up, down, consistency), placeOf)
+    !isMet(writing.needs, ctx.options.rules.whoHas(up, down, consistency), locate)
   ) {
-    answer(writing.caller, { type: 'unavailable' }, ctx)
+    respond(writing.caller, { type: 'unavailable' }, ctx)
     endRequest(state, name, ctx)
     return
   }
-  for (const node of down) keepHint(state, writing, node, ctx)
+  for (const node of down) storeHintOnce(state, writing, node, ctx)
   writing.sentTo = up
   ctx.broadcast({ type: 'mutation', request: name, epoch: state.ring!.epoch, key, row }, up)
-  settle(state, name, writing, ctx)
+  checkWriteProgress(state, name, writing, ctx)
 }
 
-function keepHint(state: CassandraNode, writing: Writing, node: NodeId, ctx: Ctx): void {
+function storeHintOnce(state: CassandraNode, writing: WriteRequest, node: NodeId, ctx: Ctx): void {
   if (writing.hintedFor.includes(node)) return
-  if (hint(state, node, writing.key, writing.row, ctx)) writing.hintedFor.push(node)
+  if (storeHint(state, node, writing.key, writing.row, ctx)) writing.hintedFor.push(node)
 }
 
-export function writeAcknowledged(state: CassandraNode, name: string, writing: Writing, ctx: Ctx): void {
+export function handleWriteAck(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
   if (writing.acknowledgedBy.includes(ctx.from)) return
   writing.acknowledgedBy.push(ctx.from)
-  settle(state, name, writing, ctx)
+  checkWriteProgress(state, name, writing, ctx)
 }
 
-/** Answers when enough replicas have the write, and forgets it when all of them do. */
-function settle(state: CassandraNode, name: string, writing: Writing, ctx: Ctx): void {
+/** Responds when enough replicas have the write, and ends the request when all do. */
+function checkWriteProgress(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
   const { needs, consistency, acknowledgedBy, hintedFor, sentTo } = writing
-  const having = ctx.options.rules.whoHas(acknowledgedBy, hintedFor, consistency)
-  if (isMet(needs, having, placesOf(ctx))) answerWrite(writing, { type: 'written' }, ctx)
+  const acknowledged = ctx.options.rules.whoHas(acknowledgedBy, hintedFor, consistency)
+  if (isMet(needs, acknowledged, nodeLocator(ctx))) respondOnce(writing, { type: 'written' }, ctx)
   if (writing.caller === null && acknowledgedBy.length >= sentTo.length) endRequest(state, name, ctx)
 }
 
-function answerWrite(writing: Writing, message: Answer, ctx: Ctx): void {
-  if (writing.caller !== null) answer(writing.caller, message, ctx)
+function respondOnce(writing: WriteRequest, message: StatementResponse, ctx: Ctx): void {
+  if (writing.caller !== null) respond(writing.caller, message, ctx)
   writing.caller = null
 }
 
-/** Who has not answered in time gets a hint. */
-export function giveUpWrite(state: CassandraNode, name: string, writing: Writing, ctx: Ctx): void {
+/** Times a write out, storing hints for the replicas that have not acknowledged it. */
+export function timeOutWrite(state: CassandraNode, name: string, writing: WriteRequest, ctx: Ctx): void {
   for (const node of writing.sentTo)
-    if (!writing.acknowledgedBy.includes(node)) keepHint(state, writing, node, ctx)
-  settle(state, name, writing, ctx)
-  answerWrite(writing, { type: 'timedOut' }, ctx)
+    if (!writing.acknowledgedBy.includes(node)) storeHintOnce(state, writing, node, ctx)
+  checkWriteProgress(state, name, writing, ctx)
+  respondOnce(writing, { type: 'timedOut' }, ctx)
   endRequest(state, name, ctx)
 }

@@ -1,11 +1,11 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** Checkpoint leases with one rule broken, by the names that the option `bug` takes. */
+/** Planted bugs, each of which breaks one rule. Select one with the `bug` option. */
 export const checkpointLeaseBugs = {
   'hands-its-own-lease-on': {
     id: 'CK8',
-    brokenRule: 'A leader that holds the lease hands it on at once, as leaders take no checkpoints.',
+    brokenRule: 'A leader that holds the lease reassigns it at once, since leaders take no checkpoints.',
     violates: 'one checkpoint at a time',
     rules: { mayReplace: (isOver, isOwn) => isOver || isOwn },
   },

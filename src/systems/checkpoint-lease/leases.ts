@@ -2,7 +2,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { StateMachine } from '../../problems/state-machine.ts'
 
-/** The right of one replica to take a checkpoint, between two times of day. */
+/** Permission for one replica to take a checkpoint between two wall-clock times. */
 export interface Lease {
   readonly number: number
   readonly holder: NodeId
@@ -10,15 +10,17 @@ export interface Lease {
   readonly until: Micros
 }
 
-/** What replicas agree on: the latest lease, and before it those whose time was not over as it was given. */
-export const leases: StateMachine<Lease[], Lease, null> = {
+/**
+ * The replicated state: the latest lease, preceded by any that had not expired when it was granted.
+ */
+export const leaseStateMachine: StateMachine<Lease[], Lease, null> = {
   name: 'checkpoint-leases',
   initial: () => [],
-  apply(given, lease) {
-    // A leader that had not applied the latest lease has decided nothing.
-    if (lease.number !== (given.at(-1)?.number ?? 0) + 1) return null
-    given.push(lease)
-    while (given[0]!.until <= lease.since) given.shift()
+  apply(granted, lease) {
+    // Ignore a grant from a leader that had not applied the latest lease.
+    if (lease.number !== (granted.at(-1)?.number ?? 0) + 1) return null
+    granted.push(lease)
+    while (granted[0]!.until <= lease.since) granted.shift()
     return null
   },
   read: () => null,

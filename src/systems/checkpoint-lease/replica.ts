@@ -1,5 +1,5 @@
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -11,14 +11,20 @@ import type { RaftOptions } from '../../protocols/raft/options.ts'
 import { raft } from '../../protocols/raft/raft.ts'
 import type { Server } from '../../protocols/raft/state.ts'
 import { type CheckpointLeaseBug, checkpointLeaseBugs } from './bugs.ts'
-import { type Lease, leases } from './leases.ts'
+import { type Lease, leaseStateMachine } from './leases.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** How a replica is set up that takes turns with others at checkpoints; all of it optional. */
+/** Options of `checkpointingReplica`. */
 export interface CheckpointingReplicaOptions extends Pick<RaftOptions, 'electionTimeout' | 'heartbeat'> {
-  /** How long a checkpoint takes, µs; 500 ms unless told. */
+  /**
+   * Duration of a checkpoint in µs.
+   * @defaultValue 500 ms
+   */
   readonly takes?: Micros
-  /** After how long a lease times out, µs; 1 s unless told. */
+  /**
+   * Lease duration in µs.
+   * @defaultValue 1 s
+   */
   readonly lease?: Micros
   /** A planted bug, by its name in `checkpointLeaseBugs`. */
   readonly bug?: CheckpointLeaseBug
@@ -31,28 +37,35 @@ interface Settings {
   readonly rules: Rules
 }
 
-/** A replica that takes turns with others at checkpoints. */
+/** State of a checkpointing replica. */
 export interface CheckpointingReplica {
-  /** The latest lease under which it knows a checkpoint to be complete; on stable storage. */
+  /** The latest lease whose checkpoint is known to be complete. Persistent. */
   checkpointed: number
-  /** The latest lease that it has come to in its log since it started. */
+  /** The latest lease executed from the log since the last start. */
   executed: number
-  /** Whether it is taking a checkpoint, under that lease. */
+  /** Whether a checkpoint is in progress, under lease `executed`. */
   isTaking: boolean
 }
 
 type Message = { readonly type: 'checkpointed'; readonly number: number }
 type Ctx = Context<Message, Settings, 'grant' | 'finish'>
 
-const grantEvery = ms(100)
+const grantInterval = ms(100)
 
-const log = part('log', raft, { options: ({ raft }: Settings) => raft, changed: execute, answered() {} })
+const log = part('log', raft, {
+  options: ({ raft }: Settings) => raft,
+  changed: executeLeases,
+  answered() {},
+})
 
-/** Goes through the leases in its log, and stops for a checkpoint at one of its own that leaves time for it. */
-function execute(state: CheckpointingReplica, { role, replica }: Server, ctx: Ctx): void {
+/**
+ * Executes the leases in the log, pausing for a checkpoint at one that this replica holds and that
+ * has enough time left.
+ */
+function executeLeases(state: CheckpointingReplica, { role, replica }: Server, ctx: Ctx): void {
   const { takes } = ctx.options
-  const leads = role.type === 'leader'
-  if (leads && state.isTaking) {
+  const isLeader = role.type === 'leader'
+  if (isLeader && state.isTaking) {
     ctx.note('a new leader gives up its checkpoint')
     state.isTaking = false
     ctx.cancel('finish')
@@ -60,14 +73,14 @@ function execute(state: CheckpointingReplica, { role, replica }: Server, ctx: Ct
   for (const { number, holder, until } of replica.machine as Lease[]) {
     if (state.isTaking || number <= Math.max(state.executed, state.checkpointed)) continue
     state.executed = number
-    state.isTaking = holder === ctx.self && !leads && ctx.now + takes < until
+    state.isTaking = holder === ctx.self && !isLeader && ctx.now + takes < until
     if (state.isTaking) ctx.after(takes, 'finish')
   }
 }
 
-/** The leader gives the lease to each of the others in turn. */
-function grant(state: CheckpointingReplica, ctx: Ctx): void {
-  ctx.after(grantEvery, 'grant')
+/** The leader grants the lease to its followers in round-robin order. */
+function grantNextLease(state: CheckpointingReplica, ctx: Ctx): void {
+  ctx.after(grantInterval, 'grant')
   const { role, replica } = log.at(state)
   const { now, peers, self, options } = ctx
   if (role.type !== 'leader' || peers.length === 0) return
@@ -88,14 +101,14 @@ const definition = defineNode<CheckpointingReplica, Message, Settings, 'grant' |
     initial: () => ({ checkpointed: 0, executed: 0, isTaking: false }),
     persistent: ['checkpointed'],
     parts: [log],
-    boot: (_state, ctx) => ctx.after(grantEvery, 'grant'),
+    boot: (_state, ctx) => ctx.after(grantInterval, 'grant'),
     on: {
       checkpointed(state, { number }) {
         state.checkpointed = Math.max(state.checkpointed, number)
       },
     },
     timeout: {
-      grant,
+      grant: grantNextLease,
       finish(state, ctx) {
         ctx.note('a checkpoint is complete')
         state.isTaking = false
@@ -115,24 +128,24 @@ const checkOptions = is.options<CheckpointingReplicaOptions>({
 })
 
 /**
- * A replica of a Raft group whose leader lets one follower at a time take a checkpoint, by a lease in the log (after the specification
- * CheckpointCoordination of tlaplus/Examples).
- * @throws UsageError for options that make no sense.
+ * A replica of a Raft group whose leader lets one follower at a time take a checkpoint, using
+ * leases in the log (after the CheckpointCoordination specification in tlaplus/Examples).
+ * @throws UsageError if an option is invalid.
  */
 export const checkpointingReplica: NodeFactory<CheckpointingReplica, CheckpointingReplicaOptions> =
-  configured(definition, (given: CheckpointingReplicaOptions) => {
+  withParsedOptions(definition, (userOptions: CheckpointingReplicaOptions) => {
     const {
       takes = ms(500),
       lease = seconds(1),
       bug,
       ...options
-    } = checkOptions(given, 'checkpointingReplica()')
+    } = checkOptions(userOptions, 'checkpointingReplica()')
     if (lease <= takes)
       throw invalidValue('checkpointingReplica({ lease })', `longer than takes (${takes} µs)`, lease)
     return {
       takes,
       lease,
-      raft: { ...options, machine: leases },
+      raft: { ...options, machine: leaseStateMachine },
       rules: withBug(rules, checkpointLeaseBugs, bug),
     }
   })

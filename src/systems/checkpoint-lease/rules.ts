@@ -1,6 +1,9 @@
 /** The rule of checkpoint leases that the planted bug breaks. */
 export const rules = {
-  /** A lease has to be used or to time out, even the leader's own: after a restart it finds that in its log, and leads no more. */
+  /**
+   * A lease must be used or expire before it is replaced, even the leader's own: after a restart,
+   * the former leader finds the lease in its log and uses it.
+   */
   mayReplace: (isOver: boolean, _isOwn: boolean): boolean => isOver,
 }
 

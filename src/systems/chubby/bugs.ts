@@ -1,42 +1,45 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Chubby with one rule broken, by the names that the option `bug` of cells and clients takes. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option of replicas and
+ * clients.
+ */
 export const chubbyBugs = {
   'answers-after-its-lease': {
     id: 'C1',
-    brokenRule: 'A master goes on to answer when its master lease has ended.',
+    brokenRule: 'A master keeps serving after its master lease has expired.',
     violates: 'linearizability',
     rules: { mayAnswer: () => true },
   },
   'changes-without-waiting-for-caches': {
     id: 'C2',
-    brokenRule: 'A write takes effect once invalidations are sent, whether or not anybody has heard them.',
+    brokenRule: 'A write takes effect once invalidations are sent, without waiting for acknowledgements.',
     violates: 'linearizability',
     rules: { mayChange: () => true },
   },
   'counts-its-lease-from-the-answer': {
     id: 'C4',
-    brokenRule: 'A client counts its lease from when the answer came, and as if all clocks ran alike.',
+    brokenRule: 'A client counts its lease from the arrival of the reply and ignores clock drift.',
     violates: 'linearizability',
     rules: { leaseEnd: ({ arrived, lease }) => arrived + lease },
   },
   'serves-before-all-know-the-new-master': {
     id: 'C5',
-    brokenRule: 'A new master serves before every session has heard of it or has ended.',
+    brokenRule: 'A new master serves before every session has acknowledged the failover or expired.',
     violates: 'linearizability',
     rules: { mayServe: () => true },
   },
   'shortens-leases': {
     id: 'C6',
     brokenRule:
-      'A new master gives the sessions it finds a usual lease, though the old one had promised more.',
+      'A new master gives inherited sessions a normal lease, although the old master promised a longer one.',
     violates: 'mutual exclusion at the store',
-    rules: { inheritedLease: (usual) => usual },
+    rules: { inheritedLease: (normalLease) => normalLease },
   },
   'no-lock-delay': {
     id: 'C8',
-    brokenRule: 'The lock of a holder that vanished is free at once, while its requests are still under way.',
+    brokenRule: 'The lock of an expired session is free at once, while its requests are still in flight.',
     violates: 'mutual exclusion at the store',
     rules: { lockDelay: () => 0 },
   },

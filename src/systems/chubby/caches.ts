@@ -1,50 +1,50 @@
 import type { Change } from './database.ts'
 import type { Path, SessionId } from './messages.ts'
-import { tell } from './sessions.ts'
-import type { Cell, Purpose, Usage } from './state.ts'
+import { notifySession } from './sessions.ts'
+import type { FileUsage, MasterContext, Purpose } from './state.ts'
 
-/** How a file is used. */
-export function usageOf({ master }: Cell, path: Path): Usage {
+/** Returns the master's record of who uses a file, creating it if needed. */
+export function getFileUsage({ master }: MasterContext, path: Path): FileUsage {
   master.files[path] ??= { cachedBy: [], openedBy: [], announced: '', changes: [], underWay: 0 }
   return master.files[path]
 }
 
-/** Whether what is read now may be kept: not while a change waits for copies to be forgotten (§2.7). */
-export function mayCache({ changes, underWay }: Usage): boolean {
+/** A read is cacheable only while no change to the file is pending (§2.7). */
+export function mayCache({ changes, underWay }: FileUsage): boolean {
   return changes.length === 0 && underWay === 0
 }
 
 /**
- * Makes a change once nobody has an older copy of the file, or of its absence (§2.7); who asks for it has forgotten its
- * own.
+ * Proposes a change once all cached copies of the file, or of its absence, are invalidated (§2.7).
+ * The requester has already dropped its own copy.
  */
-export function changeAlone(
-  cell: Cell,
+export function invalidateAndPropose(
+  cell: MasterContext,
   path: Path,
   change: Change,
   purpose: Purpose,
-  by: SessionId | null,
+  requester: SessionId | null,
 ): void {
-  const usage = usageOf(cell, path)
-  usage.cachedBy = usage.cachedBy.filter((session) => session !== by)
+  const usage = getFileUsage(cell, path)
+  usage.cachedBy = usage.cachedBy.filter((session) => session !== requester)
   usage.changes.push([change, purpose])
   for (const session of usage.cachedBy) {
     const notices = cell.master.sessions[session]?.notices ?? []
     if (!notices.some((notice) => notice.type === 'invalidate' && notice.path === path))
-      tell(cell, session, { type: 'invalidate', path })
+      notifySession(cell, session, { type: 'invalidate', path })
   }
-  goOn(cell, path)
+  proposeQueuedChanges(cell, path)
 }
 
-/** A session has no copy of a file any more. */
-export function forget(cell: Cell, path: Path, session: SessionId): void {
-  const usage = usageOf(cell, path)
+/** Records that a session no longer caches a file, which may unblock queued changes. */
+export function removeCacheEntry(cell: MasterContext, path: Path, session: SessionId): void {
+  const usage = getFileUsage(cell, path)
   usage.cachedBy = usage.cachedBy.filter((other) => other !== session)
-  goOn(cell, path)
+  proposeQueuedChanges(cell, path)
 }
 
-function goOn(cell: Cell, path: Path): void {
-  const usage = usageOf(cell, path)
+function proposeQueuedChanges(cell: MasterContext, path: Path): void {
+  const usage = getFileUsage(cell, path)
   if (!cell.ctx.options.rules.mayChange(usage.cachedBy.length)) {
     if (usage.changes.length > 0) cell.ctx.note('a change waits for copies to be forgotten')
     return

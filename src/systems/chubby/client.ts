@@ -1,12 +1,12 @@
 import type { Micros } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import type {
   ChubbyMessage,
   FileRequest,
-  Granted,
+  LeaseGrant,
   Messages,
   Notice,
   Outcome,
@@ -15,46 +15,52 @@ import type {
   Sequencer,
   SessionId,
 } from './messages.ts'
-import { type ChubbyClientOptions, type ClientSettings, clientSettings } from './options.ts'
-import { isOfLock, mayChange, objectionTo } from './requests.ts'
+import { type ChubbyClientOptions, type ClientSettings, resolveClientSettings } from './options.ts'
+import { invalidatesCache, isLockRequest, validateRequest } from './requests.ts'
 
-/** What the library answers the program that uses it; `modified` and `failOver` come later, to who has opened a file. */
+/**
+ * A response of the client library. `modified` and `failOver` are events, sent later to the caller
+ * that opened the file.
+ */
 export type ChubbyAnswer =
   | { readonly type: 'done'; readonly request: FileRequest; readonly value: unknown }
   | { readonly type: 'refused'; readonly request: FileRequest; readonly why: string }
   | { readonly type: 'modified'; readonly path: Path }
-  /** There is another master, and a `modified` may have been lost with the old one (§2.9). */
+  /** The master has changed, and a `modified` event may have been lost (§2.9). */
   | { readonly type: 'failOver'; readonly path: Path }
 
-/** A session with a cell, as its client sees it (§2.8). */
+/** Client-side state of a Chubby session (§2.8). */
 export interface ChubbyClient {
-  /** In jeopardy its lease is over, and the master may have ended it, or not; nothing is answered then. */
+  /**
+   * `jeopardy`: the local lease has expired and the master may have ended the session, so the cache
+   * is disabled.
+   */
   status: 'opening' | 'safe' | 'jeopardy'
   session: SessionId | null
   master: NodeId | null
   epoch: number
-  /** When its lease is over for sure, by its steady clock. */
+  /** Conservative end of the session lease, on the client's monotonic clock. */
   leaseEnd: Micros
-  /** The last notice heard from this master. */
+  /** Number of the last notice received from this master. */
   heard: number
   lastNumber: number
-  /** What waits for an answer, by number. */
+  /** Calls awaiting a response, by number. */
   calls: Record<number, PendingCall>
-  /** What is open. */
+  /** Open files. */
   handles: Record<Path, Handle>
-  /** Contents, and that there is no such file; good while the session is safe (§2.7). */
+  /** The cache of file contents and of missing files. Valid while the session is safe (§2.7). */
   copies: Record<Path, { readonly type: FileRequest['type']; readonly outcome: Outcome }>
-  /** The master has answered since it was last asked whether it is one. */
+  /** Whether the master has responded since the last retry timer. */
   isAnswered: boolean
 }
 
 interface PendingCall {
-  /** `null` for what the library asks for itself. */
+  /** `null` for the library's own calls. */
   readonly caller: Caller | null
   readonly instance: number
   readonly request: FileRequest
   readonly sequencer?: Sequencer
-  /** Nothing has changed since it was sent that its answer may be too old for. */
+  /** Whether the response may be cached: no invalidation has happened since the call was sent. */
   mayKeep: boolean
 }
 
@@ -68,7 +74,7 @@ interface Handle {
 type Timeout = 'retry' | 'lease' | 'grace'
 type Ctx = Context<ChubbyMessage | ChubbyAnswer | FileRequest, ClientSettings, Timeout>
 
-const unopened = {
+const initialSessionState = {
   status: 'opening',
   session: null,
   leaseEnd: 0,
@@ -77,14 +83,14 @@ const unopened = {
 } as const
 
 /**
- * The library that Chubby's clients are linked with (§2.6–2.9): keeps a session alive over changes of master, and copies
- * of files that are never older than what others have been told.
+ * The Chubby client library (§2.6–2.9). Keeps a session alive across master failovers and maintains
+ * a consistent cache of files.
  */
 const client = defineNode<ChubbyClient, ChubbyMessage | ChubbyAnswer | FileRequest, ClientSettings, Timeout>(
   'chubby-client',
   {
     initial: () => ({
-      ...unopened,
+      ...initialSessionState,
       master: null,
       epoch: 0,
       calls: {},
@@ -94,68 +100,75 @@ const client = defineNode<ChubbyClient, ChubbyMessage | ChubbyAnswer | FileReque
     }),
     boot: (state, ctx) => retry(state, ctx),
     on: {
-      open: ask,
-      close: ask,
-      getContentsAndStat: ask,
-      readDir: ask,
-      setContents: ask,
-      setAcl: ask,
-      delete: ask,
-      acquire: ask,
-      tryAcquire: ask,
-      release: ask,
-      getSequencer: ask,
-      setSequencer: ask,
-      checkSequencer: ask,
+      open: handleRequest,
+      close: handleRequest,
+      getContentsAndStat: handleRequest,
+      readDir: handleRequest,
+      setContents: handleRequest,
+      setAcl: handleRequest,
+      delete: handleRequest,
+      acquire: handleRequest,
+      tryAcquire: handleRequest,
+      release: handleRequest,
+      getSequencer: handleRequest,
+      setSequencer: handleRequest,
+      checkSequencer: handleRequest,
       master: followMaster,
-      sessionOpened,
-      kept,
+      sessionOpened: handleSessionOpened,
+      kept: handleKeepAliveReply,
       sessionEnded(state, { session }, ctx) {
         if (session === state.session) endSession(state, ctx)
       },
-      returned,
+      returned: handleCallResult,
     },
     timeout: { retry, lease: checkLease, grace: endSession },
     steady: ['retry', 'lease', 'grace'],
   },
 )
 
-/** The library that Chubby's clients are linked with, as a part of their nodes. */
-export const chubbyClient: NodeFactory<ChubbyClient, ChubbyClientOptions> = configured(client, clientSettings)
+/** The Chubby client library, to be nested in a node with `part`. */
+export const chubbyClient: NodeFactory<ChubbyClient, ChubbyClientOptions> = withParsedOptions(
+  client,
+  resolveClientSettings,
+)
 
-/** The program asks for something: a copy answers at once, else the master does. */
-function ask(state: ChubbyClient, request: FileRequest, ctx: Ctx): void {
+/** Serves an application request from the cache if possible, and otherwise calls the master. */
+function handleRequest(state: ChubbyClient, request: FileRequest, ctx: Ctx): void {
   checkLease(state, ctx)
   const { path, type } = request
   const handle = state.handles[path]
   const sequencer = type === 'open' || type === 'close' ? undefined : handle?.sequencer
   // Only the master knows whether a sequencer is still valid.
   const copy = sequencer === undefined ? state.copies[path] : undefined
-  if (copy?.type === type && state.status === 'safe' && !mayChange(request)) {
+  if (copy?.type === type && state.status === 'safe' && !invalidatesCache(request)) {
     ctx.note('a read is answered from a copy')
-    ctx.reply(answerTo(request, copy.outcome))
+    ctx.reply(toResponse(request, copy.outcome))
     return
   }
-  const refused = objectionTo(request, handle?.request)
+  const refused = validateRequest(request, handle?.request)
   if (refused !== null) {
-    ctx.reply(answerTo(request, { refused }))
+    ctx.reply(toResponse(request, { refused }))
     return
   }
   if (type === 'setSequencer') {
     handle!.sequencer = request.sequencer
-    ctx.reply(answerTo(request, { value: null }))
+    ctx.reply(toResponse(request, { value: null }))
     return
   }
   const instance = type === 'open' ? 0 : handle!.instance
-  call(state, { caller: ctx.caller, instance, request, mayKeep: true, ...(sequencer && { sequencer }) }, ctx)
+  startCall(
+    state,
+    { caller: ctx.caller, instance, request, mayKeep: true, ...(sequencer && { sequencer }) },
+    ctx,
+  )
 }
 
-function call(state: ChubbyClient, pending: PendingCall, ctx: Ctx): void {
+function startCall(state: ChubbyClient, pending: PendingCall, ctx: Ctx): void {
   const { path } = pending.request
-  if (mayChange(pending.request)) outdate(state, path)
+  if (invalidatesCache(pending.request)) invalidate(state, path)
   if (pending.request.type === 'close') {
     delete state.handles[path]
-    outdate(state, path)
+    invalidate(state, path)
   }
   const number = ++state.lastNumber
   state.calls[number] = pending
@@ -165,7 +178,7 @@ function call(state: ChubbyClient, pending: PendingCall, ctx: Ctx): void {
 function sendCall({ session, master, epoch, calls }: ChubbyClient, number: number, ctx: Ctx): void {
   if (session === null || master === null) return
   const { instance, request, sequencer } = calls[number]!
-  if (isBehind(request, number, calls)) return
+  if (isBlockedByEarlierCall(request, number, calls)) return
   const waiting = Math.min(...Object.keys(calls).map(Number))
   ctx.send(master, {
     type: 'call',
@@ -179,17 +192,17 @@ function sendCall({ session, master, epoch, calls }: ChubbyClient, number: numbe
   })
 }
 
-/** What is asked of a file, or of its lock, takes effect in the order in which it was asked: one waits for the other. */
-function isBehind(request: FileRequest, number: number, calls: ChubbyClient['calls']): boolean {
+/** Calls on one file, or on one lock, take effect in order, so each waits for the earlier ones. */
+function isBlockedByEarlierCall(request: FileRequest, number: number, calls: ChubbyClient['calls']): boolean {
   return Object.entries(calls).some(
     ([other, pending]) =>
       Number(other) < number &&
       pending.request.path === request.path &&
-      isOfLock(pending.request) === isOfLock(request),
+      isLockRequest(pending.request) === isLockRequest(request),
   )
 }
 
-function returned(state: ChubbyClient, message: Messages['returned'], ctx: Ctx): void {
+function handleCallResult(state: ChubbyClient, message: Messages['returned'], ctx: Ctx): void {
   checkLease(state, ctx)
   const { session, number, outcome, isCacheable } = message
   const pending = state.calls[number]
@@ -198,36 +211,37 @@ function returned(state: ChubbyClient, message: Messages['returned'], ctx: Ctx):
   delete state.calls[number]
   const { caller, request, mayKeep } = pending
   const { path, type } = request
-  if (mayChange(request)) outdate(state, path)
+  if (invalidatesCache(request)) invalidate(state, path)
   const isChanging = Object.values(state.calls).some(
-    (other) => other.request.path === path && mayChange(other.request),
+    (other) => other.request.path === path && invalidatesCache(other.request),
   )
   if (isCacheable && mayKeep && !isChanging && state.status === 'safe') state.copies[path] = { type, outcome }
-  // What the library opens again for a new master stays the handle that it was.
+  // Reopening a file after a failover keeps the existing handle.
   if (request.type === 'open' && 'value' in outcome && caller !== null)
     state.handles[path] = { instance: outcome.value as number, request, caller }
   for (const [next, { request: other }] of Object.entries(state.calls))
-    if (other.path === path && isOfLock(other) === isOfLock(request)) sendCall(state, Number(next), ctx)
-  if (caller !== null) ctx.replyTo(caller, answerTo(request, outcome))
+    if (other.path === path && isLockRequest(other) === isLockRequest(request))
+      sendCall(state, Number(next), ctx)
+  if (caller !== null) ctx.replyTo(caller, toResponse(request, outcome))
 }
 
-function answerTo(request: FileRequest, outcome: Outcome): ChubbyAnswer {
+function toResponse(request: FileRequest, outcome: Outcome): ChubbyAnswer {
   return 'value' in outcome
     ? { type: 'done', request, value: outcome.value }
     : { type: 'refused', request, why: outcome.refused }
 }
 
-/** Forgets the copy of a file, and what is on its way that may be older (§2.7). */
-function outdate(state: ChubbyClient, path: Path): void {
+/** Drops a file from the cache and marks its in-flight calls as uncacheable (§2.7). */
+function invalidate(state: ChubbyClient, path: Path): void {
   delete state.copies[path]
   for (const pending of Object.values(state.calls)) if (pending.request.path === path) pending.mayKeep = false
 }
 
-/** Asks again for all that has no answer: the master, the session, and what the program wants. */
+/** Periodically locates the master and resends the KeepAlive and all pending calls. */
 function retry(state: ChubbyClient, ctx: Ctx): void {
   const { master, isAnswered, calls } = state
   const { cell, retryEvery } = ctx.options
-  // A master that answers, but not what it was asked, may be one no more.
+  // A master that responds but leaves calls pending may have been deposed.
   const isFound = master !== null && isAnswered && Object.keys(calls).length === 0
   ctx.broadcast({ type: 'masterLocation' }, isFound ? [master] : cell)
   state.isAnswered = false
@@ -254,26 +268,26 @@ function followMaster(state: ChubbyClient, { master, epoch }: Messages['master']
   else if (isNew) sendAll(state, ctx)
 }
 
-function sessionOpened(state: ChubbyClient, message: Messages['sessionOpened'], ctx: Ctx): void {
+function handleSessionOpened(state: ChubbyClient, message: Messages['sessionOpened'], ctx: Ctx): void {
   const { session, epoch, granted } = message
-  // One that was asked for twice ends by itself.
+  // Ignore a duplicate session; it expires on its own.
   if (state.session !== null || epoch !== state.epoch) return
   state.session = session
-  live(state, granted, ctx)
+  extendLease(state, granted, ctx)
   sendAll(state, ctx)
 }
 
-/** A KeepAlive is answered: the session lives on, and the next goes out at once (§2.8). */
-function kept(state: ChubbyClient, message: Messages['kept'], ctx: Ctx): void {
+/** Extends the lease, processes notices and sends the next KeepAlive at once (§2.8). */
+function handleKeepAliveReply(state: ChubbyClient, message: Messages['kept'], ctx: Ctx): void {
   const { session, epoch, granted, notices } = message
   if (session !== state.session || epoch !== state.epoch) return
   state.isAnswered = true
-  live(state, granted, ctx)
-  for (const notice of notices) if (notice.number > state.heard) hear(state, notice, ctx)
+  extendLease(state, granted, ctx)
+  for (const notice of notices) if (notice.number > state.heard) handleNotice(state, notice, ctx)
   sendKeepAlive(state, ctx)
 }
 
-function live(state: ChubbyClient, granted: Granted, ctx: Ctx): void {
+function extendLease(state: ChubbyClient, granted: LeaseGrant, ctx: Ctx): void {
   const { rules, driftBound } = ctx.options
   const end = rules.leaseEnd({ ...granted, arrived: ctx.steadyNow, driftBound })
   state.leaseEnd = Math.max(state.leaseEnd, end)
@@ -284,11 +298,11 @@ function live(state: ChubbyClient, granted: Granted, ctx: Ctx): void {
   ctx.after(state.leaseEnd - ctx.steadyNow, 'lease')
 }
 
-function hear(state: ChubbyClient, notice: Notice, ctx: Ctx): void {
+function handleNotice(state: ChubbyClient, notice: Notice, ctx: Ctx): void {
   state.heard = notice.number
   switch (notice.type) {
     case 'invalidate':
-      outdate(state, notice.path)
+      invalidate(state, notice.path)
       break
     case 'modified': {
       const caller = state.handles[notice.path]?.caller ?? null
@@ -296,12 +310,13 @@ function hear(state: ChubbyClient, notice: Notice, ctx: Ctx): void {
       break
     }
     case 'failOver':
-      // The old master may have died with something to tell; and the new one has to know what is open (§2.9).
-      for (const path of Object.keys(state.copies)) outdate(state, path)
+      // Invalidations may have been lost with the old master, and the new one must learn which
+      // files are open (§2.9).
+      for (const path of Object.keys(state.copies)) invalidate(state, path)
       for (const pending of Object.values(state.calls)) pending.mayKeep = false
       for (const { request, caller } of Object.values(state.handles)) {
-        const { create: _, ...again } = request
-        call(state, { caller: null, instance: 0, request: again, mayKeep: false }, ctx)
+        const { create: _, ...reopenRequest } = request
+        startCall(state, { caller: null, instance: 0, request: reopenRequest, mayKeep: false }, ctx)
         ctx.replyTo(caller, { type: 'failOver', path: request.path })
       }
       break
@@ -310,7 +325,10 @@ function hear(state: ChubbyClient, notice: Notice, ctx: Ctx): void {
   }
 }
 
-/** When its lease is over, a client can't know whether its session lives: it looks for a master, and answers nothing (§2.8). */
+/**
+ * Enters jeopardy when the local lease expires: the session may have ended, so the client empties
+ * its cache and starts the grace period (§2.8).
+ */
 function checkLease(state: ChubbyClient, ctx: Ctx): void {
   if (state.status !== 'safe' || ctx.steadyNow < state.leaseEnd) return
   state.status = 'jeopardy'
@@ -319,14 +337,14 @@ function checkLease(state: ChubbyClient, ctx: Ctx): void {
   ctx.after(ctx.options.gracePeriod, 'grace')
 }
 
-/** The session is lost, with all that it held; another begins. */
+/** Abandons the session with its locks, handles and calls, and starts opening a new one. */
 function endSession(state: ChubbyClient, ctx: Ctx): void {
   ctx.note('a client loses its session')
   const calls = Object.values(state.calls)
-  Object.assign(state, { ...unopened, calls: {}, handles: {}, copies: {} })
+  Object.assign(state, { ...initialSessionState, calls: {}, handles: {}, copies: {} })
   ctx.cancel('grace')
   ctx.cancel('lease')
   for (const { caller, request } of calls)
-    if (caller !== null) ctx.replyTo(caller, answerTo(request, { refused: 'the session has expired' }))
+    if (caller !== null) ctx.replyTo(caller, toResponse(request, { refused: 'the session has expired' }))
   retry(state, ctx)
 }

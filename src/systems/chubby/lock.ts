@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { part } from '../../node/parts/part.ts'
@@ -13,11 +13,14 @@ import { clientShape } from './options.ts'
 import { lockDelayMax } from './requests.ts'
 
 export interface ChubbyLockOptions extends ChubbyClientOptions {
-  /** For how long nobody gets a lock whose holder vanished, µs; a minute unless told (§2.4). */
+  /**
+   * How long a lock stays unavailable after its holder's session expires, in µs (§2.4).
+   * @defaultValue 60 s
+   */
   readonly lockDelay?: Micros
 }
 
-/** Who asked for the lock of which file. */
+/** State of `chubbyLock`: the requested locks, by name. */
 export interface ChubbyLocks {
   asked: Record<string, { readonly caller: Caller; isHeld: boolean }>
 }
@@ -26,15 +29,15 @@ type Ctx = Context<LockRequest | LockAnswer, ChubbyLockOptions>
 
 const session = part('session', chubbyClient, {
   options: ({ lockDelay: _, ...options }: ChubbyLockOptions) => options,
-  answered(state: ChubbyLocks, answer: ChubbyAnswer, ctx: Ctx) {
-    if (!('request' in answer)) return
-    const { request } = answer
+  answered(state: ChubbyLocks, response: ChubbyAnswer, ctx: Ctx) {
+    if (!('request' in response)) return
+    const { request } = response
     const name = request.path.slice(root.length + 1)
     const asked = state.asked[name]
     if (asked === undefined) return
-    if (answer.type === 'refused') {
-      // Its session is lost: it asks again in the new one, if it is still waiting.
-      if (request.type !== 'release') open(state, ctx, name)
+    if (response.type === 'refused') {
+      // The session was lost: retry a pending lock in the new session.
+      if (request.type !== 'release') openLockFile(state, ctx, name)
     } else if (request.type === 'open')
       session.ask(state, ctx, {
         type: 'acquire',
@@ -43,7 +46,7 @@ const session = part('session', chubbyClient, {
       })
     else if (request.type === 'acquire') {
       asked.isHeld = true
-      const { lockGeneration } = answer.value as Sequencer
+      const { lockGeneration } = response.value as Sequencer
       ctx.replyTo(asked.caller, { type: 'locked', name, token: lockGeneration })
     }
   },
@@ -63,7 +66,7 @@ const definition = defineNode<ChubbyLocks, LockRequest | LockAnswer, ChubbyLockO
   on: {
     lock(state, { name }, ctx) {
       state.asked[name] = { caller: ctx.caller, isHeld: false }
-      open(state, ctx, name)
+      openLockFile(state, ctx, name)
     },
     unlock(state, { name }, ctx) {
       delete state.asked[name]
@@ -84,11 +87,11 @@ const checkOptions = is.options<ChubbyLockOptions>(
   ['cell'],
 )
 
-/** Locks of a Chubby cell for whoever works under one: the client of the problem *distributed lock*. */
-export const chubbyLock = configured(definition, (options: ChubbyLockOptions) =>
+/** A client for the distributed lock problem, backed by a Chubby cell. */
+export const chubbyLock = withParsedOptions(definition, (options: ChubbyLockOptions) =>
   checkOptions(options, 'chubbyLock()'),
 )
 
-function open(state: ChubbyLocks, ctx: Ctx, name: string): void {
+function openLockFile(state: ChubbyLocks, ctx: Ctx, name: string): void {
   session.ask(state, ctx, { type: 'open', path: `${root}/${name}`, create: {} })
 }

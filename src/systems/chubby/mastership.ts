@@ -1,12 +1,12 @@
 import type { Micros } from '../../kernel/time.ts'
-import { forget } from './caches.ts'
-import { beginLockDelays, close, discardUnopened } from './files.ts'
+import { removeCacheEntry } from './caches.ts'
+import { beginLockDelays, closeFile, discardIfUnopened } from './files.ts'
 import type { Messages, Notice, SessionId } from './messages.ts'
-import { answerInTime, holdKeepAlive, keepSession, tell } from './sessions.ts'
-import type { Cell, Master } from './state.ts'
+import { holdKeepAlive, notifySession, registerSession, replyToKeepAliveWhenDue } from './sessions.ts'
+import type { Master, MasterContext } from './state.ts'
 
-/** What a replica knows that has just become the master: nothing but its epoch (§2.9, step 1). */
-export function newMaster(epoch: number): Master {
+/** Creates the state of a newly elected master, which knows only its epoch (§2.9, step 1). */
+export function createMaster(epoch: number): Master {
   return {
     epoch,
     log: null,
@@ -27,10 +27,10 @@ export function newMaster(epoch: number): Master {
 }
 
 /**
- * Takes over sessions and locks from the database (§2.9): sessions live as long as the old master may have promised, and
- * hear that their copies may be old.
+ * Rebuilds sessions and locks from the database (§2.9). Each session gets the longest lease that
+ * the old master may have granted, and a failover notice.
  */
-export function takeOver(cell: Cell): void {
+export function takeOver(cell: MasterContext): void {
   const { master, database, ctx } = cell
   const { rules, lease, longLease, sweepAfter } = ctx.options
   ctx.note('a cell has a new master')
@@ -38,65 +38,68 @@ export function takeOver(cell: Cell): void {
   for (const session of Object.keys(database.sessions)) {
     master.unaware[session] = true
     master.unawareCount++
-    keepSession(cell, session, rules.inheritedLease(lease, longLease))
-    tell(cell, session, { type: 'failOver' })
+    registerSession(cell, session, rules.inheritedLease(lease, longLease))
+    notifySession(cell, session, { type: 'failOver' })
   }
   beginLockDelays(cell, Object.keys(database.files))
   if (master.unawareCount === 0) ctx.after(sweepAfter, 'sweep')
   else ctx.cancel('sweep')
 }
 
-/** A client keeps its session alive, and so says what it has heard. */
-export function keepAlive(cell: Cell, message: Messages['keepAlive']): void {
+/** Handles a KeepAlive, which also acknowledges notices. */
+export function handleKeepAlive(cell: MasterContext, message: Messages['keepAlive']): void {
   const { session } = message
   const lease = cell.master.sessions[session]
   if (lease === undefined) {
     cell.ctx.reply({ type: 'sessionEnded', session })
     return
   }
-  for (const notice of holdKeepAlive(cell, lease, message)) heard(cell, session, notice)
-  answerInTime(cell, session)
+  for (const notice of holdKeepAlive(cell, lease, message)) handleNoticeAck(cell, session, notice)
+  replyToKeepAliveWhenDue(cell, session)
 }
 
-function heard(cell: Cell, session: SessionId, notice: Notice): void {
-  if (notice.type === 'failOver') becomeAware(cell, session)
-  else if (notice.type === 'invalidate') forget(cell, notice.path, session)
+function handleNoticeAck(cell: MasterContext, session: SessionId, notice: Notice): void {
+  if (notice.type === 'failOver') acknowledgeFailover(cell, session)
+  else if (notice.type === 'invalidate') removeCacheEntry(cell, notice.path, session)
 }
 
-function becomeAware({ master, ctx }: Cell, session: SessionId): void {
+function acknowledgeFailover({ master, ctx }: MasterContext, session: SessionId): void {
   if (!master.unaware[session]) return
   delete master.unaware[session]
   if (--master.unawareCount > 0) return
   ctx.note('all sessions know the new master')
-  // Only from now on can clients say what they have open.
+  // Clients can re-register their open files only from now on.
   ctx.after(ctx.options.sweepAfter, 'sweep')
 }
 
-/** A session that nobody has kept alive ends: its locks, copies and open files are free. */
-export function endLease(cell: Cell, session: SessionId): void {
+/** Ends a session whose lease has run out, and releases its locks, cache entries and handles. */
+export function expireSession(cell: MasterContext, session: SessionId): void {
   const { master, ctx } = cell
   const lease = master.sessions[session]
   if (lease === undefined) return
-  const left: Micros = lease.until - ctx.steadyNow
-  if (left > 0) {
-    ctx.after(left, 'lease', session)
+  const remaining: Micros = lease.until - ctx.steadyNow
+  if (remaining > 0) {
+    ctx.after(remaining, 'lease', session)
     return
   }
   ctx.note('a session ends')
   delete master.sessions[session]
   master.sessionCount--
   master.waiting = master.waiting.filter(({ change }) => change.session !== session)
-  becomeAware(cell, session)
+  acknowledgeFailover(cell, session)
   const locks = Object.keys({ ...cell.database.sessions[session]?.locks, ...lease.used })
   cell.propose({ f: 'endSession', session }, { type: 'endSession', locks })
   for (const path of Object.keys(lease.used)) {
-    forget(cell, path, session)
-    close(cell, path, session)
+    removeCacheEntry(cell, path, session)
+    closeFile(cell, path, session)
   }
 }
 
-/** Long after a change of master, who has a file open has said so (§2.9, step 10). */
-export function sweep(cell: Cell): void {
+/**
+ * Deletes unopened ephemeral files, once clients have had time to reopen theirs after a failover
+ * (§2.9, step 10).
+ */
+export function sweepEphemeralFiles(cell: MasterContext): void {
   cell.master.inherited = 0
-  for (const path of Object.keys(cell.database.files)) discardUnopened(cell, path)
+  for (const path of Object.keys(cell.database.files)) discardIfUnopened(cell, path)
 }

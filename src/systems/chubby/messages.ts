@@ -9,27 +9,29 @@ export type SessionId = string
 /** One session may hold a lock alone, or several may share it. */
 export type LockMode = 'exclusive' | 'shared'
 
-/** Proof that a lock is held, for servers that are asked to act under it (§2.4). */
+/** Proof that a lock is held, which the holder passes to other servers (§2.4). */
 export interface Sequencer {
   readonly path: Path
   readonly mode: LockMode
-  /** Greater for each time that the lock went from free to held. */
+  /** Incremented each time the lock goes from free to held. */
   readonly lockGeneration: number
 }
 
-/** Names of files in `/ls/local/acl`, each of which lists who may do what, a name a line (§2.3). */
+/**
+ * Names of ACL files in `/ls/local/acl`, each of which lists one permitted client per line (§2.3).
+ */
 export interface AclNames {
   readonly read?: string
   readonly write?: string
   readonly change?: string
 }
 
-/** What clients ask of a file, in the words of §2.6. `instance` tells a file from others that had its name. */
+/** The client API, with the names of §2.6. */
 export type FileRequest =
   | {
       readonly type: 'open'
       readonly path: Path
-      /** Made, with these contents, unless there is one. */
+      /** Creates the file with these settings if it does not exist. */
       readonly create?: { readonly contents?: string; readonly ephemeral?: boolean; readonly acl?: AclNames }
       readonly mode?: 'read' | 'write'
     }
@@ -40,7 +42,7 @@ export type FileRequest =
       readonly type: 'setContents'
       readonly path: Path
       readonly contents: string
-      /** Only if the file still has that generation of contents. */
+      /** Write only if the file still has this content generation. */
       readonly ifGeneration?: number
       /** Only while this lock is held. */
       readonly sequencer?: Sequencer
@@ -51,16 +53,19 @@ export type FileRequest =
       readonly type: 'acquire' | 'tryAcquire'
       readonly path: Path
       readonly mode?: LockMode
-      /** For how long nobody gets the lock if its holder vanishes, µs. */
+      /** How long the lock stays unavailable if its holder's session expires, in µs. */
       readonly lockDelay?: Micros
     }
   | { readonly type: 'release'; readonly path: Path }
   | { readonly type: 'getSequencer'; readonly path: Path }
-  /** All that is asked of the open file from now on, but to close it, is refused once that lock is held no more (§2.6). */
+  /** Once that lock is lost, every call on the handle except `close` is refused (§2.6). */
   | { readonly type: 'setSequencer'; readonly path: Path; readonly sequencer: Sequencer }
   | { readonly type: 'checkSequencer'; readonly path: Path; readonly sequencer: Sequencer }
 
-/** What a file says of itself. */
+/**
+ * A file's contents and metadata. `instance` distinguishes it from earlier files with the same
+ * path.
+ */
 export interface Stat {
   readonly contents: string
   readonly instance: number
@@ -69,28 +74,38 @@ export interface Stat {
   readonly aclGeneration: number
 }
 
-/** How a request ended. */
+/** The result of a request. */
 export type Outcome = { readonly value: unknown } | { readonly refused: string }
 
-/** What a master tells a session, with the answer to its KeepAlive; numbered, until the session says that it has heard. */
+/**
+ * A notification carried by a KeepAlive reply. It is resent until the session acknowledges its
+ * number.
+ */
 export type Notice =
-  /** There is another master: caches may have missed something (§2.9). */
+  /** The master has changed, so caches may have missed invalidations (§2.9). */
   | { readonly number: number; readonly type: 'failOver' }
-  /** What is cached of a file is to be forgotten (§2.7). */
+  /** The client must drop the file from its cache (§2.7). */
   | { readonly number: number; readonly type: 'invalidate'; readonly path: Path }
   /** A file that is open has new contents (§2.5). */
   | { readonly number: number; readonly type: 'modified'; readonly path: Path }
 
-/** How long a session lives, µs, for a client that knows only its own clock. */
-export interface Granted {
-  /** When the client sent what is being answered, by its clock. */
+/**
+ * A session lease in relative times (µs), because client and master clocks are not synchronized.
+ */
+export interface LeaseGrant {
+  /** When the client sent the request, on the client's clock. */
   readonly sent: Micros
-  /** How long the master held that back, and how long the session lives from then on, by its clock. */
+  /**
+   * On the master's clock: how long it held the request (`held`), and the lease duration from then
+   * on (`lease`).
+   */
   readonly held: Micros
   readonly lease: Micros
 }
 
-/** From clients to the cell; `epoch` says which master they know (§2.9). */
+/**
+ * Messages from clients to the cell. `epoch` identifies the master that the client knows (§2.9).
+ */
 export type ClientMessage =
   | { readonly type: 'masterLocation' }
   | { readonly type: 'openSession'; readonly sent: Micros }
@@ -98,40 +113,40 @@ export type ClientMessage =
       readonly type: 'keepAlive'
       readonly session: SessionId
       readonly epoch: number
-      /** When it was sent, by the client's clock; comes back. */
+      /** Send time on the client's clock, echoed in the reply. */
       readonly sent: Micros
-      /** The last notice heard: keeping alive acknowledges it. */
+      /** Acknowledges all notices up to this number. */
       readonly heard: number
     }
   | {
       readonly type: 'call'
       readonly session: SessionId
       readonly epoch: number
-      /** Counts the session's requests; a retry has the number of what it retries. */
+      /** Sequence number within the session. A retry reuses it. */
       readonly number: number
-      /** The lowest number that still waits for its answer. */
+      /** The lowest sequence number that still awaits a response. */
       readonly waiting: number
       readonly instance: number
       readonly request: FileRequest
-      /** That of the handle, if one is set. */
+      /** The handle's sequencer, if set. */
       readonly sequencer?: Sequencer
     }
 
-/** From the cell to clients: only answers (§2.8). */
+/** Messages from the cell to clients, all of which are replies (§2.8). */
 export type MasterMessage =
   | { readonly type: 'master'; readonly master: NodeId; readonly epoch: number }
   | {
       readonly type: 'sessionOpened'
       readonly session: SessionId
       readonly epoch: number
-      readonly granted: Granted
+      readonly granted: LeaseGrant
     }
-  /** A KeepAlive is answered (§2.8). */
+  /** The reply to a KeepAlive (§2.8). */
   | {
       readonly type: 'kept'
       readonly session: SessionId
       readonly epoch: number
-      readonly granted: Granted
+      readonly granted: LeaseGrant
       readonly notices: readonly Notice[]
     }
   | { readonly type: 'sessionEnded'; readonly session: SessionId }
@@ -140,7 +155,7 @@ export type MasterMessage =
       readonly session: SessionId
       readonly number: number
       readonly outcome: Outcome
-      /** The client may keep what it read, until it is told to forget it. */
+      /** The client may cache the result until it is invalidated. */
       readonly isCacheable: boolean
     }
 

@@ -7,33 +7,58 @@ import { type ChubbyBug, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
 interface CommonOptions {
-  /** How much too fast or too slow any clock runs at most, in millionths; 10,000 (1%) unless told. */
+  /**
+   * Maximum clock drift in parts per million.
+   * @defaultValue 10,000 (1%)
+   */
   readonly driftBound?: number
   /** A planted bug, by its name in `chubbyBugs`. */
   readonly bug?: ChubbyBug
 }
 
-/** How the replicas of a cell are set up, all alike; all of it optional. */
+/** Options of `chubby`. All replicas of a cell should use the same ones. */
 export interface ChubbyOptions extends CommonOptions {
-  /** How long a session lives from an answered KeepAlive on, µs; 12 s unless told (§2.8). */
+  /**
+   * Session lease granted by a KeepAlive reply, in µs (§2.8).
+   * @defaultValue 12 s
+   */
   readonly lease?: Micros
-  /** The same for a master with much to do, so that it hears fewer KeepAlives, µs; 60 s unless told (§2.8). */
+  /**
+   * Session lease that a busy master grants to reduce KeepAlive traffic, in µs (§2.8).
+   * @defaultValue 60 s, or `lease` if that is longer
+   */
   readonly longLease?: Micros
-  /** With how many sessions a master has much to do; 1,000 unless told. */
+  /**
+   * Number of sessions at which a master counts as busy.
+   * @defaultValue 1,000
+   */
   readonly busyFrom?: number
-  /** For how long replicas promise no other master, µs; 2 s unless told (§2.2). */
+  /**
+   * How long replicas promise not to elect another master, in µs (§2.2).
+   * @defaultValue 2 s
+   */
   readonly masterLease?: Micros
-  /** After how long a new master takes ephemeral files away that nobody has open, µs; 60 s unless told (§2.9, step 10). */
+  /**
+   * Delay in µs before a new master deletes unopened ephemeral files (§2.9, step 10).
+   * @defaultValue 60 s
+   */
   readonly sweepAfter?: Micros
 }
 
-/** How a client of a cell is set up. */
+/** Options of `chubbyClient`. */
 export interface ChubbyClientOptions extends CommonOptions {
   /** The replicas of the cell. */
   readonly cell: readonly NodeId[]
-  /** For how long it looks for a master when its lease is over, before it takes its session for lost, µs; 45 s unless told (§2.8). */
+  /**
+   * How long the client looks for a master after its lease expires before it abandons the session,
+   * in µs (§2.8).
+   * @defaultValue 45 s
+   */
   readonly gracePeriod?: Micros
-  /** After how long a request without an answer is sent again, µs; 500 ms unless told. */
+  /**
+   * Retry interval for pending requests, in µs.
+   * @defaultValue 500 ms
+   */
   readonly retryEvery?: Micros
 }
 
@@ -51,8 +76,11 @@ const checkCellOptions = is.options<ChubbyOptions>({
   bug: is.anything,
 })
 
-/** @throws UsageError for options that make no sense. */
-export function cellSettings(options: ChubbyOptions): CellSettings {
+/**
+ * Validates the options and fills in defaults.
+ * @throws UsageError if an option is invalid.
+ */
+export function resolveCellSettings(options: ChubbyOptions): CellSettings {
   checkCellOptions(options, 'chubby()')
   const { lease = seconds(12) } = options
   const settings = {
@@ -81,8 +109,11 @@ export const clientShape: is.Shape<ChubbyClientOptions> = {
 
 const checkClientOptions = is.options<ChubbyClientOptions>(clientShape, ['cell'])
 
-/** @throws UsageError for options that make no sense. */
-export function clientSettings(options: ChubbyClientOptions): ClientSettings {
+/**
+ * Validates the options and fills in defaults.
+ * @throws UsageError if an option is invalid.
+ */
+export function resolveClientSettings(options: ChubbyClientOptions): ClientSettings {
   checkClientOptions(options, 'chubbyClient()')
   return {
     cell: options.cell,

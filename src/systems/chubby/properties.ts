@@ -5,7 +5,7 @@ import type { NodeId } from '../../node/context.ts'
 import { chubby } from './chubby.ts'
 import type { SessionId } from './messages.ts'
 
-/** An epoch has one master, which answers no read once there is a later one (§2.2). */
+/** Each epoch has one master, which serves no reads once a later master exists (§2.2). */
 export const oneMasterAtATime: Property = alwaysWithMemory(
   'one master at a time',
   chubby,
@@ -24,15 +24,15 @@ export const oneMasterAtATime: Property = alwaysWithMemory(
 )
 
 /**
- * A master never moves the end of a lease back (§2.8), and a new one, which can't know how much of a lease is left, allows for the
- * longest that the session was given (§2.9).
+ * A master never shortens a lease (§2.8). A new master cannot know how much of a lease remains, so
+ * it must allow for the longest one that the session was granted (§2.9).
  */
 export const leasesAreNeverShortened: Property = alwaysWithMemory(
   'a lease is never shortened',
   chubby,
   () => ({
     promised: {} as Record<SessionId, { epoch: number; until: Micros; longest: Micros }>,
-    /** By epoch, how many grants have been looked at. */
+    /** Number of grants already checked, by epoch. */
     seen: {} as Record<number, number>,
   }),
   ({ promised, seen }, { master }, { id }) => {
@@ -48,8 +48,9 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
       const { until, longest } = sessions[session]
       const known = (promised[session] ??= { epoch, until, longest })
       if (epoch < known.epoch) continue
-      const lost = epoch === known.epoch ? known.until - until : known.longest - longest
-      if (lost > 0) return `${id} gives ${session} ${formatTime(lost)} less than it was promised`
+      const shortenedBy = epoch === known.epoch ? known.until - until : known.longest - longest
+      if (shortenedBy > 0)
+        return `${id} gives ${session} ${formatTime(shortenedBy)} less than it was promised`
       known.epoch = epoch
       known.until = until
       known.longest = longest
@@ -58,5 +59,5 @@ export const leasesAreNeverShortened: Property = alwaysWithMemory(
   },
 )
 
-/** What the masters of a cell promise at all times. */
+/** All safety properties of a Chubby cell. */
 export const chubbySafety: readonly Property[] = [oneMasterAtATime, leasesAreNeverShortened]

@@ -1,32 +1,41 @@
 import type { Micros } from '../../kernel/time.ts'
-import { sureLength } from '../../problems/leases.ts'
+import { computeSafeLeaseDuration } from '../../problems/leases.ts'
 
-/** What a client knows of a lease when the answer to a KeepAlive has come; by its own clock, but for what the master counted. */
-export interface LeaseGranted {
+/**
+ * The timing of a KeepAlive exchange. `sent` and `arrived` are on the client's clock, `held` and
+ * `lease` on the master's.
+ */
+export interface LeaseTiming {
   readonly sent: Micros
   readonly arrived: Micros
-  /** For how long the master held the KeepAlive back, and how long the lease runs from then on. */
+  /** How long the master held the KeepAlive; the lease runs from its reply. */
   readonly held: Micros
   readonly lease: Micros
-  /** How much too fast or too slow any clock runs at most, in millionths. */
+  /** Maximum clock drift in parts per million. */
   readonly driftBound: number
 }
 
 /** The rules of a cell and its clients that planted bugs break. */
 export const rules = {
-  /** A master answers only while no other can have been elected (§2.2). */
+  /** A master serves only while its lease rules out another master (§2.2). */
   mayAnswer: (isUnderLease: boolean): boolean => isUnderLease,
-  /** A change waits until nobody can have an older copy (§2.7). */
+  /** A change waits until no client caches the file (§2.7). */
   mayChange: (caches: number): boolean => caches === 0,
-  /** A new master lets operations go on once every session knows of it, or has ended (§2.9, steps 5–7). */
+  /**
+   * A new master serves once every session has acknowledged the failover or expired (§2.9, steps
+   * 5–7).
+   */
   mayServe: (unaware: number): boolean => unaware === 0,
-  /** How long sessions live of which a new master finds out: as long as the old one may have promised (§2.9, step 3). */
-  inheritedLease: (_usual: Micros, longest: Micros): Micros => longest,
-  /** When a lease is over for the client, at the latest: before it is for the master (§2.8). */
-  leaseEnd: ({ sent, held, lease, driftBound }: LeaseGranted): Micros =>
-    sent + sureLength(held + lease, driftBound),
-  /** For how long nobody gets the lock of a holder that vanished (§2.4). */
-  lockDelay: (asked: Micros): Micros => asked,
+  /**
+   * An inherited session gets the longest lease that the old master may have granted (§2.9, step
+   * 3).
+   */
+  inheritedLease: (_normal: Micros, longest: Micros): Micros => longest,
+  /** The client's conservative lease end, which precedes the master's (§2.8). */
+  leaseEnd: ({ sent, held, lease, driftBound }: LeaseTiming): Micros =>
+    sent + computeSafeLeaseDuration(held + lease, driftBound),
+  /** How long a lock stays unavailable after its holder's session expires (§2.4). */
+  lockDelay: (requested: Micros): Micros => requested,
 }
 
 export type Rules = typeof rules

@@ -1,13 +1,17 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Messages, Notice, SessionId } from './messages.ts'
-import type { Cell, Lease, Master } from './state.ts'
+import type { Master, MasterContext, SessionLease } from './state.ts'
 
-/** What a notice says, without its number. */
-type News = Notice extends infer Each ? (Each extends Notice ? Omit<Each, 'number'> : never) : never
+/** A notice before it is numbered. */
+type NoticeBody = Notice extends infer Each ? (Each extends Notice ? Omit<Each, 'number'> : never) : never
 
-/** A session begins, or is found in the database by a new master. */
-export function keepSession({ master, ctx }: Cell, session: SessionId, lease: Micros): Lease {
-  const kept = {
+/** Starts tracking a session that is new or inherited from the previous master. */
+export function registerSession(
+  { master, ctx }: MasterContext,
+  session: SessionId,
+  lease: Micros,
+): SessionLease {
+  const record = {
     until: 0,
     used: {},
     longest: lease,
@@ -16,14 +20,14 @@ export function keepSession({ master, ctx }: Cell, session: SessionId, lease: Mi
     waiting: 0,
     keepAlive: null,
   }
-  master.sessions[session] = kept
+  master.sessions[session] = record
   master.sessionCount++
-  grant(master, session, ctx.steadyNow + lease)
+  setLeaseEnd(master, session, ctx.steadyNow + lease)
   ctx.after(lease, 'lease', session)
-  return kept
+  return record
 }
 
-function grant(master: Master, session: SessionId, until: Micros): void {
+function setLeaseEnd(master: Master, session: SessionId, until: Micros): void {
   master.sessions[session]!.until = until
   if (master.granted.length >= master.sessionCount) master.granted = []
   master.granted.push(session)
@@ -31,12 +35,12 @@ function grant(master: Master, session: SessionId, until: Micros): void {
 }
 
 /**
- * A KeepAlive waits at the master until there is something to say, or the lease comes near its end (§2.8). It tells what
- * the session has heard of what it was told.
+ * Holds a KeepAlive until there is a notice to deliver or the lease is about to expire (§2.8).
+ * Returns the notices that it acknowledges.
  */
 export function holdKeepAlive(
-  { ctx }: Cell,
-  lease: Lease,
+  { ctx }: MasterContext,
+  lease: SessionLease,
   { sent, heard }: Messages['keepAlive'],
 ): readonly Notice[] {
   lease.keepAlive = { caller: ctx.caller, sent, since: ctx.steadyNow }
@@ -45,30 +49,33 @@ export function holdKeepAlive(
   return acknowledged
 }
 
-/** Tells a session something, at once if its KeepAlive is there. */
-export function tell(cell: Cell, session: SessionId, news: News): void {
+/** Queues a notice for a session, and delivers it at once if a KeepAlive is being held. */
+export function notifySession(cell: MasterContext, session: SessionId, notice: NoticeBody): void {
   const lease = cell.master.sessions[session]
   if (lease === undefined) return
-  lease.notices.push({ ...news, number: ++lease.lastNotice } as Notice)
-  answerInTime(cell, session)
+  lease.notices.push({ ...notice, number: ++lease.lastNotice } as Notice)
+  replyToKeepAliveWhenDue(cell, session)
 }
 
-/** Answers a KeepAlive if there is news, or the lease comes near its end; else later. */
-export function answerInTime({ master, ctx }: Cell, session: SessionId): void {
+/**
+ * Replies to the held KeepAlive if there are notices or the lease is about to expire; otherwise
+ * schedules the reply.
+ */
+export function replyToKeepAliveWhenDue({ master, ctx }: MasterContext, session: SessionId): void {
   const lease = master.sessions[session]
   if (!lease?.keepAlive) return
-  const { lease: usual, longLease, busyFrom } = ctx.options
-  const isIdle = lease.until - ctx.steadyNow > Math.floor(usual / 4)
+  const { lease: normalLease, longLease, busyFrom } = ctx.options
+  const isIdle = lease.until - ctx.steadyNow > Math.floor(normalLease / 4)
   if (lease.notices.length === 0 && isIdle) {
-    ctx.after(lease.until - ctx.steadyNow - Math.floor(usual / 4), 'keepAlive', session)
+    ctx.after(lease.until - ctx.steadyNow - Math.floor(normalLease / 4), 'keepAlive', session)
     return
   }
   const { caller, sent, since } = lease.keepAlive
-  const length = master.sessionCount >= busyFrom ? longLease : usual
+  const duration = master.sessionCount >= busyFrom ? longLease : normalLease
   lease.keepAlive = null
-  // A promise is kept, though today's are shorter.
-  grant(master, session, Math.max(lease.until, ctx.steadyNow + length))
-  lease.longest = Math.max(lease.longest, length)
+  // Never shorten a lease that was already granted.
+  setLeaseEnd(master, session, Math.max(lease.until, ctx.steadyNow + duration))
+  lease.longest = Math.max(lease.longest, duration)
   ctx.after(lease.until - ctx.steadyNow, 'lease', session)
   ctx.replyTo(caller, {
     type: 'kept',

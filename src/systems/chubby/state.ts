@@ -4,34 +4,46 @@ import type { Change, Database } from './database.ts'
 import type { ChubbyMessage, Notice, Path, SessionId } from './messages.ts'
 import type { CellSettings } from './options.ts'
 
-/** A replica of a cell. All that survives a crash is in its log. */
+/** State of a Chubby replica. Only its replicated log survives a crash. */
 export interface ChubbyReplica {
-  /** What it knows as the master, all of it volatile (§2.9). */
+  /** Volatile master state, or `null` if the replica is not the master (§2.9). */
   master: Master | null
 }
 
 export interface Master {
-  /** Clients say which master they know; requests of an older epoch are refused. */
+  /** Requests that carry an older epoch are refused. */
   readonly epoch: number
-  /** Its own session with the log, and how many commands it has written there; `null` until it has one. */
+  /**
+   * The master's client session with the replicated log and its last sequence number; `null` until
+   * registered.
+   */
   log: { readonly session: string; sequence: number } | null
-  /** Changes that are not known to be made, by number, and when they were proposed last. */
+  /** Changes not yet known to be committed, by number. */
   readonly proposals: Record<number, Proposal>
   lastProposal: number
-  /** The sessions that have not heard of this master, nor ended. */
+  /** Live sessions that have not yet acknowledged the failover. */
   readonly unaware: Record<SessionId, true>
   unawareCount: number
-  readonly sessions: Record<SessionId, Lease>
+  readonly sessions: Record<SessionId, SessionLease>
   sessionCount: number
-  /** How often it has set the end of a lease, and of whom the last times: a property need look at no others. */
+  /**
+   * The number of lease grants, and the sessions of the most recent ones, so that properties can
+   * check incrementally.
+   */
   grants: number
   granted: SessionId[]
-  /** How many reads it has answered. */
+  /** Number of reads served. */
   reads: number
-  readonly files: Record<Path, Usage>
-  /** Files up to this instance may be open at clients that have not said so yet; 0 once they have had time to. */
+  readonly files: Record<Path, FileUsage>
+  /**
+   * Files up to this instance number may have handles that clients have not re-registered since the
+   * failover; 0 after the sweep.
+   */
   inherited: number
-  /** Who waits for which lock, and which locks wait for their delay to pass. */
+  /**
+   * `waiting` is the queue of blocked acquires; `delayed` has the locks whose lock-delay timer is
+   * running.
+   */
   waiting: (Call & { isProposed: boolean })[]
   readonly delayed: Record<Path, true>
 }
@@ -42,47 +54,56 @@ export interface Proposal {
   proposed: Micros
 }
 
-/** A session, as its master keeps it alive. */
-export interface Lease {
-  /** When it ends, by the master's clock. */
+/** The master's record of a session. */
+export interface SessionLease {
+  /** Expiry time on the master's clock. */
   until: Micros
-  /** The longest time from any moment on that this master has let it live. */
+  /** The longest lease duration that this master has granted the session. */
   longest: Micros
-  /** The files that it has asked this master about: only these can it have open, or a copy of. */
+  /**
+   * Files that the session has accessed through this master. It can have handles or cache entries
+   * only for these.
+   */
   readonly used: Record<Path, true>
-  /** What the session has not heard yet, or not said to have. */
+  /** Unacknowledged notices. */
   notices: Notice[]
   lastNotice: number
-  /** The lowest number of a request that its client waits for: what is older has been answered, and comes late. */
+  /** The lowest request number that the client still awaits. Lower numbers are late duplicates. */
   waiting: number
-  /** The KeepAlive that waits for its answer. */
+  /** The KeepAlive being held. */
   keepAlive: { readonly caller: Caller; readonly sent: Micros; readonly since: Micros } | null
 }
 
-/** What the master knows of the use of a file. */
-export interface Usage {
-  /** Who may have a copy. */
+/** The master's record of who uses a file. */
+export interface FileUsage {
+  /** Sessions that may cache the file. */
   cachedBy: SessionId[]
   openedBy: SessionId[]
-  /** The instance and generation of contents that they were told of last: a write that is repeated is no news. */
+  /**
+   * Instance and content generation of the last `modified` event, so that a retried write sends no
+   * second event.
+   */
   announced: string
-  /** Changes that wait until nobody has a copy, and how many are on their way through the log. */
+  /**
+   * `changes` wait for cache invalidation; `underWay` counts the changes that are proposed but not
+   * yet committed.
+   */
   changes: (readonly [Change, Purpose])[]
   underWay: number
 }
 
-/** A client's request that is to be answered. */
+/** A client call awaiting its response. */
 export interface Call {
   readonly caller: Caller
   readonly change: Extract<Change, { f: 'call' }>
 }
 
-/** What to do when a change of the database has been made. */
+/** What to do once a change is committed. */
 export type Purpose =
   | { readonly type: 'openSession'; readonly caller: Caller; readonly sent: Micros; readonly since: Micros }
   | { readonly type: 'call'; readonly call: Call }
   | { readonly type: 'discard'; readonly path: Path }
-  /** With the locks that the session may hold by then. */
+  /** `locks` are the locks that the session may hold by then. */
   | { readonly type: 'endSession'; readonly locks: readonly Path[] }
   | { readonly type: 'upkeep' }
 
@@ -90,12 +111,12 @@ export type Timeout = 'keepAlive' | 'lease' | 'lockDelay' | 'sweep' | 'proposeAg
 
 export type Ctx = Context<ChubbyMessage, CellSettings, Timeout>
 
-/** What a master works with while it handles an event. */
-export interface Cell {
+/** The context passed to the master's event handlers. */
+export interface MasterContext {
   readonly master: Master
-  /** What has been applied, for reading only. */
+  /** The applied state of the database. */
   readonly database: Readonly<Database>
   readonly ctx: Ctx
-  /** Has all replicas make a change; `made` hears of it. */
+  /** Replicates a change; `handleCommitted` runs once it is applied. */
   propose(change: Change, purpose: Purpose): void
 }

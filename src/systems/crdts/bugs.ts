@@ -2,7 +2,7 @@ import { identical } from '../../data/equal.ts'
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Replicated data types with one rule broken, by the names that the option `bug` takes. */
+/** Planted bugs, each breaking one rule of the CRDTs. Pass a key as the `bug` option. */
 export const crdtBugs = {
   'merge-adds-counts': {
     id: 'D1',

@@ -1,29 +1,32 @@
 import type { NodeId } from '../../node/context.ts'
-import { meaningBy, type ReplicatedType, type Tally } from './replicated-type.ts'
+import { createSpecification, type ReplicatedType, type Tally } from './replicated-type.ts'
 import { type Rules, rules as usual } from './rules.ts'
 
-/** How much each replica has counted. */
+/** Each replica's contribution to a counter. */
 export type Counts = Readonly<Record<NodeId, number>>
 
-/** Adds to a counter, or takes from it. */
+/** Increments or, if negative, decrements a counter. */
 export interface Addition {
   readonly f: 'add'
   readonly value: number
 }
 
-/** A counter that only grows: each replica counts for itself, and the greatest count of each is true. */
+/**
+ * A grow-only counter: each replica increments its own count, and merging takes the maximum per
+ * replica.
+ */
 export function gCounter(rules: Rules = usual): ReplicatedType<Counts, Addition, number> {
   return {
     name: 'g-counter',
     initial: {},
     delta: (counts, { value }, { replica }) => ({ [replica]: (counts[replica] ?? 0) + value }),
     merge: (own, other) => mergeCounts(own, other, rules),
-    value: total,
-    ...meaningBy(summing),
+    value: sumCounts,
+    ...createSpecification(createSumTally),
   }
 }
 
-/** A counter that goes up and down: one that grows for each way. */
+/** A counter made of two grow-only counters, for increments and decrements. */
 export function pnCounter(
   rules: Rules = usual,
 ): ReplicatedType<{ readonly up: Counts; readonly down: Counts }, Addition, number> {
@@ -38,8 +41,8 @@ export function pnCounter(
       up: mergeCounts(own.up, other.up, rules),
       down: mergeCounts(own.down, other.down, rules),
     }),
-    value: ({ up, down }) => total(up) - total(down),
-    ...meaningBy(summing),
+    value: ({ up, down }) => sumCounts(up) - sumCounts(down),
+    ...createSpecification(createSumTally),
   }
 }
 
@@ -49,14 +52,14 @@ function mergeCounts(own: Counts, other: Counts, { mergeCount }: Rules): Counts 
   return merged
 }
 
-function total(counts: Counts): number {
+function sumCounts(counts: Counts): number {
   return Object.values(counts).reduce((sum, count) => sum + count, 0)
 }
 
-function summing(): Tally<Addition, number> {
+function createSumTally(): Tally<Addition, number> {
   let sum = 0
-  return (news) => {
-    for (const { update } of news) sum += update.value
+  return (newUpdates) => {
+    for (const { update } of newUpdates) sum += update.value
     return sum
   }
 }

@@ -1,50 +1,53 @@
 import type { NodeId } from '../../node/context.ts'
 
-/** Names one update of one replica: `n1#3`. */
+/** Identifies one update of one replica: `n1#3`. */
 export type Dot = string
 
-/** What is there, by the update that put it there, and all updates that are known: what is known and not there, is gone. */
+/**
+ * A dot store with its causal context (`upTo` and `beyond`). A dot that is in the context but not
+ * in `dots` has been removed.
+ */
 export interface Dotted {
   readonly dots: Readonly<Record<Dot, string>>
-  /** Of each replica, up to which of its updates all are known. */
+  /** Per replica, the highest update up to which all are known. */
   readonly upTo: Readonly<Record<NodeId, number>>
-  /** Known beyond that, with gaps. */
+  /** Known dots that follow a gap. */
   readonly beyond: readonly Dot[]
 }
 
-/** A state of these entries that knows these dots besides. */
-export function dotted(dots: Readonly<Record<Dot, string>>, known: readonly Dot[] = []): Dotted {
+/** Creates a state from its entries and its causal context. */
+export function createDotted(dots: Readonly<Record<Dot, string>>, known: readonly Dot[] = []): Dotted {
   return compact({ dots, upTo: {}, beyond: known })
 }
 
 export function nextDot({ upTo, beyond }: Dotted, replica: NodeId): Dot {
-  const far = beyond.map(partsOf).filter(([by]) => by === replica)
-  return `${replica}#${Math.max(upTo[replica] ?? 0, ...far.map(([, number]) => number)) + 1}`
+  const gapped = beyond.map(parseDot).filter(([author]) => author === replica)
+  return `${replica}#${Math.max(upTo[replica] ?? 0, ...gapped.map(([, number]) => number)) + 1}`
 }
 
-/** What is in one state, and the state that this is merged with. */
+/** An entry of one state during a merge with another. */
 export interface Entry {
   readonly dot: string
   readonly value: string
   readonly own: Dotted
   readonly other: Dotted
-  /** The other state knows of it, whether or not it still has it. */
+  /** Whether the dot is in the other state's causal context. */
   readonly isKnown: boolean
 }
 
-/** An entry stays that both have, or that the other has never known. */
+/** An entry survives if both sides have it, or if the other side has never seen its dot. */
 export function mergeDotted(
   own: Dotted,
   other: Dotted,
   rules: { staysInMerge(entry: Entry): boolean },
 ): Dotted {
   const dots: Record<Dot, string> = {}
-  for (const [one, another] of [
+  for (const [side, opposite] of [
     [own, other],
     [other, own],
   ] as const)
-    for (const [dot, value] of Object.entries(one.dots))
-      if (rules.staysInMerge({ dot, value, own: one, other: another, isKnown: knows(another, dot) }))
+    for (const [dot, value] of Object.entries(side.dots))
+      if (rules.staysInMerge({ dot, value, own: side, other: opposite, isKnown: containsDot(opposite, dot) }))
         dots[dot] = value
   const upTo: Record<NodeId, number> = { ...own.upTo }
   for (const [replica, number] of Object.entries(other.upTo))
@@ -52,29 +55,29 @@ export function mergeDotted(
   return compact({ dots, upTo, beyond: [...new Set([...own.beyond, ...other.beyond])] })
 }
 
-/** The values that are there, each once. */
-export function liveOf({ dots }: Dotted): readonly string[] {
+/** The distinct values present, sorted. */
+export function getLiveValues({ dots }: Dotted): readonly string[] {
   return [...new Set(Object.values(dots))].sort()
 }
 
-function knows({ upTo, beyond }: Dotted, dot: Dot): boolean {
-  const [replica, number] = partsOf(dot)
+function containsDot({ upTo, beyond }: Dotted, dot: Dot): boolean {
+  const [replica, number] = parseDot(dot)
   return number <= (upTo[replica] ?? 0) || beyond.includes(dot)
 }
 
 function compact({ dots, upTo, beyond }: Dotted): Dotted {
-  const full: Record<NodeId, number> = { ...upTo }
-  const left: Dot[] = []
-  for (const dot of [...beyond].sort((a, b) => partsOf(a)[1] - partsOf(b)[1])) {
-    const [replica, number] = partsOf(dot)
-    const known = full[replica] ?? 0
-    if (number === known + 1) full[replica] = number
-    else if (number > known) left.push(dot)
+  const contiguous: Record<NodeId, number> = { ...upTo }
+  const remaining: Dot[] = []
+  for (const dot of [...beyond].sort((a, b) => parseDot(a)[1] - parseDot(b)[1])) {
+    const [replica, number] = parseDot(dot)
+    const known = contiguous[replica] ?? 0
+    if (number === known + 1) contiguous[replica] = number
+    else if (number > known) remaining.push(dot)
   }
-  return { dots, upTo: full, beyond: left }
+  return { dots, upTo: contiguous, beyond: remaining }
 }
 
-function partsOf(dot: Dot): [replica: NodeId, number: number] {
+function parseDot(dot: Dot): [replica: NodeId, number: number] {
   const end = dot.lastIndexOf('#')
   return [dot.slice(0, end), Number(dot.slice(end + 1))]
 }

@@ -6,7 +6,7 @@ import { alike } from '../../checkers/replicas/alike.ts'
 import { equal } from '../../data/equal.ts'
 import { formatValue } from '../../data/format.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -15,16 +15,22 @@ import { type CrdtBug, selectRules } from './bugs.ts'
 import type { KnownUpdate, ReplicatedType, Tally } from './replicated-type.ts'
 import type { Rules } from './rules.ts'
 
-/** A data type whose own types are forgotten, so that one kind of replica holds them all. */
+/** A type-erased CRDT, so that one node kind can replicate any of them. */
 export type AnyReplicatedType = ReplicatedType<unknown, unknown, unknown>
 
-/** How a replica of a replicated data type is set up. */
+/** Options of `crdtReplica`. */
 export interface CrdtOptions {
-  /** What is replicated, such as `orSet`. */
+  /** The data type, such as `orSet`. */
   readonly data: (rules?: Rules) => AnyReplicatedType
-  /** How often a replica tells another what it has, µs; 50 ms unless told. */
+  /**
+   * Gossip interval in µs.
+   * @defaultValue 50 ms
+   */
   readonly gossipEvery?: Micros
-  /** Tell all what is new, and only now and then one replica everything; unless told otherwise. */
+  /**
+   * Broadcast deltas, and only occasionally send the full state to one replica.
+   * @defaultValue true
+   */
   readonly deltas?: boolean
   /** A planted bug, by its name in `crdtBugs`. */
   readonly bug?: CrdtBug
@@ -37,25 +43,28 @@ interface Settings {
   readonly rules: Rules
 }
 
-/** A replica that takes updates at any time, whoever else it can reach. */
+/** State of a replica. It accepts updates even when partitioned. */
 export interface CrdtReplica {
   data: unknown
-  /** All updates that are in the data, by id. */
+  /** All updates merged into `data`, by id. */
   known: Record<string, KnownUpdate>
-  /** Their ids by the replica that made them, in its order. */
+  /** Update ids by authoring replica, in order. */
   made: Record<NodeId, string[]>
-  /** How many of them each other replica has said that it knows: these are not named to it again. */
+  /** Each peer's last reported version vector; those updates are not sent to it again. */
   othersKnow: Record<NodeId, KnownUpdate['saw']>
-  /** How many pieces of news it has told all others. */
+  /** Sequence number of the last delta that this replica broadcast. */
   told: number
-  /** Up to which piece it has all news of each other replica: a later one may rest on what is missing (Almeida et al. 2018, Algorithm 2). */
+  /**
+   * Per peer, the last delta received without a gap. A later delta may depend on a missing one
+   * (Almeida et al. 2018, Algorithm 2).
+   */
   heard: Record<NodeId, number>
-  /** What has come since then, and the ids of the updates in it. */
+  /** The delta accumulated since the last broadcast, with the ids of its updates. */
   fresh: { data: unknown; readonly ids: string[] } | null
 }
 
 export type CrdtMessage =
-  /** `id` is the client's: however often it asks, the update is made once. */
+  /** The client chooses `id`, which deduplicates retries. */
   | { readonly type: 'update'; readonly id: string; readonly update: unknown }
   | { readonly type: 'updated'; readonly id: string }
   | {
@@ -63,15 +72,15 @@ export type CrdtMessage =
       readonly data: unknown
       readonly known: readonly KnownUpdate[]
       readonly knows: KnownUpdate['saw']
-      /** It is the news since that piece; `null` for all that the sender has. */
+      /** The delta sequence number that this one follows; `null` for a full state. */
       readonly since: number | null
       readonly upTo: number
     }
 
 type Ctx = Context<CrdtMessage, Settings, 'gossip'>
 
-/** In one of so many cases a replica tells one other everything, and else all others what is new. */
-const wholeOnceIn = 5
+/** One gossip round in this many sends the full state to one peer; the others broadcast a delta. */
+const fullStateOneIn = 5
 
 const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-replica', {
   initial: ({ data, rules }) => ({
@@ -85,7 +94,7 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
   }),
   persistent: ({ rules }) => rules.keeps,
   boot(state, ctx) {
-    // What was new before a crash is not told any more: whoever misses it has to wait for everything.
+    // The pending delta is lost in a crash. Skipping a number makes peers wait for a full state.
     state.told++
     ctx.after([0, ctx.options.gossipEvery], 'gossip')
   },
@@ -93,10 +102,10 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
     update(state, { id, update }, ctx) {
       if (state.known[id] === undefined) {
         const author = { replica: ctx.self, now: ctx.now }
-        const type = typeOf(ctx)
+        const type = getDataType(ctx)
         const delta = type.delta(state.data, update, author)
-        const known = { ...author, id, update, saw: versionVectorOf(state) }
-        take(state, delta, [known], ctx)
+        const known = { ...author, id, update, saw: getVersionVector(state) }
+        mergeUpdates(state, delta, [known], ctx)
       }
       ctx.reply({ type: 'updated', id })
     },
@@ -105,28 +114,35 @@ const replica = defineNode<CrdtReplica, CrdtMessage, Settings, 'gossip'>('crdt-r
       const heard = state.heard[ctx.from] ?? -1
       if (since !== null && heard < since) return
       state.heard[ctx.from] = Math.max(heard, upTo)
-      take(state, data, known, ctx)
+      mergeUpdates(state, data, known, ctx)
     },
   },
   timeout: {
     gossip(state, ctx) {
       const { deltas, gossipEvery } = ctx.options
       const { data, known, fresh, told } = state
-      const knows = versionVectorOf(state)
-      if (!deltas || ctx.random.chance(1, wholeOnceIn)) {
-        // Two replicas need no chance, and so can be searched exhaustively.
+      const knows = getVersionVector(state)
+      if (!deltas || ctx.random.chance(1, fullStateOneIn)) {
+        // With a single peer, avoid randomness so that the scenario can be model-checked.
         const peer = ctx.peers.length === 1 ? ctx.peers[0]! : ctx.randomPeer()
         ctx.send(peer, {
           type: 'gossip',
           data,
-          known: unknownTo(peer, state),
+          known: listUpdatesUnknownTo(peer, state),
           knows,
           since: null,
           upTo: told,
         })
       } else if (fresh !== null) {
-        const news = fresh.ids.map((id) => known[id]!)
-        ctx.broadcast({ type: 'gossip', data: fresh.data, known: news, knows, since: told, upTo: told + 1 })
+        const newUpdates = fresh.ids.map((id) => known[id]!)
+        ctx.broadcast({
+          type: 'gossip',
+          data: fresh.data,
+          known: newUpdates,
+          knows,
+          since: told,
+          upTo: told + 1,
+        })
         state.told++
         state.fresh = null
       }
@@ -146,86 +162,96 @@ const checkOptions = is.options<CrdtOptions>(
 )
 
 /** A replica of a conflict-free replicated data type; all of a scenario replicate the same data. */
-export const crdtReplica: NodeFactory<CrdtReplica, CrdtOptions> = configured(replica, resolveCrdtOptions)
+export const crdtReplica: NodeFactory<CrdtReplica, CrdtOptions> = withParsedOptions(
+  replica,
+  resolveCrdtOptions,
+)
 
 function resolveCrdtOptions(options: CrdtOptions): Settings {
   const { data, gossipEvery = ms(50), deltas = true, bug } = checkOptions(options, 'crdtReplica()')
   return { data, gossipEvery, deltas, rules: selectRules(bug) }
 }
 
-function typeOf({ options: { data, rules } }: Ctx): AnyReplicatedType {
+function getDataType({ options: { data, rules } }: Ctx): AnyReplicatedType {
   return data(rules)
 }
 
-function versionVectorOf({ made }: CrdtReplica): KnownUpdate['saw'] {
+function getVersionVector({ made }: CrdtReplica): KnownUpdate['saw'] {
   const counts: Record<NodeId, number> = {}
   for (const author in made) counts[author] = made[author]!.length
   return counts
 }
 
-function unknownTo(peer: NodeId, { made, othersKnow, known }: CrdtReplica): KnownUpdate[] {
+function listUpdatesUnknownTo(peer: NodeId, { made, othersKnow, known }: CrdtReplica): KnownUpdate[] {
   return Object.entries(made).flatMap(([author, ids]) =>
     ids.slice(othersKnow[peer]?.[author]).map((id) => known[id]!),
   )
 }
 
-/** Takes in what it did not know. */
-function take(state: CrdtReplica, data: unknown, known: readonly KnownUpdate[], ctx: Ctx): void {
-  const type = typeOf(ctx)
-  const news = known.filter(({ id }) => state.known[id] === undefined)
-  const ids = news.map(({ id }) => id)
+/** Merges a state or delta, and records the updates in it that are new. */
+function mergeUpdates(state: CrdtReplica, data: unknown, known: readonly KnownUpdate[], ctx: Ctx): void {
+  const type = getDataType(ctx)
+  const newUpdates = known.filter(({ id }) => state.known[id] === undefined)
+  const ids = newUpdates.map(({ id }) => id)
   state.data = type.merge(state.data, data)
-  for (const update of news) {
+  for (const update of newUpdates) {
     state.known[update.id] = update
-    const own = (state.made[update.replica] ??= [])
-    own.push(update.id)
+    const authored = (state.made[update.replica] ??= [])
+    authored.push(update.id)
   }
   if (ids.length === 0 || !ctx.options.deltas) return
-  const before = state.fresh
+  const previous = state.fresh
   state.fresh = {
-    data: before === null ? data : type.merge(before.data, data),
-    ids: [...(before?.ids ?? []), ...ids],
+    data: previous === null ? data : type.merge(previous.data, data),
+    ids: [...(previous?.ids ?? []), ...ids],
   }
 }
 
 /**
- * A replica's value is what the updates mean that it knows, in whatever order, pieces and repetitions they came: nothing is
- * lost, counted twice, or comes back.
+ * Each replica's value equals the specification (`meaning`) applied to the updates it knows,
+ * however they were ordered, split or duplicated: nothing is lost, counted twice or resurrected.
  */
 export function dataMeansItsUpdates(data: CrdtOptions['data']): Property {
   const type = data()
-  const agreesWith = (meaningOf: (state: CrdtReplica, id: NodeId) => unknown) =>
+  const agreesWith = (getExpected: (state: CrdtReplica, id: NodeId) => unknown) =>
     each((state: CrdtReplica, { id }) => {
       const value = type.value(state.data)
-      const meaning = meaningOf(state, id)
+      const expected = getExpected(state, id)
       return (
-        equal(value, meaning) ||
-        `${id} has ${formatValue(value)}, where its updates come to ${formatValue(meaning)}`
+        equal(value, expected) ||
+        `${id} has ${formatValue(value)}, where its updates come to ${formatValue(expected)}`
       )
     })
-  // A search goes from state to state in no order of time; a run can be followed.
-  const whole = agreesWith(({ known }) => type.meaning(Object.values(known)))
-  const follow = (nodes: readonly NodeView<CrdtReplica>[]) => agreesWith(following(type)).follow!(nodes)
-  return always('data means what its updates say', replica, Object.assign(whole, type.follow && { follow }))
+  // The model checker visits states in no temporal order; a simulation can check incrementally.
+  const fromScratch = agreesWith(({ known }) => type.meaning(Object.values(known)))
+  const follow = (nodes: readonly NodeView<CrdtReplica>[]) =>
+    agreesWith(createIncrementalSpec(type)).follow!(nodes)
+  return always(
+    'data means what its updates say',
+    replica,
+    Object.assign(fromScratch, type.follow && { follow }),
+  )
 }
 
-/** What the updates of each replica mean, from those that are new; it begins anew where a replica has forgotten any. */
-function following(type: AnyReplicatedType): (state: CrdtReplica, id: NodeId) => unknown {
+/**
+ * Evaluates the specification incrementally per replica, restarting if a replica has lost updates.
+ */
+function createIncrementalSpec(type: AnyReplicatedType): (state: CrdtReplica, id: NodeId) => unknown {
   const replicas = new Map<NodeId, { tally: Tally<unknown, unknown>; told: CrdtReplica['made'] }>()
   return ({ made, known }, id) => {
-    const isKept = ([author, ids]: [NodeId, string[]]) => made[author]?.[ids.length - 1] === ids.at(-1)
-    const before = replicas.get(id)
-    if (before === undefined || !Object.entries(before.told).every(isKept))
+    const isRetained = ([author, ids]: [NodeId, string[]]) => made[author]?.[ids.length - 1] === ids.at(-1)
+    const previous = replicas.get(id)
+    if (previous === undefined || !Object.entries(previous.told).every(isRetained))
       replicas.set(id, { tally: type.follow!(), told: {} })
     const { tally, told } = replicas.get(id)!
-    const news = Object.entries(made).flatMap(([author, ids]) =>
+    const newUpdates = Object.entries(made).flatMap(([author, ids]) =>
       ids.slice(told[author]?.length).map((name) => known[name]!),
     )
-    for (const update of news) {
-      const own = (told[update.replica] ??= [])
-      own.push(update.id)
+    for (const update of newUpdates) {
+      const authored = (told[update.replica] ??= [])
+      authored.push(update.id)
     }
-    return tally(news)
+    return tally(newUpdates)
   }
 }
 

@@ -3,13 +3,13 @@ import type { Entry } from './dots.ts'
 
 /** The rules of replicated data that planted bugs break. */
 export const rules = {
-  /** Of two counts of one replica the greater is the later. */
+  /** Of two counts from one replica, the greater is the more recent. */
   mergeCount: (own: number, other: number): number => Math.max(own, other),
-  /** Whether an entry of one state stays when it is merged with another. */
+  /** Whether an entry survives a merge. */
   staysInMerge: ({ dot, other, isKnown }: Entry): boolean => dot in other.dots || !isKnown,
-  /** Which of two writes of the same time stays, by who wrote: the same one everywhere. */
+  /** Breaks timestamp ties by writer, identically at every replica. */
   winsTie: (other: NodeId, own: NodeId): boolean => other < own,
-  /** What a replica has counted under its name has to outlive it. */
+  /** Persistent fields: updates made under a replica's id must survive its crash. */
   keeps: ['data', 'known', 'made', 'told'] as readonly ('data' | 'known' | 'made' | 'told')[],
 }
 

@@ -1,20 +1,20 @@
-import { type Dotted, dotted, liveOf, mergeDotted, nextDot } from './dots.ts'
+import { createDotted, type Dotted, getLiveValues, mergeDotted, nextDot } from './dots.ts'
 import {
+  createSpecification,
+  extendFrontier,
   type KnownUpdate,
-  meaningBy,
   type ReplicatedType,
   type Tally,
-  unseenWith,
 } from './replicated-type.ts'
 import { type Rules, rules as usual } from './rules.ts'
 
-/** Puts an element into a set, or takes it out. */
+/** Adds an element to a set or removes it. */
 export interface SetUpdate {
   readonly f: 'add' | 'remove'
   readonly value: string
 }
 
-/** A set that only grows. */
+/** A grow-only set. */
 export function gSet(): ReplicatedType<
   readonly string[],
   SetUpdate & { readonly f: 'add' },
@@ -26,42 +26,42 @@ export function gSet(): ReplicatedType<
     delta: (_own, { value }) => [value],
     merge: (own, other) => [...new Set([...own, ...other])].sort(),
     value: (own) => own,
-    ...meaningBy(addedLast),
+    ...createSpecification(createAddWinsTally),
   }
 }
 
 /**
- * A set in which who removes an element takes back the additions that it has seen, and no others: of an addition and a
- * removal at once, the addition stays (Bieniusa et al., "An optimized conflict-free replicated set", 2012).
+ * An observed-remove set: a removal cancels only the additions that it has seen, so a concurrent
+ * addition wins (Bieniusa et al., "An optimized conflict-free replicated set", 2012).
  */
 export function orSet(rules: Rules = usual): ReplicatedType<Dotted, SetUpdate, readonly string[]> {
   return {
     name: 'or-set',
-    initial: dotted({}),
+    initial: createDotted({}),
     delta(own, { f, value }, { replica }) {
       const old = Object.keys(own.dots).filter((dot) => own.dots[dot] === value)
-      if (f === 'remove') return dotted({}, old)
+      if (f === 'remove') return createDotted({}, old)
       const dot = nextDot(own, replica)
-      return dotted({ [dot]: value }, [dot, ...old])
+      return createDotted({ [dot]: value }, [dot, ...old])
     },
     merge: (own, other) => mergeDotted(own, other, rules),
-    value: liveOf,
-    ...meaningBy(addedLast),
+    value: getLiveValues,
+    ...createSpecification(createAddWinsTally),
   }
 }
 
-/** An element is there if an addition is among the updates of it that no other of it has seen. */
-function addedLast(): Tally<SetUpdate, readonly string[]> {
-  const unseen = new Map<string, readonly KnownUpdate<SetUpdate>[]>()
-  const there = new Set<string>()
-  return (news) => {
-    for (const known of news) {
+/** An element is present if one of its causally maximal updates is an addition. */
+function createAddWinsTally(): Tally<SetUpdate, readonly string[]> {
+  const frontiers = new Map<string, readonly KnownUpdate<SetUpdate>[]>()
+  const members = new Set<string>()
+  return (newUpdates) => {
+    for (const known of newUpdates) {
       const { value } = known.update
-      const left = unseenWith(unseen.get(value) ?? [], known)
-      unseen.set(value, left)
-      if (left.some(({ update }) => update.f === 'add')) there.add(value)
-      else there.delete(value)
+      const frontier = extendFrontier(frontiers.get(value) ?? [], known)
+      frontiers.set(value, frontier)
+      if (frontier.some(({ update }) => update.f === 'add')) members.add(value)
+      else members.delete(value)
     }
-    return [...there].sort()
+    return [...members].sort()
   }
 }

@@ -1,7 +1,9 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** HDFS with one rule broken, by the names that the option `bug` of `hdfsCluster` takes. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option of `hdfsCluster`.
+ */
 export const hdfsBugs = {
   'trusts-reports-of-an-old-pipeline': {
     id: 'HD1',
@@ -13,7 +15,7 @@ export const hdfsBugs = {
   'keeps-the-generation-stamp': {
     id: 'HD2',
     brokenRule:
-      'A recovered pipeline keeps its generation stamp, so the replica that dropped out still fits.',
+      'A recovered pipeline keeps its generation stamp, so the replica that dropped out still looks current.',
     violates: 'replicas of a complete block agree',
     rules: { stampOfRecovery: (current) => current },
   },
@@ -25,7 +27,7 @@ export const hdfsBugs = {
   },
   'journals-for-an-old-epoch': {
     id: 'HD5',
-    brokenRule: 'A JournalNode takes edits of a lower epoch than it has promised.',
+    brokenRule: 'A JournalNode accepts edits from a lower epoch than it has promised.',
     violates: 'single writer',
     rules: { admitsEpoch: () => true },
   },
@@ -49,7 +51,7 @@ export const hdfsBugs = {
   },
   'skips-safe-mode': {
     id: 'HD11',
-    brokenRule: 'Safe mode ends at once: what has not been reported yet is copied anew.',
+    brokenRule: 'Safe mode ends at once, so blocks that are not yet reported are re-replicated.',
     violates: 'no replication before the threshold',
     rules: { startsInSafeMode: () => false },
   },
@@ -61,7 +63,8 @@ export const hdfsBugs = {
   },
   'waits-for-dead-replicas': {
     id: 'HD13',
-    brokenRule: 'Dead nodes are asked to take part in a recovery, which so outlasts its own id every time.',
+    brokenRule:
+      'Block recovery waits for dead nodes, so a new recovery id always supersedes it before it ends.',
     violates: 'every file gets closed',
     rules: { takesPartInRecovery: () => true },
   },

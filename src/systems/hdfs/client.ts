@@ -1,20 +1,26 @@
 import { UsageError } from '../../kernel/errors.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { enqueue } from './blocks.ts'
-import { callNameNode, resume, retry, settled } from './client/calls.ts'
-import { blockData, loseHolder, read, takeLocations } from './client/reading.ts'
+import { callNameNode, resumePostponedCall, retryCall, takeCompletedCall } from './client/calls.ts'
+import { handleBlockData, handleLocations, handleReadFailure, read } from './client/reading.ts'
 import {
   type Ctx,
+  ensureWatchTimer,
   type HdfsClient,
-  keepWatch,
   type Message,
   type OutputStream,
   type Timeout,
 } from './client/state.ts'
-import { advance, dropNode, open, pipelineAck, takeResult } from './client/writing.ts'
+import {
+  advanceStream,
+  dropNode,
+  handleCallResult,
+  handlePipelineAck,
+  openOutputStream,
+} from './client/writing.ts'
 import { type Messages, sizes } from './messages.ts'
 import { ackTimeout, checkPath, recordsShape } from './options.ts'
 import {
@@ -52,36 +58,36 @@ const definition = defineNode<HdfsClient, Message, HdfsClientOptions, Timeout>('
     state.name = `${ctx.self}_${ctx.random.int(0, 999_999_999)}`
   },
   on: {
-    locate: forward,
-    list: forward,
-    rename: forward,
-    delete: forward,
-    setReplication: forward,
-    recoverLease: forward,
-    decommission: forward,
-    leaveSafeMode: forward,
-    read: (state, request, ctx) => read(state, valid(request), ctx),
+    locate: forwardToNameNode,
+    list: forwardToNameNode,
+    rename: forwardToNameNode,
+    delete: forwardToNameNode,
+    setReplication: forwardToNameNode,
+    recoverLease: forwardToNameNode,
+    decommission: forwardToNameNode,
+    leaveSafeMode: forwardToNameNode,
+    read: (state, request, ctx) => read(state, validateRequest(request), ctx),
     create: openFile,
     append: openFile,
     put(state, request, ctx) {
-      const { records: _records, bytes: _bytes, ...file } = valid(request)
-      const output = open(state, { ...file, type: 'create' }, ctx)
+      const { records: _records, bytes: _bytes, ...file } = validateRequest(request)
+      const output = openOutputStream(state, { ...file, type: 'create' }, ctx)
       if (output === null) return
       write(output, request)
       output.closer = ctx.caller
     },
-    write: useFile,
-    hflush: useFile,
-    close: useFile,
-    nameNodeReply,
-    pipelineAck,
-    blockData,
+    write: handleStreamRequest,
+    hflush: handleStreamRequest,
+    close: handleStreamRequest,
+    nameNodeReply: handleNameNodeReply,
+    pipelineAck: handlePipelineAck,
+    blockData: handleBlockData,
     disconnected(state, _message, ctx) {
-      pipelineAck(state, { failed: ctx.from }, ctx)
-      loseHolder(state, ctx.connection, ctx)
+      handlePipelineAck(state, { failed: ctx.from }, ctx)
+      handleReadFailure(state, ctx.connection, ctx)
     },
   },
-  timeout: { retry, postponed: resume, watch },
+  timeout: { retry: retryCall, postponed: resumePostponedCall, watch: checkTimeouts },
   steady: ['retry', 'postponed', 'watch'],
 })
 
@@ -97,18 +103,21 @@ const checkOptions = is.options<HdfsClientOptions>(
 )
 
 /**
- * The client library of HDFS, to be a `part` of the nodes that use it: they ask it an `HdfsRequest`, and get one
- * `HdfsAnswer`. Its options are `hdfsCluster(…).client`.
+ * The HDFS client library, to be nested in a node with `part`. Each `HdfsRequest` gets one
+ * `HdfsAnswer`. Pass `hdfsCluster(…).client` as its options.
  */
-export const hdfsClient: NodeFactory<HdfsClient, HdfsClientOptions> = configured(
+export const hdfsClient: NodeFactory<HdfsClient, HdfsClientOptions> = withParsedOptions(
   definition,
   (options: HdfsClientOptions) => checkOptions(options, 'hdfsClient()'),
 )
 
-/** @throws UsageError for a request that makes no sense. */
-function valid<Asked extends HdfsRequest>(asked: Asked): Asked {
-  const request: HdfsRequest = asked
-  if (request.type === 'decommission' || request.type === 'leaveSafeMode') return asked
+/**
+ * Returns the request unchanged.
+ * @throws UsageError if it is invalid.
+ */
+function validateRequest<R extends HdfsRequest>(original: R): R {
+  const request: HdfsRequest = original
+  if (request.type === 'decommission' || request.type === 'leaveSafeMode') return original
   const { type, path } = request
   const where = `the request '${type}'`
   if (type !== 'list' || path !== '/') checkPath(path, `path of ${where}`)
@@ -124,15 +133,15 @@ function valid<Asked extends HdfsRequest>(asked: Asked): Asked {
     if (request.to.startsWith(`${path}/`))
       throw new UsageError(`Expected to of ${where} to lie outside '${path}', got '${request.to}'.`)
   }
-  return asked
+  return original
 }
 
-function forward(state: HdfsClient, request: NamespaceRequest, ctx: Ctx): void {
-  callNameNode(state, valid(request), { caller: ctx.caller }, ctx)
+function forwardToNameNode(state: HdfsClient, request: NamespaceRequest, ctx: Ctx): void {
+  callNameNode(state, validateRequest(request), { caller: ctx.caller }, ctx)
 }
 
 function openFile(state: HdfsClient, request: RequestOf<'create' | 'append'>, ctx: Ctx): void {
-  open(state, valid(request), ctx)?.flushes.push({ caller: ctx.caller, records: 0 })
+  openOutputStream(state, validateRequest(request), ctx)?.flushes.push({ caller: ctx.caller, records: 0 })
 }
 
 function write(output: OutputStream, { records, bytes }: Records): void {
@@ -140,8 +149,12 @@ function write(output: OutputStream, { records, bytes }: Records): void {
   output.written += records.length
 }
 
-function useFile(state: HdfsClient, request: RequestOf<'write' | 'hflush' | 'close'>, ctx: Ctx): void {
-  const output = state.outputs[valid(request).path]
+function handleStreamRequest(
+  state: HdfsClient,
+  request: RequestOf<'write' | 'hflush' | 'close'>,
+  ctx: Ctx,
+): void {
+  const output = state.outputs[validateRequest(request).path]
   if (output === undefined || output.closer !== null) {
     ctx.reply(refused('notOpen'))
     return
@@ -153,27 +166,27 @@ function useFile(state: HdfsClient, request: RequestOf<'write' | 'hflush' | 'clo
     output.isReliedOn = true
     output.flushes.push({ caller: ctx.caller, records: output.written })
   } else output.closer = ctx.caller
-  advance(state, output, ctx)
+  advanceStream(state, output, ctx)
 }
 
-function nameNodeReply(state: HdfsClient, reply: Messages['nameNodeReply'], ctx: Ctx): void {
-  const pending = settled(state, reply, ctx)
+function handleNameNodeReply(state: HdfsClient, reply: Messages['nameNodeReply'], ctx: Ctx): void {
+  const pending = takeCompletedCall(state, reply, ctx)
   if (!pending?.asker) return
   const { call, asker } = pending
   if ('caller' in asker) ctx.replyTo(asker.caller, reply.result as HdfsAnswer)
-  else if ('input' in asker) takeLocations(state, asker.input, reply.result!, ctx)
-  else takeResult(state, state.outputs[asker.path]!, call, reply.result!, ctx)
+  else if ('input' in asker) handleLocations(state, asker.input, reply.result!, ctx)
+  else handleCallResult(state, state.outputs[asker.path]!, call, reply.result!, ctx)
 }
 
-/** Gives up on DataNodes that take too long, and renews the leases. */
-function watch(state: HdfsClient, ctx: Ctx): void {
+/** Periodically times out slow DataNodes and renews the client's leases. */
+function checkTimeouts(state: HdfsClient, ctx: Ctx): void {
   const { options, steadyNow } = ctx
   const inputs = Object.entries(state.inputs)
   const outputs = Object.values(state.outputs)
   state.isWatching = false
-  if (inputs.length + outputs.length > 0) keepWatch(state, ctx)
+  if (inputs.length + outputs.length > 0) ensureWatchTimer(state, ctx)
   for (const [connection, { since }] of inputs)
-    if (steadyNow - since > options.timeout) loseHolder(state, connection, ctx)
+    if (steadyNow - since > options.timeout) handleReadFailure(state, connection, ctx)
   for (const output of outputs) {
     if (output.isCalling || output.pipeline === null) continue
     const { isSetUp, unacknowledged, since, nodes } = output.pipeline

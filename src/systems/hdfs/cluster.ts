@@ -4,12 +4,12 @@ import type { NodeSpec } from '../../node/definition.ts'
 import { type MachineOptions, racks } from '../../node/machine.ts'
 import { invalid } from '../../options/messages.ts'
 import { type Block, cutPacket, emptyBacklog, enqueue, type Packet, withPacket } from './blocks.ts'
-import { dataNodeWith } from './data-node/data-node.ts'
+import { createDataNode } from './data-node/data-node.ts'
 import type { DataNode, ExistingBlock } from './data-node/state.ts'
-import { type JournalNode, journalNodeWith } from './journal-node.ts'
+import { createJournalNode, type JournalNode } from './journal-node.ts'
 import { isFree } from './name-node/directories.ts'
-import { nameNodeWith } from './name-node/name-node.ts'
-import { change, emptyNamespace, type Namespace, nextBlock, nextFile } from './name-node/namespace.ts'
+import { createNameNode } from './name-node/name-node.ts'
+import { applyChange, emptyNamespace, type Namespace, nextBlock, nextFile } from './name-node/namespace.ts'
 import type { NameNode } from './name-node/state.ts'
 import { type ExistingFile, type HdfsOptions, resolveHdfsOptions, type Settings } from './options.ts'
 import { chooseTargets } from './placement.ts'
@@ -20,15 +20,15 @@ export interface HdfsCluster<Id extends NodeId = NodeId, Standby extends boolean
   readonly nodes: Record<Id, NodeSpec<DataNode>> &
     Record<Standby extends true ? 'nn1' | 'nn2' : 'nn1', NodeSpec<NameNode>> &
     Record<Standby extends true ? 'jn1' | 'jn2' | 'jn3' : never, NodeSpec<JournalNode>>
-  /** A machine for each DataNode, named as it is. */
+  /** One machine per DataNode, with the same name. */
   readonly machines: Record<string, MachineOptions<Id>>
   readonly client: HdfsClientOptions
 }
 
 /**
- * An HDFS cluster that is running as the run begins: the NameNode `nn1` and the DataNodes of `racks`; with `standby`, also
- * `nn2` and the JournalNodes `jn1` to `jn3`.
- * @throws UsageError for options that make no sense.
+ * Creates an HDFS cluster that is already running when the run starts: the NameNode `nn1` and the
+ * DataNodes of `racks`; with `standby`, also `nn2` and the JournalNodes `jn1` to `jn3`.
+ * @throws UsageError if an option is invalid.
  */
 export function hdfsCluster<const Id extends NodeId, const Standby extends boolean = false>(
   options: HdfsOptions<Id, Standby>,
@@ -37,43 +37,47 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
   const { nameNodes, journalNodes, dataNodes, packetSize, heartbeat, timeout, softLimit } = settings
   const image = emptyNamespace()
   const random = new Random(`hdfs/${options.layout ?? 1}`)
-  const held = new Map(dataNodes.map((node) => [node, [] as ExistingBlock[]]))
+  const blocksByNode = new Map(dataNodes.map((node) => [node, [] as ExistingBlock[]]))
   for (const [path, file] of Object.entries(options.files ?? {}))
-    for (const existing of imported(image, path, file, settings)) {
-      const wanted = { count: file.replication ?? settings.replication, existing: [], isEligible: () => true }
-      for (const node of chooseTargets(wanted, settings, random)) held.get(node)!.push(existing)
+    for (const existing of importFile(image, path, file, settings)) {
+      const placement = {
+        count: file.replication ?? settings.replication,
+        existing: [],
+        isEligible: () => true,
+      }
+      for (const node of chooseTargets(placement, settings, random)) blocksByNode.get(node)!.push(existing)
     }
   const layout = Object.fromEntries(
-    [...held].map(([node, blocks]) => [node, blocks.map(({ block }) => block)]),
+    [...blocksByNode].map(([node, blocks]) => [node, blocks.map(({ block }) => block)]),
   )
   return {
     nodes: Object.fromEntries([
-      ...nameNodes.map((node) => [node, nameNodeWith({ ...settings, image, layout })]),
-      ...journalNodes.map((node) => [node, journalNodeWith(settings)]),
-      ...[...held].map(([node, existing]) => [node, dataNodeWith({ ...settings, existing })]),
+      ...nameNodes.map((node) => [node, createNameNode({ ...settings, image, layout })]),
+      ...journalNodes.map((node) => [node, createJournalNode(settings)]),
+      ...[...blocksByNode].map(([node, existing]) => [node, createDataNode({ ...settings, existing })]),
     ]),
     machines: racks(options.racks),
     client: { nameNodes, packetSize, heartbeat, timeout, softLimit },
   }
 }
 
-/** Enters a file into the namespace as a writer would have; its blocks. */
-function imported(image: Namespace, path: string, given: ExistingFile, settings: Settings): ExistingBlock[] {
-  const { records, bytes, replication = settings.replication, blockSize = settings.blockSize } = given
+/** Adds a pre-existing file to the namespace as a writer would, and returns its blocks. */
+function importFile(image: Namespace, path: string, spec: ExistingFile, settings: Settings): ExistingBlock[] {
+  const { records, bytes, replication = settings.replication, blockSize = settings.blockSize } = spec
   if (!isFree(image.root, path))
     throw invalid(`Expected no file in hdfsCluster({ files }) to lie above or below another, got '${path}'.`)
   const file = nextFile(image)
-  change(image, { type: 'create', path, holder: '', replication, blockSize })
+  applyChange(image, { type: 'create', path, holder: '', replication, blockSize })
   const backlog = emptyBacklog()
   enqueue(backlog, records, bytes)
   const blocks: ExistingBlock[] = []
   while (backlog.records.length > 0) {
     const packet: Packet = cutPacket(backlog, 0, blockSize)
     const block: Block = withPacket(nextBlock(image), packet)
-    change(image, { type: 'addBlock', file })
-    change(image, { type: 'updateBlock', block, state: 'committed' })
+    applyChange(image, { type: 'addBlock', file })
+    applyChange(image, { type: 'updateBlock', block, state: 'committed' })
     blocks.push({ block, packet })
   }
-  change(image, { type: 'close', file })
+  applyChange(image, { type: 'close', file })
   return blocks
 }

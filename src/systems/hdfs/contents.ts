@@ -1,4 +1,4 @@
-import { areIntact, upTo } from './blocks.ts'
+import { areIntact, packetsUpTo } from './blocks.ts'
 import type { DataNode } from './data-node/state.ts'
 import { fileAt, filesBelow } from './name-node/directories.ts'
 import type { NameNode } from './name-node/state.ts'
@@ -9,8 +9,8 @@ export function filesAt({ namespace }: NameNode, path: string): string[] {
 }
 
 /**
- * For properties: the records of a file, as far as the NameNode knows its length, from the disks of the DataNodes; `null`
- * when there is no such file, or a block of it is on none.
+ * For properties: reads a file's records from the DataNodes' disks, up to the length that the
+ * NameNode knows. Returns `null` if the file does not exist or a block has no intact replica.
  */
 export function contentsOf(
   { namespace }: NameNode,
@@ -28,7 +28,7 @@ export function contentsOf(
         replica !== undefined && replica.generationStamp >= generationStamp && areIntact(replica.packets),
     )
     if (holder === undefined) return null
-    for (const { records } of upTo(holder.replicas[id]!.packets, length)) contents.push(records)
+    for (const { records } of packetsUpTo(holder.replicas[id]!.packets, length)) contents.push(records)
   }
   return contents.flat()
 }

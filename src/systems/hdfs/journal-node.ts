@@ -4,20 +4,20 @@ import { defineNode } from '../../node/define-node.ts'
 import type { HdfsMessage, JournalRequest, Segment } from './messages.ts'
 import type { Settings } from './options.ts'
 
-/** One of the nodes of which a majority has each edit. */
+/** State of a JournalNode. An edit is durable once a majority of JournalNodes has it. */
 export interface JournalNode {
   promisedEpoch: number
   /** The epoch of the NameNode that wrote last. */
   writerEpoch: number
-  /** In the order of the log; those that it has missed are lacking. */
+  /** In log order, with gaps where this node missed a segment. */
   segments: Segment[]
-  /** When it last heard the NameNode that it has promised, by its steady clock. */
+  /** Monotonic time of the last request from the current writer. */
   heardAt: Micros
 }
 
 type Ctx = Context<HdfsMessage, Settings, never>
 
-export const journalNodeWith = defineNode<JournalNode, HdfsMessage, Settings>('hdfs-journal-node', {
+export const createJournalNode = defineNode<JournalNode, HdfsMessage, Settings>('hdfs-journal-node', {
   initial: () => ({ promisedEpoch: 0, writerEpoch: 0, segments: [], heardAt: 0 }),
   persistent: ['promisedEpoch', 'writerEpoch', 'segments'],
   logs: ['segments'],
@@ -25,19 +25,19 @@ export const journalNodeWith = defineNode<JournalNode, HdfsMessage, Settings>('h
     state.heardAt = ctx.steadyNow
   },
   on: {
-    newEpoch: fenced(() => []),
-    prepareRecovery: fenced((state, { first }) =>
-      from(state, first).filter((segment) => segment.first === first),
+    newEpoch: withEpochCheck(() => []),
+    prepareRecovery: withEpochCheck((state, { first }) =>
+      segmentsFrom(state, first).filter((segment) => segment.first === first),
     ),
-    acceptRecovery: fenced(write),
-    startLogSegment: fenced(write),
-    journal: fenced(write),
-    finalizeLogSegment: fenced(write),
+    acceptRecovery: withEpochCheck(writeSegment),
+    startLogSegment: withEpochCheck(writeSegment),
+    journal: withEpochCheck(writeSegment),
+    finalizeLogSegment: withEpochCheck(writeSegment),
     getJournaledEdits(state, request, ctx) {
-      answer(
+      sendReply(
         state,
         request,
-        from(state, request.first).filter(({ isFinalized }) => isFinalized),
+        segmentsFrom(state, request.first).filter(({ isFinalized }) => isFinalized),
         ctx,
       )
     },
@@ -45,21 +45,29 @@ export const journalNodeWith = defineNode<JournalNode, HdfsMessage, Settings>('h
 })
 
 /** The kind of JournalNodes, for properties. */
-export const journalNode: NodeKind<JournalNode> = journalNodeWith
+export const journalNode: NodeKind<JournalNode> = createJournalNode
 
-/** Every call of a writer is a promise to refuse those of earlier epochs. */
-function fenced(handle: (state: JournalNode, request: JournalRequest) => Segment[]) {
+/**
+ * Wraps a handler with fencing: refuses lower epochs, and raises the promised epoch to that of the
+ * request.
+ */
+function withEpochCheck(handle: (state: JournalNode, request: JournalRequest) => Segment[]) {
   return (state: JournalNode, request: JournalRequest, ctx: Ctx): void => {
     const isAdmitted = ctx.options.rules.admitsEpoch(request.epoch, state.promisedEpoch)
     if (isAdmitted) {
       state.promisedEpoch = Math.max(state.promisedEpoch, request.epoch)
       state.heardAt = ctx.steadyNow
     }
-    answer(state, request, isAdmitted ? handle(state, request) : null, ctx)
+    sendReply(state, request, isAdmitted ? handle(state, request) : null, ctx)
   }
 }
 
-function answer(state: JournalNode, { round }: JournalRequest, segments: Segment[] | null, ctx: Ctx): void {
+function sendReply(
+  state: JournalNode,
+  { round }: JournalRequest,
+  segments: Segment[] | null,
+  ctx: Ctx,
+): void {
   ctx.reply({
     type: 'journalReply',
     round,
@@ -71,21 +79,30 @@ function answer(state: JournalNode, { round }: JournalRequest, segments: Segment
   })
 }
 
-const placeOf = ({ segments }: JournalNode, first: number): number =>
+const findSegmentIndex = ({ segments }: JournalNode, first: number): number =>
   segments.findLastIndex((segment) => segment.first < first) + 1
 
-const from = (state: JournalNode, first: number): Segment[] => state.segments.slice(placeOf(state, first))
+const segmentsFrom = (state: JournalNode, first: number): Segment[] =>
+  state.segments.slice(findSegmentIndex(state, first))
 
-/** A writer sends all that this node has not acknowledged, so its first word replaces what an earlier one left unfinished. */
-function write(state: JournalNode, { type, epoch, first, edits }: JournalRequest): Segment[] {
+/**
+ * A writer sends all edits that this node has not acknowledged, so its first request replaces an
+ * earlier writer's unfinished segment.
+ */
+function writeSegment(state: JournalNode, { type, epoch, first, edits }: JournalRequest): Segment[] {
   state.writerEpoch = epoch
-  const place = placeOf(state, first)
-  const known = state.segments[place]?.first === first ? state.segments[place] : undefined
-  if (known?.isFinalized) return []
-  const kept = known?.epoch === epoch ? known.edits : []
-  const added = edits.filter(({ txid }) => txid >= first + kept.length)
+  const index = findSegmentIndex(state, first)
+  const existing = state.segments[index]?.first === first ? state.segments[index] : undefined
+  if (existing?.isFinalized) return []
+  const retained = existing?.epoch === epoch ? existing.edits : []
+  const added = edits.filter(({ txid }) => txid >= first + retained.length)
   const isFinalized = type === 'finalizeLogSegment'
   if (added.length > 0 || isFinalized)
-    state.segments.splice(place, known ? 1 : 0, { first, edits: [...kept, ...added], epoch, isFinalized })
+    state.segments.splice(index, existing ? 1 : 0, {
+      first,
+      edits: [...retained, ...added],
+      epoch,
+      isFinalized,
+    })
   return []
 }

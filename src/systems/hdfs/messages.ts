@@ -1,12 +1,12 @@
 import type { Disconnected } from '../../node/connection.ts'
 import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { Sizes } from '../../node/sizes.ts'
-import { type Block, type BlockId, bytesOf, type Packet } from './blocks.ts'
+import { type Block, type BlockId, type Packet, totalBytes } from './blocks.ts'
 import type { FileId } from './name-node/directories.ts'
 import type { CallResult, Edit, Namespace } from './name-node/namespace.ts'
 import type { NamespaceRequest, NewFile } from './requests.ts'
 
-/** What only the holder of a file's lease may ask. */
+/** Calls that require the file's lease. */
 export type WriterCall = { readonly file: FileId } & (
   | { readonly type: 'addBlock'; readonly previous: Block | null; readonly excluded: readonly NodeId[] }
   | { readonly type: 'abandonBlock' }
@@ -21,7 +21,7 @@ export type WriterCall = { readonly file: FileId } & (
   | { readonly type: 'releaseLease' }
 )
 
-/** What a client asks of the NameNode. */
+/** A client's call to the NameNode. */
 export type Call =
   | NamespaceRequest
   | WriterCall
@@ -29,16 +29,16 @@ export type Call =
   | { readonly type: 'append'; readonly path: string }
   | { readonly type: 'renewLease' }
 
-/** Whole; being written; or waiting to be recovered, as its DataNode has restarted. */
+/** Finalized, being written (RBW), or waiting to be recovered after a DataNode restart (RWR). */
 export type ReplicaState = 'FINALIZED' | 'RBW' | 'RWR'
 
-/** What a DataNode says of a replica. */
+/** A DataNode's report of one replica. */
 export interface ReplicaReport extends Block {
   readonly state: ReplicaState
   readonly isCorrupt: boolean
 }
 
-/** What rides on the answer to a heartbeat: the NameNode never calls a DataNode. */
+/** A command piggybacked on a heartbeat reply. The NameNode never calls a DataNode. */
 export type DataNodeCommand =
   | { readonly type: 'DNA_REGISTER' }
   | { readonly type: 'DNA_TRANSFER'; readonly block: Block; readonly target: NodeId }
@@ -60,7 +60,7 @@ export interface Segment {
   readonly isFinalized: boolean
 }
 
-/** The calls that bring a JournalNode the edits of a segment that it lacks. */
+/** The calls that carry a segment's missing edits to a JournalNode. */
 export type SegmentWrite = 'startLogSegment' | 'journal' | 'acceptRecovery' | 'finalizeLogSegment'
 
 /** All calls to JournalNodes. */
@@ -70,27 +70,30 @@ export interface JournalRequest<Type extends JournalCall = JournalCall> {
   readonly type: Type
   readonly round: string
   readonly epoch: number
-  /** The segment that it is about; of `getJournaledEdits`, the first that is wanted. */
+  /**
+   * First transaction id of the target segment; for `getJournaledEdits`, of the first segment to
+   * return.
+   */
   readonly first: number
   readonly edits: readonly Edit[]
 }
 
-/** What a JournalNode answers to any call. */
+/** A JournalNode's reply to any call. */
 export interface JournalReply {
   readonly type: 'journalReply'
   readonly round: string
   readonly promisedEpoch: number
   readonly isRefused: boolean
-  /** It has not heard the writer for so long that the other NameNode should take over. */
+  /** The writer has been silent long enough for the other NameNode to take over. */
   readonly isWriterSilent: boolean
-  /** Where its last segment begins; 0 without any. */
+  /** First transaction id of the node's last segment, or 0 if it has none. */
   readonly lastSegment: number
   readonly segments: readonly Segment[]
 }
 
-/** What the NameNode says only once the journal has all that it rests on. */
+/** Replies that the NameNode sends only after the edits they depend on are durable. */
 export type NameNodeReply =
-  /** Without a result, it is not the Active. */
+  /** A `null` result means that the sender is not the Active. */
   | {
       readonly type: 'nameNodeReply'
       readonly client: string
@@ -98,7 +101,7 @@ export type NameNodeReply =
       readonly epoch: number
       readonly result: CallResult | null
     }
-  /** The epoch is 0 unless it is the Active. */
+  /** `epoch` is 0 if the sender is not the Active. */
   | { readonly type: 'heartbeatReply'; readonly epoch: number; readonly commands: readonly DataNodeCommand[] }
 
 export type HdfsMessage =
@@ -108,11 +111,11 @@ export type HdfsMessage =
       readonly type: 'nameNodeCall'
       readonly client: string
       readonly id: number
-      /** That of the last Active to answer this client. */
+      /** Epoch of the last Active that replied to this client. */
       readonly epoch: number
       readonly call: Call
     }
-  // From a DataNode to a NameNode; `epoch` is that of the Active which it obeys.
+  // From a DataNode to a NameNode. `epoch` identifies the Active that the DataNode follows.
   | { readonly type: 'registerDatanode'; readonly epoch: number; readonly replicas: readonly ReplicaReport[] }
   | { readonly type: 'blockReport'; readonly epoch: number; readonly replicas: readonly ReplicaReport[] }
   | { readonly type: 'sendHeartbeat' }
@@ -122,11 +125,11 @@ export type HdfsMessage =
   // The pipeline.
   | {
       readonly type: 'writeBlock'
-      /** As the NameNode knows its stamp, and as far as it is acknowledged. */
+      /** The block with the NameNode's generation stamp and the acknowledged length. */
       readonly block: Block
       readonly newStamp: number
       readonly downstream: readonly NodeId[]
-      /** Who has no replica yet, and is given one to begin with: `copy`. */
+      /** Nodes without a replica, which start from the packets in `copy`. */
       readonly newcomers: readonly NodeId[]
       readonly copy: readonly Packet[]
     }
@@ -162,12 +165,12 @@ export type HdfsMessage =
 
 export type Messages = MessagesByType<HdfsMessage>
 
-const header = 64
+const headerBytes = 64
 
-/** Records count as the bytes that they stand for. */
+/** Message sizes, in which records count with their simulated size. */
 export const sizes: Sizes<HdfsMessage> = {
-  writeBlock: ({ copy }) => header + bytesOf(copy),
-  packet: ({ packet }) => header + packet.bytes,
-  blockData: ({ packets }) => header + bytesOf(packets ?? []),
-  transferBlock: ({ block }) => header + block.bytes,
+  writeBlock: ({ copy }) => headerBytes + totalBytes(copy),
+  packet: ({ packet }) => headerBytes + packet.bytes,
+  blockData: ({ packets }) => headerBytes + totalBytes(packets ?? []),
+  transferBlock: ({ block }) => headerBytes + block.bytes,
 }

@@ -9,63 +9,122 @@ import { type HdfsBug, hdfsBugs } from './bugs.ts'
 import type { Records } from './requests.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** The times of a cluster, µs. Unless told they are multiples of `heartbeat`, so that one option makes all of it quicker. */
+/**
+ * Intervals and timeouts in µs. The defaults are multiples of `heartbeat`, so that one option
+ * scales them all.
+ */
 export interface HdfsTimes {
-  /** How often DataNodes call the NameNodes, and these look at leases and redundancy; 3 s. */
+  /**
+   * Interval of DataNode heartbeats and of the NameNode's lease and redundancy checks.
+   * @defaultValue 3 s
+   */
   readonly heartbeat: Micros
-  /** A DataNode is dead after twice this and ten heartbeats; 100 heartbeats. */
+  /**
+   * A DataNode is declared dead after 2 × `recheck` + 10 heartbeats.
+   * @defaultValue 100 heartbeats
+   */
   readonly recheck: Micros
-  /** How long anybody waits for a DataNode, and the Active for the journal; 20 heartbeats. */
+  /**
+   * Timeout for DataNode responses and for the Active's journal writes.
+   * @defaultValue 20 heartbeats
+   */
   readonly timeout: Micros
-  /** After how long a silence another client may take a writer's lease; 20 heartbeats. */
+  /**
+   * Time without renewal after which another client may take over a writer's lease.
+   * @defaultValue 20 heartbeats
+   */
   readonly softLimit: Micros
-  /** After how long the NameNode takes it; 1,200 heartbeats. */
+  /**
+   * Time without renewal after which the NameNode recovers the lease.
+   * @defaultValue 1,200 heartbeats
+   */
   readonly hardLimit: Micros
-  /** How long safe mode goes on after enough blocks are reported; 10 heartbeats. */
+  /**
+   * How long safe mode continues after enough blocks are reported.
+   * @defaultValue 10 heartbeats
+   */
   readonly safeModeExtension: Micros
-  /** When a copy that was ordered is given up; 100 heartbeats. */
+  /**
+   * Timeout for a scheduled re-replication.
+   * @defaultValue 100 heartbeats
+   */
   readonly copyTimeout: Micros
-  /** After how long without a word from the Active to the JournalNodes the Standby takes over; 4 heartbeats. */
+  /**
+   * The Standby takes over after the JournalNodes have had no request from the Active for this
+   * long.
+   * @defaultValue 4 heartbeats
+   */
   readonly failoverAfter: Micros
-  /** How often the Active ends a segment of the log, which the Standby then reads; 40 heartbeats. */
+  /**
+   * How often the Active finalizes a log segment, which the Standby then reads.
+   * @defaultValue 40 heartbeats
+   */
   readonly rollEvery: Micros
-  /** How often the namespace is saved as an image; 1,200 heartbeats. */
+  /**
+   * How often the namespace is saved as an image.
+   * @defaultValue 1,200 heartbeats
+   */
   readonly checkpointEvery: Micros
-  /** How often a DataNode reports all its replicas; 7,200 heartbeats. */
+  /**
+   * How often a DataNode sends a full block report.
+   * @defaultValue 7,200 heartbeats
+   */
   readonly reportEvery: Micros
-  /** How often a DataNode verifies all its checksums; 604,800 heartbeats. */
+  /**
+   * How often a DataNode verifies all its checksums.
+   * @defaultValue 604,800 heartbeats
+   */
   readonly scanEvery: Micros
 }
 
-/** A file that is there as a run begins. */
+/** A file that exists when the run starts. */
 export interface ExistingFile extends Records {
   readonly replication?: number
   readonly blockSize?: Bytes
 }
 
-/** How a cluster is set up. */
+/** Options of `hdfsCluster`. */
 export interface HdfsOptions<Id extends NodeId = NodeId, Standby extends boolean = boolean>
   extends Partial<HdfsTimes> {
   /** The DataNodes of each rack. */
   readonly racks: Readonly<Record<string, readonly Id[]>>
-  /** Whether there are two NameNodes and three JournalNodes; unless told, one NameNode has the log on its own disk. */
+  /**
+   * Use two NameNodes and three JournalNodes instead of one NameNode with a local edit log.
+   * @defaultValue false
+   */
   readonly standby?: Standby
-  /** The files that are there as a run begins, by their paths. */
+  /** Files that exist when the run starts, by path. */
   readonly files?: Readonly<Record<string, ExistingFile>>
-  /** Which of the possible placements these have, the same in every seed; 1 unless told. */
+  /**
+   * Seed for the replica placement of `files`, independent of the run's seed.
+   * @defaultValue 1
+   */
   readonly layout?: number
   /**
-   * Groups of DataNodes, each on two racks or more. A block goes to one group, so that fewer combinations of failures lose
-   * data (Cidon et al. 2013); where no group fits, or none is told, Hadoop's default policy decides.
+   * Groups of DataNodes, each spanning at least two racks. A block is placed within one group, so
+   * that fewer combinations of failures lose data (Cidon et al. 2013). If no group fits, Hadoop's
+   * default policy applies.
    */
   readonly copysets?: readonly (readonly NoInfer<Id>[])[]
-  /** How many replicas a block is to have; 3 unless told. */
+  /**
+   * Replicas per block.
+   * @defaultValue 3
+   */
   readonly replication?: number
-  /** 128 MB unless told. */
+  /**
+   * Block size in bytes.
+   * @defaultValue 128 MB
+   */
   readonly blockSize?: Bytes
-  /** A quarter of a block unless told: each packet costs events. */
+  /**
+   * Packet size in bytes. Smaller packets cost more simulation events.
+   * @defaultValue a quarter of `blockSize`
+   */
   readonly packetSize?: Bytes
-  /** After how many edits an image is due before its time; 1,000,000 unless told. */
+  /**
+   * Number of edits that triggers an early checkpoint.
+   * @defaultValue 1,000,000
+   */
   readonly checkpointEdits?: number
   /** A planted bug, by its name in `hdfsBugs`. */
   readonly bug?: HdfsBug
@@ -86,7 +145,7 @@ export interface Settings extends HdfsTimes {
   readonly rules: Rules
 }
 
-const inHeartbeats: HdfsTimes = {
+const defaultsInHeartbeats: HdfsTimes = {
   heartbeat: 1,
   recheck: 100,
   timeout: 20,
@@ -144,15 +203,18 @@ const checkOptions = is.options<HdfsOptions>({
   bug: is.anything,
 })
 
-/** @throws UsageError for options that make no sense. */
+/**
+ * Validates the options and fills in defaults.
+ * @throws UsageError if an option is invalid.
+ */
 export function resolveHdfsOptions(options: HdfsOptions): Settings {
   checkOptions(options, 'hdfsCluster()')
-  const rackOf = racksOfNodes(options.racks)
+  const rackOf = mapNodesToRacks(options.racks)
   const { racks, standby, replication = 3, blockSize = megabytes(128), checkpointEdits = 1_000_000 } = options
   const { packetSize = Math.ceil(blockSize / 4) } = options
   const counts = { replication, blockSize, packetSize, checkpointEdits }
   return {
-    ...timesOf(options),
+    ...resolveTimes(options),
     ...counts,
     nameNodes: standby ? ['nn1', 'nn2'] : ['nn1'],
     journalNodes: standby ? ['jn1', 'jn2', 'jn3'] : [],
@@ -160,16 +222,16 @@ export function resolveHdfsOptions(options: HdfsOptions): Settings {
     racks,
     rackOf,
     rackCount: Object.keys(racks).length,
-    copysets: copysetsOf(options, rackOf),
+    copysets: validateCopysets(options, rackOf),
     rules: withBug(rules, hdfsBugs, options.bug),
   }
 }
 
-function timesOf(options: HdfsOptions): HdfsTimes {
+function resolveTimes(options: HdfsOptions): HdfsTimes {
   const { heartbeat = seconds(3) } = options
-  const times = { ...inHeartbeats }
+  const times = { ...defaultsInHeartbeats }
   for (const name of Object.keys(times) as (keyof HdfsTimes)[]) {
-    times[name] = options[name] ?? inHeartbeats[name] * heartbeat
+    times[name] = options[name] ?? defaultsInHeartbeats[name] * heartbeat
   }
   for (const [longer, shorter] of [
     ['hardLimit', 'softLimit'],
@@ -182,20 +244,23 @@ function timesOf(options: HdfsOptions): HdfsTimes {
   return times
 }
 
-function copysetsOf({ copysets = [], racks }: HdfsOptions, rackOf: Settings['rackOf']): Settings['copysets'] {
-  const fits = (nodes: readonly NodeId[]) =>
+function validateCopysets(
+  { copysets = [], racks }: HdfsOptions,
+  rackOf: Settings['rackOf'],
+): Settings['copysets'] {
+  const isValid = (nodes: readonly NodeId[]) =>
     Array.isArray(nodes) &&
-    nodes.every((node, place) => node in rackOf && nodes.indexOf(node) === place) &&
+    nodes.every((node, index) => node in rackOf && nodes.indexOf(node) === index) &&
     new Set(nodes.map((node) => rackOf[node])).size >= Math.min(2, Object.keys(racks).length)
-  const wrong = Array.isArray(copysets) ? copysets.filter((nodes) => !fits(nodes)) : [copysets]
-  if (wrong.length > 0)
+  const invalidSets = Array.isArray(copysets) ? copysets.filter((nodes) => !isValid(nodes)) : [copysets]
+  if (invalidSets.length > 0)
     throw invalid(
-      `Expected hdfsCluster({ copysets }) to be lists of different DataNodes, each on two racks or more, such as [['d1', 'd3', 'd4']], got ${formatValue(wrong[0])}.`,
+      `Expected hdfsCluster({ copysets }) to be lists of different DataNodes, each on two racks or more, such as [['d1', 'd3', 'd4']], got ${formatValue(invalidSets[0])}.`,
     )
   return copysets
 }
 
-function racksOfNodes(racks: HdfsOptions['racks'] | undefined): Record<NodeId, string> {
+function mapNodesToRacks(racks: HdfsOptions['racks'] | undefined): Record<NodeId, string> {
   const listed = Object.entries(racks ?? {})
   if (listed.length === 0 || !listed.every(([, nodes]) => Array.isArray(nodes) && nodes.length > 0))
     throw invalid(
@@ -213,11 +278,16 @@ function racksOfNodes(racks: HdfsOptions['racks'] | undefined): Record<NodeId, s
   return rackOf
 }
 
-/** After how long a silence a DataNode is dead: 630 s with Hadoop's settings. */
-export const deadAfter = ({ recheck, heartbeat }: HdfsTimes): Micros => 2 * recheck + 10 * heartbeat
+/**
+ * Time without heartbeats after which a DataNode is declared dead: 630 s with Hadoop's settings.
+ */
+export const deadNodeTimeout = ({ recheck, heartbeat }: HdfsTimes): Micros => 2 * recheck + 10 * heartbeat
 
-/** Who has more nodes behind it waits longer, so that the one next to a silent node is the first to blame anybody. */
+/**
+ * Upstream nodes wait longer, so that the direct neighbour of a failed node is the first to report
+ * it.
+ */
 export const ackTimeout = (
   { timeout, heartbeat }: Pick<HdfsTimes, 'timeout' | 'heartbeat'>,
-  behind: number,
-): Micros => timeout + 2 * heartbeat * behind
+  downstreamCount: number,
+): Micros => timeout + 2 * heartbeat * downstreamCount

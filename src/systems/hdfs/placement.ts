@@ -4,10 +4,10 @@ import type { Settings } from './options.ts'
 
 type Topology = Pick<Settings, 'dataNodes' | 'racks' | 'rackOf' | 'rackCount' | 'copysets'>
 
-/** Which replicas are to be placed. */
-export interface Wanted {
+/** A request to place `count` more replicas of a block. */
+export interface PlacementRequest {
   readonly count: number
-  /** Where the block is already. */
+  /** Nodes that already have the block. */
   readonly existing: readonly NodeId[]
   /** The DataNode on the writer's machine, if there is one. */
   readonly local?: NodeId | undefined
@@ -17,61 +17,70 @@ export interface Wanted {
 export const maxReplicasPerRack = (replication: number, racks: number): number =>
   Math.floor((replication - 1) / racks) + 2
 
-export const racksAmong = (nodes: readonly NodeId[], { rackOf }: Topology): number =>
+export const countRacks = (nodes: readonly NodeId[], { rackOf }: Topology): number =>
   new Set(nodes.map((node) => rackOf[node])).size
 
-/** Fills up a copyset that is as large as wanted, has the replicas that there are, and if it can the writer. */
-export function chooseTargets(wanted: Wanted, topology: Topology, random: Random): NodeId[] {
-  const { count, existing, local } = wanted
+/**
+ * Chooses DataNodes for new replicas. Prefers a copyset of the right size that contains the
+ * existing replicas and, if possible, the writer's node.
+ */
+export function chooseTargets(request: PlacementRequest, topology: Topology, random: Random): NodeId[] {
+  const { count, existing, local } = request
   const fitting = topology.copysets
     .filter((nodes) => nodes.length === existing.length + count)
     .map((nodes) => nodes.filter((node) => !existing.includes(node)))
-    .filter((added) => added.length === count && added.every(wanted.isEligible))
-  if (fitting.length === 0) return byDefault(wanted, topology, random)
-  const near = fitting.filter((added) => added.includes(local!))
-  return near.length === 0
+    .filter((added) => added.length === count && added.every(request.isEligible))
+  if (fitting.length === 0) return chooseByDefaultPolicy(request, topology, random)
+  const withLocal = fitting.filter((added) => added.includes(local!))
+  return withLocal.length === 0
     ? random.pick(fitting)
-    : [local!, ...random.pick(near).filter((node) => node !== local)]
+    : [local!, ...random.pick(withLocal).filter((node) => node !== local)]
 }
 
 /**
- * The default policy: the first replica at the writer, the second on another rack, the third beside the second, the rest
- * anywhere. Where a wish can't be met any node does; there may be fewer than were wanted.
+ * Hadoop's default policy: the first replica on the writer's node, the second on another rack, the
+ * third on the second's rack, the rest anywhere. Falls back to any eligible node, and may return
+ * fewer nodes than requested.
  */
-function byDefault(
-  { count, existing, local, isEligible }: Wanted,
+function chooseByDefaultPolicy(
+  { count, existing, local, isEligible }: PlacementRequest,
   topology: Topology,
   random: Random,
 ): NodeId[] {
   const { dataNodes, racks, rackOf, rackCount } = topology
   const chosen = [...existing]
   const total = existing.length + count
-  const onRackOf = (node: NodeId) => chosen.filter((other) => rackOf[other] === rackOf[node]).length
-  const draw = (among: readonly NodeId[], perRack: number) =>
-    drawn(among, (node) => isEligible(node) && !chosen.includes(node) && onRackOf(node) < perRack, random)
-  const wished = () => {
+  const replicasOnSameRack = (node: NodeId) => chosen.filter((other) => rackOf[other] === rackOf[node]).length
+  const draw = (candidates: readonly NodeId[], perRack: number) =>
+    pickRandomMatching(
+      candidates,
+      (node) => isEligible(node) && !chosen.includes(node) && replicasOnSameRack(node) < perRack,
+      random,
+    )
+  const pickPreferred = () => {
     if (chosen.length === 0) return local !== undefined && isEligible(local) ? local : undefined
-    if (racksAmong(chosen, topology) === 1) return rackCount > 1 ? draw(dataNodes, 1) : undefined
+    if (countRacks(chosen, topology) === 1) return rackCount > 1 ? draw(dataNodes, 1) : undefined
     return chosen.length === 2 ? draw(racks[rackOf[chosen[1]!]!]!, 2) : undefined
   }
   while (chosen.length < total) {
-    const next = wished() ?? draw(dataNodes, maxReplicasPerRack(total, rackCount)) ?? draw(dataNodes, total)
+    const next =
+      pickPreferred() ?? draw(dataNodes, maxReplicasPerRack(total, rackCount)) ?? draw(dataNodes, total)
     if (next === undefined) break
     chosen.push(next)
   }
   return chosen.slice(existing.length)
 }
 
-/** A few blind tries spare a large cluster the look at every node. */
-function drawn(
-  among: readonly NodeId[],
+/** Tries a few random picks first, to avoid scanning a large cluster. */
+function pickRandomMatching(
+  candidates: readonly NodeId[],
   fits: (node: NodeId) => boolean,
   random: Random,
 ): NodeId | undefined {
   for (let tries = 0; tries < 8; tries++) {
-    const node = random.pick(among)
+    const node = random.pick(candidates)
     if (fits(node)) return node
   }
-  const fitting = among.filter(fits)
+  const fitting = candidates.filter(fits)
   return fitting.length === 0 ? undefined : random.pick(fitting)
 }

@@ -3,7 +3,9 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Block } from './blocks.ts'
 
-/** What a client has to know of a cluster: `hdfsCluster(…).client`. The fields are those of `HdfsOptions`. */
+/**
+ * Options of `hdfsClient`; pass `hdfsCluster(…).client`. The fields are described in `HdfsOptions`.
+ */
 export interface HdfsClientOptions {
   readonly nameNodes: readonly NodeId[]
   readonly packetSize: Bytes
@@ -15,7 +17,7 @@ export interface HdfsClientOptions {
 /** A block, and the DataNodes that the NameNode believes to have it. */
 export interface LocatedBlock extends Block {
   readonly locations: readonly NodeId[]
-  /** It is being written: only its DataNodes know how long it is. */
+  /** The block is being written, so only its DataNodes know its length. */
   readonly isUnderConstruction: boolean
 }
 
@@ -23,25 +25,28 @@ export interface LocatedBlock extends Block {
 export interface FileStatus {
   readonly path: string
   readonly bytes: Bytes
-  /** How many records it has. */
+  /** Number of records. */
   readonly length: number
   readonly isOpen: boolean
 }
 
-/** Records, which are any plain data, and the bytes that they stand for together; those of their JSON unless told. */
+/**
+ * Records (any plain data) and their simulated total size, which defaults to the size of their
+ * JSON.
+ */
 export interface Records {
   readonly records: readonly unknown[]
   readonly bytes?: Bytes
 }
 
-/** A file to be made; one that is there is replaced only with `overwrite`. */
+/** A file to create. An existing file is replaced only with `overwrite`. */
 export interface NewFile {
   readonly path: string
   readonly replication?: number
   readonly overwrite?: boolean
 }
 
-/** What the NameNode does alone. */
+/** Requests that involve only the NameNode. */
 export type NamespaceRequest =
   | { readonly type: 'locate'; readonly path: string; readonly block?: number }
   | { readonly type: 'list'; readonly path: string }
@@ -52,7 +57,10 @@ export type NamespaceRequest =
   | { readonly type: 'decommission'; readonly node: NodeId }
   | { readonly type: 'leaveSafeMode' }
 
-/** What a node asks of its `hdfsClient`. `put` is `create`, `write` and `close`; `block` counts from 0. */
+/**
+ * A request to `hdfsClient`. `put` combines `create`, `write` and `close`; `block` is a zero-based
+ * index.
+ */
 export type HdfsRequest =
   | NamespaceRequest
   | { readonly type: 'read'; readonly path: string; readonly block?: number }
@@ -63,7 +71,10 @@ export type HdfsRequest =
   | { readonly type: 'hflush'; readonly path: string }
   | { readonly type: 'close'; readonly path: string }
 
-/** Why a request was refused. After `leaseLost` and `pipelineFailed`, what was not flushed may be in the file or not. */
+/**
+ * Why a request was refused. After `leaseLost` or `pipelineFailed`, unflushed records may or may
+ * not be in the file.
+ */
 export type HdfsRefusal =
   | 'notFound'
   | 'exists'
@@ -73,7 +84,7 @@ export type HdfsRefusal =
   | 'blockMissing'
   | 'pipelineFailed'
 
-/** The one answer to a request; `from` has the DataNode that served each block. */
+/** The response to a request. `from` lists the DataNode that served each block. */
 export type HdfsAnswer =
   | { readonly type: 'done' }
   | { readonly type: 'located'; readonly file: string; readonly blocks: readonly LocatedBlock[] }

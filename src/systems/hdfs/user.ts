@@ -3,7 +3,7 @@ import type { Property } from '../../checkers/property.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -15,21 +15,24 @@ import type { HdfsAnswer, HdfsClientOptions, HdfsRequest } from './requests.ts'
 /** A request, or a pause in µs. */
 export type HdfsStep = HdfsRequest | Micros
 
-/** What a user does, one step after the other, whatever the answers are. */
+/** Options of `hdfsUser`. The steps run in sequence, regardless of their results. */
 export interface HdfsUserOptions {
   /** `hdfsCluster(…).client`. */
   readonly hdfs: HdfsClientOptions
-  /** How many things it does that the seed draws: with two logs that all users share, and with files of its own. */
+  /**
+   * Number of random operations, on two shared log files and on the user's own files.
+   * @defaultValue 0
+   */
   readonly operations?: number
-  /** What it does after these. */
+  /** Steps to run after the random operations. */
   readonly script?: readonly HdfsStep[]
 }
 
-/** How far a user is; after a crash it goes on with the next step. */
+/** Progress of an `hdfsUser`. After a crash it continues with the next step. */
 export interface HdfsUser {
   operation: number
   step: number
-  /** The request that it waits for. */
+  /** The request in flight. */
   asked: HdfsRequest | null
   answer: HdfsAnswer | null
   isDone: boolean
@@ -55,12 +58,14 @@ const definition = defineNode<HdfsUser, never, HdfsUserOptions, 'next'>('hdfs-us
   operations(options, random, { self }) {
     const { hdfs, operations = 0, script = [] } = options
     return [
-      ...Array.from({ length: operations }, (_, index) => drawn(`${self}.${index}`, hdfs, random)),
+      ...Array.from({ length: operations }, (_, index) =>
+        generateOperation(`${self}.${index}`, hdfs, random),
+      ),
       script,
     ]
   },
-  boot: next,
-  timeout: { next },
+  boot: runNextStep,
+  timeout: { next: runNextStep },
 })
 
 const checkOptions = is.options<HdfsUserOptions>(
@@ -76,15 +81,15 @@ const checkOptions = is.options<HdfsUserOptions>(
 )
 
 /**
- * Follows a script, or the seed, and records its requests and their answers in the history. Fault generators strike it too,
- * as a writer's death is what leases are for.
+ * A workload node that runs random operations and a script, and records them in the history. Fault
+ * generators target it too, because leases exist to handle writer crashes.
  */
-export const hdfsUser: NodeFactory<HdfsUser, HdfsUserOptions> = configured(
+export const hdfsUser: NodeFactory<HdfsUser, HdfsUserOptions> = withParsedOptions(
   definition,
   (options: HdfsUserOptions) => checkOptions(options, 'hdfsUser()'),
 )
 
-function next(state: HdfsUser, ctx: Ctx): void {
+function runNextStep(state: HdfsUser, ctx: Ctx): void {
   const operations = ctx.operations as readonly (readonly HdfsStep[])[]
   while (state.step === operations[state.operation]?.length) {
     state.operation++
@@ -99,15 +104,19 @@ function next(state: HdfsUser, ctx: Ctx): void {
   }
 }
 
-/** Steps that belong together, so that shrinking leaves no file open. */
-function drawn(name: string, { heartbeat, packetSize }: HdfsClientOptions, random: Random): HdfsStep[] {
+/** Generates one operation as a group of steps, so that shrinking never leaves a file open. */
+function generateOperation(
+  name: string,
+  { heartbeat, packetSize }: HdfsClientOptions,
+  random: Random,
+): HdfsStep[] {
   const pause = () => random.int(0, 4 * heartbeat)
   const data = (batch: string) => {
     const records = Array.from({ length: random.int(1, 3) }, (_, index) => `${name}${batch}${index}`)
     return { records, bytes: records.length * packetSize }
   }
   const path = random.pick(['/logs/a', '/logs/b'])
-  const [temporary, own] = [`/tmp/${name}`, `/home/${name}`]
+  const [temporary, ownPath] = [`/tmp/${name}`, `/home/${name}`]
   const kind = random.pick(['append', 'append', 'read', 'read', 'own'])
   if (kind === 'read') return [pause(), { type: 'read', path }, pause(), { type: 'read', path }]
   if (kind === 'append')
@@ -123,15 +132,15 @@ function drawn(name: string, { heartbeat, packetSize }: HdfsClientOptions, rando
     ]
   return [
     { type: 'put', path: temporary, ...data('a') },
-    { type: 'rename', path: temporary, to: own },
+    { type: 'rename', path: temporary, to: ownPath },
     pause(),
     random.chance(1, 2)
-      ? { type: 'delete', path: own }
-      : { type: 'setReplication', path: own, replication: random.pick([2, 4]) },
+      ? { type: 'delete', path: ownPath }
+      : { type: 'setReplication', path: ownPath, replication: random.pick([2, 4]) },
   ]
 }
 
-/** Once the cluster is whole again, the users get through all their steps. */
+/** Liveness: once the cluster has healed, all running users finish their steps. */
 export const everyRequestIsAnswered: Property = eventually(
   'every request is answered',
   hdfsUser,

@@ -1,46 +1,46 @@
-import { type PartitionCounts, partitionsOf } from './partitions.ts'
+import { listPartitions, type PartitionCounts } from './partitions.ts'
 import type { Assignment, Subscription } from './requests.ts'
 import type { Rules } from './rules.ts'
 
 type Members = Readonly<Record<string, Pick<Subscription, 'topics' | 'owned'>>>
 
-const subscribersOf = (members: Members, topic: string) =>
+const findSubscribers = (members: Members, topic: string) =>
   Object.keys(members)
     .filter((id) => members[id]!.topics.includes(topic))
     .sort()
 
-const nothingFor = (members: Members): Record<string, string[]> =>
+const emptyAssignment = (members: Members): Record<string, string[]> =>
   Object.fromEntries(Object.keys(members).map((id) => [id, []]))
 
-/** Each topic is cut into ranges, whoever had them before. */
+/** Splits each topic into contiguous ranges, ignoring previous ownership. */
 export function rangeAssignment(members: Members, counts: PartitionCounts): Assignment {
-  const assignment = nothingFor(members)
+  const assignment = emptyAssignment(members)
   for (const [topic, count] of Object.entries(counts)) {
-    const left = partitionsOf(topic, count)
-    const ids = subscribersOf(members, topic)
-    for (const [place, id] of ids.entries())
-      assignment[id]!.push(...left.splice(0, Math.ceil(left.length / (ids.length - place))))
+    const remaining = listPartitions(topic, count)
+    const ids = findSubscribers(members, topic)
+    for (const [index, id] of ids.entries())
+      assignment[id]!.push(...remaining.splice(0, Math.ceil(remaining.length / (ids.length - index))))
   }
   return assignment
 }
 
-/** Even shares of the topics that have the same subscribers, with as few partitions moved as can be. */
+/** Balances partitions among the members with the same subscriptions, moving as few as possible. */
 export function stickyAssignment(members: Members, counts: PartitionCounts): Assignment {
   const pools = new Map<string, string[]>()
   for (const [topic, count] of Object.entries(counts)) {
-    const ids = subscribersOf(members, topic).join(' ')
-    if (ids !== '') pools.set(ids, (pools.get(ids) ?? []).concat(partitionsOf(topic, count)))
+    const ids = findSubscribers(members, topic).join(' ')
+    if (ids !== '') pools.set(ids, (pools.get(ids) ?? []).concat(listPartitions(topic, count)))
   }
-  const assignment = nothingFor(members)
+  const assignment = emptyAssignment(members)
   for (const [ids, partitions] of pools) {
     const pool = new Set(partitions)
-    // Where shares can't be equal, those who have most get the larger ones.
+    // If shares cannot be equal, the members that own the most get the larger ones.
     const shares = ids
       .split(' ')
       .map((id) => ({ id, owned: members[id]!.owned.filter((partition) => pool.has(partition)) }))
       .sort((a, b) => b.owned.length - a.owned.length)
-      .map(({ id, owned }, place, { length }) => {
-        const quota = Math.ceil((partitions.length - place) / length)
+      .map(({ id, owned }, index, { length }) => {
+        const quota = Math.ceil((partitions.length - index) / length)
         return { id, quota, kept: owned.slice(0, quota) }
       })
     for (const { kept } of shares) for (const partition of kept) pool.delete(partition)
@@ -51,7 +51,10 @@ export function stickyAssignment(members: Members, counts: PartitionCounts): Ass
   return assignment
 }
 
-/** Sticky, but what changes hands is left out: its owner gives it up and joins again, and the next round hands it on (KIP-429). */
+/**
+ * Sticky assignment that omits partitions that change owner. The old owner revokes them and
+ * rejoins, and the next round assigns them (KIP-429).
+ */
 export function cooperativeAssignment(
   members: Readonly<Record<string, Subscription>>,
   counts: PartitionCounts,
@@ -60,7 +63,7 @@ export function cooperativeAssignment(
   const latest = new Map<string, number>()
   for (const { owned, generation } of Object.values(members))
     for (const partition of owned) latest.set(partition, Math.max(generation, latest.get(partition) ?? 0))
-  const believed = Object.entries(members).map(
+  const validClaims = Object.entries(members).map(
     ([id, { topics, owned, generation }]) =>
       [
         id,
@@ -70,10 +73,10 @@ export function cooperativeAssignment(
         },
       ] as const,
   )
-  const target = stickyAssignment(Object.fromEntries(believed), counts)
+  const target = stickyAssignment(Object.fromEntries(validClaims), counts)
   if (!rules.movesInTwoRounds) return target
   return Object.fromEntries(
-    believed.map(([id, { owned }]) => {
+    validClaims.map(([id, { owned }]) => {
       const own = new Set(owned)
       return [id, target[id]!.filter((partition) => own.has(partition) || !latest.has(partition))]
     }),

@@ -1,8 +1,11 @@
 import { type Mutant, withBug } from '../../problems/planted-bug.ts'
 import { admission } from './log/producers.ts'
-import { type ReplicationVariant, type Rules, rules, variants } from './rules.ts'
+import { type ReplicationVariant, type Rules, replicationVariants, rules } from './rules.ts'
 
-/** Kafka with one rule broken, by the names that the option `bug` takes: of consumers K17 and K18, of the cluster all others. */
+/**
+ * Planted bugs, each of which breaks one rule. Pass K17 and K18 to the `bug` option of consumers,
+ * and the others to that of the cluster.
+ */
 export const kafkaBugs = {
   'truncates-to-its-watermark': {
     id: 'K1',
@@ -12,7 +15,8 @@ export const kafkaBugs = {
   },
   'asks-for-one-epoch': {
     id: 'K2',
-    brokenRule: 'A follower asks where its last epoch ends, and does not go on to an epoch that both have.',
+    brokenRule:
+      'A follower asks once where its last epoch ends, instead of repeating until it finds a common epoch.',
     violates: 'log matching',
     rules: { truncation: 'askOnce' },
   },
@@ -20,7 +24,7 @@ export const kafkaBugs = {
     id: 'K3',
     brokenRule: 'The watermark counts followers that are still in another leader epoch.',
     violates: 'leader candidate completeness',
-    // This and K11 are of the time before every fetch was checked for divergence, which would hide them.
+    // K3 and K11 predate divergence checks on every fetch, which would mask them.
     rules: { truncation: 'askUntilCommon', fencesWatermark: false },
   },
   'joins-at-the-watermark': {
@@ -32,7 +36,7 @@ export const kafkaBugs = {
   },
   'goes-by-the-old-isr': {
     id: 'K6',
-    brokenRule: 'While an AlterPartition is pending, the watermark goes by the old ISR.',
+    brokenRule: 'While an AlterPartition is pending, the watermark is computed from the old ISR.',
     violates: 'replication quorum superset',
     rules: { maximalIsr: (isr) => isr },
   },
@@ -44,7 +48,7 @@ export const kafkaBugs = {
   },
   'takes-the-watermark-first': {
     id: 'K9',
-    brokenRule: "A follower takes over the leader's watermark before it truncates.",
+    brokenRule: "A follower adopts the leader's watermark before it truncates.",
     violates: 'read consistency',
     rules: { truncatesBeforeWatermark: false },
   },
@@ -62,7 +66,7 @@ export const kafkaBugs = {
   },
   'checks-no-sequences': {
     id: 'K13',
-    brokenRule: 'A broker appends a batch whatever its sequence is.',
+    brokenRule: 'A broker appends a batch without checking its sequence number.',
     violates: 'intact logs',
     rules: { admission: () => 'next' },
   },
@@ -86,7 +90,7 @@ export const kafkaBugs = {
   },
   'believes-every-generation': {
     id: 'K17',
-    brokenRule: 'The assignor believes owned partitions whatever generation they are of.',
+    brokenRule: 'The assignor trusts claims of owned partitions from any generation.',
     violates: 'one owner for each partition',
     rules: { believesClaim: () => true },
   },
@@ -119,13 +123,13 @@ export const kafkaBugs = {
 /** The names of the planted bugs of Kafka. */
 export type KafkaBug = keyof typeof kafkaBugs
 
-/** In classic groups a consumer assigns the partitions, so these are bugs of consumers. */
+/** Bugs that are planted in consumers, because a consumer runs the assignor in classic groups. */
 export const assignorBugs: readonly string[] = [
   'believes-every-generation',
   'moves-in-one-round',
 ] satisfies KafkaBug[]
 
-/** The rules of a variant, with the bug of that name. */
+/** Returns the rules of a replication variant with the named bug planted. */
 export function selectKafkaRules(bug: KafkaBug | undefined, variant: ReplicationVariant = 'kip-966'): Rules {
-  return withBug<Rules>({ ...rules, ...variants[variant] }, kafkaBugs, bug)
+  return withBug<Rules>({ ...rules, ...replicationVariants[variant] }, kafkaBugs, bug)
 }

@@ -7,8 +7,8 @@ import type { KafkaController } from './controller/state.ts'
 import { type KafkaOptions, resolveKafkaOptions } from './options.ts'
 
 /**
- * The nodes of a cluster: controllers `c1`, `c2`, … and brokers `b1`, `b2`, ….
- * @throws UsageError for options that make no sense.
+ * Creates the nodes of a Kafka cluster: controllers `c1`, `c2`, … and brokers `b1`, `b2`, ….
+ * @throws UsageError if an option is invalid.
  */
 export function kafka<const Brokers extends number = 3, const Controllers extends number = 1>(
   options: KafkaOptions<Brokers, Controllers>,
@@ -21,8 +21,8 @@ export function kafka<const Brokers extends number = 3, const Controllers extend
   }
 }
 
-/** Names the brokers in a property of your own. */
+/** The node kind of brokers, for custom properties. */
 export const kafkaBroker: NodeKind<KafkaBroker> = { kind: broker.kind }
 
-/** Names the controllers in a property of your own. */
+/** The node kind of controllers, for custom properties. */
 export const kafkaController: NodeKind<KafkaController> = { kind: controller.kind }

@@ -5,7 +5,7 @@ import type { LogStart } from './log/partition-log.ts'
 import type { PartitionState } from './metadata.ts'
 import type { ConsumedRecord, Header, KafkaError, ProducerIdentity, Request, Response } from './requests.ts'
 
-/** KRaft. Voters fetch the log; brokers observe what is committed of it. */
+/** KRaft messages. Voters fetch the log; brokers observe its committed prefix. */
 type QuorumMessage =
   | { readonly type: 'vote'; readonly epoch: number; readonly end: Position }
   | { readonly type: 'voted'; readonly epoch: number; readonly isGranted: boolean }
@@ -24,7 +24,10 @@ type QuorumMessage =
   | { readonly type: 'metadataFetch'; readonly offset: number }
   | { readonly type: 'metadataFetched'; readonly offset: number; readonly entries: readonly Entry[] }
 
-/** What the active controller is asked. Brokers learn most of its answers from the metadata log. */
+/**
+ * Requests to the active controller and their responses. Brokers learn most results from the
+ * metadata log.
+ */
 type ControlMessage =
   | { readonly type: 'registerBroker'; readonly incarnation: number }
   | { readonly type: 'brokerHeartbeat'; readonly brokerEpoch: number }
@@ -43,13 +46,13 @@ type ControlMessage =
       readonly partition: string
       readonly replicas: readonly NodeId[] | null
       readonly leader: NodeId | null
-      /** The epoch of the `confirmCommand` that this answers. */
+      /** Epoch of the `confirmCommand` that this message responds to. */
       readonly confirmedIn?: number
     }
   | { readonly type: 'confirmCommand'; readonly command: number; readonly epoch: number }
   | { readonly type: 'administered'; readonly command: number }
 
-/** Which request of a follower it is; later ones have a higher broker epoch, or else a higher serial. */
+/** Identifies a follower's request. Requests are ordered by broker epoch, then by serial. */
 export interface FetchId {
   readonly partition: string
   readonly leaderEpoch: number
@@ -90,7 +93,10 @@ type BrokerMessage =
   | { readonly type: 'findLeader'; readonly partition: string }
   | { readonly type: 'leaderFound'; readonly partition: string; readonly state: PartitionState }
 
-/** What nodes of your own say to a `kafkaProducer` and hear from it, and what a `kafkaConsumer` forwards to them. */
+/**
+ * Messages between application nodes and a `kafkaProducer`, and the records that a `kafkaConsumer`
+ * forwards.
+ */
 export type KafkaApplicationMessage =
   | { readonly type: 'send'; readonly key?: string; readonly value: unknown }
   | { readonly type: 'sent'; readonly partition: string; readonly offset: number | null }

@@ -5,62 +5,124 @@ import { withoutUndefined } from '../../options/defaults.ts'
 import { invalid } from '../../options/messages.ts'
 import { assignorBugs, type KafkaBug, kafkaBugs, selectKafkaRules } from './bugs.ts'
 import { checkName } from './names.ts'
-import { type PartitionCounts, topicOf } from './partitions.ts'
-import { type ReplicationVariant, type Rules, variants } from './rules.ts'
+import { type PartitionCounts, topicName } from './partitions.ts'
+import { type ReplicationVariant, type Rules, replicationVariants } from './rules.ts'
 
-/** How a topic is set up; all of it optional. */
+/** Options of a topic. */
 export interface TopicOptions {
-  /** 1 unless told. */
+  /**
+   * Number of partitions.
+   * @defaultValue 1
+   */
   readonly partitions?: number
-  /** 3 unless told, or as many as there are brokers. */
+  /**
+   * Replicas per partition.
+   * @defaultValue 3, or the number of brokers if that is smaller
+   */
   readonly replicationFactor?: number
-  /** The brokers that it is dealt out to, from the leader of partition 0 on; all unless told. */
+  /**
+   * Brokers that host the partitions, round-robin from the leader of partition 0.
+   * @defaultValue all brokers
+   */
   readonly brokers?: readonly NodeId[]
-  /** `min.insync.replicas`; 1 unless told. */
+  /**
+   * `min.insync.replicas`.
+   * @defaultValue 1
+   */
   readonly minInsyncReplicas?: number
-  /** `unclean.leader.election.enable`: whether any replica leads when none in sync can; not so unless told. */
+  /**
+   * `unclean.leader.election.enable`: let any replica lead when no in-sync replica can.
+   * @defaultValue false
+   */
   readonly uncleanLeaderElection?: boolean
-  /** `cleanup.policy`; `delete` unless told. */
+  /**
+   * `cleanup.policy`.
+   * @defaultValue `'delete'`
+   */
   readonly cleanupPolicy?: 'delete' | 'compact'
-  /** `retention.ms`, in µs; 7 days unless told. */
+  /**
+   * `retention.ms`, in µs.
+   * @defaultValue 7 days
+   */
   readonly retention?: Micros
-  /** `delete.retention.ms`: for how long compaction keeps a tombstone, µs; a day unless told. */
+  /**
+   * `delete.retention.ms`: how long compaction retains a tombstone, in µs.
+   * @defaultValue 1 day
+   */
   readonly deleteRetention?: Micros
 }
 
-/** How a cluster is set up. Times are in µs. */
+/** Options of `kafka`. Times are in µs. */
 export interface KafkaOptions<Brokers extends number = number, Controllers extends number = number> {
   /** The topics by their names: `{ orders: { partitions: 3 } }`. */
   readonly topics: Readonly<Record<string, TopicOptions>>
-  /** How many brokers, `b1`, `b2`, …; 3 unless told. */
+  /**
+   * Number of brokers, named `b1`, `b2`, ….
+   * @defaultValue 3
+   */
   readonly brokers?: Brokers
-  /** How many controllers, `c1`, `c2`, …; 1 unless told. */
+  /**
+   * Number of controllers, named `c1`, `c2`, ….
+   * @defaultValue 1
+   */
   readonly controllers?: Controllers
-  /** `broker.session.timeout.ms`: after how long a silent broker is fenced; 9 s unless told. Heartbeats come every 2/9 of it. */
+  /**
+   * `broker.session.timeout.ms`: a broker is fenced after this long without a heartbeat. The
+   * heartbeat interval is 2/9 of it.
+   * @defaultValue 9 s
+   */
   readonly sessionTimeout?: Micros
-  /** `replica.lag.time.max.ms`: after how long a follower that is behind leaves the ISR; 30 s unless told. */
+  /**
+   * `replica.lag.time.max.ms`: a follower leaves the ISR after lagging for this long.
+   * @defaultValue 30 s
+   */
   readonly replicaLagTime?: Micros
-  /** For how long a fetch waits for something new; 500 ms unless told. */
+  /**
+   * How long a fetch waits for new data.
+   * @defaultValue 500 ms
+   */
   readonly fetchWait?: Micros
-  /** `controller.quorum.election.timeout.ms`; 1 s unless told. The quorum's fetch timeout is twice as long. */
+  /**
+   * `controller.quorum.election.timeout.ms`. The quorum's fetch timeout is twice as long.
+   * @defaultValue 1 s
+   */
   readonly electionTimeout?: Micros
-  /** How often logs reach the disk; 30 s unless told, and with 0 every write does. A crash loses the rest. */
+  /**
+   * Log flush interval; 0 flushes every write. A crash loses unflushed entries.
+   * @defaultValue 30 s
+   */
   readonly flushInterval?: Micros
-  /** How often retention and compaction look at the logs; 15 s unless told. */
+  /**
+   * Interval of retention and compaction.
+   * @defaultValue 15 s
+   */
   readonly cleanerInterval?: Micros
-  /** After how long a silent member is out of its group; 45 s unless told. Heartbeats come every ninth of it. */
+  /**
+   * A group member is removed after this long without a heartbeat. The heartbeat interval is a
+   * ninth of it.
+   * @defaultValue 45 s
+   */
   readonly groupSessionTimeout?: Micros
-  /** `group.initial.rebalance.delay.ms` of classic groups; 3 s unless told. */
+  /**
+   * `group.initial.rebalance.delay.ms` of classic groups.
+   * @defaultValue 3 s
+   */
   readonly initialRebalanceDelay?: Micros
-  /** After how long an open transaction is aborted; a minute unless told. */
+  /**
+   * An open transaction is aborted after this long.
+   * @defaultValue 1 min
+   */
   readonly transactionTimeout?: Micros
-  /** Replication as it once was; `kip-966`, today's, unless told. */
+  /**
+   * The historical version of the replication protocol to use.
+   * @defaultValue `'kip-966'`, the current one
+   */
   readonly replication?: ReplicationVariant
   /** A planted bug, by its name in `kafkaBugs`. */
   readonly bug?: KafkaBug
 }
 
-const usualTimes = {
+const defaultTimes = {
   sessionTimeout: seconds(9),
   replicaLagTime: seconds(30),
   fetchWait: ms(500),
@@ -74,22 +136,25 @@ const usualTimes = {
 
 export type Topic = Required<TopicOptions>
 
-export interface Settings extends Readonly<typeof usualTimes> {
+export interface Settings extends Readonly<typeof defaultTimes> {
   readonly brokers: readonly NodeId[]
   readonly controllers: readonly NodeId[]
   readonly topics: Readonly<Record<string, Topic>>
   readonly partitionCounts: PartitionCounts
-  /** Of the coordinators' logs. */
+  /** Settings of the coordinators' internal topics. */
   readonly internalTopic: Topic
-  /** Also for how long a broker waits for an answer. */
+  /** Also the broker's request timeout. */
   readonly heartbeatInterval: Micros
   readonly groupHeartbeatInterval: Micros
-  /** After how long a fetch that was refused goes again. */
+  /** Delay before a refused fetch is retried. */
   readonly backoff: Micros
   readonly rules: Rules
 }
 
-/** @throws UsageError for options that make no sense. */
+/**
+ * Validates the options and fills in defaults.
+ * @throws UsageError if an option is invalid.
+ */
 export function resolveKafkaOptions(options: KafkaOptions): Settings {
   const {
     topics,
@@ -97,7 +162,7 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
     controllers = 1,
     replication,
     bug,
-    ...given
+    ...overrides
   } = withoutUndefined(
     is.options<typeof options>(
       {
@@ -116,29 +181,29 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
         groupSessionTimeout: is.time(),
         initialRebalanceDelay: is.time(undefined, 0),
         transactionTimeout: is.time(),
-        replication: is.oneOf(Object.keys(variants)),
+        replication: is.oneOf(Object.keys(replicationVariants)),
         bug: is.oneOf(Object.keys(kafkaBugs).filter((name) => !assignorBugs.includes(name))),
       },
       ['topics'],
     )(options, 'kafka()'),
   )
-  const times = { ...usualTimes, ...given }
+  const times = { ...defaultTimes, ...overrides }
   for (const name of ['replicaLagTime', 'electionTimeout'] as const)
     if (times[name] < times.fetchWait)
       throw invalid(
-        `Expected ${name} of kafka(…) to be at least fetchWait (${formatTime(times.fetchWait)}), lest a follower that waits be taken for gone, got ${formatTime(times[name])}.`,
+        `Expected ${name} of kafka(…) to be at least fetchWait (${formatTime(times.fetchWait)}), so that a waiting follower is not considered failed, got ${formatTime(times[name])}.`,
       )
-  const brokers = numbered('b', brokerCount)
-  const settled = Object.entries(topics).map(
-    ([name, topic]) => [name, topicSettings(name, topic, brokers)] as const,
+  const brokers = numberedIds('b', brokerCount)
+  const resolvedTopics = Object.entries(topics).map(
+    ([name, topic]) => [name, resolveTopicSettings(name, topic, brokers)] as const,
   )
   return {
     ...times,
     brokers,
-    controllers: numbered('c', controllers),
-    topics: Object.fromEntries(settled),
-    partitionCounts: Object.fromEntries(settled.map(([name, { partitions }]) => [name, partitions])),
-    internalTopic: topicSettings(
+    controllers: numberedIds('c', controllers),
+    topics: Object.fromEntries(resolvedTopics),
+    partitionCounts: Object.fromEntries(resolvedTopics.map(([name, { partitions }]) => [name, partitions])),
+    internalTopic: resolveTopicSettings(
       'internal',
       { cleanupPolicy: 'compact', minInsyncReplicas: brokerCount < 3 ? 1 : 2 },
       brokers,
@@ -150,17 +215,17 @@ export function resolveKafkaOptions(options: KafkaOptions): Settings {
   }
 }
 
-const numbered = (prefix: string, count: number) =>
-  Array.from({ length: count }, (_, place) => `${prefix}${place + 1}`)
+const numberedIds = (prefix: string, count: number) =>
+  Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`)
 
-function topicSettings(name: string, options: TopicOptions, all: readonly NodeId[]): Topic {
+function resolveTopicSettings(name: string, options: TopicOptions, allBrokers: readonly NodeId[]): Topic {
   checkName(name, 'the name of a topic')
   const where = `the topic '${name}'`
-  const { brokers = all, ...given } = withoutUndefined(
+  const { brokers = allBrokers, ...overrides } = withoutUndefined(
     is.options<typeof options>({
       partitions: is.integer(),
       replicationFactor: is.integer(),
-      brokers: is.list(is.oneOf(all), { min: 1, distinct: true }),
+      brokers: is.list(is.oneOf(allBrokers), { min: 1, distinct: true }),
       minInsyncReplicas: is.integer(),
       uncleanLeaderElection: is.boolean(),
       cleanupPolicy: is.oneOf(['delete', 'compact']),
@@ -178,7 +243,7 @@ function topicSettings(name: string, options: TopicOptions, all: readonly NodeId
     cleanupPolicy: 'delete',
     retention: 7 * day,
     deleteRetention: day,
-    ...given,
+    ...overrides,
   }
   const { replicationFactor, minInsyncReplicas } = topic
   if (replicationFactor > brokers.length)
@@ -192,6 +257,6 @@ function topicSettings(name: string, options: TopicOptions, all: readonly NodeId
   return topic
 }
 
-export function topicWith({ topics, internalTopic }: Settings, partition: string): Topic {
-  return topics[topicOf(partition)] ?? internalTopic
+export function getTopicSettings({ topics, internalTopic }: Settings, partition: string): Topic {
+  return topics[topicName(partition)] ?? internalTopic
 }

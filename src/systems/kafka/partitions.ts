@@ -1,21 +1,22 @@
 /** How many partitions each topic has. */
 export type PartitionCounts = Readonly<Record<string, number>>
 
-/** Partitions go by names such as `orders-0`. */
-export function partitionsOf(topic: string, count: number): string[] {
+/** Partition names have the form `orders-0`. */
+export function listPartitions(topic: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${topic}-${index}`)
 }
 
-export const topicOf = (partition: string): string => partition.slice(0, partition.lastIndexOf('-'))
+export const topicName = (partition: string): string => partition.slice(0, partition.lastIndexOf('-'))
 
-export const indexOf = (partition: string): number => Number(partition.slice(partition.lastIndexOf('-') + 1))
+export const partitionIndex = (partition: string): number =>
+  Number(partition.slice(partition.lastIndexOf('-') + 1))
 
 export const isInternal = (partition: string): boolean => partition.startsWith('__')
 
-/** One of 50, by the absolute value of Java's hash code. */
+/** Maps a key to one of 50 partitions by the absolute value of its Java hash code. */
 function partitionFor(topic: string, key: string): string {
   let hash = 0
-  for (let place = 0; place < key.length; place++) hash = (Math.imul(hash, 31) + key.charCodeAt(place)) | 0
+  for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0
   return `${topic}-${(Math.abs(hash) % 0x8000_0000) % 50}`
 }
 

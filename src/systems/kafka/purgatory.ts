@@ -1,15 +1,17 @@
 import type { Caller } from '../../node/context.ts'
 import type { Message } from './messages.ts'
 
-/** A message that may not leave before a log is committed up to an offset. */
-export interface Delayed {
+/** A message that is held until the log is committed up to `offset`. */
+export interface DelayedMessage {
   readonly offset: number
   readonly to: Caller
   readonly message: Message
 }
 
-/** Takes those out that may leave; they stand in the order of their offsets. */
-export function released(purgatory: Delayed[], highWatermark: number): Delayed[] {
-  const waiting = purgatory.findIndex(({ offset }) => offset > highWatermark)
-  return purgatory.splice(0, waiting < 0 ? purgatory.length : waiting)
+/**
+ * Removes and returns the messages whose offsets are committed. The purgatory is sorted by offset.
+ */
+export function takeCommitted(purgatory: DelayedMessage[], highWatermark: number): DelayedMessage[] {
+  const firstWaiting = purgatory.findIndex(({ offset }) => offset > highWatermark)
+  return purgatory.splice(0, firstWaiting < 0 ? purgatory.length : firstWaiting)
 }

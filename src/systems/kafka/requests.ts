@@ -1,41 +1,50 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { KafkaRecord, Position, Stamp } from './log/log.ts'
+import type { KafkaRecord, Position, ProducerStamp } from './log/log.ts'
 import type { PartitionState } from './metadata.ts'
 import type { PartitionCounts } from './partitions.ts'
 
-/** Who has a record before its producer is told: nobody, the leader, or all replicas in sync. */
+/**
+ * Which replicas must have a record before it is acknowledged: none, the leader, or all in-sync
+ * replicas.
+ */
 export type Acks = 0 | 1 | 'all'
 
-/** How a group shares its partitions: by the classic protocol, with all or only the moved ones revoked, or by KIP-848. */
+/** The rebalance protocol: classic with eager or cooperative revocation, or KIP-848. */
 export type GroupProtocol = 'eager' | 'cooperative' | 'kip-848'
 
 /** The partitions of each member. */
 export type Assignment = Readonly<Record<string, readonly string[]>>
 
-/** What is to be read next, and in which leader epoch all before it was read: an earlier leader may lack that (KIP-320). */
+/**
+ * The next offset to read, and the leader epoch in which the preceding records were read. An
+ * earlier leader may lack them (KIP-320).
+ */
 export interface CommittedOffset {
   readonly offset: number
   readonly leaderEpoch: number
 }
 
-/** By partition. */
+/** Committed offsets by partition. */
 export type Offsets = Readonly<Record<string, CommittedOffset>>
 
-/** Who speaks to the coordinator of a group. In KIP-848 the generation is the member's epoch; it is 0 before the first. */
+/**
+ * Identifies a member to its group coordinator. Under KIP-848 `generation` is the member epoch. It
+ * is 0 before the first join.
+ */
 export interface Membership {
   readonly group: string
   readonly memberId: string
   readonly generation: number
 }
 
-/** What a member wants, and what it was given last, in which generation. */
+/** A member's topics, its last assignment and the generation of that assignment. */
 export interface Subscription {
   readonly topics: readonly string[]
   readonly owned: readonly string[]
   readonly generation: number
 }
 
-/** Of a transactional producer, the id is its transactional id. */
+/** A producer's id and epoch. A transactional producer uses its transactional id. */
 export interface ProducerIdentity {
   readonly producerId: string
   readonly producerEpoch: number
@@ -46,7 +55,7 @@ export interface ConsumedRecord extends KafkaRecord {
   readonly offset: number
 }
 
-/** What clients ask of brokers. */
+/** Requests from clients to brokers. */
 export type Request =
   | { readonly type: 'describeTopics' }
   | { readonly type: 'initProducerId' }
@@ -54,7 +63,7 @@ export type Request =
       readonly type: 'produce'
       readonly acks: Acks
       readonly records: readonly KafkaRecord[]
-      readonly stamp: Stamp | null
+      readonly stamp: ProducerStamp | null
     }
   | {
       readonly type: 'fetch'
@@ -94,7 +103,7 @@ export type Request =
     }
   | { readonly type: 'leaveGroup'; readonly member: Membership }
 
-/** Why a request came to nothing, or may have. */
+/** Why a request failed or has an unknown outcome. */
 export type KafkaError =
   | 'notLeader'
   | 'notLeaderAfterAppend'
@@ -125,7 +134,7 @@ export type Response =
     }
   | { readonly type: 'producerId'; readonly producer: ProducerIdentity }
   | { readonly type: 'produced'; readonly baseOffset: number }
-  /** `changed` is there if the leader epoch has changed while the fetch waited. */
+  /** `changed` is set if the leader epoch changed while the fetch waited. */
   | {
       readonly type: 'fetched'
       readonly records: readonly ConsumedRecord[]
@@ -136,7 +145,7 @@ export type Response =
   | { readonly type: 'offsetRange'; readonly earliest: number; readonly latest: number }
   | { readonly type: 'txnEnded'; readonly producer: ProducerIdentity; readonly isCommitted: boolean }
   | { readonly type: 'offsets'; readonly offsets: Offsets }
-  /** Only the member that is to assign hears who the others are. */
+  /** Only the group leader, which computes the assignment, receives `members`. */
   | {
       readonly type: 'joined'
       readonly generation: number
@@ -144,7 +153,7 @@ export type Response =
     }
   | { readonly type: 'assigned'; readonly generation: number; readonly partitions: readonly string[] }
 
-/** Whose leader a request is for, and how the client knows the response, which has the same header. */
+/** Addresses a request to a partition's leader. The response echoes it, for correlation. */
 export interface Header {
   readonly partition: string
   readonly leaderEpoch: number

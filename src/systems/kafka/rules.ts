@@ -3,44 +3,56 @@ import type { NodeId } from '../../node/context.ts'
 import { admission, lastStableOffset } from './log/producers.ts'
 
 /**
- * How a follower finds what to drop: it goes by its own watermark, asks where its last epoch ends, goes on asking until
- * the leader names an epoch that both have, or is told in the answer to any fetch.
+ * How a follower finds its truncation point: at its own high watermark, by asking once where its
+ * last epoch ends, by asking until it finds a common epoch, or from the response to any fetch.
  */
 type Truncation = 'toWatermark' | 'askOnce' | 'askUntilCommon' | 'onFetch'
 
-/** What Kafka's promises hang on, each rule by itself: earlier versions lacked some, and planted bugs break one. */
+/**
+ * The rules behind Kafka's guarantees. Earlier versions lacked some of them, and each planted bug
+ * breaks one.
+ */
 export const rules = {
   truncation: 'onFetch' as Truncation,
-  /** Between two epochs of one leader another may have led. */
+  /**
+   * Truncate in every new epoch, because another broker may have led between two epochs of the same
+   * leader.
+   */
   truncatesUnderSameLeader: true,
-  /** The leader's watermark says nothing of records that the leader has not. */
+  /** Truncate first, because the leader's watermark does not apply to divergent records. */
   truncatesBeforeWatermark: true,
-  /** A follower settles its log only with a leader that is in the same epoch. */
+  /** A follower reconciles its log only with a leader in the same epoch. */
   fencesFollowers: true,
   /** Only fetches of its own epoch move the watermark of a leader. */
   fencesWatermark: true,
-  /** The offset of a log that diverges does not say how much of the leader's it has. */
+  /** The end offset of a divergent log does not show how much of the leader's log it has. */
   countsDivergingFetch: false,
-  /** A new leader's watermark lags: all before its epoch may be committed. */
+  /**
+   * A follower must reach the start of the leader's epoch to join the ISR: a new leader's watermark
+   * lags, so all earlier records may be committed.
+   */
   joinsFromEpochStart: true,
-  /** Whom the watermark waits for while the controller may have either ISR. */
+  /** The replicas that the watermark waits for while an ISR change is pending at the controller. */
   maximalIsr: (isr: readonly NodeId[], proposed: readonly NodeId[]): readonly NodeId[] => [
     ...new Set([...isr, ...proposed]),
   ],
-  /** Nothing is committed below min ISR, so who leaves such an ISR can still lead; who has crashed can't. */
+  /**
+   * Nothing commits below min ISR, so a replica that leaves such an ISR remains eligible to lead,
+   * unless it has crashed.
+   */
   hasEligibleLeaders: true,
   /** A registration may come from a dead incarnation, so only a heartbeat proves a restart. */
   awaitsDisplaced: true,
   admission,
   /** A new producer of a transactional id aborts what the old one left open, and gets a later epoch. */
   fencesProducers: true,
-  /** How far `read_committed` reads. */
+  /** The offset up to which `read_committed` reads. */
   lastStableOffset,
-  /** Of two members that say they had a partition, the one of the later generation has it. */
+  /** If two members claim a partition, the claim from the later generation wins. */
   believesClaim: (generation: number, latest: number): boolean => generation === latest,
-  /** A partition that changes hands is nobody's for a cooperative round. */
+  /** A partition that changes owner stays unassigned for one cooperative round. */
   movesInTwoRounds: true,
-  /** KIP-848: a partition is its owner's until a heartbeat comes without it. */
+  /** KIP-848: a member owns a partition until it sends a heartbeat without it. */
   awaitsRevocation: true,
   /** Readers that have seen a value get time to see its tombstone. */
   deleteHorizon: (now: Micros, deleteRetention: Micros): Micros => now + deleteRetention,
@@ -56,8 +68,8 @@ const beforeKip320 = {
   joinsFromEpochStart: false,
 } as const
 
-/** How replication differed from today's. */
-export const variants = {
+/** How each historical version of replication differs from the current one. */
+export const replicationVariants = {
   'high-watermark': { ...beforeKip320, truncation: 'toWatermark' },
   'kip-101': { ...beforeKip320, truncation: 'askOnce' },
   'kip-279': { ...beforeKip320, truncation: 'askUntilCommon' },
@@ -65,5 +77,5 @@ export const variants = {
   'kip-966': {},
 } as const satisfies Readonly<Record<string, Partial<Rules>>>
 
-/** Replication as it was at first, or as an improvement proposal left it. */
-export type ReplicationVariant = keyof typeof variants
+/** A version of the replication protocol: the original one, or the one after a given KIP. */
+export type ReplicationVariant = keyof typeof replicationVariants

@@ -3,18 +3,21 @@ import { type Rules, rules } from './rules.ts'
 
 const violates = 'mutual exclusion at the store'
 
-/** Lease locks with one rule broken, by the names that the option `bug` of servers and clients takes. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option of servers and
+ * clients.
+ */
 export const leaseLockBugs = {
   'takes-it-without-a-lease': {
     id: 'L2',
     brokenRule:
-      'Who waited takes the lock when he hears that it is his, without a look at whether his own lease still runs.',
+      'A waiter takes the lock when it is granted, without checking that its own lease is still valid.',
     violates,
     rules: { mayHold: () => true },
   },
   'answers-before-a-majority-knows': {
     id: 'L7',
-    brokenRule: 'The lock is given before those know of it who may lead next.',
+    brokenRule: 'The lock is granted before the grant is replicated to a majority.',
     violates,
     rules: { answersAtOnce: () => true },
   },

@@ -1,23 +1,32 @@
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { sureLength, validateDriftBound } from '../../problems/leases.ts'
+import { computeSafeLeaseDuration, validateDriftBound } from '../../problems/leases.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
 import { type LeaseLockBug, selectRules } from './bugs.ts'
 import type { LeaseMessage, Messages } from './messages.ts'
 import type { Rules } from './rules.ts'
 
-/** How a client of lease locks is set up. */
+/** Options of `leaseLock`. */
 export interface LeaseLockOptions {
   readonly servers: readonly NodeId[]
-  /** That of the servers, µs; 10 s unless told. */
+  /**
+   * The servers' lease duration, in µs.
+   * @defaultValue 10 s
+   */
   readonly ttl?: Micros
-  /** How often it asks for another lease, µs; ten times in each unless told. */
+  /**
+   * Renewal interval in µs.
+   * @defaultValue a tenth of the lease
+   */
   readonly renewEvery?: Micros
-  /** How much too fast or too slow any clock runs at most, in millionths; 10,000 (1%) unless told. */
+  /**
+   * Maximum clock drift in parts per million.
+   * @defaultValue 10,000 (1%)
+   */
   readonly driftBound?: number
   /** A planted bug, by its name in `leaseLockBugs`. */
   readonly bug?: LeaseLockBug
@@ -25,25 +34,28 @@ export interface LeaseLockOptions {
 
 interface Settings {
   readonly servers: readonly NodeId[]
-  /** For how long a client counts on a lease from when it asked for it. */
+  /**
+   * How long the client relies on a lease, counted from its request: the TTL less the drift
+   * allowance.
+   */
   readonly lease: Micros
   readonly renewEvery: Micros
   readonly rules: Rules
 }
 
-/** A client of lease locks. */
+/** State of a lease lock client. */
 export interface LeaseLock {
-  /** Numbers its places in queues; on stable storage, so that no name is taken twice. */
+  /** Counts lock attempts. Persistent, so that owner names are never reused. */
   attempts: number
-  /** The server that it asks. */
+  /** The server currently in use. */
   server: NodeId
-  wanted: Record<string, Wanted>
+  wanted: Record<string, LockAttempt>
 }
 
-interface Wanted {
+interface LockAttempt {
   readonly caller: Caller
   readonly owner: string
-  /** Its lease is over for sure by then. */
+  /** Conservative end of the lease, on the client's monotonic clock. */
   leaseEnd: Micros
   isHeld: boolean
   isAnswered: boolean
@@ -73,14 +85,14 @@ const client = defineNode<LeaseLock, LockRequest | LockAnswer | LeaseMessage, Se
         delete state.wanted[name]
         ctx.cancel('renew', name)
         ctx.cancel('over', name)
-        // Should this be lost, the lease ends by itself.
+        // If this message is lost, the lease expires on its own.
         if (wanted !== undefined) ctx.send(state.server, { type: 'release', name, owner: wanted.owner })
         ctx.reply({ type: 'unlocked', name })
       },
       renewed,
       notLeading(state, { leader }, ctx) {
         if (ctx.from !== state.server) return
-        state.server = leader ?? next(state, ctx)
+        state.server = leader ?? nextServer(state, ctx)
         for (const [name, wanted] of Object.entries(state.wanted)) {
           wanted.isAnswered = true
           ctx.after(ms(10), 'renew', name)
@@ -111,39 +123,44 @@ const checkOptions = is.options<LeaseLockOptions>(
   ['servers'],
 )
 
-/** The client of the problem *distributed lock* for servers of lease locks; its tokens grow with each time that the lock is given. */
-export const leaseLock: NodeFactory<LeaseLock, LeaseLockOptions> = configured(
+/**
+ * A client for the distributed lock problem, backed by lease servers. Its fencing tokens increase
+ * with each grant.
+ */
+export const leaseLock: NodeFactory<LeaseLock, LeaseLockOptions> = withParsedOptions(
   client,
   (options: LeaseLockOptions) => {
     const { servers, ttl = seconds(10), driftBound = 10_000, bug } = checkOptions(options, 'leaseLock()')
-    const lease = sureLength(ttl, driftBound)
+    const lease = computeSafeLeaseDuration(ttl, driftBound)
     const renewEvery = is.time()(options.renewEvery ?? Math.ceil(lease / 10), 'leaseLock({ renewEvery })')
     return { servers, lease, renewEvery, rules: selectRules(bug) }
   },
 )
 
-function next({ server }: LeaseLock, { options: { servers } }: Ctx): NodeId {
+function nextServer({ server }: LeaseLock, { options: { servers } }: Ctx): NodeId {
   return servers[(servers.indexOf(server) + 1) % servers.length]!
 }
 
-/** Asks for the lock, or for another lease, again and again; another server if this one is silent. */
+/**
+ * Periodically requests or renews the lock, switching servers if the last request got no response.
+ */
 function renew(state: LeaseLock, ctx: Ctx, name: string): void {
   const wanted = state.wanted[name]
   if (wanted === undefined) return
-  if (!wanted.isAnswered) state.server = next(state, ctx)
+  if (!wanted.isAnswered) state.server = nextServer(state, ctx)
   wanted.isAnswered = false
   ctx.send(state.server, { type: 'renew', name, owner: wanted.owner, sent: ctx.steadyNow })
   ctx.after(ctx.options.renewEvery, 'renew', name)
 }
 
-/** A lease counts from when it was asked for: the servers count from later. */
+/** The client counts a lease from its request, which is earlier than the servers' start. */
 function renewed(state: LeaseLock, { owner, sent, token }: Messages['renewed'], ctx: Ctx): void {
   const found = Object.entries(state.wanted).find(([, wanted]) => wanted.owner === owner)
   if (found === undefined) return
   const [name, wanted] = found
   const { lease, rules } = ctx.options
   wanted.isAnswered = true
-  // The lease of a later place in the queue must not give life to a grant that comes late.
+  // A renewal as a waiter (after requeueing) must not extend a grant that arrives late.
   if (token === null) return
   wanted.leaseEnd = Math.max(wanted.leaseEnd, sent + lease)
   if (!rules.mayHold(wanted.leaseEnd, ctx.steadyNow)) return

@@ -2,9 +2,9 @@ import type { Micros } from '../../kernel/time.ts'
 
 /** The rules of lease locks that planted bugs break. */
 export const rules = {
-  /** Who waited for a lock has it only while his own lease runs. */
+  /** A waiter may take a granted lock only while its own lease is valid. */
   mayHold: (leaseEnd: Micros, now: Micros): boolean => now < leaseEnd,
-  /** A lock is given when a majority knows to whom. */
+  /** A grant is announced only after a majority has replicated it. */
   answersAtOnce: (): boolean => false,
 }
 

@@ -1,5 +1,5 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -11,14 +11,20 @@ import { raft } from '../../protocols/raft/raft.ts'
 import type { Server } from '../../protocols/raft/state.ts'
 import { type LeaseLockBug, selectRules } from './bugs.ts'
 import type { LeaseMessage, Messages } from './messages.ts'
-import { lockQueues, type Place, placeOf, type QueueCommand, type Queues } from './queues.ts'
+import { findQueueEntry, lockQueues, type QueueCommand, type QueueEntry, type Queues } from './queues.ts'
 import type { Rules } from './rules.ts'
 
-/** How a server of lease locks is set up; all of it optional. */
+/** Options of `leaseServer`. */
 export interface LeaseServerOptions extends Pick<RaftOptions, 'electionTimeout' | 'heartbeat'> {
-  /** For how long a lock is kept for who is silent, µs; 10 s unless told. Clients have to know it. */
+  /**
+   * Lease duration in µs. Clients must be configured with the same value.
+   * @defaultValue 10 s
+   */
   readonly ttl?: Micros
-  /** How often the leader looks for leases that have ended, µs; eight times in `ttl` unless told. */
+  /**
+   * How often the leader checks for expired leases, in µs.
+   * @defaultValue `ttl` / 8
+   */
   readonly lookEvery?: Micros
   /** A planted bug, by its name in `leaseLockBugs`. */
   readonly bug?: LeaseLockBug
@@ -31,25 +37,25 @@ interface Settings {
   readonly rules: Rules
 }
 
-/** A server of lease locks. */
+/** State of a lease lock server. */
 export interface LeaseServer {
-  /** What the leader knows; `null` of others. */
-  reign: Reign | null
+  /** Volatile leader state; `null` on other servers. */
+  reign: LeaderState | null
 }
 
-interface Reign {
+interface LeaderState {
   readonly term: number
-  /** Its session with the log, once there is one. */
+  /** The leader's client session with the log, once registered. */
   session: string | null
   sequence: number
-  /** Until when each owner keeps his place. */
+  /** Lease expiry time by owner. */
   leases: Record<string, Micros>
-  /** Whose places are being taken away. */
+  /** Owners whose removal has been proposed. */
   ending: string[]
 }
 
-/** What was asked of the log: a client's renewal, or something of the leader's own. */
-interface About {
+/** Context of a log request. `renewal` is set if the request serves a client's renewal. */
+interface RequestContext {
   readonly term: number
   readonly renewal?: { readonly caller: Caller; readonly owner: string; readonly sent: Micros }
 }
@@ -66,16 +72,16 @@ const log = part('log', raft, {
     state.reign = { term, session: null, sequence: 0, leases: {}, ending: [] }
     log.ask(state, ctx, { type: 'register' }, { term })
   },
-  answered(state: LeaseServer, answer: LogResponse, ctx: Ctx, { term, renewal }: About) {
+  answered(state: LeaseServer, response: LogResponse, ctx: Ctx, { term, renewal }: RequestContext) {
     const { reign } = state
     if (reign?.term !== term) return
-    if (answer.type === 'registered') reign.session = answer.session
-    if (answer.type !== 'result' || renewal === undefined) return
+    if (response.type === 'registered') reign.session = response.session
+    if (response.type !== 'result' || renewal === undefined) return
     const { caller, owner, sent } = renewal
-    const place = answer.output as Place
-    if (place === null || reign.ending.includes(owner)) return
+    const entry = response.output as QueueEntry
+    if (entry === null || reign.ending.includes(owner)) return
     reign.leases[owner] = ctx.steadyNow + ctx.options.ttl
-    ctx.replyTo(caller, { type: 'renewed', owner, sent, token: place.token })
+    ctx.replyTo(caller, { type: 'renewed', owner, sent, token: entry.token })
   },
 })
 
@@ -84,12 +90,12 @@ const server = defineNode<LeaseServer, LeaseMessage, Settings, 'look'>('lease-se
   parts: [log],
   boot: (_state, ctx) => ctx.after(ctx.options.lookEvery, 'look'),
   on: {
-    renew,
+    renew: handleRenew,
     release(state, { name, owner }, ctx) {
       if (state.reign !== null) propose(state, state.reign, { f: 'leave', name, owner }, ctx)
     },
   },
-  timeout: { look },
+  timeout: { look: expireLeases },
   steady: ['look'],
 })
 
@@ -101,26 +107,26 @@ const checkOptions = is.options<LeaseServerOptions>({
   bug: is.anything,
 })
 
-/** A server of lease locks: Raft keeps who came first, and its leader how long each may stay silent. */
-export const leaseServer: NodeFactory<LeaseServer, LeaseServerOptions> = configured(
+/** A lease lock server. Raft replicates the lock queues, and the leader tracks lease expiry. */
+export const leaseServer: NodeFactory<LeaseServer, LeaseServerOptions> = withParsedOptions(
   server,
-  (given: LeaseServerOptions) => {
+  (userOptions: LeaseServerOptions) => {
     const {
       ttl = seconds(10),
       lookEvery = Math.ceil(ttl / 8),
       bug,
       ...options
-    } = checkOptions(given, 'leaseServer()')
+    } = checkOptions(userOptions, 'leaseServer()')
     return { ttl, lookEvery, raft: { ...options, machine: lockQueues }, rules: selectRules(bug) }
   },
 )
 
-/** What this server has applied; there may be more in the log. */
-function queuesOf(state: LeaseServer): Queues {
+/** The queues as applied on this server, which may lag behind the log. */
+function appliedQueues(state: LeaseServer): Queues {
   return log.at(state).replica.machine as Queues
 }
 
-function renew(state: LeaseServer, { name, owner, sent }: Messages['renew'], ctx: Ctx): void {
+function handleRenew(state: LeaseServer, { name, owner, sent }: Messages['renew'], ctx: Ctx): void {
   const { reign } = state
   if (reign === null) {
     const { role } = log.at(state)
@@ -131,9 +137,10 @@ function renew(state: LeaseServer, { name, owner, sent }: Messages['renew'], ctx
   if (reign.ending.includes(owner)) return
   const { term } = reign
   const renewal = { caller: ctx.caller, owner, sent }
-  const queues = queuesOf(state)
-  // A read of the log says that this server still leads: another one may have given the lock away.
-  if (placeOf(queues, name, owner) !== null) {
+  const queues = appliedQueues(state)
+  // Read through the log to confirm leadership, because another leader may have reassigned the
+  // lock.
+  if (findQueueEntry(queues, name, owner) !== null) {
     log.ask(state, ctx, { type: 'query', command: { f: 'find', name, owner } }, { term, renewal })
     return
   }
@@ -145,26 +152,29 @@ function renew(state: LeaseServer, { name, owner, sent }: Messages['renew'], ctx
 
 function propose(
   state: LeaseServer,
-  reign: Reign,
+  reign: LeaderState,
   command: QueueCommand,
   ctx: Ctx,
-  renewal?: About['renewal'],
+  renewal?: RequestContext['renewal'],
 ): void {
   const { session, term } = reign
-  // Who asks asks again.
+  // The request is retried later.
   if (session === null) return
-  const about = { term, ...(renewal && { renewal }) }
-  log.ask(state, ctx, { type: 'command', session, sequence: ++reign.sequence, command }, about)
+  const context = { term, ...(renewal && { renewal }) }
+  log.ask(state, ctx, { type: 'command', session, sequence: ++reign.sequence, command }, context)
 }
 
-/** Whoever has been silent for too long loses his place. A new leader begins all leases anew: the old one may have renewed them. */
-function look(state: LeaseServer, ctx: Ctx): void {
+/**
+ * Removes owners whose lease has expired. A new leader gives every owner a full lease, because the
+ * old leader may have renewed it.
+ */
+function expireLeases(state: LeaseServer, ctx: Ctx): void {
   ctx.after(ctx.options.lookEvery, 'look')
   const { reign } = state
   if (reign === null) return
   const { leases } = reign
   reign.ending = []
-  for (const [name, { owners }] of Object.entries(queuesOf(state)))
+  for (const [name, { owners }] of Object.entries(appliedQueues(state)))
     for (const owner of owners) {
       const until = (leases[owner] ??= ctx.steadyNow + ctx.options.ttl)
       if (until > ctx.steadyNow) continue

@@ -1,42 +1,69 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { type Duration, duration } from '../../node/duration.ts'
 import * as is from '../../options/checks.ts'
-import { beginLife } from '../../problems/request-ids.ts'
+import { startRequestIdRange } from '../../problems/request-ids.ts'
 import type { Refusal, ServingMessage } from './messages.ts'
 
-/** What a server does for a request; all of it optional. */
+/** Options of `backend`. */
 export interface BackendOptions {
-  /** How long a request takes; exponential with a mean of 10 ms unless told. */
+  /**
+   * Service time of a request.
+   * @defaultValue exponential with a mean of 10 ms
+   */
   readonly work?: Duration
-  /** How many requests it works on at once; 1 unless told. */
+  /**
+   * Number of concurrent requests.
+   * @defaultValue 1
+   */
   readonly slots?: number
-  /** How many may wait, so that the rest is shed; any number unless told. */
+  /**
+   * Queue limit; further requests are shed.
+   * @defaultValue unlimited
+   */
   readonly queue?: number
-  /** Whether it drops a request whose deadline has passed in the queue; it does unless told. */
+  /**
+   * Whether to drop requests whose deadline passes in the queue.
+   * @defaultValue true
+   */
   readonly dropsExpired?: boolean
-  /** The share of requests that fail at once, in millionths; none unless told. Health checks pass all the same. */
+  /**
+   * The share of requests that fail immediately, in parts per million. Health checks still pass.
+   * @defaultValue 0
+   */
   readonly errors?: number
-  /** For how long after each start its caches are cold, µs; not at all unless told. */
+  /**
+   * How long its caches are cold after each start, in µs.
+   * @defaultValue 0
+   */
   readonly coldFor?: Micros
-  /** How long a request takes while they are; 50 ms unless told. */
+  /**
+   * Service time while cold.
+   * @defaultValue 50 ms
+   */
   readonly coldWork?: Duration
-  /** Whom it asks after its own work, one after the other, without holding a slot; nobody unless told. */
+  /**
+   * Downstream nodes to call in sequence after its own work, without holding a slot.
+   * @defaultValue none
+   */
   readonly calls?: readonly NodeId[]
-  /** The service of which it is an instance; 'service' unless told. */
+  /**
+   * The name of its service.
+   * @defaultValue 'service'
+   */
   readonly service?: string
 }
 
-/** A request that a backend has taken on. */
+/** A request that a backend has accepted. */
 export interface Job {
   readonly caller: Caller
   readonly id: number
   readonly key: string
   readonly deadline: Micros
-  /** How many of `calls` have been asked. */
+  /** Number of downstream calls made so far. */
   called: number
 }
 
@@ -46,19 +73,22 @@ export interface Backend {
   boots: number
   lastId: number
   warmAt: Micros
-  /** What waits or runs, numbered in the order of arrival; the last `waiting` up to `lastJob` wait. */
+  /**
+   * Queued and running jobs, numbered by arrival. The last `waiting` ones, up to `lastJob`, are
+   * queued.
+   */
   jobs: Record<number, Job>
   lastJob: number
   waiting: number
   running: number
-  /** What waits for another service, by the id of that request. */
+  /** Jobs awaiting a downstream call, by the call's request id. */
   calling: Record<string, Job>
   received: number
-  /** For how long slots were busy between `since` and `until`, and the round in which an autoscaler last asked. */
+  /** Busy slot time between `since` and `until`, and the autoscaler's last polling round. */
   usage: { round: number; since: Micros; until: Micros; busy: Micros }
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   work: duration({ type: 'exponential', min: 0, mean: ms(10) }),
   slots: is.integer(1),
   queue: is.integer(Number.MAX_SAFE_INTEGER, 0),
@@ -70,11 +100,11 @@ const checked = is.settings({
   service: is.name('service'),
 })
 
-type Settings = ReturnType<typeof checked>
+type Settings = ReturnType<typeof parseOptions>
 type Ctx = Context<ServingMessage, Settings, 'deadline'>
 
-/** A server: first come, first served. It sheds what does not fit its queue, and passes deadlines on. */
-export const backend: NodeFactory<Backend, BackendOptions> = configured(
+/** A FIFO server. It sheds requests when its queue is full, and propagates deadlines. */
+export const backend: NodeFactory<Backend, BackendOptions> = withParsedOptions(
   defineNode<Backend, ServingMessage, Settings, 'deadline'>('backend', {
     initial: ({ service }) => ({
       service,
@@ -93,7 +123,7 @@ export const backend: NodeFactory<Backend, BackendOptions> = configured(
     steady: ['deadline'],
     pool: ({ slots }) => ({ slots }),
     boot(state, ctx) {
-      beginLife(state)
+      startRequestIdRange(state)
       state.warmAt = ctx.steadyNow + ctx.options.coldFor
       state.usage.since = ctx.steadyNow
     },
@@ -115,13 +145,13 @@ export const backend: NodeFactory<Backend, BackendOptions> = configured(
       served(state, { job }, ctx) {
         countUsage(state, ctx)
         state.running--
-        goOn(state, state.jobs[job]!, ctx)
+        continueJob(state, state.jobs[job]!, ctx)
         delete state.jobs[job]
         serve(state, ctx)
       },
       response(state, { id }, ctx) {
         const job = endCall(state, `${id}`, ctx)
-        if (job) goOn(state, job, ctx)
+        if (job) continueJob(state, job, ctx)
       },
       reject(state, rejection, ctx) {
         const job = endCall(state, `${rejection.id}`, ctx)
@@ -139,10 +169,13 @@ export const backend: NodeFactory<Backend, BackendOptions> = configured(
     },
     timeout: { deadline: (state, ctx, id) => refuse(endCall(state, id, ctx)!, 'timed out', ctx) },
   }),
-  (options: BackendOptions) => checked(options, 'backend'),
+  (options: BackendOptions) => parseOptions(options, 'backend'),
 )
 
-/** The queue is the node's own and not the pool's, as a deadline is looked at when its request's turn comes. */
+/**
+ * Uses its own queue rather than the worker pool's, to check each deadline when the request is
+ * dequeued.
+ */
 function serve(state: Backend, ctx: Ctx): void {
   const { slots, dropsExpired, work, coldWork } = ctx.options
   countUsage(state, ctx)
@@ -158,7 +191,7 @@ function serve(state: Backend, ctx: Ctx): void {
   }
 }
 
-function goOn(state: Backend, job: Job, ctx: Ctx): void {
+function continueJob(state: Backend, job: Job, ctx: Ctx): void {
   const next = ctx.options.calls[job.called++]
   const timeLeft = job.deadline - ctx.steadyNow
   if (next === undefined) ctx.replyTo(job.caller, { type: 'response', id: job.id })

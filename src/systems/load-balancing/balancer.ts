@@ -1,37 +1,38 @@
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
-import { beginLife } from '../../problems/request-ids.ts'
-import { checkHealth, endEjection, passCheck, sweep, watchForOutlier } from './health.ts'
+import { startRequestIdRange } from '../../problems/request-ids.ts'
+import { checkHealth, endEjection, onHealthy, sweepOutliers, watchForOutlier } from './health.ts'
 import type { Messages, Refusal, ServingMessage } from './messages.ts'
 import { type BalancerOptions, type BalancerSettings, resolveBalancerOptions } from './options.ts'
-import { backoffOf, countOutcome, halveThrottle, throttles } from './overload.ts'
-import { choose } from './policies.ts'
-import { rotationOf, validateSites } from './rotation.ts'
+import { computeBackoff, halveThrottle, recordOutcome, shouldThrottle } from './overload.ts'
+import { chooseServer } from './policies.ts'
+import { getRotation, validateSites } from './rotation.ts'
 import {
+  addNewUpstreams,
   type Balancer,
   type Ctx,
+  createInitialState,
   type Forwarded,
-  initial,
-  meetServers,
   type Timeout,
   timeouts,
 } from './state.ts'
 
 /**
- * A load balancer: in front of a service, as a sidecar beside its caller, or at an edge site in front of other balancers.
- * @throws UsageError for options that make no sense.
+ * A load balancer: in front of a service, as a sidecar beside its caller, or at an edge site in
+ * front of other balancers.
+ * @throws UsageError if the options are invalid.
  */
-export const balancer: NodeFactory<Balancer, BalancerOptions> = configured(
+export const balancer: NodeFactory<Balancer, BalancerOptions> = withParsedOptions(
   defineNode<Balancer, ServingMessage, BalancerSettings, Timeout>('balancer', {
-    initial,
+    initial: createInitialState,
     persistent: ['boots', 'servers', 'version'],
     steady: timeouts,
     boot(state, ctx) {
       const { healthChecks, outliers, throttling } = ctx.options
       validateSites(ctx)
-      beginLife(state)
-      meetServers(state, ctx)
+      startRequestIdRange(state)
+      addNewUpstreams(state, ctx)
       if (healthChecks) checkHealth(state, ctx)
       if (outliers) ctx.after(outliers.every, 'sweep')
       if (throttling) ctx.after(throttling.halfLife, 'halfLife')
@@ -46,27 +47,27 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = configured(
           attempts: 0,
           server: null,
         }
-        const refusal = throttles(state, ctx) ? 'throttled' : attempt(state, request, ctx)
+        const refusal = shouldThrottle(state, ctx) ? 'throttled' : sendAttempt(state, request, ctx)
         if (refusal) refuse(request, refusal, false, ctx)
       },
       response(state, { id }, ctx) {
         const request = endAttempt(state, id, true, ctx)
         if (request) ctx.replyTo(request.caller, { type: 'response', id: request.id })
       },
-      reject: (state, { id, reason, isFinal }, ctx) => fail(state, id, reason, isFinal, ctx),
+      reject: (state, { id, reason, isFinal }, ctx) => failAttempt(state, id, reason, isFinal, ctx),
       healthCheck(state, { round }, ctx) {
-        const { isPanic, servers } = rotationOf(state, ctx)
+        const { isPanic, servers } = getRotation(state, ctx)
         if (!isPanic && servers.length > 0) ctx.reply({ type: 'healthy', round, load: state.inFlight })
       },
-      healthy: passCheck,
+      healthy: onHealthy,
       scaleTo,
     },
     timeout: {
-      attempt: (state, ctx, id) => fail(state, Number(id), 'timed out', false, ctx),
+      attempt: (state, ctx, id) => failAttempt(state, Number(id), 'timed out', false, ctx),
       backoff(state, ctx, id) {
         const request = state.backingOff[id]!
         delete state.backingOff[id]
-        const refusal = attempt(state, request, ctx)
+        const refusal = sendAttempt(state, request, ctx)
         if (refusal) refuse(request, refusal, true, ctx)
       },
       penalty(state, _ctx, key) {
@@ -76,7 +77,7 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = configured(
         breaker.phase = 'half-open'
       },
       healthCheck: checkHealth,
-      sweep,
+      sweep: sweepOutliers,
       ejection: endEjection,
       halfLife: halveThrottle,
     },
@@ -84,13 +85,13 @@ export const balancer: NodeFactory<Balancer, BalancerOptions> = configured(
   resolveBalancerOptions,
 )
 
-/** Sends a request to a server, or says why not. */
-function attempt(state: Balancer, request: Forwarded, ctx: Ctx): Refusal | null {
+/** Forwards a request to a server, or returns the reason for refusing it. */
+function sendAttempt(state: Balancer, request: Forwarded, ctx: Ctx): Refusal | null {
   const { breaker } = state
   const timeLeft = Math.min(request.deadline - ctx.steadyNow, ctx.options.timeout ?? Number.POSITIVE_INFINITY)
   if (timeLeft <= 0) return 'timed out'
   if (breaker.phase === 'open' || breaker.probe !== null) return 'breaker open'
-  const choice = choose(state, request, ctx)
+  const choice = chooseServer(state, request, ctx)
   if (choice === null) return 'no server'
   const { id, server, isRetry } = choice
   if (breaker.phase === 'half-open') breaker.probe = id
@@ -108,7 +109,7 @@ function attempt(state: Balancer, request: Forwarded, ctx: Ctx): Refusal | null 
   return null
 }
 
-/** The request of an attempt; `null` when that was over already. */
+/** Records an attempt's outcome and returns its request; `null` if it had already ended. */
 function endAttempt(state: Balancer, id: number, isSuccess: boolean, ctx: Ctx): Forwarded | null {
   const request = state.attempts[id]
   if (request === undefined) return null
@@ -122,11 +123,11 @@ function endAttempt(state: Balancer, id: number, isSuccess: boolean, ctx: Ctx): 
     state.succeeded++
   } else upstream.failed++
   watchForOutlier(state, request.server!, isSuccess, ctx)
-  countOutcome(state, id, isSuccess, ctx)
+  recordOutcome(state, id, isSuccess, ctx)
   return request
 }
 
-function fail(state: Balancer, id: number, reason: Refusal, isFinal: boolean, ctx: Ctx): void {
+function failAttempt(state: Balancer, id: number, reason: Refusal, isFinal: boolean, ctx: Ctx): void {
   const { policy, errorPenalty, retry, rules } = ctx.options
   const request = endAttempt(state, id, false, ctx)
   if (request === null) return
@@ -134,7 +135,7 @@ function fail(state: Balancer, id: number, reason: Refusal, isFinal: boolean, ct
     state.upstreams[request.server!]!.recentErrors++
     ctx.after(errorPenalty, 'penalty', `${id} ${request.server}`)
   }
-  const wait = rules.isRetriable(isFinal) ? backoffOf(state, request, ctx) : null
+  const wait = rules.isRetriable(isFinal) ? computeBackoff(state, request, ctx) : null
   if (wait === null) refuse(request, reason, isFinal || (retry?.attempts ?? 1) > 1, ctx)
   else {
     state.backingOff[id] = request
@@ -150,7 +151,7 @@ function scaleTo(state: Balancer, { version, servers }: Messages['scaleTo'], ctx
   if (version > state.version) {
     state.version = version
     state.servers = [...servers]
-    meetServers(state, ctx)
+    addNewUpstreams(state, ctx)
   }
   const current = new Set(state.servers)
   const awaited = Object.keys(state.upstreams).filter(

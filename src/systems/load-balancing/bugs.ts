@@ -1,7 +1,7 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** A balancer with one rule broken, by the names that its option `bug` takes. */
+/** Planted bugs, each breaking one rule of a balancer. Pass a key as its `bug` option. */
 export const loadBalancingBugs = {
   'takes-failing-for-idle': {
     id: 'LB1',

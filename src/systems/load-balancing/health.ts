@@ -3,15 +3,15 @@ import type { Messages } from './messages.ts'
 import type { Balancer, Ctx } from './state.ts'
 import type { Upstream } from './upstream.ts'
 
-/** Fewer success rates than these say nothing about what is usual. */
-const comparedMin = 5
-const ejectionsMax = 10
+/** With fewer success rates than this, their mean and deviation are meaningless. */
+const minComparedServers = 5
+const maxEjectionMultiplier = 10
 
-/** A check has failed when the next is due and it has no answer. */
+/** A check fails if it is still unanswered when the next one is due. */
 export function checkHealth(state: Balancer, ctx: Ctx): void {
   for (const server of state.servers) {
     const upstream = state.upstreams[server]!
-    if (upstream.owesCheck) countCheck(state, upstream, false, ctx)
+    if (upstream.owesCheck) recordCheck(state, upstream, false, ctx)
     upstream.owesCheck = true
   }
   state.healthRound = ++state.lastId
@@ -19,15 +19,15 @@ export function checkHealth(state: Balancer, ctx: Ctx): void {
   ctx.after(ctx.options.healthChecks!.every, 'healthCheck')
 }
 
-export function passCheck(state: Balancer, { round, load }: Messages['healthy'], ctx: Ctx): void {
+export function onHealthy(state: Balancer, { round, load }: Messages['healthy'], ctx: Ctx): void {
   const upstream = state.upstreams[ctx.from]
   if (round !== state.healthRound || !upstream?.owesCheck) return
   upstream.owesCheck = false
   upstream.reportedLoad = load
-  countCheck(state, upstream, true, ctx)
+  recordCheck(state, upstream, true, ctx)
 }
 
-function countCheck(state: Balancer, upstream: Upstream, hasPassed: boolean, ctx: Ctx): void {
+function recordCheck(state: Balancer, upstream: Upstream, hasPassed: boolean, ctx: Ctx): void {
   const { rise, fall } = ctx.options.healthChecks!
   upstream.contraryChecks = hasPassed === upstream.isHealthy ? 0 : upstream.contraryChecks + 1
   if (upstream.contraryChecks < (hasPassed ? rise : fall)) return
@@ -47,20 +47,20 @@ export function watchForOutlier(state: Balancer, server: NodeId, isSuccess: bool
 }
 
 /** Ejects the servers whose success rate since the last sweep is far below that of the others. */
-export function sweep(state: Balancer, ctx: Ctx): void {
+export function sweepOutliers(state: Balancer, ctx: Ctx): void {
   const { every, volume, deviations } = ctx.options.outliers!
   ctx.after(every, 'sweep')
   const rates: { server: NodeId; rate: number }[] = []
   for (const server of state.servers) {
     const upstream = state.upstreams[server]!
     const { succeeded, failed, swept } = upstream
-    const [good, bad] = [succeeded - swept.succeeded, failed - swept.failed]
+    const [successes, failures] = [succeeded - swept.succeeded, failed - swept.failed]
     upstream.swept = { succeeded, failed }
     if (upstream.isEjected) continue
-    if (bad === 0 && upstream.ejections > 0) upstream.ejections--
-    if (good + bad >= volume) rates.push({ server, rate: good / (good + bad) })
+    if (failures === 0 && upstream.ejections > 0) upstream.ejections--
+    if (successes + failures >= volume) rates.push({ server, rate: successes / (successes + failures) })
   }
-  if (rates.length < comparedMin) return
+  if (rates.length < minComparedServers) return
   const mean = rates.reduce((sum, { rate }) => sum + rate, 0) / rates.length
   const variance = rates.reduce((sum, { rate }) => sum + (rate - mean) * (rate - mean), 0) / rates.length
   for (const { server, rate } of rates)
@@ -76,7 +76,7 @@ function eject(state: Balancer, server: NodeId, ctx: Ctx): void {
     return
   }
   upstream.isEjected = true
-  upstream.ejections = Math.min(upstream.ejections + 1, ejectionsMax)
+  upstream.ejections = Math.min(upstream.ejections + 1, maxEjectionMultiplier)
   state.ejected++
   state.rotation = null
   ctx.note('an outlier is ejected')

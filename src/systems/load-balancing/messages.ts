@@ -4,12 +4,12 @@ import type { MessagesByType, NodeId } from '../../node/context.ts'
 /** Why a request was not served. */
 export type Refusal = 'error' | 'overloaded' | 'timed out' | 'no server' | 'breaker open' | 'throttled'
 
-/** What traffic, balancers, backends and autoscalers say to each other. */
+/** Messages between traffic sources, balancers, backends and autoscalers. */
 export type ServingMessage =
-  /** The deadline travels as the time that is left, so that clocks need not agree. */
+  /** The deadline is sent as remaining time, so that clocks need not be synchronized. */
   | { type: 'request'; id: number; key: string; timeLeft: Micros; attempt: number }
   | { type: 'response'; id: number }
-  /** `isFinal`: a layer below has retried as far as it may, and those above are not to. */
+  /** `isFinal`: a lower layer has exhausted its retries, so higher layers must not retry. */
   | { type: 'reject'; id: number; reason: Refusal; isFinal: boolean }
   | { type: 'served'; job: number }
   | { type: 'healthCheck'; round: number }
@@ -17,7 +17,7 @@ export type ServingMessage =
   | { type: 'getUsage'; round: number }
   | { type: 'usage'; round: number; utilisation: number }
   | { type: 'scaleTo'; version: number; servers: readonly NodeId[] }
-  /** `awaited`: former servers whose answers the balancer still waits for. */
+  /** `awaited`: removed servers that still have requests in flight. */
   | { type: 'scaled'; version: number; awaited: readonly NodeId[] }
 
 export type Messages = MessagesByType<ServingMessage>

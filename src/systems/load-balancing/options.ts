@@ -9,7 +9,7 @@ import type { RingPlacement } from '../../protocols/consistent-hashing/placement
 import { type LoadBalancingBug, loadBalancingBugs } from './bugs.ts'
 import { rules } from './rules.ts'
 
-/** The ways in which a balancer chooses a server. */
+/** The names of the balancing policies. */
 export const policies = [
   'round-robin',
   'random',
@@ -19,59 +19,117 @@ export const policies = [
   'bounded-hash',
 ] as const
 
-/** A way to choose a server. */
+/** A policy for choosing a server. */
 export type Policy = (typeof policies)[number]
 
-/** How a balancer is set up. A group of options is off unless given, and `{}` turns it on with its defaults. Times are µs, shares millionths. */
+/**
+ * Options of `balancer`. A group of options is off unless given; `{}` enables it with its defaults.
+ * Times are in µs and shares in parts per million.
+ */
 export interface BalancerOptions {
   /** Backends, or other balancers. */
   readonly servers: readonly NodeId[]
-  /** 'round-robin' unless told. */
+  /** @defaultValue 'round-robin' */
   readonly policy?: Policy
-  /** Whole numbers by server, 1 unless told; 'round-robin' and 'random' take none. */
+  /**
+   * Integer weights by server; not allowed with 'round-robin' or 'random'.
+   * @defaultValue 1 each
+   */
   readonly weights?: Readonly<Record<NodeId, number>>
-  /** Of 'bounded-hash': how many times the average load a server may have; 1.25 unless told. */
+  /**
+   * For 'bounded-hash': a server's maximum load as a multiple of the average.
+   * @defaultValue 1.25
+   */
   readonly balance?: number
-  /** Of 'least-load' and 'two-choices': for how long a failed attempt still counts as load; 1 s unless told. */
+  /**
+   * For 'least-load' and 'two-choices': how long a failed attempt still counts as load.
+   * @defaultValue 1 s
+   */
   readonly errorPenalty?: Micros
-  /** How long one attempt may take; until the request's deadline unless told. */
+  /**
+   * Timeout per attempt.
+   * @defaultValue the request's deadline
+   */
   readonly timeout?: Micros
-  /** 3 `attempts` in all; before the n-th retry a random wait of up to `backoff` (25 ms) × 2ⁿ⁻¹, and `backoffMax` (250 ms) at most. */
+  /**
+   * Up to `attempts` (3) in total. The nth retry waits a random time of up to `backoff` (25 ms) ×
+   * 2ⁿ⁻¹, capped at `backoffMax` (250 ms).
+   */
   readonly retry?: { readonly attempts?: number; readonly backoff?: Micros; readonly backoffMax?: Micros }
-  /** Of 10 `tokens` a failure takes one, and a success gives `ratio` (10 %) of one back; retries need more than half of them. */
+  /**
+   * Retry budget: a bucket of `tokens` (10). A failure costs one and a success refunds `ratio`
+   * (10%) of one. Retries require the bucket to be more than half full.
+   */
   readonly budget?: { readonly tokens?: number; readonly ratio?: number }
-  /** After 5 `failures` in a row nothing is sent for `openFor` (5 s); then one request tries. */
+  /**
+   * Circuit breaker: opens after `failures` (5) in a row for `openFor` (5 s), then lets one probe
+   * through.
+   */
   readonly breaker?: { readonly failures?: number; readonly openFor?: Micros }
-  /** Lets through about `factor` (2) times what succeeds; its counts are halved every `halfLife` (10 s). */
+  /**
+   * Adaptive throttling: admits about `factor` (2) times the successful requests. The counts halve
+   * every `halfLife` (10 s).
+   */
   readonly throttling?: { readonly factor?: number; readonly halfLife?: Micros }
-  /** A check `every` second; a server is out after missing `fall` (2) in a row, and in after passing `rise` (2). */
+  /**
+   * Checks at the interval `every` (1 s). A server is removed after `fall` (2) consecutive misses
+   * and restored after `rise` (2) passes.
+   */
   readonly healthChecks?: { readonly every?: Micros; readonly fall?: number; readonly rise?: number }
-  /** Ejects servers by what becomes of their requests. */
+  /** Outlier detection: ejects servers based on the outcomes of their requests. */
   readonly outliers?: {
-    /** After so many failures in a row; 5 unless told. */
+    /**
+     * Consecutive failures that eject a server.
+     * @defaultValue 5
+     */
     readonly failures?: number
-    /** How often success rates are compared; 10 s unless told. */
+    /**
+     * Interval for comparing success rates.
+     * @defaultValue 10 s
+     */
     readonly every?: Micros
-    /** Only servers with so many attempts are compared, and five at least; 100 unless told. */
+    /**
+     * Attempts that a server needs in an interval to be compared. At least five servers must
+     * qualify.
+     * @defaultValue 100
+     */
     readonly volume?: number
-    /** How many standard deviations below the mean make an outlier; 1.9 unless told. */
+    /**
+     * Standard deviations below the mean that make an outlier.
+     * @defaultValue 1.9
+     */
     readonly deviations?: number
-    /** Multiplied by the server's recent ejections, ten at most; 30 s unless told. */
+    /**
+     * Base ejection time, multiplied by the server's recent ejections (at most 10).
+     * @defaultValue 30 s
+     */
     readonly ejectFor?: Micros
-    /** The share of servers that may be out at once, though one always may; 10 % unless told. */
+    /**
+     * The share of servers that may be ejected at once; one is always allowed.
+     * @defaultValue 10%
+     */
     readonly atMost?: number
   }
-  /** Sites in the order of preference; servers elsewhere come last. All servers are alike unless told. */
+  /**
+   * Sites in order of preference; servers elsewhere come last. By default there is no preference.
+   */
   readonly sites?: readonly string[]
-  /** Further sites are added while the usable servers are fewer than this share of the first site's; 70 % unless told. */
+  /**
+   * Further sites are added while the usable servers number less than this share of the first
+   * site's.
+   * @defaultValue 70%
+   */
   readonly spillBelow?: number
-  /** Where they are fewer than this share even then, all servers are used, healthy or not; 50 % unless told. */
+  /**
+   * If the usable servers still number less than this share, all servers are used, healthy or not.
+   * @defaultValue 50%
+   */
   readonly panicBelow?: number
   /** A planted bug, by its name in `loadBalancingBugs`. */
   readonly bug?: LoadBalancingBug
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   servers: is.names(),
   policy: is.oneOf(policies, 'round-robin'),
   weights: is.record(is.integer()),
@@ -103,15 +161,18 @@ const checked = is.settings({
   bug: is.nullable(is.name()),
 })
 
-/** The options with what was left open. @throws UsageError for those that make no sense. */
+/**
+ * Applies the defaults.
+ * @throws UsageError if the options are invalid.
+ */
 export function resolveBalancerOptions(options: BalancerOptions) {
-  const { bug, ...settings } = checked(options, 'balancer')
+  const { bug, ...settings } = parseOptions(options, 'balancer')
   const { servers, weights, policy, retry, budget, spillBelow, panicBelow } = settings
   const known = new Set(servers)
-  const stranger = Object.keys(weights).find((server) => !known.has(server))
-  if (stranger !== undefined)
+  const unknownServer = Object.keys(weights).find((server) => !known.has(server))
+  if (unknownServer !== undefined)
     throw new UsageError(
-      `Expected balancer.weights to name its servers (${servers.join(', ')}), got '${stranger}'.`,
+      `Expected balancer.weights to name its servers (${servers.join(', ')}), got '${unknownServer}'.`,
     )
   if (Object.keys(weights).length > 0 && (policy === 'round-robin' || policy === 'random'))
     throw new UsageError(
@@ -129,15 +190,20 @@ export function resolveBalancerOptions(options: BalancerOptions) {
     )
   return {
     ...settings,
-    ringOf: ringsBy(weights),
+    ringOf: memoizeRing(weights),
     rules: withBug(rules, loadBalancingBugs, bug ?? undefined, 'balancer.bug'),
   }
 }
 
 export type BalancerSettings = ReturnType<typeof resolveBalancerOptions>
 
-/** A ring is no plain data, and follows from its servers alone: the last one is kept beside the state. */
-function ringsBy(weights: Readonly<Record<NodeId, number>>): (servers: readonly NodeId[]) => RingPlacement {
+/**
+ * A hash ring is not plain data and depends only on its servers, so the last one is cached outside
+ * the state.
+ */
+function memoizeRing(
+  weights: Readonly<Record<NodeId, number>>,
+): (servers: readonly NodeId[]) => RingPlacement {
   let last: { servers: readonly NodeId[]; members: readonly NodeId[]; ring: RingPlacement } | null = null
   return (servers) => {
     if (last?.servers === servers) return last.ring

@@ -1,24 +1,24 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Balancer, Ctx, Forwarded } from './state.ts'
 
-/** Tokens are counted in millionths, so that ten times a tenth is one. */
-const token = 1_000_000
+/** Tokens are counted in millionths, to avoid floating-point error. */
+const oneToken = 1_000_000
 
-/** Tells the budget, the throttle and the breaker how an attempt has ended. */
-export function countOutcome(state: Balancer, attempt: number, isSuccess: boolean, ctx: Ctx): void {
+/** Updates the retry budget, the throttle and the circuit breaker with an attempt's outcome. */
+export function recordOutcome(state: Balancer, attempt: number, isSuccess: boolean, ctx: Ctx): void {
   const { budget, throttling, breaker } = ctx.options
   if (budget)
     state.tokens = isSuccess
-      ? Math.min(state.tokens + budget.ratio, budget.tokens * token)
-      : Math.max(state.tokens - token, 0)
+      ? Math.min(state.tokens + budget.ratio, budget.tokens * oneToken)
+      : Math.max(state.tokens - oneToken, 0)
   if (throttling && isSuccess) state.throttle.accepts++
-  if (breaker) moveBreaker(state, attempt, isSuccess, ctx)
+  if (breaker) updateBreaker(state, attempt, isSuccess, ctx)
 }
 
-function moveBreaker(state: Balancer, attempt: number, isSuccess: boolean, ctx: Ctx): void {
+function updateBreaker(state: Balancer, attempt: number, isSuccess: boolean, ctx: Ctx): void {
   const { failures, openFor } = ctx.options.breaker!
   const isProbe = state.breaker.probe === attempt
-  // What was sent before it opened says nothing about now.
+  // Ignore attempts that were sent before the breaker opened.
   if (state.breaker.phase !== 'closed' && !isProbe) return
   if (isSuccess) {
     state.breaker = { phase: 'closed', failures: 0, probe: null }
@@ -30,8 +30,10 @@ function moveBreaker(state: Balancer, attempt: number, isSuccess: boolean, ctx: 
   }
 }
 
-/** Counts a request, and refuses it with a chance of (requests − factor × accepts) / (requests + 1). */
-export function throttles({ throttle }: Balancer, ctx: Ctx): boolean {
+/**
+ * Counts a request and rejects it with probability (requests − factor × accepts) / (requests + 1).
+ */
+export function shouldThrottle({ throttle }: Balancer, ctx: Ctx): boolean {
   const { throttling } = ctx.options
   if (throttling === null) return false
   const requests = throttle.requests++
@@ -44,11 +46,11 @@ export function halveThrottle({ throttle }: Balancer, ctx: Ctx): void {
   ctx.after(ctx.options.throttling!.halfLife, 'halfLife')
 }
 
-/** How long a request that has failed waits for its next attempt; `null` when it gets none. */
-export function backoffOf(state: Balancer, { attempts, deadline }: Forwarded, ctx: Ctx): Micros | null {
+/** The delay before retrying a failed request; `null` if it must not be retried. */
+export function computeBackoff(state: Balancer, { attempts, deadline }: Forwarded, ctx: Ctx): Micros | null {
   const { retry, budget, rules } = ctx.options
   if (retry === null || attempts >= retry.attempts) return null
-  if (budget && !rules.affordsRetry(state.tokens, budget.tokens * token)) {
+  if (budget && !rules.affordsRetry(state.tokens, budget.tokens * oneToken)) {
     ctx.note('the budget refuses a retry')
     return null
   }

@@ -1,10 +1,12 @@
 import type { NodeId } from '../../node/context.ts'
-import { rotationOf } from './rotation.ts'
+import { getRotation } from './rotation.ts'
 import type { Balancer, Choice, Ctx, Forwarded } from './state.ts'
 
-/** Where the next attempt of a request goes: not where the last one failed, if there is another server. */
-export function choose(state: Balancer, request: Forwarded, ctx: Ctx): Choice | null {
-  const rotation = rotationOf(state, ctx)
+/**
+ * Chooses the server for a request's next attempt, avoiding the one that just failed if possible.
+ */
+export function chooseServer(state: Balancer, request: Forwarded, ctx: Ctx): Choice | null {
+  const rotation = getRotation(state, ctx)
   if (rotation.servers.length === 0) return null
   const last = request.server
   const avoided =
@@ -13,13 +15,13 @@ export function choose(state: Balancer, request: Forwarded, ctx: Ctx): Choice | 
       : null
   const weight = rotation.weight - (avoided === null ? 0 : state.upstreams[avoided]!.weight)
   const candidates: Candidates = { servers: rotation.servers, avoided, weight, passed: [] }
-  const server = byPolicy(state, request, candidates, ctx)
+  const server = applyPolicy(state, request, candidates, ctx)
   return server === null
     ? null
     : { id: ++state.lastId, server, isRetry: last !== null, weight, passed: candidates.passed }
 }
 
-/** All of `servers` but `avoided`. */
+/** All of `servers` except `avoided`. */
 interface Candidates {
   readonly servers: readonly NodeId[]
   readonly avoided: NodeId | null
@@ -27,7 +29,7 @@ interface Candidates {
   passed: readonly NodeId[]
 }
 
-function byPolicy(
+function applyPolicy(
   state: Balancer,
   { key, attempts }: Forwarded,
   candidates: Candidates,
@@ -36,67 +38,76 @@ function byPolicy(
   const { servers } = candidates
   const { policy } = ctx.options
   switch (policy) {
-    // Retries take no turn: with two servers, the failing one would get every first attempt.
+    // Retries do not advance the rotation; otherwise, with two servers, the failing one would get
+    // every first attempt.
     case 'round-robin':
-      return attempts > 0 ? anyOf(candidates, ctx) : servers[state.turn++ % servers.length]!
+      return attempts > 0 ? pickRandom(candidates, ctx) : servers[state.turn++ % servers.length]!
     case 'weighted':
-      return attempts > 0 ? anyOf(candidates, ctx) : smoothlyWeighted(state, candidates, ctx)
+      return attempts > 0 ? pickRandom(candidates, ctx) : pickSmoothWeighted(state, candidates, ctx)
     case 'random':
-      return anyOf(candidates, ctx)
+      return pickRandom(candidates, ctx)
     case 'least-load':
-      return leastLoaded(state, candidates, ctx)
+      return pickLeastLoaded(state, candidates, ctx)
     case 'two-choices': {
-      const first = anyOf(candidates, ctx)
+      const first = pickRandom(candidates, ctx)
       if (servers.length === (candidates.avoided === null ? 1 : 2)) return first
-      const second = anyOf(candidates, ctx, first)
-      return costOf(state, second, ctx) < costOf(state, first, ctx) ? second : first
+      const second = pickRandom(candidates, ctx, first)
+      return getCost(state, second, ctx) < getCost(state, first, ctx) ? second : first
     }
     case 'bounded-hash':
-      return firstWithRoom(state, key, candidates, ctx)
+      return pickBoundedHash(state, key, candidates, ctx)
     default:
       return policy satisfies never
   }
 }
 
-function anyOf({ servers, avoided }: Candidates, ctx: Ctx, except?: NodeId): NodeId {
+function pickRandom({ servers, avoided }: Candidates, ctx: Ctx, except?: NodeId): NodeId {
   for (;;) {
     const server = ctx.random.pick(servers)
     if (server !== avoided && server !== except) return server
   }
 }
 
-/** The load that a server would have with one more request, for its weight. */
-function costOf(state: Balancer, server: NodeId, ctx: Ctx): number {
+/** A server's load with one more request, divided by its weight. */
+function getCost(state: Balancer, server: NodeId, ctx: Ctx): number {
   const upstream = state.upstreams[server]!
   return (ctx.options.rules.loadOf(upstream) + 1) / upstream.weight
 }
 
-/** Of equals any, lest all balancers prefer the same. */
-function leastLoaded(state: Balancer, { servers, avoided }: Candidates, ctx: Ctx): NodeId {
+/** Breaks ties randomly, so that balancers do not all prefer the same server. */
+function pickLeastLoaded(state: Balancer, { servers, avoided }: Candidates, ctx: Ctx): NodeId {
   let best: NodeId[] = []
-  let least = Number.POSITIVE_INFINITY
+  let minCost = Number.POSITIVE_INFINITY
   for (const server of servers) {
-    const cost = costOf(state, server, ctx)
-    if (server === avoided || cost > least) continue
-    if (cost < least) best = []
+    const cost = getCost(state, server, ctx)
+    if (server === avoided || cost > minCost) continue
+    if (cost < minCost) best = []
     best.push(server)
-    least = cost
+    minCost = cost
   }
   return ctx.random.pick(best)
 }
 
-/** As nginx has it: all gain their weight, and the richest pays the sum. Weights 5, 1, 1 give a a b a c a a. */
-function smoothlyWeighted({ upstreams }: Balancer, { servers, weight }: Candidates, ctx: Ctx): NodeId {
-  const raised = (server: NodeId) => upstreams[server]!.credit + upstreams[server]!.weight
-  const chosen = servers.reduce((best, server) => (raised(server) > raised(best) ? server : best))
+/**
+ * Smooth weighted round robin, as in nginx: every credit grows by its weight, and the highest is
+ * chosen and reduced by the total. Weights 5, 1, 1 give a a b a c a a.
+ */
+function pickSmoothWeighted({ upstreams }: Balancer, { servers, weight }: Candidates, ctx: Ctx): NodeId {
+  const getRaisedCredit = (server: NodeId) => upstreams[server]!.credit + upstreams[server]!.weight
+  const chosen = servers.reduce((best, server) =>
+    getRaisedCredit(server) > getRaisedCredit(best) ? server : best,
+  )
   for (const server of servers)
-    if (ctx.options.rules.gainsCredit(server === chosen)) upstreams[server]!.credit = raised(server)
+    if (ctx.options.rules.gainsCredit(server === chosen)) upstreams[server]!.credit = getRaisedCredit(server)
   upstreams[chosen]!.credit -= weight
   return chosen
 }
 
-/** Clockwise from the key. The ring has unusable servers too, so that no other key moves while one is out. */
-function firstWithRoom(state: Balancer, key: string, candidates: Candidates, ctx: Ctx): NodeId | null {
+/**
+ * The first server with spare capacity, clockwise from the key. Unusable servers stay on the ring,
+ * so that other keys do not move.
+ */
+function pickBoundedHash(state: Balancer, key: string, candidates: Candidates, ctx: Ctx): NodeId | null {
   const { ringOf, balance } = ctx.options
   const ring = ringOf(state.servers)
   const start = ring.successor(ring.position(key))

@@ -1,7 +1,7 @@
 import { always } from '../../checkers/always.ts'
 import { each } from '../../checkers/each.ts'
 import { eventually } from '../../checkers/eventually.ts'
-import { type Answer, type Property, remembering } from '../../checkers/property.ts'
+import { type Answer, createMemoryProperty, type Property } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
@@ -10,44 +10,50 @@ import { balancer } from './balancer.ts'
 import type { Balancer, Choice } from './state.ts'
 import { type Traffic, traffic } from './traffic.ts'
 
-/** Judges each balancer by itself, with a memory for each of its lives; `null` says that nothing was at risk. */
-function ofBalancers<Memory extends object>(
+/**
+ * A property checked per balancer, with monitor state that resets on a crash. `check` returns
+ * `null` if the property was not exercised.
+ */
+function defineBalancerProperty<Memory extends object>(
   name: string,
-  fresh: () => Memory,
-  judge: (state: Balancer, memory: Memory) => Answer | null,
+  createMemory: () => Memory,
+  check: (state: Balancer, memory: Memory) => Answer | null,
 ): Property {
-  return remembering<Record<NodeId, Memory>>(name, [balancer.kind], {
+  return createMemoryProperty<Record<NodeId, Memory>>(name, [balancer.kind], {
     memory: () => ({}),
     observer:
       () =>
-      (memories, state, { id, up }) => {
-        if (!up || memories[id] === undefined) memories[id] = fresh()
-        const answer = judge(state as Balancer, memories[id])
-        return typeof answer === 'string' ? `${id} ${answer}` : answer
+      (memoryByNode, state, { id, up }) => {
+        if (!up || memoryByNode[id] === undefined) memoryByNode[id] = createMemory()
+        const result = check(state as Balancer, memoryByNode[id])
+        return typeof result === 'string' ? `${id} ${result}` : result
       },
   })
 }
 
-/** Judges each choice of a server as it is made. */
-function ofChoices(name: string, judge: (state: Balancer, choice: Choice) => Answer | null): Property {
-  return ofBalancers(
+/** A property checked on each choice of a server. */
+function defineChoiceProperty(
+  name: string,
+  check: (state: Balancer, choice: Choice) => Answer | null,
+): Property {
+  return defineBalancerProperty(
     name,
     () => ({ judged: 0 }),
     (state, memory) => {
-      const choice = newChoice(state, memory)
-      return choice && judge(state, choice)
+      const choice = takeNewChoice(state, memory)
+      return choice && check(state, choice)
     },
   )
 }
 
-function newChoice({ lastChoice }: Balancer, memory: { judged: number }): Choice | null {
+function takeNewChoice({ lastChoice }: Balancer, memory: { judged: number }): Choice | null {
   if (lastChoice === null || lastChoice.id === memory.judged) return null
   memory.judged = lastChoice.id
   return lastChoice
 }
 
-/** By what was sent and what has ended, not by the count that the policy goes by. */
-function loadAndBound({ upstreams, promised, inFlight }: Balancer, server: NodeId, choice: Choice) {
+/** Derives the load from sent and completed attempts, independently of the policy's own counter. */
+function getLoadAndBound({ upstreams, promised, inFlight }: Balancer, server: NodeId, choice: Choice) {
   const { sent, succeeded, failed, weight } = upstreams[server]!
   return {
     load: sent - succeeded - failed,
@@ -55,19 +61,19 @@ function loadAndBound({ upstreams, promised, inFlight }: Balancer, server: NodeI
   }
 }
 
-/** Of 'bounded-hash': no request takes a server above ⌈balance × average load⌉. */
-export const loadsAreBounded: Property = ofChoices('loads are bounded', (state, choice) => {
+/** For 'bounded-hash': no request takes a server above ⌈balance × average load⌉. */
+export const loadsAreBounded: Property = defineChoiceProperty('loads are bounded', (state, choice) => {
   if (state.promised.policy !== 'bounded-hash') return null
-  const { load, bound } = loadAndBound(state, choice.server, choice)
+  const { load, bound } = getLoadAndBound(state, choice.server, choice)
   return load <= bound || `has ${load} requests in flight at ${choice.server}, whose bound is ${bound}`
 })
 
-/** Of 'bounded-hash': a key goes on from a usable server only when that is at its bound. */
-export const onlyFullServersArePassedOver: Property = ofChoices(
+/** For 'bounded-hash': a key skips a usable server only if that server is at its bound. */
+export const onlyFullServersArePassedOver: Property = defineChoiceProperty(
   'only full servers are passed over',
   (state, choice) => {
     for (const server of choice.passed) {
-      const { load, bound } = loadAndBound(state, server, choice)
+      const { load, bound } = getLoadAndBound(state, server, choice)
       if (load < bound)
         return `passed over ${server}, which has ${load} requests in flight and room for ${bound}`
     }
@@ -75,8 +81,8 @@ export const onlyFullServersArePassedOver: Property = ofChoices(
   },
 )
 
-/** Nothing goes to a server that is unhealthy or ejected, except in a panic. */
-export const onlyUsableServersAreChosen: Property = ofChoices(
+/** No request goes to an unhealthy or ejected server, except in panic mode. */
+export const onlyUsableServersAreChosen: Property = defineChoiceProperty(
   'only usable servers are chosen',
   ({ upstreams, rotation }, { server }) => {
     const { isHealthy, isEjected } = upstreams[server]!
@@ -88,8 +94,8 @@ export const onlyUsableServersAreChosen: Property = ofChoices(
   },
 )
 
-/** Where one server of n fails, it fails at most 2/n of all attempts, and 20 more for chance. */
-export const errorsDoNotAttract: Property = ofChoices(
+/** A failing server out of n accounts for at most 2/n of all attempts, plus a tolerance of 20. */
+export const errorsDoNotAttract: Property = defineChoiceProperty(
   'errors do not attract requests',
   ({ upstreams, sent, servers }, { server }) => {
     const { failed } = upstreams[server]!
@@ -101,13 +107,16 @@ export const errorsDoNotAttract: Property = ofChoices(
   },
 )
 
-/** Of 'weighted' and 'round-robin': in each cycle, a server gets as many first attempts as its weight. */
-export const sharesFollowWeights: Property = ofBalancers(
+/**
+ * For 'weighted' and 'round-robin': in each cycle, a server gets as many first attempts as its
+ * weight.
+ */
+export const sharesFollowWeights: Property = defineBalancerProperty(
   'shares follow weights',
   () => ({ judged: 0, rotation: 0, turns: 0, shares: {} as Record<NodeId, number> }),
   (state, cycle) => {
     const { policy } = state.promised
-    const choice = newChoice(state, cycle)
+    const choice = takeNewChoice(state, cycle)
     if (choice === null || choice.isRetry || (policy !== 'weighted' && policy !== 'round-robin')) return null
     const { weight, rotation } = state.upstreams[choice.server]!
     if (cycle.rotation !== rotation || cycle.turns === choice.weight)
@@ -122,8 +131,8 @@ export const sharesFollowWeights: Property = ofBalancers(
   },
 )
 
-/** No ejection takes more servers out than `outliers.atMost` allows, or one. */
-export const ejectionsAreCapped: Property = ofBalancers(
+/** No more servers are ejected than `outliers.atMost` allows, though one always may be. */
+export const ejectionsAreCapped: Property = defineBalancerProperty(
   'ejections are capped',
   () => ({ ejected: 0 }),
   ({ ejected, servers, promised }, before) => {
@@ -136,7 +145,7 @@ export const ejectionsAreCapped: Property = ofBalancers(
 )
 
 /** With a `budget`: retries are at most half of its tokens, plus its ratio of the successes. */
-export const retriesStayWithinBudget: Property = ofChoices(
+export const retriesStayWithinBudget: Property = defineChoiceProperty(
   'retries stay within the budget',
   ({ promised: { budget }, retries, succeeded }, { isRetry }) => {
     if (budget === null || !isRetry) return null
@@ -147,14 +156,14 @@ export const retriesStayWithinBudget: Property = ofChoices(
   },
 )
 
-/** An open breaker lets nothing through, and a half-open one a single request. */
-export const breakerLetsOneTry: Property = ofBalancers(
+/** An open circuit breaker lets no request through, and a half-open one a single request. */
+export const breakerLetsOneTry: Property = defineBalancerProperty(
   'a breaker lets one request try',
   () => ({ judged: 0, tries: 0 }),
   (state, memory) => {
     const { phase } = state.breaker
     if (phase !== 'half-open') memory.tries = 0
-    if (newChoice(state, memory) === null || phase === 'closed') return null
+    if (takeNewChoice(state, memory) === null || phase === 'closed') return null
     return (
       (phase === 'half-open' && ++memory.tries === 1) ||
       `sent a request too many while its breaker was ${phase}`
@@ -162,7 +171,7 @@ export const breakerLetsOneTry: Property = ofBalancers(
   },
 )
 
-/** No backend ever has more than so many requests, running and waiting. */
+/** No backend ever has more than `atMost` running and queued requests. */
 export function noServerIsSwamped(atMost: number): Property {
   is.integer()(atMost, 'atMost of noServerIsSwamped(atMost)')
   return always(
@@ -175,10 +184,10 @@ export function noServerIsSwamped(atMost: number): Property {
   )
 }
 
-/** No service gets more than so many times the requests that users have sent. */
+/** No service receives more than `times` times the requests that users have sent. */
 export function attemptsDoNotMultiply(times: number): Property {
   is.integer()(times, 'times of attemptsDoNotMultiply(times)')
-  return remembering('attempts do not multiply', [traffic.kind, backend.kind], {
+  return createMemoryProperty('attempts do not multiply', [traffic.kind, backend.kind], {
     memory: () => ({
       sent: 0,
       received: {} as Record<string, number>,
@@ -186,17 +195,17 @@ export function attemptsDoNotMultiply(times: number): Property {
     }),
     observer:
       () =>
-      (memory, seen, { id }) => {
-        const state = seen as Traffic | Backend
+      (memory, rawState, { id }) => {
+        const state = rawState as Traffic | Backend
         const total = 'sent' in state ? state.sent : state.received
-        // A crash sets the node's own count back.
-        const more = Math.max(0, total - (memory.counted[id] ?? 0))
+        // A crash resets the node's own counter.
+        const increase = Math.max(0, total - (memory.counted[id] ?? 0))
         memory.counted[id] = total
         if ('sent' in state) {
-          memory.sent += more
+          memory.sent += increase
           return null
         }
-        const received = (memory.received[state.service] ?? 0) + more
+        const received = (memory.received[state.service] ?? 0) + increase
         memory.received[state.service] = received
         return (
           received <= times * memory.sent ||
@@ -206,7 +215,10 @@ export function attemptsDoNotMultiply(times: number): Property {
   })
 }
 
-/** After `healAt`, and `within` so many µs if told, all traffic gets `inARow` (30) answers in time with no failure between. */
+/**
+ * After `healAt`, every traffic source gets `inARow` (default 30) consecutive responses before
+ * their deadlines, optionally `within` a time in µs.
+ */
 export function goodputRecovers(
   options: { readonly inARow?: number; readonly within?: Micros } = {},
 ): Property {
@@ -220,10 +232,10 @@ export function goodputRecovers(
     type: 'eventually',
     kinds: [traffic.kind],
     monitor(nodes) {
-      const before: Record<NodeId, number> = {}
+      const baseline: Record<NodeId, number> = {}
       const hasRecovered = each(({ answered, answeredInARow }: Traffic, { id }) => {
-        before[id] ??= answered
-        const since = answered - before[id]
+        baseline[id] ??= answered
+        const since = answered - baseline[id]
         return (
           Math.min(since, answeredInARow) >= inARow ||
           `${id} got ${since} answers in time, and is short of ${inARow} in a row`

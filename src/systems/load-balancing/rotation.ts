@@ -2,11 +2,14 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { Balancer, Ctx, Rotation } from './state.ts'
 
-/** The usable servers of the nearest sites; or all, where so few are usable that the load would bring them down too. */
-export function rotationOf(state: Balancer, ctx: Ctx): Rotation {
+/**
+ * The usable servers of the preferred sites or, if so few are usable that they would be overloaded,
+ * all servers (panic mode).
+ */
+export function getRotation(state: Balancer, ctx: Ctx): Rotation {
   if (state.rotation !== null) return state.rotation
   const { spillBelow, panicBelow } = ctx.options
-  const groups = bySite(state.servers, ctx)
+  const groups = groupBySite(state.servers, ctx)
   const usable: NodeId[] = []
   const isBelow = (share: number) => usable.length * 1_000_000 < share * (groups[0]?.length ?? 0)
   for (const group of groups) {
@@ -32,7 +35,7 @@ export function rotationOf(state: Balancer, ctx: Ctx): Rotation {
   return state.rotation
 }
 
-function bySite(servers: readonly NodeId[], ctx: Ctx): (readonly NodeId[])[] {
+function groupBySite(servers: readonly NodeId[], ctx: Ctx): (readonly NodeId[])[] {
   const { sites } = ctx.options
   if (sites.length === 0) return [servers]
   const groups = Array.from({ length: sites.length + 1 }, (): NodeId[] => [])

@@ -2,43 +2,43 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import type { ServingMessage } from './messages.ts'
 import type { BalancerSettings, Policy } from './options.ts'
-import { newUpstream, type Upstream } from './upstream.ts'
+import { createUpstream, type Upstream } from './upstream.ts'
 
-/** A request on its way through a balancer. */
+/** A request that a balancer is forwarding. */
 export interface Forwarded {
   readonly caller: Caller
   readonly id: number
   readonly key: string
   readonly deadline: Micros
   attempts: number
-  /** Where its last attempt went. */
+  /** The server of its last attempt. */
   server: NodeId | null
 }
 
 /** The servers among which a balancer chooses. */
 export interface Rotation {
-  /** Tells it from earlier ones. */
+  /** Distinguishes it from earlier rotations. */
   readonly id: number
   readonly servers: readonly NodeId[]
-  /** Of all of them together. */
+  /** Total weight. */
   readonly weight: number
   readonly isPanic: boolean
 }
 
-/** Where an attempt went, and why. */
+/** A record of one choice of server, for properties. */
 export interface Choice {
   readonly id: number
   readonly server: NodeId
   readonly isRetry: boolean
-  /** Of all servers that could have been chosen. */
+  /** Total weight of the candidates. */
   readonly weight: number
-  /** Those before it on the ring that were taken to be full. */
+  /** Servers skipped on the hash ring because they were considered full. */
   readonly passed: readonly NodeId[]
 }
 
-/** A balancer. A crash leaves it the list of its servers, and nothing that it has learnt about them. */
+/** State of a balancer. Only the server list survives a crash. */
 export interface Balancer {
-  /** What properties hold it to, of its options. */
+  /** The options that properties check it against. */
   readonly promised: {
     readonly policy: Policy
     readonly balance: number
@@ -48,15 +48,15 @@ export interface Balancer {
   boots: number
   lastId: number
   servers: readonly NodeId[]
-  /** Of `servers`, as an autoscaler counts. */
+  /** The autoscaler's version number of `servers`. */
   version: number
-  /** Former servers too, whose answers may still come. */
+  /** Includes removed servers, whose responses may still arrive. */
   upstreams: Record<NodeId, Upstream>
-  /** `null` when it has to be worked out anew. */
+  /** Cached; `null` if it must be recomputed. */
   rotation: Rotation | null
   turn: number
   lastChoice: Choice | null
-  /** By the id of the attempt that is in flight, or that has failed. */
+  /** `attempts` is keyed by the attempt in flight, and `backingOff` by the one that failed. */
   attempts: Record<string, Forwarded>
   backingOff: Record<string, Forwarded>
   inFlight: number
@@ -65,7 +65,7 @@ export interface Balancer {
   succeeded: number
   ejected: number
   healthRound: number
-  /** Of the retry budget, in millionths. */
+  /** The retry budget, in millionths of a token. */
   tokens: number
   breaker: { phase: 'closed' | 'open' | 'half-open'; failures: number; probe: number | null }
   throttle: { requests: number; accepts: number }
@@ -84,7 +84,13 @@ export const timeouts = [
 export type Timeout = (typeof timeouts)[number]
 export type Ctx = Context<ServingMessage, BalancerSettings, Timeout>
 
-export function initial({ servers, policy, balance, outliers, budget }: BalancerSettings): Balancer {
+export function createInitialState({
+  servers,
+  policy,
+  balance,
+  outliers,
+  budget,
+}: BalancerSettings): Balancer {
   return {
     promised: { policy, balance, ejectable: outliers?.atMost ?? 0, budget: budget && { ...budget } },
     boots: 0,
@@ -109,9 +115,9 @@ export function initial({ servers, policy, balance, outliers, budget }: Balancer
   }
 }
 
-/** Begins to keep book of the servers that are new to it. */
-export function meetServers(state: Balancer, ctx: Ctx): void {
+/** Starts tracking servers that have no `Upstream` yet. */
+export function addNewUpstreams(state: Balancer, ctx: Ctx): void {
   for (const server of state.servers)
-    state.upstreams[server] ??= newUpstream(ctx.options.weights[server] ?? 1)
+    state.upstreams[server] ??= createUpstream(ctx.options.weights[server] ?? 1)
   state.rotation = null
 }

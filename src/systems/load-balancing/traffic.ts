@@ -1,32 +1,38 @@
 import { type Micros, seconds } from '../../kernel/time.ts'
 import type { Arrivals } from '../../node/arrivals.ts'
 import { checkArrivals } from '../../node/arrivals.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
-import { beginLife } from '../../problems/request-ids.ts'
-import { type KeyOptions, keyChooser } from '../../workloads/keys.ts'
+import { startRequestIdRange } from '../../problems/request-ids.ts'
+import { createKeyChooser, type KeyOptions } from '../../workloads/keys.ts'
 import type { ServingMessage } from './messages.ts'
 
-/** Who asks, how often, and how patiently. */
+/** Options of `traffic`. */
 export interface TrafficOptions extends KeyOptions {
   /** Balancers or backends; each request goes to one of them at random. */
   readonly to: readonly NodeId[]
-  /** When requests come: `poisson(100)`. */
+  /** The arrival process, such as `poisson(100)`. */
   readonly arrivals: Arrivals
-  /** How many keys there are; 100 unless told. */
+  /**
+   * Number of keys.
+   * @defaultValue 100
+   */
   readonly keys?: number
-  /** After how long an answer is of no use, µs; 3 s unless told. */
+  /**
+   * A request fails if it is not answered within this time, in µs.
+   * @defaultValue 3 s
+   */
   readonly deadline?: Micros
 }
 
-/** What became of the requests of a crowd of users. */
+/** State of a traffic source. */
 export interface Traffic {
   boots: number
   lastId: number
-  /** When the open requests were sent, by id; none is below `oldest`. */
+  /** Send times of pending requests, by id. No id is below `oldest`. */
   open: Record<number, Micros>
   oldest: number
   sent: number
@@ -36,7 +42,7 @@ export interface Traffic {
   answeredThisSecond: number
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   to: is.names(),
   arrivals: checkArrivals(),
   deadline: is.time(seconds(3)),
@@ -45,8 +51,8 @@ const checked = is.settings({
 })
 
 function resolveTrafficOptions(options: TrafficOptions) {
-  const settings = checked(options, 'traffic')
-  return { ...settings, drawKey: keyChooser(settings) }
+  const settings = parseOptions(options, 'traffic')
+  return { ...settings, drawKey: createKeyChooser(settings) }
 }
 
 type Settings = ReturnType<typeof resolveTrafficOptions>
@@ -54,10 +60,10 @@ type Timeout = 'arrival' | 'second'
 type Ctx = Context<ServingMessage, Settings, Timeout>
 
 /**
- * Users who send requests whatever became of earlier ones. It measures `latency` of the answers that come in time,
- * `success` (100 or 0 for each request) and `goodput` (answers in time, each second).
+ * An open-loop traffic source. It records the metrics `latency` (of timely responses), `success`
+ * (100 or 0 per request) and `goodput` (timely responses per second).
  */
-export const traffic: NodeFactory<Traffic, TrafficOptions> = configured(
+export const traffic: NodeFactory<Traffic, TrafficOptions> = withParsedOptions(
   defineNode<Traffic, ServingMessage, Settings, Timeout>('traffic', {
     client: true,
     initial: () => ({
@@ -74,14 +80,14 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = configured(
     persistent: ['boots'],
     steady: ['second'],
     boot(state, ctx) {
-      beginLife(state)
+      startRequestIdRange(state)
       state.oldest = state.lastId
       ctx.after(ctx.options.arrivals, 'arrival')
       ctx.after(seconds(1), 'second')
     },
     on: {
       response(state, { id }, ctx) {
-        expire(state, ctx)
+        expireRequests(state, ctx)
         const since = state.open[id]
         if (since === undefined) return
         delete state.open[id]
@@ -91,7 +97,7 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = configured(
         ctx.measure('latency', ctx.steadyNow - since, 'µs')
         ctx.measure('success', 100, '%')
       },
-      reject: (state, { id }, ctx) => giveUp(state, id, ctx),
+      reject: (state, { id }, ctx) => failRequest(state, id, ctx),
     },
     timeout: {
       arrival(state, ctx) {
@@ -109,7 +115,7 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = configured(
         ctx.after(ctx.options.arrivals, 'arrival')
       },
       second(state, ctx) {
-        expire(state, ctx)
+        expireRequests(state, ctx)
         ctx.measure('goodput', state.answeredThisSecond, '/s')
         state.answeredThisSecond = 0
         ctx.after(seconds(1), 'second')
@@ -119,16 +125,16 @@ export const traffic: NodeFactory<Traffic, TrafficOptions> = configured(
   resolveTrafficOptions,
 )
 
-/** Deadlines pass in the order of ids, so no request needs a timer. */
-function expire(state: Traffic, ctx: Ctx): void {
+/** Deadlines expire in id order, so requests need no individual timers. */
+function expireRequests(state: Traffic, ctx: Ctx): void {
   for (; state.oldest <= state.lastId; state.oldest++) {
     const since = state.open[state.oldest]
     if (since !== undefined && ctx.steadyNow - since <= ctx.options.deadline) return
-    giveUp(state, state.oldest, ctx)
+    failRequest(state, state.oldest, ctx)
   }
 }
 
-function giveUp(state: Traffic, id: number, ctx: Ctx): void {
+function failRequest(state: Traffic, id: number, ctx: Ctx): void {
   if (state.open[id] === undefined) return
   delete state.open[id]
   state.failed++

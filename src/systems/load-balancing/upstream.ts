@@ -1,17 +1,17 @@
-/** A server as one balancer sees it. */
+/** A balancer's view of one server. */
 export interface Upstream {
   readonly weight: number
   /** The current weight of smooth weighted round robin. */
   credit: number
   inFlight: number
   recentErrors: number
-  /** What it said of its load at the last health check. */
+  /** The load that it reported at the last health check. */
   reportedLoad: number
   /** The id of the last rotation that it was in. */
   rotation: number
   isHealthy: boolean
   owesCheck: boolean
-  /** How many checks in a row have said otherwise than `isHealthy`. */
+  /** Consecutive health checks that contradict `isHealthy`. */
   contraryChecks: number
   isEjected: boolean
   ejections: number
@@ -19,11 +19,11 @@ export interface Upstream {
   sent: number
   succeeded: number
   failed: number
-  /** The last two as success rates were last compared. */
+  /** `succeeded` and `failed` at the last outlier sweep. */
   swept: { succeeded: number; failed: number }
 }
 
-export function newUpstream(weight: number): Upstream {
+export function createUpstream(weight: number): Upstream {
   return {
     weight,
     credit: 0,

@@ -1,7 +1,7 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** MapReduce with one rule broken, by the names that the option `bug` takes. */
+/** Planted bugs, each breaking one rule of MapReduce. Pass a key as the `bug` option. */
 export const mapReduceBugs = {
   'keeps-maps-of-the-dead': {
     id: 'MR1',

@@ -2,12 +2,12 @@ import * as is from '../../options/checks.ts'
 import { type Collector, type MapReduceJob, mapReduceJob } from './job.ts'
 import type { KeyValue } from './operators.ts'
 
-/** Where one of the examples reads and writes, and whatever else a job takes but for its functions. */
+/** Options of the example jobs: everything a job takes except its functions. */
 export type ExampleOptions = Omit<MapReduceJob, 'name' | 'map' | 'combine' | 'reduce' | 'partition'> & {
   readonly name?: string
 }
 
-const wordsOf = (text: string) => text.match(/\S+/g) ?? []
+const splitWords = (text: string) => text.match(/\S+/g) ?? []
 
 function sum(key: string, values: number[], { emit }: Collector<string, number>): void {
   emit(
@@ -22,36 +22,36 @@ export function wordCount(options: ExampleOptions): MapReduceJob {
     name: 'word-count',
     ...options,
     map(line, { emit }) {
-      for (const word of wordsOf(line)) emit(word, 1)
+      for (const word of splitWords(line)) emit(word, 1)
     },
     combine: sum,
     reduce: sum,
   })
 }
 
-/** From `[document, text]` to `[word, documents]`, these sorted. */
+/** From `[document, text]` to `[word, sorted documents]`. */
 export function invertedIndex(options: ExampleOptions): MapReduceJob {
   return mapReduceJob<readonly [string, string], string, string>({
     name: 'inverted-index',
     ...options,
     map([name, text], { emit }) {
-      for (const word of new Set(wordsOf(text))) emit(word, name)
+      for (const word of new Set(splitWords(text))) emit(word, name)
     },
     reduce: (word, names, { emit }) => emit(word, [...new Set(names)].sort()),
   })
 }
 
-/** The digits of a number in a base, mirrored at the point. */
+/** Mirrors the digits of `index` in `base` around the radix point. */
 function radicalInverse(index: number, base: number): number {
   let value = 0
-  for (let place = 1 / base; index > 0; place /= base) {
-    value += (index % base) * place
+  for (let digitValue = 1 / base; index > 0; digitValue /= base) {
+    value += (index % base) * digitValue
     index = Math.floor(index / base)
   }
   return value
 }
 
-/** The input of {@link haltonPi}: a file for each map, which says which points are its own. */
+/** The input of {@link haltonPi}: one file per map task, giving its range of sample points. */
 export function haltonFiles(directory: string, maps: number, samples: number): Record<string, unknown[]> {
   for (const [name, count] of Object.entries({ maps, samples }))
     is.integer()(count, `${name} of haltonFiles(…)`)
@@ -60,7 +60,10 @@ export function haltonFiles(directory: string, maps: number, samples: number): R
   )
 }
 
-/** Estimates π by the points of the Halton sequence (bases 2 and 3) that fall into a circle; its output is `['pi', estimate]`. */
+/**
+ * Estimates π from the share of Halton points (bases 2 and 3) inside a circle. Outputs
+ * `['pi', estimate]`.
+ */
 export function haltonPi(options: ExampleOptions): MapReduceJob {
   return mapReduceJob<
     readonly [first: number, samples: number],
@@ -85,8 +88,9 @@ export function haltonPi(options: ExampleOptions): MapReduceJob {
 }
 
 /**
- * PageRank as a chain of jobs, one for each iteration, from `[page, links]` to `[page, rank]`. Ranks begin at 1, and become 0.15 +
- * 0.85 times what flows in. Each job but the last writes the links again, beside the output.
+ * PageRank as a chain of jobs, one per iteration, from `[page, links]` to `[page, rank]`. Ranks
+ * start at 1 and become 0.15 + 0.85 × the incoming rank. Every job but the last also writes the
+ * links, to a directory beside the output.
  */
 export function pageRankJobs({
   iterations,
@@ -94,26 +98,26 @@ export function pageRankJobs({
 }: ExampleOptions & { readonly iterations: number }): MapReduceJob[] {
   is.integer()(iterations, 'iterations of pageRankJobs(…)')
   type Page = KeyValue[0]
-  const after = (iteration: number) =>
+  const getOutputPath = (iteration: number) =>
     iteration === iterations ? options.output : `${options.output}-${iteration}`
   return Array.from({ length: iterations }, (_, done) =>
     mapReduceJob<readonly [Page, Page[] | { rank: number; links: Page[] }], Page, number | Page[]>({
       ...options,
       name: `${options.name ?? 'page-rank'}-${done + 1}`,
-      input: done === 0 ? options.input : after(done),
-      output: after(done + 1),
-      map([page, known], { emit }) {
-        const { rank, links } = Array.isArray(known) ? { rank: 1, links: known } : known
+      input: done === 0 ? options.input : getOutputPath(done),
+      output: getOutputPath(done + 1),
+      map([page, value], { emit }) {
+        const { rank, links } = Array.isArray(value) ? { rank: 1, links: value } : value
         emit(page, links)
         for (const target of links) emit(target, rank / links.length)
       },
       combine(page, values, { emit }) {
-        const { links, inflow } = gathered(values)
+        const { links, inflow } = collectValues(values)
         if (links !== undefined) emit(page, links)
         if (inflow > 0) emit(page, inflow)
       },
       reduce(page, values, { emit }) {
-        const { links, inflow } = gathered(values)
+        const { links, inflow } = collectValues(values)
         const rank = 0.15 + 0.85 * inflow
         if (links !== undefined) emit(page, done + 1 === iterations ? rank : { rank, links })
       },
@@ -121,7 +125,10 @@ export function pageRankJobs({
   )
 }
 
-function gathered<Page>(values: readonly (number | Page[])[]): { links: Page[] | undefined; inflow: number } {
+function collectValues<Page>(values: readonly (number | Page[])[]): {
+  links: Page[] | undefined
+  inflow: number
+} {
   const inflow = values.filter((value) => typeof value === 'number').reduce((a, b) => a + b, 0)
   return { links: values.find((value) => typeof value !== 'number'), inflow }
 }

@@ -1,46 +1,60 @@
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { type Submission, submissionExpectations } from '../../protocols/scheduling/options.ts'
-import { aPath, isPath } from '../batch/cluster.ts'
+import { type Submission, submissionOptionChecks } from '../../protocols/scheduling/options.ts'
+import { isPath, validatePath } from '../batch/cluster.ts'
 import type { SortKey } from '../batch/records.ts'
 
-/** What the functions of a job write to. */
+/** Receives the output and counters of a job's functions. */
 export interface Collector<Key, Value> {
   readonly emit: (key: Key, value: Value) => void
-  /** Adds to a counter of the job: 1 unless told. What a combiner counts is dropped. */
+  /** Adds `by` (default 1) to a counter of the job. A combiner's counts are discarded. */
   readonly count: (counter: string, by?: number) => void
 }
 
-/** A job. Its functions must be deterministic, and leave what they are given unchanged. */
+/** A MapReduce job. Its functions must be deterministic and must not mutate their arguments. */
 export interface MapReduceJob<Input = unknown, Key extends SortKey = SortKey, Value = unknown>
   extends Submission {
   /** Files or directories. A job that reads the output of an earlier one waits for it. */
   readonly input: string | readonly string[]
-  /** A directory that is not there yet; it gets a file of `[key, value]` records from each reduce task. */
+  /** A new directory. Each reduce task writes one file of `[key, value]` records to it. */
   readonly output: string
-  /** 1 unless told; with 0 the maps write the output, unsorted. */
+  /**
+   * With 0, the maps write the output, unsorted.
+   * @defaultValue 1
+   */
   readonly reducers?: number
   map(record: Input, collector: Collector<Key, Value>): void
-  /** Merges what one map has for a key. The output must be the same whether it runs or not. */
+  /**
+   * Merges one map task's values for a key. The job's output must not depend on whether it runs.
+   */
   combine?(key: Key, values: Value[], collector: Collector<Key, Value>): void
-  /** Gets the keys of its partition in rising order. Without it, all values are written. */
+  /** Called with its partition's keys in ascending order. By default, all values are written. */
   reduce?(key: Key, values: Value[], collector: Collector<SortKey, unknown>): void
-  /** Which reducer gets a key; by its hash unless told. */
+  /**
+   * Assigns a key to a reducer.
+   * @defaultValue hash partitioning
+   */
   partition?(key: Key, reducers: number): number
-  /** Whether a record, or a key of a reducer, is left out once two attempts have thrown at it; not unless told. */
+  /**
+   * Whether to skip a record, or a reducer's key, once two attempts have thrown on it.
+   * @defaultValue false
+   */
   readonly skipBadRecords?: boolean
-  /** What `map` takes for a record besides moving its bytes, µs; nothing unless told. */
+  /**
+   * Compute time of `map` per record, in µs, on top of moving its bytes.
+   * @defaultValue 0
+   */
   readonly costPerRecord?: Micros
 }
 
-const paths = is.satisfying("a path such as '/in/words', or a list of such", (value) =>
+const validatePaths = is.satisfying("a path such as '/in/words', or a list of such", (value) =>
   Array.isArray(value) ? value.length > 0 && value.every(isPath) : isPath(value),
 )
 
-const expectations = {
-  ...submissionExpectations,
-  input: paths,
-  output: aPath,
+const validators = {
+  ...submissionOptionChecks,
+  input: validatePaths,
+  output: validatePath,
   reducers: is.integer(undefined, 0),
   map: is.callback(),
   combine: is.callback(),
@@ -51,17 +65,18 @@ const expectations = {
 }
 
 /**
- * A job with the types of its input, and of the keys and values that its maps emit: `mapReduceJob<string, string, number>({ … })`.
- * @throws UsageError for one that makes no sense.
+ * Defines a job, typed by its input and its intermediate keys and values: `mapReduceJob<string,
+ * string, number>({ … })`.
+ * @throws UsageError if the job is invalid.
  */
 export function mapReduceJob<Input, Key extends SortKey, Value>(
   job: MapReduceJob<Input, Key, Value>,
 ): MapReduceJob {
-  is.options(expectations, ['name', 'input', 'output', 'map'])(job, `mapReduceJob(${job?.name ?? '…'})`)
+  is.options(validators, ['name', 'input', 'output', 'map'])(job, `mapReduceJob(${job?.name ?? '…'})`)
   return job as MapReduceJob
 }
 
-export const inputsOf = ({ input }: MapReduceJob): readonly string[] =>
+export const getInputPaths = ({ input }: MapReduceJob): readonly string[] =>
   typeof input === 'string' ? [input] : input
 
-export const reducersOf = ({ reducers = 1 }: MapReduceJob): number => reducers
+export const getReducerCount = ({ reducers = 1 }: MapReduceJob): number => reducers

@@ -1,49 +1,55 @@
 import type { NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
-import { masterOf } from '../../protocols/scheduling/master.ts'
+import { createMaster } from '../../protocols/scheduling/master.ts'
 import { type Attempt, schedulerTimeouts } from '../../protocols/scheduling/state.ts'
-import { closeSet, complete, hold, openSet, shun } from '../../protocols/scheduling/task-sets.ts'
 import {
-  arbitrate,
+  closeSet,
+  completeAttempt,
+  excludeWorker,
+  openSet,
+  setHeld,
+} from '../../protocols/scheduling/task-sets.ts'
+import {
+  arbitrateCommit,
   beginOutput,
   commitOutput,
   endOutput,
   findSplits,
+  getPartPaths,
   masterDfs,
-  partOf,
 } from '../batch/job-files.ts'
-import { bootMaster, newBatchMaster, recordOutcome } from '../batch/master-state.ts'
+import { bootMaster, createBatchMaster, recordOutcome } from '../batch/master-state.ts'
 import type { BatchMessage, Messages, Report } from '../batch/messages.ts'
 import { selectRules } from './bugs.ts'
-import { inputsOf, reducersOf } from './job.ts'
+import { getInputPaths, getReducerCount } from './job.ts'
 import {
-  fetchFailed,
-  makeRoom,
-  mapCompleted,
+  getMapOutputId,
+  listRegions,
   mayReduce,
-  outputId,
-  regionsFor,
-  workerLost,
+  onFetchFailed,
+  onMapCompleted,
+  onWorkerLost,
+  preemptReducer,
 } from './map-outputs.ts'
-import { type Counters, sumOf } from './operators.ts'
+import { type Counters, sumCounters } from './operators.ts'
 import type { Ctx, MapReduceMaster, MapReduceSettings, MapReduceTask, Phase, Timeout } from './state.ts'
 
-function taskOf({ running }: MapReduceMaster, { job, set, index }: Attempt, ctx: Ctx) {
+function lookUpTask({ running }: MapReduceMaster, { job, set, index }: Attempt, ctx: Ctx) {
   const run = running[job]!
   const phase: Phase = set === run.sets.map ? 'map' : 'reduce'
   const name = `${phase} ${index}`
   run.tasks[name] ??= { wasCounted: false, failures: 0, suspected: [], skipped: [] }
-  const writesOutput = phase === 'reduce' || reducersOf(ctx.options.jobs[job]!) === 0
+  const writesOutput = phase === 'reduce' || getReducerCount(ctx.options.jobs[job]!) === 0
   return { run, phase, name, history: run.tasks[name], writesOutput }
 }
 
-function describe(state: MapReduceMaster, attempt: Attempt, ctx: Ctx): MapReduceTask | null {
+function describeTask(state: MapReduceMaster, attempt: Attempt, ctx: Ctx): MapReduceTask | null {
   const { id, job, index } = attempt
-  const { run, phase, name, history, writesOutput } = taskOf(state, attempt, ctx)
-  const part = partOf(state.outputs[job]!, attempt)
+  const { run, phase, name, history, writesOutput } = lookUpTask(state, attempt, ctx)
+  const part = getPartPaths(state.outputs[job]!, attempt)
   const output = writesOutput
     ? { ...part, temporary: selectRules(ctx.options.bug).writesTo(part.temporary, part.path) }
-    : ({ to: 'disk', id: outputId(attempt) } as const)
+    : ({ to: 'disk', id: getMapOutputId(attempt) } as const)
   const task = { name, job, attempt: id, phase, skipped: history.skipped, output }
   if (phase === 'map') {
     const { path, blocks } = run.splits[index]!
@@ -51,54 +57,57 @@ function describe(state: MapReduceMaster, attempt: Attempt, ctx: Ctx): MapReduce
   }
   if (!mayReduce(state.scheduler, run, ctx)) return null
   run.shuffling[id] = []
-  return { ...task, slots: run.splits.length, inputs: regionsFor(run, index, run.splits.keys()) }
+  return { ...task, slots: run.splits.length, inputs: listRegions(run, index, run.splits.keys()) }
 }
 
-function reported(state: MapReduceMaster, attempt: Attempt, report: Report<Counters>, ctx: Ctx): void {
+function onReport(state: MapReduceMaster, attempt: Attempt, report: Report<Counters>, ctx: Ctx): void {
   const { scheduler } = state
   if (report.type !== 'succeeded') {
-    shun(scheduler, scheduler.sets[attempt.set]!, attempt.worker, report.error)
-    if (report.type === 'failed') failed(state, attempt, report, ctx)
+    excludeWorker(scheduler, scheduler.sets[attempt.set]!, attempt.worker, report.error)
+    if (report.type === 'failed') onTaskFailed(state, attempt, report, ctx)
     return
   }
-  const { run, history, writesOutput } = taskOf(state, attempt, ctx)
+  const { run, history, writesOutput } = lookUpTask(state, attempt, ctx)
   if (selectRules(ctx.options.bug).counts(history.wasCounted))
-    run.counters = sumOf([run.counters, report.facts])
+    run.counters = sumCounters([run.counters, report.facts])
   history.wasCounted = true
-  const isLast = complete(scheduler, attempt, ctx)
-  if (!writesOutput) mapCompleted(state, run, attempt, ctx)
+  const isLast = completeAttempt(scheduler, attempt, ctx)
+  if (!writesOutput) onMapCompleted(state, run, attempt, ctx)
   else if (isLast) {
     closeSets(state, run.job, ctx)
     commitOutput(state, run.job, ctx)
   }
 }
 
-/** A record at which two attempts have thrown may be skipped (§4.6); any other failure counts against the task. */
-function failed(
+/**
+ * A record on which two attempts have thrown may be skipped (§4.6); any other failure counts
+ * against the task.
+ */
+function onTaskFailed(
   state: MapReduceMaster,
   attempt: Attempt,
   { error, record }: { error: string; record?: number },
   ctx: Ctx,
 ): void {
-  const { name, history } = taskOf(state, attempt, ctx)
+  const { name, history } = lookUpTask(state, attempt, ctx)
   if (record !== undefined && ctx.options.jobs[attempt.job]!.skipBadRecords) {
     const list = history.suspected.includes(record) ? 'skipped' : 'suspected'
     history[list] = [...history[list], record]
     if (list === 'skipped') ctx.note('a bad record is skipped')
   } else if (++history.failures >= ctx.options.maxAttempts)
-    end(state, attempt.job, `${name} has failed ${history.failures} times: ${error}`, ctx)
+    finishJob(state, attempt.job, `${name} has failed ${history.failures} times: ${error}`, ctx)
 }
 
-/** One of the things that a job waits for has come. */
-function advance(state: MapReduceMaster, job: number, ctx: Ctx): void {
+/** Counts one of a job's prerequisites as met, and starts the job once all are. */
+function resolveDependency(state: MapReduceMaster, job: number, ctx: Ctx): void {
   if (state.awaited[job] !== null && --state.awaited[job]! === 0)
-    findSplits(state, job, inputsOf(ctx.options.jobs[job]!), ctx)
+    findSplits(state, job, getInputPaths(ctx.options.jobs[job]!), ctx)
 }
 
-function begin(state: MapReduceMaster, { job, splits: found }: Messages['splitsFound'], ctx: Ctx): void {
+function startJob(state: MapReduceMaster, { job, splits: found }: Messages['splitsFound'], ctx: Ctx): void {
   const { scheduler } = state
   const submission = ctx.options.jobs[job]!
-  const [splits, reducers] = [found.flat(), reducersOf(submission)]
+  const [splits, reducers] = [found.flat(), getReducerCount(submission)]
   const sets = { map: `${submission.name} maps`, reduce: `${submission.name} reducers` }
   state.running[job] = {
     job,
@@ -113,7 +122,7 @@ function begin(state: MapReduceMaster, { job, splits: found }: Messages['splitsF
   beginOutput(state, job, submission.output, reducers || splits.length)
   openSet(scheduler, { name: sets.map, job, submission, near: splits.map(({ near }) => near) }, ctx)
   if (reducers > 0)
-    hold(
+    setHeld(
       scheduler,
       openSet(scheduler, { name: sets.reduce, job, submission, near: new Array(reducers).fill([]) }, ctx),
       true,
@@ -125,20 +134,24 @@ function closeSets({ scheduler, running }: MapReduceMaster, job: number, ctx: Ct
   for (const name of Object.values(running[job]?.sets ?? {})) closeSet(scheduler, name, ctx)
 }
 
-function end(state: MapReduceMaster, job: number, error: string | null, ctx: Ctx): void {
+function finishJob(state: MapReduceMaster, job: number, error: string | null, ctx: Ctx): void {
   closeSets(state, job, ctx)
   endOutput(state, job, ctx)
   recordOutcome(state, job, { error, result: error === null ? state.running[job]!.counters : null }, ctx)
   delete state.running[job]
   for (const reader of ctx.options.readers[job]!)
-    if (error === null) advance(state, reader, ctx)
+    if (error === null) resolveDependency(state, reader, ctx)
     else if (state.awaited[reader] !== null) {
       state.awaited[reader] = null
-      end(state, reader, `it reads the output of ${ctx.options.jobs[job]!.name}, which has failed`, ctx)
+      finishJob(state, reader, `it reads the output of ${ctx.options.jobs[job]!.name}, which has failed`, ctx)
     }
 }
 
-const master = masterOf<MapReduceMaster, Ctx, Report<Counters>>({ describe, reported, lost: workerLost })
+const master = createMaster<MapReduceMaster, Ctx, Report<Counters>>({
+  describe: describeTask,
+  reported: onReport,
+  lost: onWorkerLost,
+})
 
 export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSettings, Timeout>(
   'mapreduce-master',
@@ -146,9 +159,10 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
     initial(settings) {
       const awaited = settings.jobs.map(() => 1)
       for (const reader of settings.readers.flat()) awaited[reader]!++
-      return { ...newBatchMaster(settings), running: {}, awaited }
+      return { ...createBatchMaster(settings), running: {}, awaited }
     },
-    // MapReduce does not survive its master, so generators of faults spare it.
+    // MapReduce does not survive a master crash, so mark it as a client, which fault generators
+    // skip.
     client: true,
     persistent: ['outcomes', 'hasRun'],
     logs: ['outcomes'],
@@ -156,16 +170,20 @@ export const masterNode = defineNode<MapReduceMaster, BatchMessage, MapReduceSet
     boot: bootMaster,
     on: {
       ...master.on,
-      splitsFound: begin,
-      fetchFailed: master.ofAttempt(fetchFailed),
-      shuffled: master.ofAttempt(({ running }, { job, id }) => delete running[job]!.shuffling[id]),
-      commitPending: master.ofAttempt((state, attempt, _message, ctx) =>
-        arbitrate(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
+      splitsFound: startJob,
+      fetchFailed: master.forLiveAttempt(onFetchFailed),
+      shuffled: master.forLiveAttempt(({ running }, { job, id }) => delete running[job]!.shuffling[id]),
+      commitPending: master.forLiveAttempt((state, attempt, _message, ctx) =>
+        arbitrateCommit(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
       ),
-      outputCommitted: (state, { job }, ctx) => end(state, job, null, ctx),
-      filesRefused: (state, { job, error }, ctx) => end(state, job, error, ctx),
+      outputCommitted: (state, { job }, ctx) => finishJob(state, job, null, ctx),
+      filesRefused: (state, { job, error }, ctx) => finishJob(state, job, error, ctx),
     },
-    timeout: { ...master.timeout, makeRoom, submit: (state, ctx, job) => advance(state, Number(job), ctx) },
+    timeout: {
+      ...master.timeout,
+      makeRoom: preemptReducer,
+      submit: (state, ctx, job) => resolveDependency(state, Number(job), ctx),
+    },
     steady: [...schedulerTimeouts, 'submit', 'makeRoom'],
   },
 )

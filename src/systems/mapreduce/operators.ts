@@ -2,58 +2,58 @@ import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import {
   compareKeys,
-  complaintOf,
-  dealt,
-  grouped,
+  flatten,
+  groupByKey,
   hashPartition,
-  joined,
+  partitionRecords,
   type Records,
   type SortKey,
+  toTaskError,
 } from '../batch/records.ts'
-import { type Collector, type MapReduceJob, reducersOf } from './job.ts'
+import { type Collector, getReducerCount, type MapReduceJob } from './job.ts'
 
-/** What a job has counted, by name. */
+/** A job's counters, by name. */
 export type Counters = Readonly<Record<string, number>>
 
 /** A record of a job's output. */
 export type KeyValue = readonly [key: SortKey, value: unknown]
 
-/** The one counter that depends on the splits and the combiner. */
+/** The only counter that depends on the splits and the combiner. */
 export const shuffledRecords = 'shuffled records'
 
-export function sumOf(all: readonly Counters[]): Counters {
+export function sumCounters(all: readonly Counters[]): Counters {
   const sums = new Map<string, number>()
   for (const counters of all)
     for (const [name, count] of Object.entries(counters)) sums.set(name, (sums.get(name) ?? 0) + count)
   return Object.fromEntries(sums)
 }
 
-/** A user's function has thrown at the record of that index. */
+/** User code threw on the record at `index`. */
 export class BadRecord extends Error {
   readonly index: number
 
-  constructor(index: number, record: unknown, complaint: string) {
-    super(`${complaint}, at ${formatValue(record).slice(0, 80)}`)
+  constructor(index: number, record: unknown, reason: string) {
+    super(`${reason}, at ${formatValue(record).slice(0, 80)}`)
     this.index = index
   }
 }
 
-/** Which records are left out: those of these indexes, or all at which the function throws. */
+/** The records to skip: by index, or every one on which the function throws. */
 type Skipped = readonly number[] | 'all bad ones'
 
-export interface Emitted {
+export interface PhaseOutput {
   readonly pairs: KeyValue[]
   readonly counters: Counters
 }
 
-function emittedBy<Item>(
+function runPhase<Item>(
   phase: string,
   items: readonly Item[],
   skipped: Skipped,
   handle: (item: Item, collector: Collector<SortKey, unknown>) => unknown,
-): Emitted {
+): PhaseOutput {
   const pairs: KeyValue[] = []
-  const counted: Counters[] = []
+  const increments: Counters[] = []
   const collector: Collector<SortKey, unknown> = {
     emit(key, value) {
       if (typeof key !== 'string' && (typeof key !== 'number' || Number.isNaN(key)))
@@ -63,28 +63,31 @@ function emittedBy<Item>(
       pairs.push([key, value])
     },
     count(counter, by = 1) {
-      counted.push({ [counter]: by })
+      increments.push({ [counter]: by })
     },
   }
-  const known = new Set(skipped === 'all bad ones' ? [] : skipped)
+  const skippedIndexes = new Set(skipped === 'all bad ones' ? [] : skipped)
   items.forEach((item, index) => {
-    const [emitted, counts] = [pairs.length, counted.length]
+    const [emitted, counts] = [pairs.length, increments.length]
     try {
-      if (known.has(index)) collector.count('skipped records')
+      if (skippedIndexes.has(index)) collector.count('skipped records')
       else expectNothingReturned(phase, handle(item, collector))
     } catch (error) {
-      const complaint = complaintOf(error)
-      if (skipped !== 'all bad ones') throw new BadRecord(index, item, complaint)
+      const reason = toTaskError(error)
+      if (skipped !== 'all bad ones') throw new BadRecord(index, item, reason)
       pairs.length = emitted
-      counted.length = counts
+      increments.length = counts
       collector.count('skipped records')
     }
   })
-  counted.push({ [`${phase} inputs`]: items.length, [`${phase} outputs`]: pairs.length })
-  return { pairs, counters: sumOf(counted) }
+  increments.push({ [`${phase} inputs`]: items.length, [`${phase} outputs`]: pairs.length })
+  return { pairs, counters: sumCounters(increments) }
 }
 
-/** Records that are returned or yielded would be lost without a word. A list of what `emit` returns is harmless. */
+/**
+ * Returned or yielded records would be silently lost. An array of `emit`'s return values is
+ * harmless.
+ */
 function expectNothingReturned(phase: string, returned: unknown): void {
   if (Array.isArray(returned) ? returned.some(Boolean) : returned)
     throw new UsageError(
@@ -92,13 +95,13 @@ function expectNothingReturned(phase: string, returned: unknown): void {
     )
 }
 
-const sorted = (pairs: readonly KeyValue[]) => grouped(pairs).sort((a, b) => compareKeys(a[0], b[0]))
+const groupAndSort = (pairs: readonly KeyValue[]) => groupByKey(pairs).sort((a, b) => compareKeys(a[0], b[0]))
 
-export function mapped(job: MapReduceJob, records: Records, skipped: Skipped): Emitted {
-  return emittedBy('map', records, skipped, (record, collector) => job.map(record, collector))
+export function runMap(job: MapReduceJob, records: Records, skipped: Skipped): PhaseOutput {
+  return runPhase('map', records, skipped, (record, collector) => job.map(record, collector))
 }
 
-export function combined(combine: MapReduceJob['combine'], pairs: KeyValue[]): KeyValue[] {
+export function runCombiner(combine: MapReduceJob['combine'], pairs: KeyValue[]): KeyValue[] {
   if (combine === undefined) return pairs
   const merged: KeyValue[] = []
   const collector = {
@@ -107,18 +110,19 @@ export function combined(combine: MapReduceJob['combine'], pairs: KeyValue[]): K
     },
     count() {},
   }
-  for (const [key, values] of sorted(pairs)) expectNothingReturned('combine', combine(key, values, collector))
+  for (const [key, values] of groupAndSort(pairs))
+    expectNothingReturned('combine', combine(key, values, collector))
   return merged
 }
 
-export function partitioned(job: MapReduceJob, pairs: readonly KeyValue[]): KeyValue[][] {
+export function partitionPairs(job: MapReduceJob, pairs: readonly KeyValue[]): KeyValue[][] {
   const { partition = hashPartition } = job
-  return dealt(pairs, reducersOf(job), (pair) => partition(pair[0], reducersOf(job)))
+  return partitionRecords(pairs, getReducerCount(job), (pair) => partition(pair[0], getReducerCount(job)))
 }
 
-export function reduced(job: MapReduceJob, pairs: readonly KeyValue[], skipped: Skipped): Emitted {
+export function runReduce(job: MapReduceJob, pairs: readonly KeyValue[], skipped: Skipped): PhaseOutput {
   const { reduce = emitAll } = job
-  return emittedBy('reduce', sorted(pairs), skipped, ([key, values], collector) =>
+  return runPhase('reduce', groupAndSort(pairs), skipped, ([key, values], collector) =>
     reduce(key, values, collector),
   )
 }
@@ -128,19 +132,20 @@ function emitAll(key: SortKey, values: Records, { emit }: Collector<SortKey, unk
 }
 
 /**
- * Runs a job on one machine, without splits, combiner or faults: the records of its output, part after part, and its counters.
- * @throws Error when a function of the job throws, unless it skips bad records.
+ * Runs a job on one machine, without splits, combiner or faults. Returns its output records in
+ * partition order, and its counters.
+ * @throws Error if one of the job's functions throws and it does not skip bad records.
  */
 export function runSequentially(
   job: MapReduceJob,
   records: readonly unknown[],
 ): { output: KeyValue[]; counters: Counters } {
   const skipped = job.skipBadRecords ? 'all bad ones' : []
-  const map = mapped(job, records, skipped)
-  if (reducersOf(job) === 0) return { output: map.pairs, counters: map.counters }
-  const parts = partitioned(job, map.pairs).map((pairs) => reduced(job, pairs, skipped))
+  const map = runMap(job, records, skipped)
+  if (getReducerCount(job) === 0) return { output: map.pairs, counters: map.counters }
+  const parts = partitionPairs(job, map.pairs).map((pairs) => runReduce(job, pairs, skipped))
   return {
-    output: joined(parts.map(({ pairs }) => pairs)),
-    counters: sumOf([map, ...parts].map(({ counters }) => counters)),
+    output: flatten(parts.map(({ pairs }) => pairs)),
+    counters: sumCounters([map, ...parts].map(({ counters }) => counters)),
   }
 }

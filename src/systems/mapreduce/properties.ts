@@ -1,50 +1,50 @@
-import { type Answer, type Property, violation } from '../../checkers/property.ts'
+import { type Answer, type Property, toViolationMessage } from '../../checkers/property.ts'
 import * as is from '../../options/checks.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
-import { recordsAt } from '../batch/cluster.ts'
-import { differenceOf } from '../batch/difference.ts'
+import { readRecords } from '../batch/cluster.ts'
+import { describeMismatch } from '../batch/difference.ts'
 import type { JobOutcome } from '../batch/master-state.ts'
-import { allSucceed, doubleCommitAt, ofEach, partsAt } from '../batch/properties.ts'
-import { chunkOf, joined } from '../batch/records.ts'
+import { allSucceed, definePerItemProperty, findDoubleCommit, readOutputParts } from '../batch/properties.ts'
+import { createChunk, flatten } from '../batch/records.ts'
 import type { MapReduceCluster } from './cluster.ts'
-import { inputsOf } from './job.ts'
+import { getInputPaths } from './job.ts'
 import { mapReduceMaster } from './master.ts'
 import { BadRecord, type Counters, type KeyValue, runSequentially, shuffledRecords } from './operators.ts'
 import type { MapReduceMaster } from './state.ts'
 import { mapReduceWorker } from './worker.ts'
 
-type Nodes = Parameters<typeof partsAt>[0]
+type Nodes = Parameters<typeof readOutputParts>[0]
 
-function ofEachSuccess(
+function definePerJobProperty(
   name: string,
   { jobs }: MapReduceCluster,
-  judge: (outcome: JobOutcome<Counters>, output: string, nodes: Nodes) => string | null,
+  check: (outcome: JobOutcome<Counters>, output: string, nodes: Nodes) => string | null,
 ): Property {
-  const outputOf = ({ job, error }: JobOutcome<Counters>) => (error === null ? jobs[job]!.output : null)
-  const listOf = ({ outcomes }: MapReduceMaster) => outcomes
-  return ofEach(
+  const getOutputPath = ({ job, error }: JobOutcome<Counters>) => (error === null ? jobs[job]!.output : null)
+  const getItems = ({ outcomes }: MapReduceMaster) => outcomes
+  return definePerItemProperty(
     name,
     mapReduceMaster,
-    { listOf, outputOf },
-    (nodes) => (outcome) => (outcome.error === null ? judge(outcome, outputOf(outcome)!, nodes) : null),
+    { getItems, getOutputPath },
+    (nodes) => (outcome) => (outcome.error === null ? check(outcome, getOutputPath(outcome)!, nodes) : null),
   )
 }
 
-const outputAt = (nodes: Nodes, path: string) =>
-  joined(partsAt(nodes, path).map(({ records }) => records ?? []))
+const readOutput = (nodes: Nodes, path: string) =>
+  flatten(readOutputParts(nodes, path).map(({ records }) => records ?? []))
 
-/** What each job gives on one machine, worked out once for all seeds; `null` for one that fails. */
-function sequentialRuns({ jobs, files }: MapReduceCluster) {
-  const known = { ...files }
+/** Each job's sequential result, computed once for all seeds; `null` if it fails. */
+function memoizeSequentialRuns({ jobs, files }: MapReduceCluster) {
+  const allFiles = { ...files }
   const runs: (ReturnType<typeof runSequentially> | null)[] = []
   return (index: number) => {
     for (const job of jobs.slice(runs.length, index + 1))
       try {
         const run = runSequentially(
           job,
-          inputsOf(job).flatMap((path) => recordsAt(known, path)),
+          getInputPaths(job).flatMap((path) => readRecords(allFiles, path)),
         )
-        known[job.output] = chunkOf(run.output, 1).records
+        allFiles[job.output] = createChunk(run.output, 1).records
         runs.push(run)
       } catch (error) {
         if (!(error instanceof BadRecord)) throw error
@@ -54,33 +54,36 @@ function sequentialRuns({ jobs, files }: MapReduceCluster) {
   }
 }
 
-/** What a job has committed to HDFS is what one machine gets without faults and without a combiner, in the same order (§3.3, §4.2). */
+/**
+ * A job's committed output equals, in order, that of a sequential run without faults or combiner
+ * (§3.3, §4.2).
+ */
 export function outputEqualsSequential(cluster: MapReduceCluster): Property {
-  const expected = sequentialRuns(cluster)
-  return ofEachSuccess('output equals a sequential execution', cluster, ({ job }, output, nodes) => {
-    const difference = differenceOf(outputAt(nodes, output), expected(job)?.output)
+  const expected = memoizeSequentialRuns(cluster)
+  return definePerJobProperty('output equals a sequential execution', cluster, ({ job }, output, nodes) => {
+    const difference = describeMismatch(readOutput(nodes, output), expected(job)?.output)
     return difference && `${output} has ${difference}`
   })
 }
 
 /** No output in HDFS has parts of two attempts of one task. */
 export function oneAttemptCommits(cluster: MapReduceCluster): Property {
-  return ofEachSuccess('one attempt of each task commits', cluster, (_outcome, output, nodes) =>
-    doubleCommitAt(nodes, output),
+  return definePerJobProperty('one attempt of each task commits', cluster, (_outcome, output, nodes) =>
+    findDoubleCommit(nodes, output),
   )
 }
 
 /** The counters of a job are those of a sequential execution, however often its tasks have run (§4.9). */
 export function eachTaskCountsOnce(cluster: MapReduceCluster): Property {
-  const expected = sequentialRuns(cluster)
-  return ofEachSuccess('each task counts once', cluster, ({ job, name, result }) => {
+  const expected = memoizeSequentialRuns(cluster)
+  return definePerJobProperty('each task counts once', cluster, ({ job, name, result }) => {
     const { [shuffledRecords]: _, ...counters } = result!
-    const difference = differenceOf(counters, expected(job)?.counters)
+    const difference = describeMismatch(counters, expected(job)?.counters)
     return difference && `${name} has counted ${difference}`
   })
 }
 
-/** All that must hold of a cluster whatever fails. */
+/** All safety properties of a MapReduce cluster. */
 export function mapReduceSafety(cluster: MapReduceCluster): Property[] {
   return [
     oneAttemptCommits(cluster),
@@ -94,8 +97,8 @@ export function mapReduceSafety(cluster: MapReduceCluster): Property[] {
 export const everyJobSucceeds: Property = allSucceed('every job succeeds', mapReduceMaster)
 
 /**
- * A property of your own of what a job has committed to HDFS, asked when it has succeeded.
- * @throws UsageError when no job has that output.
+ * A custom property of a job's committed output, evaluated once the job has succeeded.
+ * @throws UsageError if no job has that output.
  */
 export function outputAtEnd(
   name: string,
@@ -104,7 +107,7 @@ export function outputAtEnd(
   holds: (records: readonly KeyValue[], counters: Counters) => Answer,
 ): Property {
   is.oneOf(cluster.jobs.map(({ output }) => output))(path, `the output that '${name}' is about`)
-  return ofEachSuccess(name, cluster, ({ result }, output, nodes) =>
-    output === path ? violation(holds(outputAt(nodes, path) as KeyValue[], result!)) : null,
+  return definePerJobProperty(name, cluster, ({ result }, output, nodes) =>
+    output === path ? toViolationMessage(holds(readOutput(nodes, path) as KeyValue[], result!)) : null,
   )
 }

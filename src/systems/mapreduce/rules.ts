@@ -5,14 +5,17 @@ import type { MapReduceJob } from './job.ts'
 export const rules = {
   /** The output of a map is on its worker's disk, and lost with it (§3.3). */
   rerunsMapsOfLostWorkers: (): boolean => true,
-  /** An attempt writes to a file of its own (§3.3). */
+  /** An attempt writes to a private temporary file (§3.3). */
   writesTo: (temporary: string, _final: string): string => temporary,
   mayCommit: (committer: AttemptId | null): boolean => committer === null,
-  /** Only the author of a job knows whether its values may be merged early (§4.3). */
+  /** Only the job's author knows whether its values may be merged early (§4.3). */
   combinerOf: (job: MapReduceJob): MapReduceJob['combine'] => job.combine,
-  /** A task that runs again has been counted (§4.9). */
+  /** A re-executed task is not counted again (§4.9). */
   counts: (wasCounted: boolean): boolean => !wasCounted,
-  /** Hadoop's: three failed fetches, and half as many as there are reducers that shuffle. */
+  /**
+   * Hadoop's rule: at least three failed fetches, and at least half the number of shuffling
+   * reducers.
+   */
   isUnfetchable: (failures: number, shuffling: number): boolean => failures >= 3 && 2 * failures >= shuffling,
 }
 

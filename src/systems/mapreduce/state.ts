@@ -17,21 +17,20 @@ export interface MapReduceTask extends BatchTask {
 export interface TaskHistory {
   wasCounted: boolean
   failures: number
-  /** The records at which one attempt has thrown, and those at which two have. */
+  /** Records on which one attempt has thrown (`suspected`) or two have (`skipped`). */
   suspected: readonly number[]
   skipped: readonly number[]
 }
 
-/** A job whose tasks run. */
 export interface RunningJob {
   readonly job: number
   /** The names of its task sets. */
   readonly sets: Readonly<Record<Phase, string>>
   readonly splits: readonly Split[]
   readonly mapOutputs: ({ readonly worker: NodeId; readonly id: string; failedFetches: number } | null)[]
-  /** The reduce attempts that still fetch, each with the worker of every fetch of it that has failed. */
+  /** For each reduce attempt that is still fetching, the source worker of each failed fetch. */
   readonly shuffling: Record<AttemptId, NodeId[]>
-  /** By the names of tasks. */
+  /** By task name. */
   readonly tasks: Record<string, TaskHistory>
   counters: Counters
   isWatched: boolean
@@ -40,13 +39,16 @@ export interface RunningJob {
 /** The state of the master. */
 export interface MapReduceMaster extends BatchMaster<Counters> {
   readonly running: Record<number, RunningJob>
-  /** For each job, how many things it waits for: its time, and jobs whose output it reads; `null` once one of these has failed. */
+  /**
+   * Per job, the number of unmet prerequisites: its submission time and the jobs whose output it
+   * reads. `null` once one of those has failed.
+   */
   readonly awaited: (number | null)[]
 }
 
 export interface MapReduceSettings extends BatchSettings {
   readonly jobs: readonly MapReduceJob[]
-  /** For each job, those that read its output. */
+  /** For each job, the jobs that read its output. */
   readonly readers: readonly (readonly number[])[]
   readonly slowStart: number
   readonly bug: string | undefined

@@ -12,7 +12,7 @@ export type TeraRow = readonly [key: string, value: string]
 const multiplier = 0x2360ed051fc65da44385df649fccf645n
 const increment = 0x4a696d47726179524950202020202001n
 
-const hexOf = (value: bigint | number) => value.toString(16).toUpperCase().padStart(32, '0')
+const toHex = (value: bigint | number) => value.toString(16).toUpperCase().padStart(32, '0')
 
 /** The first rows of Hadoop's TeraGen, byte for byte. */
 export function teraGen(rows: number): TeraRow[] {
@@ -20,14 +20,14 @@ export function teraGen(rows: number): TeraRow[] {
   let random = 0n
   return Array.from({ length: rows }, (_, row) => {
     random = BigInt.asUintN(128, random * multiplier + increment)
-    const digits = hexOf(random)
+    const digits = toHex(random)
     const key = digits.slice(0, 20).replace(/../g, (byte) => String.fromCharCode(Number.parseInt(byte, 16)))
     const filler = digits.slice(20).replace(/./g, '$&$&$&$&')
-    return [key, `\x00\x11${hexOf(row)}\x88\x99\xaa\xbb${filler}\xcc\xdd\xee\xff`]
+    return [key, `\x00\x11${toHex(row)}\x88\x99\xaa\xbb${filler}\xcc\xdd\xee\xff`]
   })
 }
 
-/** Sorts rows. Each reducer gets a range of keys, cut by a `sample` of the rows. */
+/** Sorts rows. Each reducer gets a key range, chosen from a `sample` of the rows. */
 export function teraSort({
   sample,
   ...options
@@ -41,15 +41,18 @@ export function teraSort({
   })
 }
 
-/** What TeraValidate finds: whether the keys rise, and the sum of the rows' CRC-32 in hexadecimal digits. */
+/**
+ * Like TeraValidate: whether the keys are sorted, and the sum of the rows' CRC-32 checksums in
+ * hexadecimal.
+ */
 export function teraValidate(rows: readonly KeyValue[]): { isSorted: boolean; checksum: string } {
   let sum = 0n
   for (const [key, value] of rows) {
     const row = `${key}${value}`
-    sum += BigInt(crc32(new Uint8Array(row.length).map((_, at) => row.charCodeAt(at))))
+    sum += BigInt(crc32(new Uint8Array(row.length).map((_, index) => row.charCodeAt(index))))
   }
   return {
-    isSorted: rows.every(([key], at) => at === 0 || rows[at - 1]![0] <= key),
+    isSorted: rows.every(([key], index) => index === 0 || rows[index - 1]![0] <= key),
     checksum: sum.toString(16),
   }
 }

@@ -1,25 +1,29 @@
 import type { NodeKind } from '../../node/context.ts'
-import { complaintOf, type Records, recordsOf } from '../batch/records.ts'
-import { batchWorker } from '../batch/worker.ts'
-import { type BatchWorker, type Computation, newBatchWorker } from '../batch/worker-state.ts'
+import { concatRecords, type Records, toTaskError } from '../batch/records.ts'
+import { defineBatchWorker } from '../batch/worker.ts'
+import { type BatchWorker, type Computation, createBatchWorker } from '../batch/worker-state.ts'
 import { selectRules } from './bugs.ts'
-import { reducersOf } from './job.ts'
+import { getReducerCount } from './job.ts'
 import {
   BadRecord,
   type Counters,
-  combined,
   type KeyValue,
-  mapped,
-  partitioned,
-  reduced,
+  partitionPairs,
+  runCombiner,
+  runMap,
+  runReduce,
   shuffledRecords,
 } from './operators.ts'
 import type { MapReduceSettings, MapReduceTask } from './state.ts'
 
-function run(task: MapReduceTask, records: Records, { jobs, bug }: MapReduceSettings): Computation<Counters> {
+function runTask(
+  task: MapReduceTask,
+  records: Records,
+  { jobs, bug }: MapReduceSettings,
+): Computation<Counters> {
   const job = jobs[task.job]!
   if (task.phase === 'reduce') {
-    const { pairs, counters } = reduced(job, records as KeyValue[], task.skipped)
+    const { pairs, counters } = runReduce(job, records as KeyValue[], task.skipped)
     return {
       type: 'succeeded',
       regions: [pairs],
@@ -27,27 +31,32 @@ function run(task: MapReduceTask, records: Records, { jobs, bug }: MapReduceSett
       cost: 0,
     }
   }
-  const { pairs, counters } = mapped(job, records, task.skipped)
+  const { pairs, counters } = runMap(job, records, task.skipped)
   const regions =
-    reducersOf(job) === 0 ? [pairs] : partitioned(job, combined(selectRules(bug).combinerOf(job), pairs))
+    getReducerCount(job) === 0
+      ? [pairs]
+      : partitionPairs(job, runCombiner(selectRules(bug).combinerOf(job), pairs))
   return { type: 'succeeded', regions, facts: counters, cost: records.length * (job.costPerRecord ?? 0) }
 }
 
-export const workerNode = batchWorker<BatchWorker, MapReduceSettings, MapReduceTask>('mapreduce-worker', {
-  initial: newBatchWorker,
-  compute(state, task, input, ctx) {
-    if (task.phase === 'reduce') ctx.send(state.master!, { type: 'shuffled', attempt: task.attempt })
-    try {
-      return run(task, recordsOf(input), ctx.options)
-    } catch (error) {
-      return {
-        type: 'failed',
-        error: complaintOf(error),
-        ...(error instanceof BadRecord && { record: error.index }),
+export const workerNode = defineBatchWorker<BatchWorker, MapReduceSettings, MapReduceTask>(
+  'mapreduce-worker',
+  {
+    initial: createBatchWorker,
+    compute(state, task, input, ctx) {
+      if (task.phase === 'reduce') ctx.send(state.master!, { type: 'shuffled', attempt: task.attempt })
+      try {
+        return runTask(task, concatRecords(input), ctx.options)
+      } catch (error) {
+        return {
+          type: 'failed',
+          error: toTaskError(error),
+          ...(error instanceof BadRecord && { record: error.index }),
+        }
       }
-    }
+    },
   },
-})
+)
 
 /** The kind of the workers, for properties. */
 export const mapReduceWorker: NodeKind<BatchWorker> = workerNode

@@ -2,22 +2,25 @@ import { impossible, type Model } from '../../checkers/linearizability/model.ts'
 import type { Property } from '../../checkers/property.ts'
 import { equal } from '../../data/equal.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Wait } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { type Balances, type BankInput, bank } from '../../problems/machines/bank.ts'
-import { everyOperationOf } from '../../workloads/client-progress.ts'
+import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
 import { bankWorkload } from '../../workloads/mixes.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from '../../workloads/pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
 import { selectRules } from './bugs.ts'
-import { newRouter, perform, type Router, type RoutingCtx, type RoutingOptions } from './client.ts'
+import { createRouter, perform, type Router, type RoutingCtx, type RoutingOptions } from './client.ts'
 import type { RangesMessage } from './messages.ts'
 
 export interface RangeBankOptions extends RoutingOptions, PaceOptions {
-  /** What each account holds at first; accounts are keys, and may lie in several ranges. */
+  /** Initial balances. Each account is a key, and accounts may be in different ranges. */
   readonly accounts: Readonly<Balances>
-  /** How many transfers and reads of all balances; 10 unless told. */
+  /**
+   * Number of operations (transfers and reads of all balances).
+   * @defaultValue 10
+   */
   readonly operations?: number
 }
 
@@ -25,13 +28,13 @@ type Ctx = RoutingCtx<RangeBankOptions>
 
 const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range-bank', {
   client: true,
-  initial: ({ driver }) => newRouter(driver),
+  initial: ({ driver }) => createRouter(driver),
   operations(options, random, { self }) {
     const workload = bankWorkload(Object.keys(options.accounts))
-    const pause = pauseDrawer(options)
-    return Array.from({ length: options.operations ?? 10 }, (_, place) => ({
+    const pause = createThinkTimeSampler(options)
+    return Array.from({ length: options.operations ?? 10 }, (_, index) => ({
       after: pause(random),
-      input: workload.next(random, self, place + 1),
+      input: workload.next(random, self, index + 1),
     }))
   },
   *run(state, ctx) {
@@ -59,20 +62,21 @@ const checkOptions = is.options<RangeBankOptions>(
 )
 
 /**
- * Moves money between accounts in several ranges, by two-phase commit: an account that it has locked has voted yes, and the client
- * is the coordinator. Each range keeps its vote in its log, so that no crash of a store loses one; and the client never fails.
+ * A client that transfers money across ranges with two-phase commit. The client is the coordinator
+ * and never fails. Locking an account is its yes vote, which the range's log makes durable across
+ * store crashes.
  */
-export const rangeBank = configured(definition, (options: RangeBankOptions) =>
+export const rangeBank = withParsedOptions(definition, (options: RangeBankOptions) =>
   checkOptions(options, 'rangeBank()'),
 )
 
 function* transact(state: Router, ctx: Ctx, input: BankInput): Wait<unknown> {
   const { accounts } = ctx.options
-  // In one order for all, so that nobody waits in a circle.
+  // Lock in sorted order to avoid circular waits.
   const keys = input.f === 'read' ? Object.keys(accounts).sort() : [input.from, input.to].sort()
   for (;;) {
     const transaction = `${ctx.self}.${state.sequence}`
-    const balances = yield* prepared(state, ctx, keys, transaction)
+    const balances = yield* prepareAll(state, ctx, keys, transaction)
     if (balances === null) {
       ctx.note('a transaction is aborted')
       yield* ctx.sleep(ctx.random.int(ms(5), ms(40)))
@@ -85,8 +89,11 @@ function* transact(state: Router, ctx: Ctx, input: BankInput): Wait<unknown> {
   }
 }
 
-/** Phase 1: what the accounts hold, once all are locked; `null` when one has refused, and the others are free again. */
-function* prepared(
+/**
+ * Phase 1: locks all accounts and returns their balances. If one votes no, unlocks the others and
+ * returns `null`.
+ */
+function* prepareAll(
   state: Router,
   ctx: Ctx,
   keys: readonly string[],
@@ -105,7 +112,10 @@ function* prepared(
   return balances
 }
 
-/** The accounts as one bank, of which every transfer and every read of all balances takes effect at once: for `linearizable`. */
+/**
+ * A sequential model of the bank for `linearizable`, in which transfers and reads of all balances
+ * are atomic.
+ */
 export function bankModel(accounts: Readonly<Balances>): Model<Balances, BankInput, unknown> {
   const machine = bank(accounts)
   return {
@@ -120,6 +130,6 @@ export function bankModel(accounts: Readonly<Balances>): Model<Balances, BankInp
   }
 }
 
-/** Once the stores are whole again, every transfer and every read of the balances returns. */
+/** Liveness: once the stores have healed, every transfer and balance read returns. */
 export const everyTransferReturns = (options: { readonly within?: Micros } = {}): Property =>
-  everyOperationOf(rangeBank, options)
+  createOperationsReturnProperty(rangeBank, options)

@@ -2,18 +2,20 @@ import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { contains } from './routes.ts'
 import { mayServe, type Rules, rules } from './rules.ts'
 
-/** Ranges with one rule broken, by the names that stores, drivers and clients take as `bug`. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option of stores, drivers
+ * and clients.
+ */
 export const rangeBugs = {
   'reads-whatever-the-epoch': {
     id: 'G3',
-    brokenRule:
-      'A read is answered without a look at the epoch of the range, which may have been split since.',
+    brokenRule: 'A read is served without checking the epoch of the range, which may have split since.',
     violates: 'linearizability',
     rules: { mayRead: (range) => range.merging === null && !range.isOver },
   },
   'reads-while-it-is-taken-over': {
     id: 'G5',
-    brokenRule: 'A range that is to be merged answers reads, while the merged one takes writes.',
+    brokenRule: 'A range that is being merged away serves reads while the merged range accepts writes.',
     violates: 'linearizability',
     rules: {
       mayRead: (range, key, version) =>
@@ -23,13 +25,11 @@ export const rangeBugs = {
   },
   'compares-members-before-versions': {
     id: 'G6',
-    brokenRule: 'Of two routes the one whose members changed more often counts as newer.',
+    brokenRule: 'Routes are ordered by configuration number before version.',
     violates: 'every operation returns',
     rules: {
-      isNewer: (one, other) =>
-        one.configuration === other.configuration
-          ? one.version > other.version
-          : one.configuration > other.configuration,
+      isNewer: (a, b) =>
+        a.configuration === b.configuration ? a.version > b.version : a.configuration > b.configuration,
     },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>

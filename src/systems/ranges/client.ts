@@ -1,45 +1,54 @@
 import type { KeyValueInput } from '../../checkers/models/key-value.ts'
 import type { Property } from '../../checkers/property.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { NodeId, ProgramContext, Wait } from '../../node/context.ts'
 import { defineProgram } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import { type ClientProgress, everyOperationOf } from '../../workloads/client-progress.ts'
+import { type ClientProgress, createOperationsReturnProperty } from '../../workloads/client-progress.ts'
 import { keyValueWorkload } from '../../workloads/mixes.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from '../../workloads/pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../workloads/pace.ts'
 import type { Workload } from '../../workloads/workload.ts'
 import { checkWorkload } from '../../workloads/workload.ts'
 import { selectRules } from './bugs.ts'
 import type { DataInput } from './data.ts'
 import type { RangeResponse, RangesMessage } from './messages.ts'
-import { forgetRoute, learnRoute, type Route, routeOf } from './routes.ts'
+import { findRoute, forgetRoute, learnRoute, type Route } from './routes.ts'
 
 /** How a client finds the ranges of its keys. */
 export interface RoutingOptions {
-  /** Whom to ask where keys are. */
+  /** The placement driver, which knows where keys are. */
   readonly driver: NodeId
-  /** How long to wait for an answer, µs; 300 ms unless told. */
+  /**
+   * Response timeout in µs.
+   * @defaultValue 300 ms
+   */
   readonly timeout?: Micros
   /** A planted bug, by its name in `rangeBugs`. */
   readonly bug?: string
 }
 
 export interface RangeClientOptions extends RoutingOptions, PaceOptions {
-  /** What to ask for; `keyValueWorkload()` unless told. */
+  /**
+   * Generates the operations.
+   * @defaultValue `keyValueWorkload()`
+   */
   readonly workload?: Workload<KeyValueInput>
-  /** How many operations; 10 unless told. */
+  /**
+   * Number of operations.
+   * @defaultValue 10
+   */
   readonly operations?: number
 }
 
-/** What a client knows of ranges: it asks the driver only where that fails. */
+/** A client's route cache. The driver is consulted only on a miss. */
 export interface Router extends ClientProgress {
   routes: Route[]
-  /** The number of its latest request, which a retry keeps. */
+  /** Sequence number of the latest request. Retries reuse it. */
   sequence: number
 }
 
-export const newRouter = (driver: NodeId): Router => ({
+export const createRouter = (driver: NodeId): Router => ({
   favourite: driver,
   over: 0,
   planned: 0,
@@ -52,59 +61,64 @@ export type RoutingCtx<Options extends RoutingOptions = RoutingOptions> = Progra
   Options
 >
 
-/** Does something with a key, wherever that is by now. */
+/** Runs an operation on the range that currently holds its key, retrying until it succeeds. */
 export function* perform(state: Router, ctx: RoutingCtx, input: DataInput): Wait<unknown> {
   const { driver, timeout = ms(300) } = ctx.options
   const rules = selectRules(ctx.options.bug)
   const sequence = ++state.sequence
   for (;;) {
-    const route = routeOf(state.routes, input.key)
+    const route = findRoute(state.routes, input.key)
     if (route === undefined) {
       state.favourite = driver
-      const answer = yield* ctx.call(driver, { type: 'locate', key: input.key }, timeout)
-      const found = answer?.type === 'located' ? answer.route : null
+      const response = yield* ctx.call(driver, { type: 'locate', key: input.key }, timeout)
+      const found = response?.type === 'located' ? response.route : null
       if (found === null || !learnRoute(state.routes, found, rules)) yield* ctx.sleep(ms(20))
       continue
     }
     state.favourite = route.leader ?? route.members[0]!
     const { id: range, version } = route
     const request = { type: 'client', range, version, sequence, input } as const
-    const answer = (yield* ctx.call(state.favourite, request, timeout)) as RangeResponse | null
-    if (answer?.type === 'done') return answer.output
-    yield* rerouted(state, route, answer, ctx)
+    const response = (yield* ctx.call(state.favourite, request, timeout)) as RangeResponse | null
+    if (response?.type === 'done') return response.output
+    yield* updateRoute(state, route, response, ctx)
   }
 }
 
-/** Makes the best of an answer that is none. */
-function* rerouted(state: Router, route: Route, answer: RangeResponse | null, ctx: RoutingCtx): Wait<void> {
-  if (answer?.type === 'epochNotMatch') {
+/** Updates the route cache after a timeout or an error response. */
+function* updateRoute(
+  state: Router,
+  route: Route,
+  response: RangeResponse | null,
+  ctx: RoutingCtx,
+): Wait<void> {
+  if (response?.type === 'epochNotMatch') {
     ctx.note('a client learns that its route is old')
     forgetRoute(state.routes, route.id)
-    const { current } = answer
-    // Where it is merged, or not the key's any more, the driver has to tell.
+    const { current } = response
+    // If the range was merged or no longer holds the key, the next attempt asks the driver.
     if (current.version > route.version)
       learnRoute(state.routes, { ...route, ...current }, selectRules(ctx.options.bug))
     yield* ctx.sleep(ms(5))
     return
   }
-  const hint = answer?.type === 'notLeader' ? answer.leader : null
-  const at = route.members.indexOf(state.favourite)
-  const next = hint ?? route.members[at + 1]
+  const hint = response?.type === 'notLeader' ? response.leader : null
+  const memberIndex = route.members.indexOf(state.favourite)
+  const next = hint ?? route.members[memberIndex + 1]
   forgetRoute(state.routes, route.id)
-  // Once all have been asked, it may have moved.
+  // After trying all members, leave the route dropped: the range may have moved.
   if (next !== undefined && next !== state.favourite) state.routes.push({ ...route, leader: next })
   if (hint === null) yield* ctx.sleep(ms(10))
 }
 
 const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('range-client', {
   client: true,
-  initial: ({ driver }) => newRouter(driver),
+  initial: ({ driver }) => createRouter(driver),
   operations(options, random, { self }) {
     const { workload = keyValueWorkload(), operations = 10 } = options
-    const pause = pauseDrawer(options)
-    return Array.from({ length: operations }, (_, place) => ({
+    const pause = createThinkTimeSampler(options)
+    return Array.from({ length: operations }, (_, index) => ({
       after: pause(random),
-      input: workload.next(random, self, place + 1),
+      input: workload.next(random, self, index + 1),
     }))
   },
   *run(state, ctx) {
@@ -131,11 +145,14 @@ const checkOptions = is.options<RangeClientOptions>(
   ['driver'],
 )
 
-/** Reads and writes keys that lie in ranges, and finds these by routes that may be out of date. */
-export const rangeClient = configured(definition, (options: RangeClientOptions) =>
+/**
+ * A client that reads and writes keys, locating their ranges through a route cache that may be
+ * stale.
+ */
+export const rangeClient = withParsedOptions(definition, (options: RangeClientOptions) =>
   checkOptions(options, 'rangeClient()'),
 )
 
-/** Once the stores are whole again, every operation of their clients returns. */
+/** Liveness: once the stores have healed, every client operation returns. */
 export const everyRangeOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
-  everyOperationOf(rangeClient, options)
+  createOperationsReturnProperty(rangeClient, options)

@@ -2,7 +2,7 @@ import type { KeyValueInput } from '../../checkers/models/key-value.ts'
 import { getField, setField } from '../../data/kind.ts'
 import { contains } from './routes.ts'
 
-/** What stands under a key: a list, and who has locked it. */
+/** A key's value, which is a list, and its transaction lock. */
 interface Entry {
   readonly values: readonly unknown[]
   /** The transaction that has prepared here, until it commits or aborts. */
@@ -12,10 +12,16 @@ interface Entry {
 /** The entries of a range by key. */
 export type Data = Record<string, Entry>
 
-/** Reads and writes of one key, and the steps of a transaction there, of which others hear nothing before it is over. */
+/**
+ * Single-key reads and writes, and the two-phase commit steps on a key. A transaction's write is
+ * invisible until it commits.
+ */
 export type DataInput =
   | (KeyValueInput & { readonly key: string })
-  /** Votes yes by locking the key, and returns what it holds; `null`, which is a no, while another has it. */
+  /**
+   * Votes yes by locking the key and returning its value, or no (`null`) if another transaction
+   * holds the lock.
+   */
   | { readonly f: 'prepare'; readonly key: string; readonly transaction: string }
   | {
       readonly f: 'commit'
@@ -25,21 +31,21 @@ export type DataInput =
     }
   | { readonly f: 'abort'; readonly key: string; readonly transaction: string }
 
-const nothing: Entry = Object.freeze({ values: Object.freeze([]), lock: null })
+const emptyEntry: Entry = Object.freeze({ values: Object.freeze([]), lock: null })
 
 export const emptyData = (): Data => ({})
 
-export function readFrom(data: Data, { key }: Pick<DataInput, 'key'>): readonly unknown[] {
-  return [...(getField(data, key) ?? nothing).values]
+export function readKey(data: Data, { key }: Pick<DataInput, 'key'>): readonly unknown[] {
+  return [...(getField(data, key) ?? emptyEntry).values]
 }
 
-/** Changes an entry, and returns what the client is told. */
-export function performOn(data: Data, input: DataInput): readonly unknown[] | null {
+/** Applies an operation and returns its output. */
+export function applyToData(data: Data, input: DataInput): readonly unknown[] | null {
   const { key } = input
-  const { values, lock } = getField(data, key) ?? nothing
+  const { values, lock } = getField(data, key) ?? emptyEntry
   switch (input.f) {
     case 'read':
-      return readFrom(data, input)
+      return readKey(data, input)
     case 'write':
       setField(data, key, { values: [...input.value], lock })
       return null
@@ -65,9 +71,9 @@ export function dataBetween(data: Data, start: string, end: string | null): Data
   return Object.fromEntries(Object.entries(data).filter(([key]) => contains({ start, end }, key)))
 }
 
-/** In order of keys, so that all replicas hold the same. */
-export function united(one: Data, other: Data): Data {
+/** Combines two ranges' data, sorted by key so that all replicas hold identical objects. */
+export function mergeData(left: Data, right: Data): Data {
   return Object.fromEntries(
-    Object.entries({ ...one, ...other }).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)),
+    Object.entries({ ...left, ...right }).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)),
   )
 }

@@ -1,42 +1,60 @@
 import { type Micros, ms } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { selectRules } from './bugs.ts'
-import type { Order, RangeReport, RangesMessage, RouteRequest } from './messages.ts'
-import { learnRoute, type Route, routeOf } from './routes.ts'
+import type { DriverOrder, RangeReport, RangesMessage, RouteRequest } from './messages.ts'
+import { findRoute, learnRoute, type Route } from './routes.ts'
 
-/** An order of the driver that is planned; the ranges are those that have some keys then. */
+/** A scripted driver action. It applies to the ranges that hold the given keys at that time. */
 export type Step = { readonly at: Micros } & (
   | { readonly type: 'split'; readonly key: string }
-  /** Merges the range of a key into that of another, next to it. */
+  /** Merges the range of `key` into the adjacent range of `into`. */
   | { readonly type: 'merge'; readonly key: string; readonly into: string }
   | { readonly type: 'move'; readonly key: string; readonly members: readonly NodeId[] }
   | { readonly type: 'lead'; readonly key: string; readonly to: NodeId }
 )
 
-/** When a placement driver splits, merges and moves ranges. */
+/** Options of `placementDriver`. */
 export interface PlacementDriverOptions {
   /** The stores among which ranges are balanced. */
   readonly stores: readonly NodeId[]
-  /** How often it looks at what leaders have reported, µs; 200 ms unless told. */
+  /**
+   * How often it evaluates the leaders' reports, in µs.
+   * @defaultValue 200 ms
+   */
   readonly every?: Micros
-  /** From how many requests between two reports a range is split; never unless told. */
+  /**
+   * Split a range that gets at least this many requests between two reports.
+   * @defaultValue never
+   */
   readonly splitFrom?: number
-  /** Up to how many requests two neighbours have between two reports if they are merged; never unless told. */
+  /**
+   * Merge two neighbours that together get at most this many requests between two reports.
+   * @defaultValue never
+   */
   readonly mergeUpTo?: number
-  /** Whether it moves replicas and leaders from stores that have more to those that have less; false unless told. */
+  /**
+   * Balance replicas and leaders across the stores.
+   * @defaultValue false
+   */
   readonly balances?: boolean
-  /** How many orders to draw over the first half of the run; none unless told. */
+  /**
+   * Number of random splits, merges, moves and leader transfers to order, one per `every`.
+   * @defaultValue 0
+   */
   readonly draws?: number
-  /** What it orders when, by its clock. */
+  /** Scripted actions, timed by the driver's clock. */
   readonly steps?: readonly Step[]
   /** A planted bug, by its name in `rangeBugs`. */
   readonly bug?: string
 }
 
-/** What the driver knows of ranges: by hearsay alone, so that it may forget all and be wrong without harm. */
+/**
+ * State of a placement driver. It comes solely from reports, so losing it or being out of date is
+ * harmless.
+ */
 export interface PlacementDriver {
   routes: Route[]
   /** By range, the last report of its leader. */
@@ -54,10 +72,10 @@ const definition = defineNode<
   initial: () => ({ routes: [], reports: {} }),
   boot(_state, ctx) {
     const { steps = [], draws = 0 } = ctx.options
-    for (const [place, { at }] of steps.entries())
-      if (at >= ctx.now) ctx.after(at - ctx.now, 'step', String(place))
-    if (draws > 0) ctx.after(everyOf(ctx), 'draw', String(draws))
-    ctx.after(everyOf(ctx), 'look')
+    for (const [index, { at }] of steps.entries())
+      if (at >= ctx.now) ctx.after(at - ctx.now, 'step', String(index))
+    if (draws > 0) ctx.after(checkInterval(ctx), 'draw', String(draws))
+    ctx.after(checkInterval(ctx), 'look')
   },
   on: {
     report(state, { route, keys, requests }, ctx) {
@@ -65,22 +83,22 @@ const definition = defineNode<
       state.reports[route.id] = { keys, requests }
     },
     locate(state, { key }: RouteRequest, ctx) {
-      ctx.reply({ type: 'located', route: routeOf(state.routes, key) ?? null })
+      ctx.reply({ type: 'located', route: findRoute(state.routes, key) ?? null })
     },
   },
   timeout: {
     look(state, ctx) {
-      ctx.after(everyOf(ctx), 'look')
-      for (const order of ordersByLoad(state, ctx.options)) give(state, order, ctx)
+      ctx.after(checkInterval(ctx), 'look')
+      for (const order of ordersByLoad(state, ctx.options)) sendOrder(state, order, ctx)
     },
-    draw(state, ctx, left) {
-      if (left !== '1') ctx.after(everyOf(ctx), 'draw', String(Number(left) - 1))
-      const order = drawn(state, ctx)
-      if (order !== null) give(state, order, ctx)
+    draw(state, ctx, remaining) {
+      if (remaining !== '1') ctx.after(checkInterval(ctx), 'draw', String(Number(remaining) - 1))
+      const order = randomOrder(state, ctx)
+      if (order !== null) sendOrder(state, order, ctx)
     },
-    step(state, ctx, place) {
-      const order = orderFor(state, ctx.options.steps![Number(place)]!)
-      if (order !== null) give(state, order, ctx)
+    step(state, ctx, index) {
+      const order = stepToOrder(state, ctx.options.steps![Number(index)]!)
+      if (order !== null) sendOrder(state, order, ctx)
     },
   },
 })
@@ -108,79 +126,82 @@ const checkOptions = is.options<PlacementDriverOptions>(
   ['stores'],
 )
 
-/** A placement driver: it hears of ranges from their leaders, tells clients where they are, and has them split, merge and move. */
-export const placementDriver = configured(definition, (options: PlacementDriverOptions) =>
+/**
+ * A placement driver. It collects reports from range leaders, serves routes to clients, and orders
+ * splits, merges and moves.
+ */
+export const placementDriver = withParsedOptions(definition, (options: PlacementDriverOptions) =>
   checkOptions(options, 'placementDriver()'),
 )
 
-const everyOf = ({ options }: Ctx): Micros => options.every ?? ms(200)
+const checkInterval = ({ options }: Ctx): Micros => options.every ?? ms(200)
 
-function give({ routes }: PlacementDriver, order: Order, ctx: Ctx): void {
+function sendOrder({ routes }: PlacementDriver, order: DriverOrder, ctx: Ctx): void {
   const leader = routes.find(({ id }) => id === order.range)?.leader
   if (leader) ctx.send(leader, order)
 }
 
-function mergeInto(route: Route, target: Route): Order {
+function createMergeOrder(route: Route, target: Route): DriverOrder {
   const { id: range, version } = route
   return { type: 'merge', range, version, into: target.id, intoVersion: target.version }
 }
 
-function orderFor({ routes }: PlacementDriver, step: Step): Order | null {
-  const route = routeOf(routes, step.key)
+function stepToOrder({ routes }: PlacementDriver, step: Step): DriverOrder | null {
+  const route = findRoute(routes, step.key)
   if (route === undefined) return null
-  const known = { range: route.id, version: route.version }
-  if (step.type === 'split') return { type: 'split', ...known }
-  if (step.type === 'move') return { type: 'move', ...known, members: step.members }
-  if (step.type === 'lead') return { type: 'lead', ...known, to: step.to }
-  const target = routeOf(routes, step.into)
-  return target === undefined || target === route ? null : mergeInto(route, target)
+  const rangeRef = { range: route.id, version: route.version }
+  if (step.type === 'split') return { type: 'split', ...rangeRef }
+  if (step.type === 'move') return { type: 'move', ...rangeRef, members: step.members }
+  if (step.type === 'lead') return { type: 'lead', ...rangeRef, to: step.to }
+  const target = findRoute(routes, step.into)
+  return target === undefined || target === route ? null : createMergeOrder(route, target)
 }
 
-function drawn({ routes }: PlacementDriver, { random, options }: Ctx): Order | null {
+function randomOrder({ routes }: PlacementDriver, { random, options }: Ctx): DriverOrder | null {
   if (routes.length === 0) return null
-  const place = random.int(0, routes.length - 1)
-  const route = routes[place]!
-  const known = { range: route.id, version: route.version }
+  const index = random.int(0, routes.length - 1)
+  const route = routes[index]!
+  const rangeRef = { range: route.id, version: route.version }
   const kind = random.int(1, 4)
-  if (kind === 1) return { type: 'split', ...known }
-  if (kind === 2) return { type: 'lead', ...known, to: random.pick(route.members) }
+  if (kind === 1) return { type: 'split', ...rangeRef }
+  if (kind === 2) return { type: 'lead', ...rangeRef, to: random.pick(route.members) }
   if (kind === 3)
-    return { type: 'move', ...known, members: random.sample(options.stores, route.members.length) }
-  const neighbour = routes[place + 1] ?? routes[place - 1]
-  return neighbour === undefined ? null : mergeInto(route, neighbour)
+    return { type: 'move', ...rangeRef, members: random.sample(options.stores, route.members.length) }
+  const neighbour = routes[index + 1] ?? routes[index - 1]
+  return neighbour === undefined ? null : createMergeOrder(route, neighbour)
 }
 
-function* ordersByLoad(driver: PlacementDriver, options: PlacementDriverOptions): Generator<Order> {
+function* ordersByLoad(driver: PlacementDriver, options: PlacementDriverOptions): Generator<DriverOrder> {
   const { splitFrom = Number.POSITIVE_INFINITY, mergeUpTo = -1, balances = false } = options
   const { routes, reports } = driver
-  const requestsOf = ({ id }: Route) => reports[id]?.requests ?? 0
+  const requestCount = ({ id }: Route) => reports[id]?.requests ?? 0
   for (const route of routes)
-    if (requestsOf(route) >= splitFrom && (reports[route.id]?.keys ?? 0) > 1)
+    if (requestCount(route) >= splitFrom && (reports[route.id]?.keys ?? 0) > 1)
       yield { type: 'split', range: route.id, version: route.version }
-  const quiet = routes.findIndex((route, place) => {
-    const next = routes[place + 1]
-    return next !== undefined && requestsOf(route) + requestsOf(next) <= mergeUpTo
+  const quiet = routes.findIndex((route, index) => {
+    const next = routes[index + 1]
+    return next !== undefined && requestCount(route) + requestCount(next) <= mergeUpTo
   })
-  if (quiet >= 0) yield mergeInto(routes[quiet + 1]!, routes[quiet]!)
-  const move = balances ? balancing(routes, options.stores) : null
+  if (quiet >= 0) yield createMergeOrder(routes[quiet + 1]!, routes[quiet]!)
+  const move = balances ? nextBalancingOrder(routes, options.stores) : null
   if (move !== null) yield move
 }
 
-/** One step towards stores that have as many replicas each, and then as many leaders. */
-function balancing(routes: readonly Route[], stores: readonly NodeId[]): Order | null {
-  const count = (isThere: (route: Route, store: NodeId) => boolean) => {
-    const counts = stores.map((store) => routes.filter((route) => isThere(route, store)).length)
+/** One step towards equal replica counts per store, and after that towards equal leader counts. */
+function nextBalancingOrder(routes: readonly Route[], stores: readonly NodeId[]): DriverOrder | null {
+  const findImbalance = (isOnStore: (route: Route, store: NodeId) => boolean) => {
+    const counts = stores.map((store) => routes.filter((route) => isOnStore(route, store)).length)
     const [most, least] = [Math.max(...counts), Math.min(...counts)]
     return most - least < 2 ? null : [stores[counts.indexOf(most)]!, stores[counts.indexOf(least)]!]
   }
-  const replicas = count(({ members }, store) => members.includes(store))
+  const replicas = findImbalance(({ members }, store) => members.includes(store))
   if (replicas !== null) {
     const [from, to] = replicas as [NodeId, NodeId]
     const route = routes.find(({ members }) => members.includes(from) && !members.includes(to))!
     const members = route.members.map((member) => (member === from ? to : member))
     return { type: 'move', range: route.id, version: route.version, members }
   }
-  const leaders = count(({ leader }, store) => leader === store)
+  const leaders = findImbalance(({ leader }, store) => leader === store)
   if (leaders === null) return null
   const [from, to] = leaders as [NodeId, NodeId]
   const route = routes.find(({ leader, members }) => leader === from && members.includes(to))

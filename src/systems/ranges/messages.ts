@@ -1,52 +1,54 @@
 import type { NodeId } from '../../node/context.ts'
-import type { ClientCommand, Merged, Range } from './range.ts'
+import type { ClientCommand, MergeResult, Range } from './range.ts'
 import type { KeySpan, Route } from './routes.ts'
 
-/** What a client asks of the store that it takes for the leader of a range. */
+/** A client request to the presumed leader of a range. */
 export type RangeRequest = Omit<ClientCommand, 'client'> & { readonly range: string }
 
 export type RangeResponse =
   | { readonly type: 'done'; readonly output: unknown }
-  /** The range is not as the client knows it: what it is now. */
+  /** The client's route is stale; `current` describes the range as it is now. */
   | { readonly type: 'epochNotMatch'; readonly current: KeySpan & Pick<Route, 'id' | 'version'> }
   | { readonly type: 'notLeader'; readonly leader: NodeId | null }
-  /** The store has no such range, or no more. */
+  /** The store has no replica of the range. */
   | { readonly type: 'unknownRange' }
 
-/** Where clients and the driver ask each other about keys. */
+/** A client's lookup of a key's route at the driver. */
 export type RouteRequest = { readonly type: 'locate'; readonly key: string }
 export type RouteResponse = { readonly type: 'located'; readonly route: Route | null }
 
-/** Leaders tell the driver of their ranges, as a heartbeat. */
+/** A range leader's heartbeat to the driver. */
 export interface RangeReport {
   readonly type: 'report'
   readonly route: Route
-  /** How many keys it has. */
+  /** Number of keys in the range. */
   readonly keys: number
-  /** How many requests have come since the last report. */
+  /** Number of requests since the last report. */
   readonly requests: number
 }
 
-/** What the driver wants of the leader of a range, as long as that has this version. */
-export type Order = { readonly range: string; readonly version: number } & (
+/** A driver command to a range's leader. It is ignored unless the range still has `version`. */
+export type DriverOrder = { readonly range: string; readonly version: number } & (
   | { readonly type: 'split' }
   | { readonly type: 'merge'; readonly into: string; readonly intoVersion: number }
   | { readonly type: 'move'; readonly members: readonly NodeId[] }
   | { readonly type: 'lead'; readonly to: NodeId }
 )
 
-/** What stores say to each other: a range that is to be merged, and ranges that are over. */
+/**
+ * Messages between stores: merge requests, their results, and notices that a range was merged away.
+ */
 export type StoreMessage =
   | { readonly type: 'takeOver'; readonly into: string; readonly version: number; readonly source: Range }
-  | Merged
+  | MergeResult
   | { readonly type: 'rangeIsOver'; readonly range: string; readonly absorbed: readonly string[] }
 
-/** Everything that stores, the driver and clients say. */
+/** All messages between stores, the driver and clients. */
 export type RangesMessage =
   | RangeRequest
   | RangeResponse
   | RouteRequest
   | RouteResponse
   | RangeReport
-  | Order
+  | DriverOrder
   | StoreMessage

@@ -8,24 +8,33 @@ import type { RaftOptions } from '../../protocols/raft/options.ts'
 import { selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
-/** How a store of ranges is set up. */
+/** Options of `rangeStore`. */
 export interface RangeStoreOptions
   extends Pick<RaftOptions, 'heartbeat' | 'reads' | 'driftBound' | 'snapshotThreshold'> {
-  /** As of `raft`; 300–600 ms unless told, as each range has heartbeats of its own. */
+  /**
+   * As for `raft`, but longer because each range has its own heartbeats.
+   * @defaultValue 300–600 ms
+   */
   readonly electionTimeout?: RaftOptions['electionTimeout']
-  /** Whom leaders tell of their ranges. */
+  /** The placement driver to which leaders report. */
   readonly driver: NodeId
-  /** The first keys of the ranges that are there from the beginning, in order; one range of all keys unless told. */
+  /** Sorted split keys of the initial ranges. By default one range holds all keys. */
   readonly splits?: readonly string[]
-  /** How many stores have a replica of each range; 3 unless told. */
+  /**
+   * Replicas per range.
+   * @defaultValue 3
+   */
   readonly replicas?: number
-  /** How often a leader reports, and goes on with a merge, µs; 100 ms unless told. */
+  /**
+   * How often a leader reports to the driver and retries a pending merge, in µs.
+   * @defaultValue 100 ms
+   */
   readonly reportEvery?: Micros
   /** A planted bug, by its name in `rangeBugs`. */
   readonly bug?: string
 }
 
-/** The options of a store with nothing left open. */
+/** Store options with defaults filled in. */
 export interface StoreSettings {
   readonly driver: NodeId
   readonly splits: readonly string[]
@@ -51,12 +60,15 @@ const checkOptions = is.options<RangeStoreOptions>(
   ['driver'],
 )
 
-/** @throws UsageError for options that make no sense. */
+/**
+ * Validates the options and fills in defaults.
+ * @throws UsageError if an option is invalid.
+ */
 export function resolveRangeStoreOptions(options: RangeStoreOptions): StoreSettings {
   checkOptions(options, 'rangeStore()')
   const { driver, splits = [], replicas = 3, reportEvery = ms(100), bug, ...group } = options
   const electionTimeout = group.electionTimeout ?? [ms(300), ms(600)]
-  if (splits.some((key, place) => key <= (splits[place - 1] ?? '')))
+  if (splits.some((key, index) => key <= (splits[index - 1] ?? '')))
     throw invalid(
       `Expected rangeStore({ splits }) to be keys in order, such as ['g', 'p'], got ${formatValue(splits)}.`,
     )
@@ -67,7 +79,8 @@ export function resolveRangeStoreOptions(options: RangeStoreOptions): StoreSetti
     replicas,
     reportEvery,
     rules,
-    // Who is newly a member belongs to nobody, and so waits for the snapshot that every group begins with.
+    // A placeholder membership keeps a new replica passive until it receives the group's initial
+    // snapshot.
     group: {
       ...group,
       electionTimeout,

@@ -1,18 +1,18 @@
 import type { NodeId } from '../../node/context.ts'
 
-/** How far a range has come: splits and merges raise its version, changes of its members the other number. */
+/** A range's epoch. Splits and merges raise `version`; membership changes raise `configuration`. */
 export interface Epoch {
   readonly version: number
   readonly configuration: number
 }
 
-/** The keys from `start` up to `end`, without it; to the last one where it is `null`. */
+/** The half-open key interval [start, end). A `null` end is unbounded. */
 export interface KeySpan {
   readonly start: string
   readonly end: string | null
 }
 
-/** Where a range was found: what drivers and clients know of it, which may be out of date. */
+/** A possibly stale record of a range's keys and location, as cached by drivers and clients. */
 export interface Route extends KeySpan, Epoch {
   readonly id: string
   readonly members: readonly NodeId[]
@@ -23,30 +23,33 @@ export function contains({ start, end }: KeySpan, key: string): boolean {
   return key >= start && (end === null || key < end)
 }
 
-export function overlap(one: KeySpan, other: KeySpan): boolean {
-  return (one.end === null || other.start < one.end) && (other.end === null || one.start < other.end)
+export function spansOverlap(a: KeySpan, b: KeySpan): boolean {
+  return (a.end === null || b.start < a.end) && (b.end === null || a.start < b.end)
 }
 
-export function routeOf(routes: readonly Route[], key: string): Route | undefined {
+export function findRoute(routes: readonly Route[], key: string): Route | undefined {
   return routes.find((route) => contains(route, key))
 }
 
-/** Takes in what was heard of a range, in place of what was known of it and of all that overlaps it; nothing changes if some of that is newer. */
+/**
+ * Caches a route in place of those with the same id or overlapping keys. Returns false, changing
+ * nothing, if one of them is newer.
+ */
 export function learnRoute(
   routes: Route[],
-  heard: Route,
-  rules: { isNewer(one: Epoch, other: Epoch): boolean },
+  reported: Route,
+  rules: { isNewer(a: Epoch, b: Epoch): boolean },
 ): boolean {
-  const replaced = routes.filter((route) => route.id === heard.id || overlap(route, heard))
-  if (replaced.some((route) => rules.isNewer(route, heard))) return false
+  const replaced = routes.filter((route) => route.id === reported.id || spansOverlap(route, reported))
+  if (replaced.some((route) => rules.isNewer(route, reported))) return false
   const others = routes.filter((route) => !replaced.includes(route))
-  routes.splice(0, routes.length, ...others, heard)
+  routes.splice(0, routes.length, ...others, reported)
   routes.sort((a, b) => (a.start < b.start ? -1 : 1))
   return true
 }
 
-/** Forgets where a range was, as it is not there any more. */
+/** Drops a stale route. */
 export function forgetRoute(routes: Route[], id: string): void {
-  const at = routes.findIndex((route) => route.id === id)
-  if (at >= 0) routes.splice(at, 1)
+  const index = routes.findIndex((route) => route.id === id)
+  if (index >= 0) routes.splice(index, 1)
 }

@@ -7,28 +7,25 @@ export interface ServingRange extends KeySpan {
   readonly isOver: boolean
 }
 
-/** What the safety and the progress of ranges hang on, each rule by itself, so that it can be seen what happens without it. */
+/** The safety and liveness rules of ranges that planted bugs break. */
 export const rules = {
-  /** Of two epochs the one of the later version is newer, whatever became of the members since (TiKV, PR 8558). */
-  isNewer(one: Epoch, other: Epoch): boolean {
-    return one.version === other.version
-      ? one.configuration > other.configuration
-      : one.version > other.version
+  /** Epochs are ordered by version first and configuration second (TiKV, PR 8558). */
+  isNewer(a: Epoch, b: Epoch): boolean {
+    return a.version === b.version ? a.configuration > b.configuration : a.version > b.version
   },
 
   /**
-   * Whether a range answers a read, asked as the read is answered and not as it comes: the client knows the range as it is now, and
-   * nobody is about to take it over.
+   * A range serves a read only if the client's version is current and no merge is pending. This is
+   * checked when the read executes, not when it arrives.
    */
   mayRead(range: ServingRange, key: string, version: number): boolean {
     return mayServe(range, key, version)
   },
 }
 
-/** The rules as one that breaks some of them has to provide them. */
 export type Rules = typeof rules
 
-/** Whether a range serves a client that knows it by a version. */
+/** Whether a range may serve `key` to a client whose route has `version`. */
 export function mayServe(range: ServingRange, key: string, version: number): boolean {
   return range.version === version && range.merging === null && !range.isOver && contains(range, key)
 }

@@ -3,23 +3,23 @@ import { type Rules, rules } from './rules.ts'
 
 const violates = 'mutual exclusion at the store'
 
-/** Redlock with one rule broken, by the names that the option `bug` of instances takes. */
+/** Planted bugs, each of which breaks one rule. Select one with the `bug` option of instances. */
 export const redlockBugs = {
   'deletes-any-key': {
     id: 'L3',
-    brokenRule: 'A key is deleted for whoever asks, though another has set it since.',
+    brokenRule: 'Any client can delete a key, even if another client has set it since.',
     violates,
     rules: { mayDelete: () => true },
   },
   'comes-back-empty': {
     id: 'L5',
-    brokenRule: 'An instance that restarts without its keys takes part at once.',
+    brokenRule: 'An instance that restarts without its keys grants locks at once.',
     violates,
     rules: { staysAway: () => 0 },
   },
   'expires-by-the-time-of-day': {
     id: 'L6',
-    brokenRule: 'Keys expire by a clock that somebody may set.',
+    brokenRule: 'Keys expire by the wall clock, which can jump.',
     violates,
     rules: { clock: ({ now }) => now },
   },

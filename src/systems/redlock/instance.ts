@@ -1,13 +1,13 @@
 import { getField, setField } from '../../data/kind.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { type RedlockBug, redlockBugs, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
-/** How an instance of Redlock is set up; all of it optional. */
+/** Options of `redlockInstance`. */
 export interface InstanceOptions {
   /**
    * The longest that a key may live, in µs. A client that asks for longer is granted this much.
@@ -23,14 +23,14 @@ interface Settings {
   readonly rules: Rules
 }
 
-/** A server that keeps keys for a while; a restart loses them. */
+/** State of a Redlock instance: expiring keys, which a restart loses. */
 export interface Instance {
   keys: Record<string, { readonly value: string; readonly until: Micros }>
-  /** It has granted keys before it restarted, perhaps. */
+  /** Whether the instance has started before, and so may have granted keys that it has lost. */
   hasRun: boolean
-  /** Until when it grants none. */
+  /** The end of the delay after a restart, during which it grants nothing. */
   awayUntil: Micros
-  /** How often a key was set: greater each time. */
+  /** Counts grants; used as the fencing token. */
   token: number
 }
 
@@ -53,10 +53,10 @@ const instance = defineNode<Instance, InstanceMessage, Settings>('redlock-instan
   on: {
     setIfAbsent(state, { key, value, ttl }, ctx) {
       if (ctx.steadyNow < state.awayUntil) return
-      const now = timeOf(ctx)
-      const known = getField(state.keys, key)
-      if (known !== undefined && known.until > now && known.value !== value) return
-      if (known?.value !== value) state.token++
+      const now = readExpiryClock(ctx)
+      const existing = getField(state.keys, key)
+      if (existing !== undefined && existing.until > now && existing.value !== value) return
+      if (existing?.value !== value) state.token++
       // After a restart the instance waits only for `longestTtl`, so no grant may last longer.
       const granted = Math.min(ttl, ctx.options.longestTtl)
       if (granted < ttl) ctx.note('a key gets a shorter ttl than requested')
@@ -64,8 +64,8 @@ const instance = defineNode<Instance, InstanceMessage, Settings>('redlock-instan
       ctx.reply({ type: 'set', value, token: state.token, ...(granted < ttl && { ttl: granted }) })
     },
     deleteIf(state, { key, value }, ctx) {
-      const known = getField(state.keys, key)
-      if (known !== undefined && ctx.options.rules.mayDelete(known.value, value)) delete state.keys[key]
+      const existing = getField(state.keys, key)
+      if (existing !== undefined && ctx.options.rules.mayDelete(existing.value, value)) delete state.keys[key]
     },
   },
 })
@@ -76,11 +76,11 @@ const checkOptions = is.options<InstanceOptions>({
 })
 
 /** One of the independent servers on which Redlock sets its keys. */
-export const redlockInstance = configured(instance, (options: InstanceOptions): Settings => {
+export const redlockInstance = withParsedOptions(instance, (options: InstanceOptions): Settings => {
   const { longestTtl = seconds(10), bug } = checkOptions(options, 'redlockInstance()')
   return { longestTtl, rules: selectRules(bug) }
 })
 
-function timeOf(ctx: Ctx): Micros {
+function readExpiryClock(ctx: Ctx): Micros {
   return ctx.options.rules.clock(ctx)
 }

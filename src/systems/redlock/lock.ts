@@ -1,16 +1,16 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import { sureLength, validateDriftBound } from '../../problems/leases.ts'
+import { computeSafeLeaseDuration, validateDriftBound } from '../../problems/leases.ts'
 import type { LockAnswer, LockRequest } from '../../problems/locks.ts'
 import type { InstanceMessage } from './instance.ts'
 
-/** How a client of Redlock is set up. */
+/** Options of `redlock`. */
 export interface RedlockOptions {
-  /** Five instances that know nothing of each other; or one, which then numbers its grants. */
+  /** Independent instances, typically five. A single instance also provides fencing tokens. */
   readonly instances: readonly NodeId[]
   /** The requested lifetime of the key in µs. @defaultValue 10 s */
   readonly ttl?: Micros
@@ -20,7 +20,7 @@ export interface RedlockOptions {
   readonly driftBound?: number
 }
 
-/** A client of Redlock. */
+/** State of a Redlock client. */
 export interface Redlock {
   attempts: number
   current: {
@@ -29,6 +29,7 @@ export interface Redlock {
     /** Unique as long as the client keeps its disk. Real clients use a random value. */
     readonly value: string
     readonly began: Micros
+    /** Instances that have granted the key. */
     by: NodeId[]
     /** The shortest grant, if an instance granted less than `ttl`. */
     shortenedTtl?: Micros
@@ -56,11 +57,11 @@ const definition = defineNode<Redlock, LockRequest | LockAnswer | InstanceMessag
           )
         // A pending retry would replace this attempt, even after it has succeeded.
         ctx.cancel('again')
-        attempt(state, name, ctx.caller, ctx)
+        startAttempt(state, name, ctx.caller, ctx)
       },
       unlock(state, { name }, ctx) {
         if (state.current?.name === name) {
-          letGo(state, ctx)
+          releaseKeys(state, ctx)
           ctx.cancel('again')
           ctx.cancel('over')
         }
@@ -72,11 +73,12 @@ const definition = defineNode<Redlock, LockRequest | LockAnswer | InstanceMessag
         if (current?.value !== value || current.isHeld || current.by.includes(ctx.from)) return
         current.by.push(ctx.from)
         if (granted !== undefined) current.shortenedTtl = Math.min(granted, current.shortenedTtl ?? granted)
-        const left = sureLength(current.shortenedTtl ?? ttl, driftBound) - (ctx.steadyNow - current.began)
-        if (2 * current.by.length <= instances.length || left <= 0) return
+        const remaining =
+          computeSafeLeaseDuration(current.shortenedTtl ?? ttl, driftBound) - (ctx.steadyNow - current.began)
+        if (2 * current.by.length <= instances.length || remaining <= 0) return
         current.isHeld = true
         ctx.cancel('giveUp')
-        ctx.after(left, 'over')
+        ctx.after(remaining, 'over')
         const { name, caller } = current
         ctx.replyTo(caller, { type: 'locked', name, token: instances.length === 1 ? token : null })
       },
@@ -84,12 +86,12 @@ const definition = defineNode<Redlock, LockRequest | LockAnswer | InstanceMessag
     timeout: {
       giveUp(state, ctx) {
         const { name, caller } = state.current!
-        letGo(state, ctx)
+        releaseKeys(state, ctx)
         state.current = { name, caller, value: '', began: 0, by: [], isHeld: false }
         ctx.after([ms(1), ms(100)], 'again')
       },
       again(state, ctx) {
-        if (state.current !== null) attempt(state, state.current.name, state.current.caller, ctx)
+        if (state.current !== null) startAttempt(state, state.current.name, state.current.caller, ctx)
       },
       over(state, ctx) {
         const { name, caller } = state.current!
@@ -116,9 +118,11 @@ const checkOptions = is.options<RedlockOptions>(
  * instances have set its key, until the shortest of their grants ends. It gives fencing tokens only
  * if there is a single instance.
  */
-export const redlock = configured(definition, (options: RedlockOptions) => checkOptions(options, 'redlock()'))
+export const redlock = withParsedOptions(definition, (options: RedlockOptions) =>
+  checkOptions(options, 'redlock()'),
+)
 
-function attempt(state: Redlock, name: string, caller: Caller, ctx: Ctx): void {
+function startAttempt(state: Redlock, name: string, caller: Caller, ctx: Ctx): void {
   const { instances, ttl = seconds(10), timeout = ms(50) } = ctx.options
   const value = `${ctx.self}#${++state.attempts}`
   state.current = { name, caller, value, began: ctx.steadyNow, by: [], isHeld: false }
@@ -126,8 +130,8 @@ function attempt(state: Redlock, name: string, caller: Caller, ctx: Ctx): void {
   ctx.after(timeout, 'giveUp')
 }
 
-/** Deletes the key wherever it may have been set, also where no answer came from. */
-function letGo(state: Redlock, ctx: Ctx): void {
+/** Deletes the key on all instances, including those that did not reply. */
+function releaseKeys(state: Redlock, ctx: Ctx): void {
   const { current } = state
   if (current !== null)
     ctx.broadcast({ type: 'deleteIf', key: current.name, value: current.value }, ctx.options.instances)

@@ -2,11 +2,11 @@ import type { Micros } from '../../kernel/time.ts'
 
 /** The rules of Redlock that planted bugs break. */
 export const rules = {
-  /** By which clock keys expire: the one that never jumps. */
+  /** Keys expire by the monotonic clock. */
   clock: ({ steadyNow }: { readonly now: Micros; readonly steadyNow: Micros }): Micros => steadyNow,
-  /** Only who has set a key may delete it. */
-  mayDelete: (own: string, asked: string): boolean => own === asked,
-  /** For how long an instance that comes back without its keys stays away: until all that it may have granted is over. */
+  /** Only the client that set a key may delete it. */
+  mayDelete: (storedValue: string, requestValue: string): boolean => storedValue === requestValue,
+  /** After a restart, an instance grants nothing until all its lost keys would have expired. */
   staysAway: (longestTtl: Micros): Micros => longestTtl,
 }
 

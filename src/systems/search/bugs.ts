@@ -1,7 +1,10 @@
 import type { Mutant } from '../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** A distributed search with one rule broken, by the names that the option `bug` of `searchCluster` takes. */
+/**
+ * Planted bugs, each breaking one rule of the search. Pass a key as the `bug` option of
+ * `searchCluster`.
+ */
 export const searchBugs = {
   'asks-each-shard-for-its-share': {
     id: 'DS1',

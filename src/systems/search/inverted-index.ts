@@ -1,6 +1,6 @@
 import { ln } from '../../kernel/logarithm.ts'
 
-/** What can be found; matches are counted by `category`. */
+/** A searchable document. Matches are counted by `category`. */
 export interface SearchDocument {
   readonly id: string
   readonly text: string
@@ -17,10 +17,10 @@ export interface Hit {
 /** How many matches a category has. */
 export type CategoryCount = readonly [category: string, count: number]
 
-/** For each word, the documents that have it and what it adds to their scores. */
+/** Postings: for each word, the documents that contain it and its contribution to their scores. */
 export type InvertedIndex = Readonly<Record<string, readonly Hit[]>>
 
-/** What a score depends on besides the document: shards score alike only if they share it. */
+/** The corpus-wide inputs of BM25. Shards score consistently only if they share them. */
 export interface CorpusStatistics {
   readonly documents: number
   readonly meanLength: number
@@ -28,66 +28,69 @@ export interface CorpusStatistics {
   readonly frequencies: ReadonlyMap<string, number>
 }
 
-/** The usual parameters of BM25: how soon repeats of a word stop counting, and how much a document's length does. */
+/** Standard BM25 parameters: `k1` for term frequency saturation, `b` for length normalization. */
 const k1 = 1.2
 const b = 0.75
 
-const wordsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
+const tokenize = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? []
 
-function summed(counts: readonly CategoryCount[]): Map<string, number> {
+function sumByName(counts: readonly CategoryCount[]): Map<string, number> {
   const sums = new Map<string, number>()
   for (const [name, count] of counts) sums.set(name, (sums.get(name) ?? 0) + count)
   return sums
 }
 
-const tally = (names: readonly string[]) => summed(names.map((name) => [name, 1]))
+const countOccurrences = (names: readonly string[]) => sumByName(names.map((name) => [name, 1]))
 
-export function statisticsOf(documents: readonly SearchDocument[]): CorpusStatistics {
-  const texts = documents.map(({ text }) => wordsOf(text))
+export function computeStatistics(documents: readonly SearchDocument[]): CorpusStatistics {
+  const texts = documents.map(({ text }) => tokenize(text))
   return {
     documents: texts.length,
     meanLength: texts.reduce((sum, words) => sum + words.length, 0) / texts.length,
-    frequencies: tally(texts.flatMap((words) => [...new Set(words)])),
+    frequencies: countOccurrences(texts.flatMap((words) => [...new Set(words)])),
   }
 }
 
-export function indexOf(
+export function buildIndex(
   documents: readonly SearchDocument[],
-  statistics = statisticsOf(documents),
+  statistics = computeStatistics(documents),
 ): InvertedIndex {
   const postings = new Map<string, Hit[]>()
   for (const { id, text, category = null } of documents) {
-    const words = wordsOf(text)
+    const words = tokenize(text)
     const damping = k1 * (1 - b + (b * words.length) / statistics.meanLength)
-    for (const [word, count] of tally(words)) {
-      const rarity = ln((statistics.documents + 1) / (statistics.frequencies.get(word)! + 0.5))
+    for (const [word, count] of countOccurrences(words)) {
+      const idf = ln((statistics.documents + 1) / (statistics.frequencies.get(word)! + 0.5))
       if (!postings.has(word)) postings.set(word, [])
-      postings.get(word)!.push({ id, category, score: (rarity * count * (k1 + 1)) / (count + damping) })
+      postings.get(word)!.push({ id, category, score: (idf * count * (k1 + 1)) / (count + damping) })
     }
   }
   return Object.fromEntries(postings)
 }
 
-const byName = (one: string, other: string): number => Number(one > other) - Number(one < other)
+const compareStrings = (left: string, right: string): number => Number(left > right) - Number(left < right)
 
-/** The best first; equal scores by their ids, so that it makes no difference which shard answers first. */
-export const ranked = (hits: readonly Hit[]): Hit[] =>
-  hits.toSorted((one, other) => other.score - one.score || byName(one.id, other.id))
+/**
+ * Sorts by descending score. Ties are broken by id, so that the order of shard responses does not
+ * matter.
+ */
+export const rankHits = (hits: readonly Hit[]): Hit[] =>
+  hits.toSorted((left, right) => right.score - left.score || compareStrings(left.id, right.id))
 
-/** All documents with any word of a text, the best first. */
-export function matches(index: InvertedIndex, text: string): Hit[] {
+/** All documents that contain any word of `text`, best first. */
+export function searchIndex(index: InvertedIndex, text: string): Hit[] {
   const found = new Map<string, Hit>()
-  for (const word of new Set(wordsOf(text)))
+  for (const word of new Set(tokenize(text)))
     for (const hit of Object.hasOwn(index, word) ? index[word]! : []) {
-      const before = found.get(hit.id)
-      found.set(hit.id, before === undefined ? hit : { ...hit, score: before.score + hit.score })
+      const previous = found.get(hit.id)
+      found.set(hit.id, previous === undefined ? hit : { ...hit, score: previous.score + hit.score })
     }
-  return ranked([...found.values()])
+  return rankHits([...found.values()])
 }
 
-/** Adds up counts of the same category; the largest first. */
-export const mergedCounts = (counts: readonly CategoryCount[]): CategoryCount[] =>
-  [...summed(counts)].sort((one, other) => other[1] - one[1] || byName(one[0], other[0]))
+/** Sums the counts per category, largest first. */
+export const mergeCounts = (counts: readonly CategoryCount[]): CategoryCount[] =>
+  [...sumByName(counts)].sort((left, right) => right[1] - left[1] || compareStrings(left[0], right[0]))
 
-export const countsOf = (hits: readonly Hit[]): CategoryCount[] =>
-  mergedCounts(hits.filter(({ category }) => category !== null).map(({ category }) => [category!, 1]))
+export const countCategories = (hits: readonly Hit[]): CategoryCount[] =>
+  mergeCounts(hits.filter(({ category }) => category !== null).map(({ category }) => [category!, 1]))

@@ -5,36 +5,42 @@ import type { Ctx, SearchRoot } from './state.ts'
 
 const sampleSize = 200
 
-/** A hedge shortens only answers that are beyond the percentile already, so it does not move it. */
+/**
+ * Hedging only shortens responses that are already past the percentile, so it does not bias the
+ * estimate.
+ */
 export function recordLatency(state: SearchRoot, latency: Micros, { options: { hedge } }: Ctx): void {
   if (hedge === null || hedge.after !== null || state.latencies.push(latency) < sampleSize) return
   const sorted = state.latencies.sort((a, b) => a - b)
-  // Just behind it, as many answers may take exactly that long.
+  // Add 1 µs, because many responses may take exactly that long.
   state.hedgeAfter = sorted[Math.floor((hedge.percentile * sampleSize) / 100)]! + 1
   state.latencies = []
 }
 
-/** A request to a leaf is over. One that was cancelled early tells nothing, unless a later one overtook it. */
-export function judgeLeaf(
+/**
+ * Updates a leaf's slow count when a request ends. An early cancellation counts only if a hedge
+ * overtook the request.
+ */
+export function updateProbation(
   state: SearchRoot,
   leaf: NodeId,
-  at: Micros,
-  end: 'answered' | 'overtaken' | 'cancelled',
+  sentAt: Micros,
+  outcome: 'answered' | 'overtaken' | 'cancelled',
   ctx: Ctx,
 ): void {
   const { probation } = ctx.options
   if (probation === null || leaf in state.probation) return
-  if (end === 'overtaken' || ctx.steadyNow - at > probation.slowerThan)
+  if (outcome === 'overtaken' || ctx.steadyNow - sentAt > probation.slowerThan)
     state.strikes[leaf] = (state.strikes[leaf] ?? 0) + 1
-  else if (end === 'answered') state.strikes[leaf] = 0
+  else if (outcome === 'answered') state.strikes[leaf] = 0
   if (state.strikes[leaf] !== probation.strikes) return
   ctx.note('a leaf is put on probation')
   state.strikes[leaf] = 0
   state.probation[leaf] = { probe: '', at: ctx.steadyNow }
 }
 
-/** Sends the leaves on probation a copy of a query, for which nobody waits. */
-export function probe(state: SearchRoot, query: Query, ctx: Ctx): void {
+/** Sends each leaf on probation a shadow copy of a query, whose result is not awaited. */
+export function sendProbes(state: SearchRoot, query: Query, ctx: Ctx): void {
   for (const [leaf, last] of Object.entries(state.probation)) {
     const { probeEvery, slowerThan } = ctx.options.probation!
     if (ctx.steadyNow - last.at < Math.max(probeEvery, slowerThan)) continue
@@ -45,21 +51,21 @@ export function probe(state: SearchRoot, query: Query, ctx: Ctx): void {
   }
 }
 
-export function takeProbe(state: SearchRoot, id: string, ctx: Ctx): void {
+export function onProbeResponse(state: SearchRoot, id: string, ctx: Ctx): void {
   const last = state.probation[ctx.from]
   if (last?.probe !== id || ctx.steadyNow - last.at > ctx.options.probation!.slowerThan) return
   ctx.note('a leaf is back from probation')
   delete state.probation[ctx.from]
 }
 
-/** A replica of a shard that has not been asked; one on probation only where there is no other. */
+/** Picks an untried replica of a shard, avoiding those on probation if possible. */
 export function chooseLeaf(
   { probation }: SearchRoot,
   shard: number,
-  asked: readonly NodeId[],
+  tried: readonly NodeId[],
   ctx: Ctx,
 ): NodeId {
-  const others = ctx.options.leaves[shard]!.filter((leaf) => !asked.includes(leaf))
-  const quick = others.filter((leaf) => !(leaf in probation))
-  return ctx.random.pick(quick.length > 0 ? quick : others)
+  const untried = ctx.options.leaves[shard]!.filter((leaf) => !tried.includes(leaf))
+  const healthy = untried.filter((leaf) => !(leaf in probation))
+  return ctx.random.pick(healthy.length > 0 ? healthy : untried)
 }

@@ -1,34 +1,34 @@
 import type { Context, NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { Duration } from '../../node/duration.ts'
-import { countsOf, type InvertedIndex, matches } from './inverted-index.ts'
+import { countCategories, type InvertedIndex, searchIndex } from './inverted-index.ts'
 import type { Query, SearchMessage } from './messages.ts'
 
-/** A replica of one shard, which works on one query at a time. */
+/** State of a leaf: a replica of one shard, which runs one query at a time. */
 export interface SearchLeaf {
   running: Query | null
-  /** The order in which queries came; those that are cancelled are no longer `waiting`. */
+  /** Query ids in arrival order. Cancelled queries stay here but leave `waiting`. */
   readonly queue: string[]
   readonly waiting: Record<string, Query>
-  /** The last queries that were cancelled before they came. */
+  /** Recent queries whose cancellation arrived first. */
   cancelled: string[]
-  /** The document of each click that it has counted; it survives a crash. */
+  /** The document of each counted click, by click id. Persistent. */
   clicks: Record<string, string>
   lastClick: string | null
 }
 
 interface LeafSettings {
   readonly shard: number
-  /** Built beforehand and only read, so no crash harms it. */
+  /** Prebuilt and read-only, so crashes do not affect it. */
   readonly index: InvertedIndex
   readonly work: Duration
 }
 
 type Ctx = Context<SearchMessage, LeafSettings, never>
 
-const cancelledMax = 16
+const maxCancelled = 16
 
-export const leafWith = defineNode<SearchLeaf, SearchMessage, LeafSettings>('search-leaf', {
+export const leafNode = defineNode<SearchLeaf, SearchMessage, LeafSettings>('search-leaf', {
   initial: () => ({ running: null, queue: [], waiting: {}, cancelled: [], clicks: {}, lastClick: null }),
   persistent: ['clicks'],
   logs: ['clicks'],
@@ -43,8 +43,8 @@ export const leafWith = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
       if (state.waiting[id] !== undefined) {
         ctx.note('a query is cancelled in its queue')
         delete state.waiting[id]
-      } else if (state.running?.id !== id) state.cancelled = [...state.cancelled, id].slice(-cancelledMax)
-      // Twins that began at the same time must not stop each other.
+      } else if (state.running?.id !== id) state.cancelled = [...state.cancelled, id].slice(-maxCancelled)
+      // Tied requests that started simultaneously must not cancel each other.
       else if (ctx.from !== state.running.twin) {
         ctx.note('a running query is cancelled')
         ctx.cancelWork(() => true)
@@ -55,8 +55,8 @@ export const leafWith = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
       if (state.running?.id !== id) return
       const { text, k, categories } = state.running
       const { index, shard } = ctx.options
-      const hits = matches(index, text)
-      const counts = categories > 0 ? countsOf(hits) : []
+      const hits = searchIndex(index, text)
+      const counts = categories > 0 ? countCategories(hits) : []
       const countError = counts[categories]?.[1] ?? 0
       ctx.send('root', {
         type: 'partial',
@@ -77,7 +77,7 @@ export const leafWith = defineNode<SearchLeaf, SearchMessage, LeafSettings>('sea
 })
 
 /** The kind of leaves, for properties. */
-export const searchLeaf: NodeKind<SearchLeaf> = leafWith
+export const searchLeaf: NodeKind<SearchLeaf> = leafNode
 
 function beginNext(state: SearchLeaf, ctx: Ctx): void {
   state.running = null

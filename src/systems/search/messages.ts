@@ -1,45 +1,51 @@
 import type { NodeId } from '../../node/context.ts'
 import type { CategoryCount, Hit } from './inverted-index.ts'
 
-/** What the root is asked: the best `k` documents for a text, and the largest `categories` among all its matches. */
+/**
+ * A request to the root for the top `k` documents and the `categories` largest categories among all
+ * matches.
+ */
 export interface SearchRequest {
   readonly type: 'search'
-  /** Comes back with the result. */
+  /** Echoed in the result. */
   readonly id: number
   readonly text: string
   readonly k: number
   readonly categories: number
 }
 
-/** What the root answers, at its deadline at the latest. */
+/** The root's response, sent by its deadline at the latest. */
 export interface SearchResult {
   readonly type: 'result'
   readonly id: number
   readonly hits: readonly Hit[]
-  /** The shards, from 1, that have not answered: unless it is empty, the result is partial. */
+  /** The 1-based shards that did not respond. If there are any, the result is partial. */
   readonly missing: readonly number[]
   readonly counts: readonly CategoryCount[]
-  /** By how much a count may be too low, as each shard has told only of its largest categories. */
+  /**
+   * Upper bound on how much a count may be too low, since shards report only their largest
+   * categories.
+   */
   readonly countError: number
 }
 
-/** A write: one replica of the document's shard counts that it was opened. It gets no answer. */
+/** A write: one replica of the document's shard counts the click. The client gets no response. */
 export interface Click {
   readonly type: 'click'
-  /** Different for all clicks of a run. */
+  /** Unique within a run. */
   readonly id: string
   readonly document: string
 }
 
-/** What a leaf is asked. */
+/** A request to a leaf. */
 export interface Query extends Omit<SearchRequest, 'type' | 'id'> {
   readonly type: 'query'
   readonly id: string
-  /** Of a tied request, the other leaf that has it. */
+  /** For a tied request, the other leaf that received it. */
   readonly twin: NodeId | null
 }
 
-/** What a leaf answers. */
+/** A leaf's response. */
 export interface PartialResult extends Omit<SearchResult, 'type' | 'id' | 'missing'> {
   readonly type: 'partial'
   readonly id: string

@@ -10,54 +10,87 @@ import { type SearchBug, searchBugs } from './bugs.ts'
 import type { SearchDocument } from './inverted-index.ts'
 import { rules } from './rules.ts'
 
-/** When a shard that has not answered is asked again, at another replica. */
+/** Hedged requests: when to send a slow shard's query to another replica. */
 export interface HedgeOptions {
-  /** After a fixed time, µs; unless told, after the `percentile` of the last 200 answers of shards. */
+  /**
+   * A fixed delay in µs.
+   * @defaultValue the `percentile` of the last 200 shard latencies
+   */
   readonly after?: Micros
-  /** 95 unless told. */
+  /** @defaultValue 95 */
   readonly percentile?: number
-  /** How many hedges there may be, as a share of the first requests; `percent(10)` unless told. */
+  /**
+   * Allowed hedges as a share of first requests, in parts per million.
+   * @defaultValue `percent(10)`
+   */
   readonly budget?: number
-  /** How many hedges can be saved up; 10 unless told. */
+  /**
+   * Maximum unused budget, in hedges.
+   * @defaultValue 10
+   */
   readonly burst?: number
 }
 
-/** When a leaf gets no more queries that anybody waits for, only copies that show whether it is quick again. */
+/** Latency-induced probation: a slow leaf gets only shadow queries until it is fast again. */
 export interface ProbationOptions {
-  /** What counts as slow, µs; so does losing to a hedge. */
+  /** The latency in µs above which a response counts as slow. Losing to a hedge also counts. */
   readonly slowerThan: Micros
-  /** How many slow answers in a row; 3 unless told. */
+  /**
+   * Consecutive slow responses that start probation.
+   * @defaultValue 3
+   */
   readonly strikes?: number
-  /** How often it gets a copy, µs; 100 ms unless told. */
+  /**
+   * Interval between shadow queries, in µs.
+   * @defaultValue 100 ms
+   */
   readonly probeEvery?: Micros
 }
 
-/** How a distributed search is set up. */
+/** Options of `searchCluster`. */
 export interface SearchOptions {
   readonly documents: readonly SearchDocument[]
-  /** 4 unless told. */
+  /** @defaultValue 4 */
   readonly shards?: number
-  /** How many leaves have each shard; 2 unless told. */
+  /**
+   * Leaves per shard.
+   * @defaultValue 2
+   */
   readonly replicas?: number
-  /** How long a leaf works on a query; 2 ms unless told. */
+  /**
+   * Service time of a query at a leaf.
+   * @defaultValue 2 ms
+   */
   readonly work?: Duration
-  /** When the root answers with what it has, µs; 200 ms unless told. */
+  /**
+   * After this time in µs, the root responds with partial results.
+   * @defaultValue 200 ms
+   */
   readonly deadline?: Micros
-  /** Off unless told. */
+  /** @defaultValue off */
   readonly hedge?: HedgeOptions | null
-  /** Two replicas get each query, and the first to begin it cancels the other's; off unless told. */
+  /**
+   * Tied requests: two replicas get each query, and the first to start it cancels the other's.
+   * @defaultValue false
+   */
   readonly tied?: boolean
-  /** Off unless told. */
+  /** @defaultValue off */
   readonly probation?: ProbationOptions | null
-  /** Whether the rarity of a word is that among all documents, as it is unless told, or within the shard. */
+  /**
+   * Whether document frequencies come from the whole corpus or from each shard.
+   * @defaultValue 'global'
+   */
   readonly scoring?: 'global' | 'local'
-  /** How many more categories a shard tells of than are asked for; 10 unless told. */
+  /**
+   * Categories that a shard reports beyond those requested.
+   * @defaultValue 10
+   */
   readonly spareCategories?: number
   /** A planted bug, by its name in `searchBugs`. */
   readonly bug?: SearchBug
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   documents: is.satisfying<readonly SearchDocument[]>('a list, such as sampleDocuments(100)', Array.isArray),
   shards: is.integer(4),
   replicas: is.integer(2),
@@ -68,7 +101,7 @@ const checked = is.settings({
       after: is.nullable(is.time()),
       percentile: is.satisfying<number>(
         'a number above 0 and below 100',
-        (given) => given > 0 && given < 100,
+        (value) => value > 0 && value < 100,
         95,
       ),
       budget: is.perMillion(100_000),
@@ -84,9 +117,9 @@ const checked = is.settings({
   bug: is.nullable(is.name()),
 })
 
-/** @throws UsageError for options that make no sense. */
+/** @throws UsageError if the options are invalid. */
 export function resolveSearchOptions(options: SearchOptions) {
-  const { documents, bug, ...settings } = checked(options, 'searchCluster')
+  const { documents, bug, ...settings } = parseOptions(options, 'searchCluster')
   const { shards, replicas, tied, hedge } = settings
   const needed = 1 + Number(tied) + Number(hedge !== null)
   if (replicas < needed)
@@ -94,12 +127,12 @@ export function resolveSearchOptions(options: SearchOptions) {
       `Expected searchCluster.replicas to be ${needed} or more, as tied and hedged requests each need another, got ${replicas}.`,
     )
   const ids = new Set<string>()
-  for (const given of documents) {
-    if (typeof given?.id !== 'string' || typeof given.text !== 'string' || ids.has(given.id))
+  for (const document of documents) {
+    if (typeof document?.id !== 'string' || typeof document.text !== 'string' || ids.has(document.id))
       throw new UsageError(
-        `Expected each of searchCluster.documents to have a text and an id of its own, such as { id: 'd1', text: 'a red fox' }, got ${formatValue(given)}.`,
+        `Expected each of searchCluster.documents to have a text and an id of its own, such as { id: 'd1', text: 'a red fox' }, got ${formatValue(document)}.`,
       )
-    ids.add(given.id)
+    ids.add(document.id)
   }
   /** The leaves of each shard. */
   const leaves: readonly (readonly NodeId[])[] = Array.from({ length: shards }, (_, shard) =>
@@ -110,5 +143,5 @@ export function resolveSearchOptions(options: SearchOptions) {
 
 export type Settings = ReturnType<typeof resolveSearchOptions>
 
-/** The shard of a document, from 0. */
-export const shardOf = (id: string, shards: number): number => (hashText(id) >>> 0) % shards
+/** A document's 0-based shard. */
+export const getShard = (id: string, shards: number): number => (hashText(id) >>> 0) % shards

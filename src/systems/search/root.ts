@@ -1,13 +1,13 @@
 import type { NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
-import { mergedCounts, ranked } from './inverted-index.ts'
-import { chooseLeaf, judgeLeaf, probe, recordLatency, takeProbe } from './latencies.ts'
+import { mergeCounts, rankHits } from './inverted-index.ts'
+import { chooseLeaf, onProbeResponse, recordLatency, sendProbes, updateProbation } from './latencies.ts'
 import type { Click, PartialResult, Query, SearchMessage, SearchRequest } from './messages.ts'
-import { type Settings, shardOf } from './options.ts'
-import { type Ctx, type Gathering, hedgeCost, type SearchRoot, type Timeout } from './state.ts'
+import { getShard, type Settings } from './options.ts'
+import { type Ctx, hedgeCost, type PendingSearch, type SearchRoot, type Timeout } from './state.ts'
 
-export const rootWith = defineNode<SearchRoot, SearchMessage, Settings, Timeout>('search-root', {
+export const rootNode = defineNode<SearchRoot, SearchMessage, Settings, Timeout>('search-root', {
   initial: ({ hedge }) => ({
     starts: 0,
     lastQuery: 0,
@@ -29,7 +29,7 @@ export const rootWith = defineNode<SearchRoot, SearchMessage, Settings, Timeout>
     search: scatter,
     partial: gather,
     click(state, click, ctx) {
-      write(click, 0, ctx)
+      sendClick(click, 0, ctx)
       if (state.hedgeAfter === null || !ctx.options.rules.hedgesWrites()) return
       state.writes[click.id] = click
       ctx.after(state.hedgeAfter, 'hedgeWrite', click.id)
@@ -40,18 +40,18 @@ export const rootWith = defineNode<SearchRoot, SearchMessage, Settings, Timeout>
     },
   },
   timeout: {
-    deadline: answer,
+    deadline: respond,
     hedge: sendHedges,
-    hedgeWrite: (state, ctx, id) => write(state.writes[id]!, 1, ctx),
+    hedgeWrite: (state, ctx, id) => sendClick(state.writes[id]!, 1, ctx),
   },
   steady: ['deadline', 'hedge', 'hedgeWrite'],
 })
 
 /** The kind of the root, for properties. */
-export const searchRoot: NodeKind<SearchRoot> = rootWith
+export const searchRoot: NodeKind<SearchRoot> = rootNode
 
-const validText = is.satisfying<string>('a text', (given) => typeof given === 'string')
-const validCount = is.integer(undefined, 0)
+const validateText = is.satisfying<string>('a text', (value) => typeof value === 'string')
+const validateCount = is.integer(undefined, 0)
 
 function scatter(state: SearchRoot, request: SearchRequest, ctx: Ctx): void {
   const { leaves, shards, tied, hedge, deadline, spareCategories, rules } = ctx.options
@@ -59,19 +59,19 @@ function scatter(state: SearchRoot, request: SearchRequest, ctx: Ctx): void {
   const query: Query = {
     type: 'query',
     id,
-    text: validText(request.text, 'search.text'),
-    k: rules.hitsPerShard(validCount(request.k, 'search.k'), shards),
+    text: validateText(request.text, 'search.text'),
+    k: rules.hitsPerShard(validateCount(request.k, 'search.k'), shards),
     categories:
-      validCount(request.categories, 'search.categories') > 0 ? request.categories + spareCategories : 0,
+      validateCount(request.categories, 'search.categories') > 0 ? request.categories + spareCategories : 0,
     twin: null,
   }
   const at = ctx.steadyNow
   const attempts = leaves.map((_, shard) => {
     const first = chooseLeaf(state, shard, [], ctx)
-    const asked = tied ? [first, chooseLeaf(state, shard, [first], ctx)] : [first]
-    for (const [place, leaf] of asked.entries())
-      ctx.send(leaf, tied ? { ...query, twin: asked[1 - place]! } : query)
-    return asked.map((leaf) => ({ leaf, at }))
+    const targets = tied ? [first, chooseLeaf(state, shard, [first], ctx)] : [first]
+    for (const [index, leaf] of targets.entries())
+      ctx.send(leaf, tied ? { ...query, twin: targets[1 - index]! } : query)
+    return targets.map((leaf) => ({ leaf, at }))
   })
   state.gatherings[id] = {
     caller: ctx.caller,
@@ -86,13 +86,13 @@ function scatter(state: SearchRoot, request: SearchRequest, ctx: Ctx): void {
   if (hedge !== null) state.credit = Math.min(state.credit + shards * hedge.budget, hedge.burst * hedgeCost)
   ctx.after(deadline, 'deadline', id)
   if (state.hedgeAfter !== null) ctx.after(state.hedgeAfter, 'hedge', id)
-  probe(state, query, ctx)
+  sendProbes(state, query, ctx)
 }
 
 function sendHedges(state: SearchRoot, ctx: Ctx, id: string): void {
   const { attempts, query } = state.gatherings[id]!
-  for (const [shard, asked] of attempts.entries()) {
-    if (asked === null) continue
+  for (const [shard, targets] of attempts.entries()) {
+    if (targets === null) continue
     if (!ctx.options.rules.mayHedge(state.credit >= hedgeCost)) {
       ctx.note('the budget refuses a hedge')
       return
@@ -102,36 +102,41 @@ function sendHedges(state: SearchRoot, ctx: Ctx, id: string): void {
     const leaf = chooseLeaf(
       state,
       shard,
-      asked.map((attempt) => attempt.leaf),
+      targets.map((attempt) => attempt.leaf),
       ctx,
     )
-    asked.push({ leaf, at: ctx.steadyNow })
+    targets.push({ leaf, at: ctx.steadyNow })
     ctx.send(leaf, query)
   }
 }
 
 function gather(state: SearchRoot, partial: PartialResult, ctx: Ctx): void {
   const { id, shard } = partial
-  takeProbe(state, id, ctx)
+  onProbeResponse(state, id, ctx)
   const gathering = state.gatherings[id]
   if (gathering === undefined) return
   const isFirst = gathering.attempts[shard] !== null
   if (ctx.options.rules.merges(isFirst)) gathering.partials.push(partial)
   if (!isFirst) return
-  settle(state, gathering, shard, ctx)
-  if (--gathering.outstanding === 0) answer(state, ctx, id)
+  finishShard(state, gathering, shard, ctx)
+  if (--gathering.outstanding === 0) respond(state, ctx, id)
 }
 
-/** A shard has answered, or is given up: whoever else works for it can stop. */
-function settle(state: SearchRoot, { attempts, query, since }: Gathering, shard: number, ctx: Ctx): void {
-  const asked = attempts[shard]!
+/** Cancels a shard's other requests once it has responded or been given up on. */
+function finishShard(
+  state: SearchRoot,
+  { attempts, query, since }: PendingSearch,
+  shard: number,
+  ctx: Ctx,
+): void {
+  const targets = attempts[shard]!
   attempts[shard] = null
-  const winner = asked.find(({ leaf }) => leaf === ctx.from)
+  const winner = targets.find(({ leaf }) => leaf === ctx.from)
   const hasHedgeWon = winner !== undefined && winner.at > since
   if (hasHedgeWon) ctx.note('a hedge wins')
-  for (const { leaf, at } of asked) {
+  for (const { leaf, at } of targets) {
     if (leaf !== winner?.leaf) ctx.send(leaf, { type: 'cancel', id: query.id })
-    judgeLeaf(
+    updateProbation(
       state,
       leaf,
       at,
@@ -140,33 +145,36 @@ function settle(state: SearchRoot, { attempts, query, since }: Gathering, shard:
     )
   }
   recordLatency(state, ctx.steadyNow - since, ctx)
-  ctx.measure('requests per shard', asked.length)
+  ctx.measure('requests per shard', targets.length)
 }
 
-function answer(state: SearchRoot, ctx: Ctx, id: string): void {
+function respond(state: SearchRoot, ctx: Ctx, id: string): void {
   const gathering = state.gatherings[id]!
   const { caller, request, attempts, partials } = gathering
   delete state.gatherings[id]
   ctx.cancel('deadline', id)
   ctx.cancel('hedge', id)
   const missing = [...attempts.keys()].filter((shard) => attempts[shard] !== null)
-  for (const shard of missing) settle(state, gathering, shard, ctx)
+  for (const shard of missing) finishShard(state, gathering, shard, ctx)
   if (missing.length > 0) ctx.note('a result is partial')
   ctx.replyTo(caller, {
     type: 'result',
     id: request.id,
-    hits: ranked(partials.flatMap(({ hits }) => hits)).slice(0, request.k),
+    hits: rankHits(partials.flatMap(({ hits }) => hits)).slice(0, request.k),
     missing: missing.map((shard) => shard + 1),
-    counts: mergedCounts(partials.flatMap(({ counts }) => counts)).slice(0, request.categories),
+    counts: mergeCounts(partials.flatMap(({ counts }) => counts)).slice(0, request.categories),
     countError: partials.reduce((sum, { countError }) => sum + countError, 0),
   })
 }
 
-/** Its id picks the replica, so that a click which the network doubles comes to one that knows it. */
-function write(click: Click, attempt: number, ctx: Ctx): void {
+/**
+ * The click's id selects the replica, so that a duplicate reaches the replica that can deduplicate
+ * it.
+ */
+function sendClick(click: Click, attempt: number, ctx: Ctx): void {
   const { leaves, shards, replicas } = ctx.options
   ctx.send(
-    leaves[shardOf(click.document, shards)]![(shardOf(click.id, replicas) + attempt) % replicas]!,
+    leaves[getShard(click.document, shards)]![(getShard(click.id, replicas) + attempt) % replicas]!,
     click,
   )
 }

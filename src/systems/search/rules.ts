@@ -1,8 +1,8 @@
 /** The rules of a search's root that planted bugs break. */
 export const rules = {
-  /** All of the best k may lie in one shard. */
+  /** All of the top k may be in one shard. */
   hitsPerShard: (k: number, _shards: number): number => k,
-  /** Of two answers for a shard the first counts. */
+  /** Only a shard's first response counts. */
   merges: (isFirst: boolean): boolean => isFirst,
   /** When everything is slow, hedges only add to the load. */
   mayHedge: (isAffordable: boolean): boolean => isAffordable,

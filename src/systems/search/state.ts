@@ -4,34 +4,37 @@ import type { Click, PartialResult, Query, SearchMessage, SearchRequest } from '
 import type { Settings } from './options.ts'
 
 /** A search that waits for its shards. */
-export interface Gathering {
+export interface PendingSearch {
   readonly caller: Caller
   readonly request: SearchRequest
   readonly query: Query
   readonly since: Micros
-  /** For each shard, who was asked when; `null` once it has answered. */
+  /** Per shard, the leaves queried and when; `null` once it has responded. */
   readonly attempts: ({ readonly leaf: NodeId; readonly at: Micros }[] | null)[]
   outstanding: number
   readonly partials: PartialResult[]
 }
 
-/** The node that scatters searches and gathers their results; only `starts` survives a crash. */
+/**
+ * State of the root, which scatters searches and gathers their results. Only `starts` survives a
+ * crash.
+ */
 export interface SearchRoot {
   starts: number
   lastQuery: number
-  readonly gatherings: Record<string, Gathering>
-  /** How many requests went to leaves as a shard's first, and as hedges. */
+  readonly gatherings: Record<string, PendingSearch>
+  /** Number of first requests to shards; `hedges` counts the extra ones. */
   requests: number
   hedges: number
-  /** How many hedges it may send now, in millionths. */
+  /** The remaining hedge budget, in millionths of a hedge. */
   credit: number
-  /** `null` while it does not hedge. */
+  /** The hedging delay; `null` while it does not hedge. */
   hedgeAfter: Micros | null
-  /** How long shards have taken since that was set. */
+  /** Shard latencies since `hedgeAfter` was last computed. */
   latencies: Micros[]
-  /** How often in a row each leaf was slow. */
+  /** Consecutive slow responses per leaf. */
   readonly strikes: Record<NodeId, number>
-  /** The leaves on probation, and the last copy of a query that each was sent. */
+  /** The leaves on probation, with the last shadow query sent to each. */
   readonly probation: Record<NodeId, { readonly probe: string; readonly at: Micros }>
   /** The writes that a planted bug is going to hedge. */
   readonly writes: Record<string, Click>
@@ -40,5 +43,5 @@ export interface SearchRoot {
 export type Timeout = 'deadline' | 'hedge' | 'hedgeWrite'
 export type Ctx = Context<SearchMessage, Settings, Timeout>
 
-/** What a hedge costs of the credit. */
+/** The cost of one hedge in units of `credit`. */
 export const hedgeCost = 1_000_000

@@ -1,14 +1,14 @@
 import { clone } from '../../data/clone.ts'
 import { closeSet } from '../../protocols/scheduling/task-sets.ts'
-import { datasetOf } from '../batch/cache.ts'
+import { getDatasetId } from '../batch/cache.ts'
 import { commitOutput, endOutput, findSplits } from '../batch/job-files.ts'
-import { recordOutcome, tellWorkers } from '../batch/master-state.ts'
-import { chunkOf, complaintOf, joined } from '../batch/records.ts'
-import { type Lineage, unknownAncestors } from './lineage.ts'
+import { broadcastToWorkers, recordOutcome } from '../batch/master-state.ts'
+import { createChunk, flatten, toTaskError } from '../batch/records.ts'
+import { findUnknownAncestors, type Lineage } from './lineage.ts'
 import type { Resumption } from './session.ts'
-import { type Application, type Ctx, partitionName, type SparkDriver, sessionOf } from './state.ts'
+import { type Application, type Ctx, formatPartitionName, getSession, type SparkDriver } from './state.ts'
 
-/** How the driver runs a program from one action to the next. */
+/** The driver's execution of a program, from one action to the next. */
 
 export function beginApplication(state: SparkDriver, job: number, ctx: Ctx): void {
   const application: Application = {
@@ -32,18 +32,21 @@ export function beginApplication(state: SparkDriver, job: number, ctx: Ctx): voi
   resume(state, application, { value: null, error: null, sums: [] }, ctx)
 }
 
-/** The RDDs of the action at hand that no earlier one had. */
-export function newRdds(application: Application, ctx: Ctx): Lineage[] {
-  return unknownAncestors(sessionOf(application, ctx).request!.rdd, ({ id }) => id in application.partitions)
+/** The RDDs that the current action uses and no earlier action did. */
+export function listNewRdds(application: Application, ctx: Ctx): Lineage[] {
+  return findUnknownAncestors(
+    getSession(application, ctx).request!.rdd,
+    ({ id }) => id in application.partitions,
+  )
 }
 
 function resume(state: SparkDriver, application: Application, resumption: Resumption, ctx: Ctx): void {
   const { job } = application
   application.resumptions.push(Object.freeze(resumption))
-  const { graph, end } = sessionOf(application, ctx)
+  const { graph, end } = getSession(application, ctx)
   if (end !== null) {
     state.applications[job] = { ...application, cached: {}, mapOutputs: {}, updates: {} }
-    recordOutcome(state, job, { error: end.error, result: frozen(end.result) }, ctx)
+    recordOutcome(state, job, { error: end.error, result: freezeCopy(end.result) }, ctx)
     return
   }
   for (const rdd of graph.unpersisted) uncache(state, application, rdd, ctx)
@@ -53,12 +56,12 @@ function resume(state: SparkDriver, application: Application, resumption: Resump
   findSplits(
     state,
     job,
-    newRdds(application, ctx).flatMap((rdd) => (rdd.type === 'file' ? [rdd.path] : [])),
+    listNewRdds(application, ctx).flatMap((rdd) => (rdd.type === 'file' ? [rdd.path] : [])),
     ctx,
   )
 }
 
-const frozen = (value: unknown) => chunkOf([clone(value)], 1).records[0]
+const freezeCopy = (value: unknown) => createChunk([clone(value)], 1).records[0]
 
 export function uncache(
   state: SparkDriver,
@@ -67,8 +70,12 @@ export function uncache(
   ctx: Ctx,
 ): void {
   for (let partition = 0; partition < (partitions[rdd] ?? 0); partition++)
-    delete cached[partitionName(job, { rdd, partition })]
-  tellWorkers(state, { type: 'uncache', dataset: datasetOf(partitionName(job, { rdd, partition: 0 })) }, ctx)
+    delete cached[formatPartitionName(job, { rdd, partition })]
+  broadcastToWorkers(
+    state,
+    { type: 'uncache', dataset: getDatasetId(formatPartitionName(job, { rdd, partition: 0 })) },
+    ctx,
+  )
 }
 
 function closeStages({ scheduler }: SparkDriver, { stages }: Application, ctx: Ctx): void {
@@ -78,21 +85,23 @@ function closeStages({ scheduler }: SparkDriver, { stages }: Application, ctx: C
   }
 }
 
-/** The result stage is completed. */
-export function deliver(state: SparkDriver, application: Application, ctx: Ctx): void {
-  const request = sessionOf(application, ctx).request!
+/** Called when the result stage has completed. */
+export function deliverResult(state: SparkDriver, application: Application, ctx: Ctx): void {
+  const request = getSession(application, ctx).request!
   closeStages(state, application, ctx)
   if (request.type !== 'result') {
     commitOutput(state, application.job, ctx)
     return
   }
-  let end: Partial<Resumption>
+  let outcome: Partial<Resumption>
   try {
-    end = { value: frozen(request.finish(joined(application.results.map((result) => result!.records)))) }
+    outcome = {
+      value: freezeCopy(request.finish(flatten(application.results.map((result) => result!.records)))),
+    }
   } catch (thrown) {
-    end = { error: complaintOf(thrown) }
+    outcome = { error: toTaskError(thrown) }
   }
-  endAction(state, application, end, ctx)
+  endAction(state, application, outcome, ctx)
 }
 
 export function endAction(
@@ -103,7 +112,7 @@ export function endAction(
 ): void {
   const { job, stagesRun: stages, tasksRun: tasks } = application
   const sums = [...application.sums]
-  const { name } = sessionOf(application, ctx).request!
+  const { name } = getSession(application, ctx).request!
   const output = error === null ? (state.outputs[job]?.path ?? null) : null
   const took = ctx.steadyNow - application.since
   closeStages(state, application, ctx)

@@ -1,7 +1,7 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Spark with one rule broken, by the names that the option `bug` takes. */
+/** Planted bugs, each breaking one rule of Spark. Pass a key as the `bug` option. */
 export const sparkBugs = {
   'reruns-only-what-is-missing': {
     id: 'SP1',

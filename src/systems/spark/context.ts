@@ -1,39 +1,42 @@
 import { clone } from '../../data/clone.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
-import { aPath } from '../batch/cluster.ts'
-import { chunkOf, dealt } from '../batch/records.ts'
+import { validatePath } from '../batch/cluster.ts'
+import { createChunk, partitionRecords } from '../batch/records.ts'
 import type { Graph } from './graph.ts'
 import { Rdd } from './rdd.ts'
 
-/** A sum to which tasks add, and which the program reads. Each partition of an RDD counts once, however often it is computed. */
+/**
+ * A sum that tasks add to and the driver program reads. Each partition counts once, however often
+ * it is computed.
+ */
 export interface Accumulator {
   add(amount: number): void
   readonly value: number
 }
 
-/** What a program makes its first RDDs with. */
+/** Creates a program's source RDDs and accumulators. */
 export interface SparkContext {
-  /** The records of a file of HDFS, or of all files in a directory, with a partition for each split. */
+  /** The records of an HDFS file, or of all files in a directory, with one partition per split. */
   textFile<Item = string>(path: string): Rdd<Item>
-  /** A list, cut into as many partitions as the cluster's `parallelism` unless told. */
+  /** Splits a list into `partitions`, by default the cluster's `parallelism`. */
   parallelize<Item>(records: readonly Item[], partitions?: number): Rdd<Item>
   accumulator(): Accumulator
 }
 
-const aNumber = is.satisfying('a number', Number.isFinite)
+const validateNumber = is.satisfying('a number', Number.isFinite)
 
-export function contextOf(graph: Graph): SparkContext {
+export function createSparkContext(graph: Graph): SparkContext {
   return {
     textFile(path) {
-      aPath(path, 'the argument of textFile(…)')
+      validatePath(path, 'the argument of textFile(…)')
       return new Rdd(graph, graph.add('textFile', [], { type: 'file', path }))
     },
-    parallelize(given, partitions = graph.parallelism) {
-      is.list(is.anything)(given, 'the records of parallelize(…)')
+    parallelize(items, partitions = graph.parallelism) {
+      is.list(is.anything)(items, 'the records of parallelize(…)')
       is.integer()(partitions, 'the partitions of parallelize(…)')
-      const { records } = chunkOf(clone(given), 1)
-      const slices = dealt(records, partitions, (_, index) =>
+      const { records } = createChunk(clone(items), 1)
+      const slices = partitionRecords(records, partitions, (_, index) =>
         Math.floor((index * partitions) / records.length),
       )
       return new Rdd(graph, graph.add('parallelize', [], { type: 'collection', slices }))
@@ -48,7 +51,7 @@ export function contextOf(graph: Graph): SparkContext {
             throw new UsageError(
               `Expected add(…) of an accumulator in a function that tasks run, got it in the program of '${graph.application}' itself; use a variable there.`,
             )
-          aNumber(amount, 'what is added to an accumulator')
+          validateNumber(amount, 'what is added to an accumulator')
           while (updates.length <= id) updates.push(0)
           updates[id]! += amount
         },

@@ -1,56 +1,56 @@
 import { kilobytes } from '../../kernel/bytes.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
-import { masterOf } from '../../protocols/scheduling/master.ts'
+import { createMaster } from '../../protocols/scheduling/master.ts'
 import { type Attempt, schedulerTimeouts } from '../../protocols/scheduling/state.ts'
-import { closeSet, complete, shun } from '../../protocols/scheduling/task-sets.ts'
-import { arbitrate, beginOutput, masterDfs, partOf } from '../batch/job-files.ts'
-import { bootMaster, newBatchMaster } from '../batch/master-state.ts'
+import { closeSet, completeAttempt, excludeWorker } from '../../protocols/scheduling/task-sets.ts'
+import { arbitrateCommit, beginOutput, getPartPaths, masterDfs } from '../batch/job-files.ts'
+import { bootMaster, createBatchMaster } from '../batch/master-state.ts'
 import type { BatchMessage, Messages, Report } from '../batch/messages.ts'
-import { beginApplication, deliver, endAction, newRdds } from './actions.ts'
+import { beginApplication, deliverResult, endAction, listNewRdds } from './actions.ts'
 import { selectRules } from './bugs.ts'
-import { added } from './lineage.ts'
-import { evicted, executorLost, fetchFailed, mapOutputId } from './losses.ts'
-import { addStage, failStage, stageName, submitStages } from './stages.ts'
+import { addSums } from './lineage.ts'
+import { formatMapOutputId, onEvicted, onExecutorLost, onFetchFailed } from './losses.ts'
+import { addStage, failStage, formatStageName, submitStages } from './stages.ts'
 import {
   type Application,
   type Ctx,
+  getSession,
   type SparkDriver,
   type SparkSettings,
   type SparkTask,
-  sessionOf,
   type TaskFacts,
   type Timeout,
 } from './state.ts'
-import { partitionsOf, planOf } from './task-plan.ts'
+import { countPartitions, planTask } from './task-plan.ts'
 
 function submitJob(state: SparkDriver, { job, splits }: Messages['splitsFound'], ctx: Ctx): void {
   const application = state.applications[job]!
-  const request = sessionOf(application, ctx).request!
+  const request = getSession(application, ctx).request!
   const { name, rdd } = request
   if (request.type === 'checkpoint' && rdd.id in application.checkpoints) {
     endAction(state, application, {}, ctx)
     return
   }
   let files = 0
-  for (const fresh of newRdds(application, ctx)) {
-    if (fresh.type === 'file') application.splits[fresh.id] = splits[files++]!
-    application.partitions[fresh.id] = partitionsOf(application, fresh)
+  for (const newRdd of listNewRdds(application, ctx)) {
+    if (newRdd.type === 'file') application.splits[newRdd.id] = splits[files++]!
+    application.partitions[newRdd.id] = countPartitions(application, newRdd)
   }
   application.results = new Array(application.partitions[rdd.id]).fill(null)
   if (request.type !== 'result') beginOutput(state, job, request.path, application.results.length)
-  const stage = addStage(application, stageName(application, { name, id: rdd.id }, ctx), rdd, null)
+  const stage = addStage(application, formatStageName(application, { name, id: rdd.id }, ctx), rdd, null)
   submitStages(state, application, [stage.name], ctx)
   master.schedule(state, ctx)
 }
 
-function describe(state: SparkDriver, attempt: Attempt, ctx: Ctx): SparkTask | null {
+function describeTask(state: SparkDriver, attempt: Attempt, ctx: Ctx): SparkTask | null {
   const { job, index } = attempt
   const application = state.applications[job]!
   const stage = application.stages[attempt.set]!
-  const { steps, inputs, missing } = planOf(
+  const { steps, inputs, missing } = planTask(
     application,
-    sessionOf(application, ctx).graph.rdds[stage.rdd]!,
+    getSession(application, ctx).graph.rdds[stage.rdd]!,
     index,
   )
   if (missing.length > 0) {
@@ -70,24 +70,28 @@ function describe(state: SparkDriver, attempt: Attempt, ctx: Ctx): SparkTask | n
     inputs,
     steps,
     shuffle,
-    output: outputOf(state, attempt, shuffle),
+    output: getTaskOutput(state, attempt, shuffle),
     resumed,
     resumptions,
   }
 }
 
-function outputOf({ outputs }: SparkDriver, attempt: Attempt, shuffle: number | null): SparkTask['output'] {
-  if (shuffle !== null) return { to: 'disk', id: mapOutputId(attempt, shuffle) }
-  return attempt.job in outputs ? partOf(outputs[attempt.job]!, attempt) : { to: 'master' }
+function getTaskOutput(
+  { outputs }: SparkDriver,
+  attempt: Attempt,
+  shuffle: number | null,
+): SparkTask['output'] {
+  if (shuffle !== null) return { to: 'disk', id: formatMapOutputId(attempt, shuffle) }
+  return attempt.job in outputs ? getPartPaths(outputs[attempt.job]!, attempt) : { to: 'master' }
 }
 
-function reported(state: SparkDriver, attempt: Attempt, report: Report<TaskFacts>, ctx: Ctx): void {
+function onReport(state: SparkDriver, attempt: Attempt, report: Report<TaskFacts>, ctx: Ctx): void {
   const { scheduler } = state
   const { index, worker } = attempt
   const application = state.applications[attempt.job]!
   const { name, shuffle, failures, children } = application.stages[attempt.set]!
   if (report.type !== 'succeeded') {
-    shun(scheduler, scheduler.sets[name]!, worker, report.error)
+    excludeWorker(scheduler, scheduler.sets[name]!, worker, report.error)
     if (report.type === 'hindered') return
     failures[index] = (failures[index] ?? 0) + 1
     if (failures[index] >= ctx.options.maxAttempts)
@@ -99,18 +103,18 @@ function reported(state: SparkDriver, attempt: Attempt, report: Report<TaskFacts
       )
     return
   }
-  takeIn(application, attempt, report.facts, ctx)
+  recordTaskFacts(application, attempt, report.facts, ctx)
   if (shuffle === null) application.results[index] = { worker, records: report.result?.records ?? [] }
-  else application.mapOutputs[shuffle]![index] = { worker, id: mapOutputId(attempt, shuffle) }
-  if (!complete(scheduler, attempt, ctx)) return
+  else application.mapOutputs[shuffle]![index] = { worker, id: formatMapOutputId(attempt, shuffle) }
+  if (!completeAttempt(scheduler, attempt, ctx)) return
   application.stagesRun++
   closeSet(scheduler, name, ctx)
   delete application.stages[name]
-  if (shuffle === null) deliver(state, application, ctx)
+  if (shuffle === null) deliverResult(state, application, ctx)
   else submitStages(state, application, children, ctx)
 }
 
-function takeIn(
+function recordTaskFacts(
   application: Application,
   { id, worker }: Attempt,
   { cached, updates }: TaskFacts,
@@ -120,17 +124,22 @@ function takeIn(
   for (const name of cached) application.cached[name] = { worker, id: `${name}/${id}` }
   for (const [name, update] of Object.entries(updates)) {
     if (selectRules(ctx.options.bug).replacesUpdates())
-      application.sums = added(application.sums, application.updates[name] ?? [], -1)
-    application.sums = added(application.sums, update)
+      application.sums = addSums(application.sums, application.updates[name] ?? [], -1)
+    application.sums = addSums(application.sums, update)
     application.updates[name] = update
   }
 }
 
-const master = masterOf<SparkDriver, Ctx, Report<TaskFacts>>({ describe, reported, lost: executorLost })
+const master = createMaster<SparkDriver, Ctx, Report<TaskFacts>>({
+  describe: describeTask,
+  reported: onReport,
+  lost: onExecutorLost,
+})
 
 export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, Timeout>('spark-driver', {
-  initial: (settings) => ({ ...newBatchMaster(settings), applications: {}, actions: [] }),
-  // An application does not survive its driver, so generators of faults spare it.
+  initial: (settings) => ({ ...createBatchMaster(settings), applications: {}, actions: [] }),
+  // An application does not survive a driver crash, so mark it as a client, which fault generators
+  // skip.
   client: true,
   persistent: ['outcomes', 'hasRun'],
   logs: ['outcomes'],
@@ -140,18 +149,18 @@ export const driverNode = defineNode<SparkDriver, BatchMessage, SparkSettings, T
   on: {
     ...master.on,
     splitsFound: submitJob,
-    fetchFailed: master.ofAttempt(fetchFailed),
-    evicted,
-    commitPending: master.ofAttempt((state, attempt, _message, ctx) =>
-      arbitrate(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
+    fetchFailed: master.forLiveAttempt(onFetchFailed),
+    evicted: onEvicted,
+    commitPending: master.forLiveAttempt((state, attempt, _message, ctx) =>
+      arbitrateCommit(state, attempt, selectRules(ctx.options.bug).mayCommit, ctx),
     ),
     outputCommitted(state, { job, files }, ctx) {
       const application = state.applications[job]!
-      const { type, rdd } = sessionOf(application, ctx).request!
+      const { type, rdd } = getSession(application, ctx).request!
       if (type === 'checkpoint')
-        application.checkpoints[rdd.id] = files.map((path, at) => ({
+        application.checkpoints[rdd.id] = files.map((path, index) => ({
           path,
-          writer: application.results[at]!.worker,
+          writer: application.results[index]!.worker,
         }))
       endAction(state, application, {}, ctx)
     },

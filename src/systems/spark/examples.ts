@@ -3,8 +3,8 @@ import type { Action } from './graph.ts'
 import type { Pair, Rdd } from './rdd.ts'
 
 /**
- * PageRank, from `[page, links]` to `[page, rank]`. Ranks begin at 1, and become 0.15 + 0.85 times what flows in. The links are
- * partitioned once and cached, so that only ranks are shuffled.
+ * PageRank, from `[page, links]` to `[page, rank]`. Ranks start at 1 and become 0.15 + 0.85 × the
+ * incoming rank. The links are partitioned once and cached, so that only ranks are shuffled.
  */
 export function pageRank<Page>(
   pages: Rdd<Pair<Page, readonly Page[]>>,
@@ -29,21 +29,21 @@ export type Point = readonly number[]
 const squaredDistance = (a: Point, b: Point) =>
   a.reduce((sum, x, axis) => sum + (x - b[axis]!) * (x - b[axis]!), 0)
 
-function nearest(point: Point, centres: readonly Point[]): number {
+function findNearestCentre(point: Point, centres: readonly Point[]): number {
   const distances = centres.map((centre) => squaredDistance(point, centre))
   return distances.indexOf(Math.min(...distances))
 }
 
-/** Lloyd's k-means: the centres after so many iterations, each of which is a job over the cached points. */
+/** Lloyd's k-means. Each iteration is one job over the cached points. Returns the final centres. */
 export function* kMeans(points: Rdd<Point>, initial: readonly Point[], iterations: number): Action<Point[]> {
   is.integer()(iterations, 'the iterations of kMeans(…)')
   is.integer()(initial?.length, 'the number of centres of kMeans(…)')
   points.cache()
   const centres = [...initial]
   for (let iteration = 0; iteration < iterations; iteration++) {
-    const before = [...centres]
+    const previous = [...centres]
     const clusters = yield* points
-      .map((point) => [nearest(point, before), { sum: point, count: 1 }])
+      .map((point) => [findNearestCentre(point, previous), { sum: point, count: 1 }])
       .reduceByKey(
         (a, b) => ({ sum: a.sum.map((x, axis) => x + b.sum[axis]!), count: a.count + b.count }),
         centres.length,

@@ -1,67 +1,74 @@
 import type { NodeKind } from '../../node/context.ts'
-import { keep } from '../batch/cache.ts'
-import { type Chunk, chunkOf, complaintOf, type Records, recordsOf } from '../batch/records.ts'
-import { batchWorker } from '../batch/worker.ts'
+import { cachePartition } from '../batch/cache.ts'
+import { type Chunk, concatRecords, createChunk, type Records, toTaskError } from '../batch/records.ts'
+import { defineBatchWorker } from '../batch/worker.ts'
 import {
   type BatchWorker,
   type Computation,
-  newBatchWorker,
+  createBatchWorker,
   type WorkerContext,
 } from '../batch/worker-state.ts'
 import type { Lineage, Sums } from './lineage.ts'
-import { type Resumption, sessionAfter } from './session.ts'
-import { partitionName, type SparkSettings, type SparkTask, type TaskFacts } from './state.ts'
+import { getSessionAfter, type Resumption } from './session.ts'
+import { formatPartitionName, type SparkSettings, type SparkTask, type TaskFacts } from './state.ts'
 
 /** The state of an executor. */
 export interface SparkExecutor extends BatchWorker {
-  /** What the actions of each application have returned, of which the functions of later tasks are made. */
+  /**
+   * Each application's action results so far, from which the executor rebuilds the closures of
+   * later tasks.
+   */
   readonly resumptions: Record<number, Resumption[]>
 }
 
 type Ctx = WorkerContext<SparkSettings>
 
-function derive(rdd: Lineage, parents: readonly Records[], partition: number): Records {
+function computePartition(rdd: Lineage, parents: readonly Records[], partition: number): Records {
   if (rdd.type === 'collection') return rdd.slices[partition]!
   return rdd.type === 'narrow' ? rdd.compute(parents, partition) : parents[0]!
 }
 
-function run(
+function runTask(
   state: SparkExecutor,
   task: SparkTask,
   input: readonly Chunk[],
   ctx: Ctx,
 ): Computation<TaskFacts> {
   const { jobs, parallelism, scale } = ctx.options
-  const { graph } = sessionAfter(jobs[task.job]!, parallelism, state.resumptions[task.job]!, task.resumed)
-  const made: Records[] = []
+  const { graph } = getSessionAfter(jobs[task.job]!, parallelism, state.resumptions[task.job]!, task.resumed)
+  const stepResults: Records[] = []
   const cached: string[] = []
   const updates: Record<string, Sums> = {}
   let cost = 0
   for (const step of task.steps) {
     const rdd = graph.rdds[step.rdd]!
-    const name = partitionName(task.job, step)
-    if ('slots' in step) made.push(recordsOf(input.slice(...step.slots)))
+    const name = formatPartitionName(task.job, step)
+    if ('slots' in step) stepResults.push(concatRecords(input.slice(...step.slots)))
     else {
-      const parents = step.parents.map((parent) => made[parent]!)
-      const [records, update] = graph.inTask(() => derive(rdd, parents, step.partition))
-      made.push(records)
-      // What chance has dealt may add nothing this time, where it added something before.
+      const parents = step.parents.map((parent) => stepResults[parent]!)
+      const [records, update] = graph.inTask(() => computePartition(rdd, parents, step.partition))
+      stepResults.push(records)
+      // An indeterminate RDD may add nothing now where it added something before, so report even an
+      // empty update.
       if (update.length > 0 || rdd.dependsOnChance) updates[name] = update
       if (rdd.type === 'narrow') cost += records.length * (rdd.cost ?? 0)
     }
-    if (step.caches && isKept(state, `${name}/${task.attempt}`, chunkOf(made.at(-1)!, scale), ctx))
+    if (
+      step.caches &&
+      tryCache(state, `${name}/${task.attempt}`, createChunk(stepResults.at(-1)!, scale), ctx)
+    )
       cached.push(name)
   }
   const shuffle = task.shuffle === null ? null : graph.rdds[task.shuffle]
   const regions =
     shuffle?.type === 'shuffle'
-      ? shuffle.deal(made.at(-1)!, ctx.random.int(0, shuffle.partitions - 1))
-      : [made.at(-1)!]
+      ? shuffle.deal(stepResults.at(-1)!, ctx.random.int(0, shuffle.partitions - 1))
+      : [stepResults.at(-1)!]
   return { type: 'succeeded', regions, facts: { cached, updates }, cost }
 }
 
-function isKept({ cache, master }: SparkExecutor, id: string, chunk: Chunk, ctx: Ctx): boolean {
-  const ids = keep(cache, id, chunk, ctx.options.cacheSize)
+function tryCache({ cache, master }: SparkExecutor, id: string, chunk: Chunk, ctx: Ctx): boolean {
+  const ids = cachePartition(cache, id, chunk, ctx.options.cacheSize)
   if (ids === null) ctx.note('a partition does not fit the cache')
   else if (ids.length > 0) {
     ctx.note('a cached partition is evicted')
@@ -70,18 +77,18 @@ function isKept({ cache, master }: SparkExecutor, id: string, chunk: Chunk, ctx:
   return ids !== null
 }
 
-export const executorNode = batchWorker<SparkExecutor, SparkSettings, SparkTask>('spark-executor', {
-  initial: (settings) => ({ ...newBatchWorker(settings), resumptions: {} }),
-  launched(state, { job, resumed, resumptions }) {
-    const known = (state.resumptions[job] ??= [])
-    for (const [at, resumption] of resumptions.entries())
-      known[resumed - resumptions.length + at] = resumption
+export const executorNode = defineBatchWorker<SparkExecutor, SparkSettings, SparkTask>('spark-executor', {
+  initial: (settings) => ({ ...createBatchWorker(settings), resumptions: {} }),
+  onLaunch(state, { job, resumed, resumptions }) {
+    const received = (state.resumptions[job] ??= [])
+    for (const [offset, resumption] of resumptions.entries())
+      received[resumed - resumptions.length + offset] = resumption
   },
   compute(state, task, input, ctx) {
     try {
-      return run(state, task, input, ctx)
+      return runTask(state, task, input, ctx)
     } catch (error) {
-      return { type: 'failed', error: complaintOf(error) }
+      return { type: 'failed', error: toTaskError(error) }
     }
   },
 })

@@ -1,18 +1,18 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Derivation, JobRequest, Lineage, Sums } from './lineage.ts'
 
-/** A job that a program waits for, with `yield*`. It throws when the job fails. */
+/** A job that a program awaits with `yield*`. It throws if the job fails. */
 export type Action<Result> = Generator<JobRequest, Result, unknown>
 
-/** The RDDs and accumulators that a program has made so far. */
+/** The RDDs and accumulators that a program has created so far. */
 export class Graph {
   readonly application: string
   readonly parallelism: number
   readonly rdds: Lineage[] = []
   accumulators = 0
-  /** As of the last action. */
+  /** Accumulator values as of the last action. */
   sums: Sums = []
-  /** What the function that a task is running adds; `null` while the program itself runs. */
+  /** The running task's accumulator updates; `null` while the driver program runs. */
   updates: number[] | null = null
   /** The RDDs that were unpersisted since the last action. */
   unpersisted: number[] = []
@@ -37,10 +37,10 @@ export class Graph {
     this.expectDriver(`${request.name}()`)
     this.expectAllAwaited()
     this.unawaited = request.name
-    return this.awaiting(request)
+    return this.awaitAction(request)
   }
 
-  /** Runs a user's function as a task does: what it returns, and what it has added to accumulators. */
+  /** Runs user code as a task. Returns its result and its accumulator updates. */
   inTask<Result>(compute: () => Result): [Result, Sums] {
     const updates: number[] = []
     this.updates = updates
@@ -51,10 +51,10 @@ export class Graph {
     }
   }
 
-  expectDriver(what: string): void {
+  expectDriver(operation: string): void {
     if (this.updates !== null)
       throw new UsageError(
-        `Expected ${what} in the program of '${this.application}' itself, got it in a function that tasks run; join, or collect first.`,
+        `Expected ${operation} in the program of '${this.application}' itself, got it in a function that tasks run; join, or collect first.`,
       )
   }
 
@@ -65,7 +65,7 @@ export class Graph {
       )
   }
 
-  private *awaiting<Result>(request: JobRequest): Action<Result> {
+  private *awaitAction<Result>(request: JobRequest): Action<Result> {
     this.unawaited = null
     return (yield request) as Result
   }

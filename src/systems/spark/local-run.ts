@@ -1,11 +1,14 @@
-import { joined, type Records } from '../batch/records.ts'
-import { added, type Lineage, type Sums, unknownAncestors } from './lineage.ts'
+import { flatten, type Records } from '../batch/records.ts'
+import { addSums, findUnknownAncestors, type Lineage, type Sums } from './lineage.ts'
 import { Session, type SparkApplication } from './session.ts'
 
-/** The partitions of an RDD that reads a file. */
-type Read = (rdd: Extract<Lineage, { readonly type: 'file' }>) => readonly Records[]
+/** Returns the partitions of a file RDD. */
+type ReadFile = (rdd: Extract<Lineage, { readonly type: 'file' }>) => readonly Records[]
 
-/** A program on one machine where nothing fails: no stages, tasks or caches, and each RDD is computed once. */
+/**
+ * The reference implementation: runs a program on one machine without faults, stages or caches,
+ * computing each RDD once.
+ */
 export class LocalRun {
   readonly session: Session
   sums: Sums = []
@@ -16,16 +19,16 @@ export class LocalRun {
     this.session.resume({ value: null, error: null, sums: [] })
   }
 
-  /** What the action at hand returns, or the records that it writes. */
-  evaluate(read: Read): unknown {
+  /** The current action's result, or the records that it writes. */
+  evaluate(read: ReadFile): unknown {
     const request = this.session.request!
-    for (const rdd of unknownAncestors(request.rdd, (known) => this.computed.has(known)))
-      this.computed.set(rdd, this.partitionsOf(rdd, read))
-    const records = joined(this.computed.get(request.rdd)!)
+    for (const rdd of findUnknownAncestors(request.rdd, (known) => this.computed.has(known)))
+      this.computed.set(rdd, this.computePartitions(rdd, read))
+    const records = flatten(this.computed.get(request.rdd)!)
     return request.type === 'result' ? request.finish(records) : records
   }
 
-  private partitionsOf(rdd: Lineage, read: Read): readonly Records[] {
+  private computePartitions(rdd: Lineage, read: ReadFile): readonly Records[] {
     const parents = rdd.parents.map((parent) => this.computed.get(parent)!)
     switch (rdd.type) {
       case 'file':
@@ -33,14 +36,14 @@ export class LocalRun {
       case 'collection':
         return rdd.slices
       case 'union':
-        return joined(parents)
+        return flatten(parents)
       case 'shuffle':
-        return rdd.deal(joined(parents[0]!), 0)
+        return rdd.deal(flatten(parents[0]!), 0)
       case 'narrow':
         return parents[0]!.map((_, partition) => {
           const inputs = parents.map((parent) => parent[partition]!)
           const [records, update] = this.session.graph.inTask(() => rdd.compute(inputs, partition))
-          this.sums = added(this.sums, update)
+          this.sums = addSums(this.sums, update)
           return records
         })
       default:

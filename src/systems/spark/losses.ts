@@ -1,15 +1,21 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Attempt } from '../../protocols/scheduling/state.ts'
-import { kill, setStatus } from '../../protocols/scheduling/task-sets.ts'
+import { killAttempt, setStatus } from '../../protocols/scheduling/task-sets.ts'
 import type { Messages } from '../batch/messages.ts'
 import { endAction } from './actions.ts'
 import { selectRules } from './bugs.ts'
 import { failStage } from './stages.ts'
-import { type Application, type Ctx, type Location, partitionOf, type SparkDriver } from './state.ts'
+import {
+  type Application,
+  type Ctx,
+  getCachedPartitionName,
+  type Location,
+  type SparkDriver,
+} from './state.ts'
 
-/** What is lost is only struck off here. It is made again when a task needs it, and not before. */
+/** Only unregisters lost map output. It is recomputed lazily, when a task needs it. */
 
-function strikeOff(
+function unregisterOutputs(
   { scheduler }: SparkDriver,
   { mapOutputs, stages }: Application,
   isLost: (output: Location) => boolean,
@@ -26,9 +32,10 @@ function strikeOff(
     }
 }
 
-export function executorLost(state: SparkDriver, executor: NodeId, ctx: Ctx): void {
+export function onExecutorLost(state: SparkDriver, executor: NodeId, ctx: Ctx): void {
   for (const application of Object.values(state.applications)) {
-    if (!ctx.options.shuffleService) strikeOff(state, application, ({ worker }) => worker === executor)
+    if (!ctx.options.shuffleService)
+      unregisterOutputs(state, application, ({ worker }) => worker === executor)
     if (!selectRules(ctx.options.bug).forgetsLostCaches()) continue
     for (const [name, { worker }] of Object.entries(application.cached)) {
       if (worker !== executor) continue
@@ -38,15 +45,18 @@ export function executorLost(state: SparkDriver, executor: NodeId, ctx: Ctx): vo
   }
 }
 
-export function evicted({ applications }: SparkDriver, { ids }: { readonly ids: readonly string[] }): void {
+export function onEvicted({ applications }: SparkDriver, { ids }: { readonly ids: readonly string[] }): void {
   for (const id of ids) {
     const cached = applications[Number.parseInt(id, 10)]?.cached
-    if (cached?.[partitionOf(id)]?.id === id) delete cached[partitionOf(id)]
+    if (cached?.[getCachedPartitionName(id)]?.id === id) delete cached[getCachedPartitionName(id)]
   }
 }
 
-/** The fault is not the task's: a cached partition is computed again, and lost map output is the matter of the stage before. */
-export function fetchFailed(
+/**
+ * Not counted against the task: a cached partition is recomputed, and lost map output re-runs the
+ * parent stage.
+ */
+export function onFetchFailed(
   state: SparkDriver,
   attempt: Attempt,
   { inputs }: Messages['fetchFailed'],
@@ -55,17 +65,22 @@ export function fetchFailed(
   const application = state.applications[attempt.job]!
   const stage = application.stages[attempt.set]!
   const { worker } = inputs[0]!
-  kill(state.scheduler, attempt, ctx)
-  // The cache of a lost executor has been seen to.
+  killAttempt(state.scheduler, attempt, ctx)
+  // A lost executor's cache has already been unregistered.
   if (worker in state.scheduler.workers)
-    evicted(state, { ids: inputs.filter(({ region }) => region === null).map(({ id }) => id) })
+    onEvicted(state, { ids: inputs.filter(({ region }) => region === null).map(({ id }) => id) })
   const failed = inputs.find(({ region }) => region !== null)
   if (failed === undefined) return
   ctx.note('a fetch fails')
-  // News of output that is struck off already says nothing of what the host has made since, and costs the stage no attempt.
+  // A failure for already unregistered output says nothing about the host's newer output, and costs
+  // the stage no attempt.
   if (!isRegistered(application, failed.id)) return
   const { strikesOff } = selectRules(ctx.options.bug)
-  strikeOff(state, application, (output) => output.worker === worker && strikesOff(output.id, failed.id))
+  unregisterOutputs(
+    state,
+    application,
+    (output) => output.worker === worker && strikesOff(output.id, failed.id),
+  )
   if (stage.status === 'running' && ++stage.failedAttempts >= ctx.options.maxStageAttempts)
     endAction(
       state,
@@ -78,7 +93,7 @@ export function fetchFailed(
   else failStage(state, application, stage, ctx)
 }
 
-export const mapOutputId = ({ job, index, id }: Attempt, shuffle: number): string =>
+export const formatMapOutputId = ({ job, index, id }: Attempt, shuffle: number): string =>
   `${job}/shuffle/${shuffle}/${index}/${id}`
 
 function isRegistered({ mapOutputs }: Application, id: string): boolean {

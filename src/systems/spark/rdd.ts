@@ -1,31 +1,32 @@
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { aPath } from '../batch/cluster.ts'
+import { validatePath } from '../batch/cluster.ts'
 import {
   compareKeys,
-  dealt,
-  grouped,
+  getKey,
+  groupByKey,
   hashPartition,
-  keyOf,
+  partitionRecords,
   type Records,
   rangePartition,
   type SortKey,
 } from '../batch/records.ts'
 import type { Action, Graph } from './graph.ts'
 import type { Derivation, Lineage } from './lineage.ts'
-import { cogrouped, flatMapped, product, sampleOf } from './operators.ts'
+import { cartesianProduct, cogroupPairs, flatMapRecords, sampleKeys } from './operators.ts'
 
-/** A record with a key, which is any plain data. */
+/** A record with a key, which may be any plain data. */
 export type Pair<Key, Value> = readonly [key: Key, value: Value]
 
 /**
- * A resilient distributed dataset: records in partitions, and how to make them. Transformations only add to the lineage; actions
- * run a job. Functions must be deterministic, and leave their records unchanged.
+ * A resilient distributed dataset: partitioned records and their lineage. Transformations only
+ * extend the lineage; actions run a job. Functions must be deterministic and must not mutate
+ * records.
  */
 export class Rdd<Item> {
   private readonly graph: Graph
   private readonly lineage: Lineage
-  /** Into how many partitions its keys are known to be hashed; `null` when it has no partitioner. */
+  /** The number of partitions that its keys are hashed into; `null` if it has no partitioner. */
   readonly partitioner: number | null
 
   /** @internal */
@@ -40,7 +41,7 @@ export class Rdd<Item> {
   }
 
   flatMap<const Result>(transform: (record: Item) => Iterable<Result>): Rdd<Result> {
-    return this.narrow('flatMap', transform, (records) => flatMapped(records, transform))
+    return this.narrow('flatMap', transform, (records) => flatMapRecords(records, transform))
   }
 
   filter(isKept: (record: Item) => boolean): Rdd<Item> {
@@ -68,15 +69,15 @@ export class Rdd<Item> {
     return this.narrow(
       'mapValues',
       transform,
-      (pairs) => pairs.map((pair) => [keyOf(pair) as Key, transform(pair[1])]),
+      (pairs) => pairs.map((pair) => [getKey(pair) as Key, transform(pair[1])]),
       this.partitioner,
     )
   }
 
-  /** The same records, each of which takes so much longer to make, µs. */
+  /** The same records, with an extra compute time of `perRecord` µs each. */
   costing(perRecord: Micros): Rdd<Item> {
     is.time(undefined, 0)(perRecord, 'the argument of costing(…)')
-    return this.derived(
+    return this.derive(
       'costing',
       { type: 'narrow', compute: (parents) => parents[0]!, cost: perRecord },
       this.partitioner,
@@ -84,7 +85,7 @@ export class Rdd<Item> {
   }
 
   union(other: Rdd<Item>): Rdd<Item> {
-    return this.derived('union', { type: 'union' }, null, expectRdd('union', other))
+    return this.derive('union', { type: 'union' }, null, expectRdd('union', other))
   }
 
   distinct(partitions?: number): Rdd<Item> {
@@ -93,16 +94,19 @@ export class Rdd<Item> {
       .map(([record]) => record)
   }
 
-  /** Deals the records out in turn, from a partition that chance picks: an attempt that runs again deals differently. */
+  /**
+   * Distributes records round robin from a random starting partition, so a re-executed attempt
+   * distributes them differently.
+   */
   repartition(partitions: number): Rdd<Item> {
-    return this.shuffled('repartition', partitions, (_record, turn) => turn % partitions, {
+    return this.shuffle('repartition', partitions, (_record, position) => position % partitions, {
       isIndeterminate: true,
     })
   }
 
-  /** Hashes keys into partitions, unless they are so already. */
+  /** Hash-partitions by key, unless it already is. */
   partitionBy<Key, Value>(this: Rdd<Pair<Key, Value>>, partitions?: number): Rdd<Pair<Key, Value>> {
-    return this.hashed('partitionBy', partitions)
+    return this.hashPartitioned('partitionBy', partitions)
   }
 
   /** Merges the values of each key, before the shuffle and after it; `merge` must be associative and commutative. */
@@ -111,29 +115,31 @@ export class Rdd<Item> {
     merge: (a: Widened<Value>, b: Widened<Value>) => Widened<Value>,
     partitions?: number,
   ): Rdd<Pair<Key, Widened<Value>>> {
-    const merged = (pairs: Records) =>
-      grouped(pairs as Pair<Key, Widened<Value>>[]).map(
+    const mergeAll = (pairs: Records) =>
+      groupByKey(pairs as Pair<Key, Widened<Value>>[]).map(
         ([key, values]) => [key, values.reduce((a, b) => merge(a, b))] as const,
       )
-    const hashed = this.narrow('reduceByKey', merge, merged, this.partitioner).hashed(
+    const partitioned = this.narrow('reduceByKey', merge, mergeAll, this.partitioner).hashPartitioned(
       'reduceByKey',
       partitions,
     )
-    return hashed.narrow('reduceByKey', merge, merged, hashed.partitioner)
+    return partitioned.narrow('reduceByKey', merge, mergeAll, partitioned.partitioner)
   }
 
   groupByKey<Key, Value>(this: Rdd<Pair<Key, Value>>, partitions?: number): Rdd<Pair<Key, readonly Value[]>> {
-    const hashed = this.hashed('groupByKey', partitions)
-    return hashed.narrow('groupByKey', grouped, grouped, hashed.partitioner)
+    const partitioned = this.hashPartitioned('groupByKey', partitions)
+    return partitioned.narrow('groupByKey', groupByKey, groupByKey, partitioned.partitioner)
   }
 
-  /** The values of each key in both. Only a side that is not partitioned so already is shuffled. */
+  /**
+   * Groups both RDDs' values by key. A side that is already suitably partitioned is not shuffled.
+   */
   cogroup<Key, Value, Other>(
     this: Rdd<Pair<Key, Value>>,
     other: Rdd<Pair<Key, Other>>,
     partitions?: number,
   ): Rdd<Pair<Key, readonly [readonly Value[], readonly Other[]]>> {
-    return this.matched('cogroup', other, partitions, (own, others) => [[own, others]])
+    return this.joinWith('cogroup', other, partitions, (values, others) => [[values, others]])
   }
 
   join<Key, Value, Other>(
@@ -141,41 +147,41 @@ export class Rdd<Item> {
     other: Rdd<Pair<Key, Other>>,
     partitions?: number,
   ): Rdd<Pair<Key, readonly [Value, Other]>> {
-    return this.matched('join', other, partitions, product)
+    return this.joinWith('join', other, partitions, cartesianProduct)
   }
 
-  /** A join that keeps keys which the other lacks, with `null`. */
+  /** A join that pairs unmatched keys of this RDD with `null`. */
   leftOuterJoin<Key, Value, Other>(
     this: Rdd<Pair<Key, Value>>,
     other: Rdd<Pair<Key, Other>>,
     partitions?: number,
   ): Rdd<Pair<Key, readonly [Value, Other | null]>> {
-    return this.matched('leftOuterJoin', other, partitions, (own, others) =>
-      product(own, others.length > 0 ? others : [null]),
+    return this.joinWith('leftOuterJoin', other, partitions, (values, others) =>
+      cartesianProduct(values, others.length > 0 ? others : [null]),
     )
   }
 
-  /** Sorts by ranges of keys. It runs a job that samples them, so it needs `yield*`. */
+  /** Sorts by range partitioning. It runs a job to sample the keys, so it needs `yield*`. */
   *sortByKey<Key extends SortKey, Value>(
     this: Rdd<Pair<Key, Value>>,
     partitions = this.graph.parallelism,
   ): Action<Rdd<Pair<Key, Value>>> {
-    const sampled = (keys: readonly Key[]) => sampleOf(keys, 20 * partitions)
-    const rangeOf = rangePartition(
-      yield* this.result('sortByKey', (pairs) => sampled(pairs.map(keyOf) as Key[]), sampled),
+    const sample = (keys: readonly Key[]) => sampleKeys(keys, 20 * partitions)
+    const getRange = rangePartition(
+      yield* this.resultAction('sortByKey', (pairs) => sample(pairs.map(getKey) as Key[]), sample),
     )
-    return this.shuffled('sortByKey', partitions, ([key]) => rangeOf(key, partitions)).mapPartitions(
+    return this.shuffle('sortByKey', partitions, ([key]) => getRange(key, partitions)).mapPartitions(
       (pairs) => pairs.sort((a, b) => compareKeys(a[0], b[0])),
     )
   }
 
-  /** Has executors keep its partitions in memory once they have computed them, as far as there is room. */
+  /** Keeps computed partitions in the executors' memory, as far as they fit. */
   cache(): this {
     this.lineage.isCached = true
     return this
   }
 
-  /** Frees that memory, before the next job. */
+  /** Frees the cached partitions before the next job. */
   unpersist(): this {
     this.lineage.isCached = false
     this.graph.unpersisted.push(this.lineage.id)
@@ -183,7 +189,7 @@ export class Rdd<Item> {
   }
 
   collect(): Action<Item[]> {
-    return this.result(
+    return this.resultAction(
       'collect',
       (records) => records,
       (all) => all,
@@ -191,50 +197,57 @@ export class Rdd<Item> {
   }
 
   count(): Action<number> {
-    return this.result(
+    return this.resultAction(
       'count',
       ({ length }) => [length],
       (counts) => counts.reduce((a, b) => a + b, 0),
     )
   }
 
-  /** The first records; all partitions are computed for it. */
+  /** The first `count` records. Computes all partitions. */
   take(count: number): Action<Item[]> {
     is.integer(undefined, 0)(count, 'the argument of take(…)')
-    const first = (records: readonly Item[]) => records.slice(0, count)
-    return this.result('take', first, first)
+    const takeFirst = (records: readonly Item[]) => records.slice(0, count)
+    return this.resultAction('take', takeFirst, takeFirst)
   }
 
-  /** Merges all records, of which there must be one; `merge` must be associative and commutative. */
+  /**
+   * Merges all records, of which there must be at least one. `merge` must be associative and
+   * commutative.
+   */
   reduce(merge: (a: Widened<Item>, b: Widened<Item>) => Widened<Item>): Action<Widened<Item>> {
     is.callback()(merge, 'the argument of reduce(…)')
-    const merged = (records: Records) => (records as Widened<Item>[]).reduce((a, b) => merge(a, b))
-    return this.result('reduce', (records) => (records.length === 0 ? [] : [merged(records)]), merged)
+    const mergeAll = (records: Records) => (records as Widened<Item>[]).reduce((a, b) => merge(a, b))
+    return this.resultAction(
+      'reduce',
+      (records) => (records.length === 0 ? [] : [mergeAll(records)]),
+      mergeAll,
+    )
   }
 
-  /** Runs a function for what it adds to accumulators. */
+  /** Runs a function on each record for its accumulator updates. */
   foreach(visit: (record: Item) => void): Action<null> {
     is.callback()(visit, 'the argument of foreach(…)')
     const visitAll = (records: readonly Item[]) => {
       for (const record of records) visit(record)
       return []
     }
-    return this.result('foreach', visitAll, () => null)
+    return this.resultAction('foreach', visitAll, () => null)
   }
 
-  /** Writes a new directory of HDFS with a file for each partition, all or nothing. */
+  /** Atomically writes a new HDFS directory with one file per partition. */
   save(path: string): Action<null> {
-    aPath(path, 'the argument of save(…)')
+    validatePath(path, 'the argument of save(…)')
     return this.graph.action({ type: 'save', name: 'save', rdd: this.lineage, path })
   }
 
-  /** Writes it to HDFS now. From then on its partitions are read from there, and its lineage is not needed. */
+  /** Writes it to HDFS now. Later reads use those files instead of the lineage. */
   checkpoint(): Action<null> {
     const path = `/checkpoints/${this.graph.application}/rdd-${this.lineage.id}`
     return this.graph.action({ type: 'checkpoint', name: 'checkpoint', rdd: this.lineage, path })
   }
 
-  private derived<Result>(
+  private derive<Result>(
     name: string,
     derivation: Derivation,
     partitioner: number | null,
@@ -246,70 +259,74 @@ export class Rdd<Item> {
 
   private narrow<Result>(
     name: string,
-    given: unknown,
+    userFunction: unknown,
     compute: (records: readonly Item[], partition: number) => readonly Result[],
     partitioner: number | null = null,
   ): Rdd<Result> {
-    is.callback()(given, `the argument of ${name}(…)`)
-    return this.derived(
+    is.callback()(userFunction, `the argument of ${name}(…)`)
+    return this.derive(
       name,
       { type: 'narrow', compute: (parents, partition) => compute(parents[0] as Item[], partition) },
       partitioner,
     )
   }
 
-  private shuffled(
+  private shuffle(
     name: string,
     partitions: number,
-    partitionOf: (record: Item, turn: number) => number,
+    getPartition: (record: Item, position: number) => number,
     { isIndeterminate = false, isHashed = false } = {},
   ): Rdd<Item> {
     is.integer()(partitions, `the partitions of ${name}(…)`)
-    const deal = (records: Records, chance: number) =>
-      dealt(records as Item[], partitions, (record, index) => partitionOf(record, index + chance))
-    return this.derived(
+    const deal = (records: Records, randomOffset: number) =>
+      partitionRecords(records as Item[], partitions, (record, index) =>
+        getPartition(record, index + randomOffset),
+      )
+    return this.derive(
       name,
       { type: 'shuffle', partitions, deal, isIndeterminate },
       isHashed ? partitions : null,
     )
   }
 
-  private hashed(name: string, partitions = this.partitioner ?? this.graph.parallelism): Rdd<Item> {
+  private hashPartitioned(name: string, partitions = this.partitioner ?? this.graph.parallelism): Rdd<Item> {
     if (this.partitioner === partitions) return this
-    return this.shuffled(name, partitions, (pair) => hashPartition(keyOf(pair), partitions), {
+    return this.shuffle(name, partitions, (pair) => hashPartition(getKey(pair), partitions), {
       isHashed: true,
     })
   }
 
-  private matched<Result>(
+  private joinWith<Result>(
     name: string,
     other: Rdd<unknown>,
-    told: number | undefined,
-    match: (own: Records, others: Records) => Records,
+    requested: number | undefined,
+    match: (values: Records, others: Records) => Records,
   ): Rdd<Result> {
-    const known = Math.max(this.partitioner ?? 0, expectRdd(name, other).partitioner ?? 0)
-    const partitions = told ?? (known || this.graph.parallelism)
+    const existing = Math.max(this.partitioner ?? 0, expectRdd(name, other).partitioner ?? 0)
+    const partitions = requested ?? (existing || this.graph.parallelism)
     const compute = (sides: readonly Records[]) =>
-      flatMapped(cogrouped(sides), ([key, own, others]) => match(own, others).map((value) => [key, value]))
-    return this.hashed(name, partitions).derived(
+      flatMapRecords(cogroupPairs(sides), ([key, values, others]) =>
+        match(values, others).map((value) => [key, value]),
+      )
+    return this.hashPartitioned(name, partitions).derive(
       name,
       { type: 'narrow', compute },
       partitions,
-      other.hashed(name, partitions),
+      other.hashPartitioned(name, partitions),
     )
   }
 
-  private result<Part, Result>(
+  private resultAction<Part, Result>(
     name: string,
-    ofPartition: (records: readonly Item[]) => readonly Part[],
-    ofAll: (parts: Part[]) => Result,
+    perPartition: (records: readonly Item[]) => readonly Part[],
+    combine: (parts: Part[]) => Result,
   ): Action<Result> {
-    const rdd = this.narrow(name, ofPartition, ofPartition).lineage
-    return this.graph.action({ type: 'result', name, rdd, finish: (parts) => ofAll(parts as Part[]) })
+    const rdd = this.narrow(name, perPartition, perPartition).lineage
+    return this.graph.action({ type: 'result', name, rdd, finish: (parts) => combine(parts as Part[]) })
   }
 }
 
-/** A type without its literals: what `[word, 1]` adds up to is a number, and not 1. */
+/** Widens literal types: summing `[word, 1]` pairs gives `number`, not `1`. */
 export type Widened<Value> = Value extends number
   ? number
   : Value extends string

@@ -1,35 +1,41 @@
 import { clone } from '../../data/clone.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Submission } from '../../protocols/scheduling/options.ts'
-import { complaintOf } from '../batch/records.ts'
-import { contextOf, type SparkContext } from './context.ts'
+import { toTaskError } from '../batch/records.ts'
+import { createSparkContext, type SparkContext } from './context.ts'
 import { type Action, Graph } from './graph.ts'
 import type { JobRequest, Sums } from './lineage.ts'
 
-/** A program for the driver. It must do the same whenever its actions return the same. */
+/** A driver program. It must be deterministic, given the results of its actions. */
 export interface SparkApplication extends Submission {
-  /** A generator that waits for each action with `yield*`. What it returns is the result of the application. */
+  /**
+   * A generator that awaits each action with `yield*`. Its return value is the application's
+   * result.
+   */
   program(sc: SparkContext): Action<unknown>
 }
 
-/** What a program is resumed with: first nothing, then what came of each action. Frozen, so that copies of a run share it. */
+/**
+ * The value that a program is resumed with: empty at first, then each action's outcome. Frozen, so
+ * that copies of a run can share it.
+ */
 export interface Resumption {
   readonly value: unknown
   readonly error: string | null
   readonly sums: Sums
 }
 
-/** A program that has run up to an action, or to its end. */
+/** A program suspended at an action, or finished. */
 export class Session {
   readonly graph: Graph
-  /** What it waits for; `null` at its end. */
+  /** The pending action; `null` once finished. */
   request: JobRequest | null = null
   end: { readonly error: string | null; readonly result: unknown } | null = null
   private readonly program: Action<unknown>
 
   constructor(application: SparkApplication, parallelism: number) {
     this.graph = new Graph(application.name, parallelism)
-    this.program = application.program(contextOf(this.graph))
+    this.program = application.program(createSparkContext(this.graph))
     if (typeof this.program?.next !== 'function' || !(Symbol.iterator in this.program))
       throw new UsageError(
         `Expected the program of '${application.name}' to be a generator, got another function; write *program(sc) { … }.`,
@@ -46,7 +52,7 @@ export class Session {
       if (next.done) this.end = { error: null, result: next.value ?? null }
       else this.request = next.value
     } catch (thrown) {
-      this.end = { error: complaintOf(thrown), result: null }
+      this.end = { error: toTaskError(thrown), result: null }
     }
     graph.expectAllAwaited()
     if (this.end === null && this.request?.rdd === undefined)
@@ -56,26 +62,28 @@ export class Session {
   }
 }
 
-/** Each session by the last thing that it was resumed with. It only saves time: what is not found here is made again. */
+/** A cache of sessions by their last resumption. A missing session is rebuilt by replay. */
 const sessions = new WeakMap<Resumption, Session>()
 
 /**
- * A program after the first `count` of its resumptions. States and messages are plain data, so closures cannot travel as they do in
- * Spark. But every node has the program, and gets the same RDDs from it by resuming it with the same results.
+ * A program after its first `count` resumptions. States and messages are plain data, so closures
+ * cannot be shipped as in Spark. Instead every node has the program, and rebuilds the same RDDs by
+ * resuming it with the same results.
  */
-export function sessionAfter(
+export function getSessionAfter(
   application: SparkApplication,
   parallelism: number,
   resumptions: readonly Resumption[],
   count = resumptions.length,
 ): Session {
-  const [before, last] = [resumptions[count - 2], resumptions[count - 1]!]
-  const known = sessions.get(last)
-  if (known !== undefined) return known
-  const behind = before && sessions.get(before)
-  if (before) sessions.delete(before)
-  const session = behind ?? new Session(application, parallelism)
-  for (const resumption of resumptions.slice(behind ? count - 1 : 0, count)) session.resume(resumption)
+  const [previous, last] = [resumptions[count - 2], resumptions[count - 1]!]
+  const cached = sessions.get(last)
+  if (cached !== undefined) return cached
+  const previousSession = previous && sessions.get(previous)
+  if (previous) sessions.delete(previous)
+  const session = previousSession ?? new Session(application, parallelism)
+  for (const resumption of resumptions.slice(previousSession ? count - 1 : 0, count))
+    session.resume(resumption)
   sessions.set(last, session)
   return session
 }

@@ -1,12 +1,15 @@
 import { ms } from '../../kernel/time.ts'
-import { closeSet, hold, openSet } from '../../protocols/scheduling/task-sets.ts'
+import { closeSet, openSet, setHeld } from '../../protocols/scheduling/task-sets.ts'
 import { endAction, uncache } from './actions.ts'
 import { selectRules } from './bugs.ts'
 import type { Lineage } from './lineage.ts'
-import { type Application, type Ctx, type SparkDriver, type Stage, sessionOf } from './state.ts'
-import { planOf } from './task-plan.ts'
+import { type Application, type Ctx, getSession, type SparkDriver, type Stage } from './state.ts'
+import { planTask } from './task-plan.ts'
 
-/** The DAG scheduler: a job is cut into stages at its shuffles, and a stage runs only if something lacks its output. */
+/**
+ * The DAG scheduler: a job is split into stages at its shuffles, and a stage runs only if its
+ * output is needed and missing.
+ */
 
 export function addStage({ stages }: Application, name: string, rdd: Lineage, shuffle: number | null): Stage {
   stages[name] = {
@@ -21,7 +24,7 @@ export function addStage({ stages }: Application, name: string, rdd: Lineage, sh
   return stages[name]
 }
 
-export function stageName(
+export function formatStageName(
   { job }: Application,
   { name, id }: Pick<Lineage, 'name' | 'id'>,
   ctx: Ctx,
@@ -29,7 +32,7 @@ export function stageName(
   return `${ctx.options.jobs[job]!.name} ${name} ${id}`
 }
 
-/** Lets stages run, or first those of their ancestors whose output they lack. */
+/** Starts stages, or first those ancestors whose output is missing. */
 export function submitStages(
   state: SparkDriver,
   application: Application,
@@ -40,8 +43,8 @@ export function submitStages(
   const queue = [...names]
   for (const name of queue) {
     if (!(name in stages)) continue
-    for (const shuffle of tryStage(state, application, stages[name]!, ctx)) {
-      const parent = stageName(application, shuffle, ctx)
+    for (const shuffle of tryStartStage(state, application, stages[name]!, ctx)) {
+      const parent = formatStageName(application, shuffle, ctx)
       if (!(parent in stages)) {
         if (shuffle.id in mapOutputs) {
           ctx.note('a stage runs again')
@@ -59,23 +62,23 @@ export function submitStages(
   }
 }
 
-/** Lets a stage run if it can; else the shuffles that it waits for. */
-function tryStage(
+/** Starts a stage if its inputs exist. Returns the shuffles that it still waits for. */
+function tryStartStage(
   { scheduler }: SparkDriver,
   application: Application,
   stage: Stage,
   ctx: Ctx,
 ): Set<Lineage> {
   const { job, mapOutputs, results } = application
-  const rdd = sessionOf(application, ctx).graph.rdds[stage.rdd]!
+  const rdd = getSession(application, ctx).graph.rdds[stage.rdd]!
   const outputs = stage.shuffle === null ? results : mapOutputs[stage.shuffle]!
   const plans = outputs.map((output, partition) =>
-    output === null ? planOf(application, rdd, partition) : null,
+    output === null ? planTask(application, rdd, partition) : null,
   )
   const missing = new Set(plans.flatMap((plan) => plan?.missing ?? []))
   stage.status = missing.size > 0 ? 'waiting' : 'running'
   const set = scheduler.sets[stage.name]
-  if (set !== undefined) hold(scheduler, set, missing.size > 0)
+  if (set !== undefined) setHeld(scheduler, set, missing.size > 0)
   else if (missing.size === 0)
     openSet(
       scheduler,
@@ -90,17 +93,21 @@ function tryStage(
   return missing
 }
 
-/** A stage lacks some input. It is submitted again a little later, as one loss makes many tasks fail. */
+/**
+ * Marks a stage with missing input as failed. Resubmission is delayed, because one loss makes many
+ * tasks fail.
+ */
 export function failStage({ scheduler }: SparkDriver, { job }: Application, stage: Stage, ctx: Ctx): void {
   if (stage.status !== 'running') return
   stage.status = 'failed'
-  hold(scheduler, scheduler.sets[stage.name]!, true)
+  setHeld(scheduler, scheduler.sets[stage.name]!, true)
   ctx.after(ms(200), 'resubmitFailedStages', String(job))
 }
 
 /**
- * Before an indeterminate stage runs again, drops its output and all that was made of it. The stages that have to begin anew; `null`
- * when the job fails, as it has delivered some of that.
+ * Before an indeterminate stage re-runs, drops its output and everything derived from it. Returns
+ * the stages to restart, or `null` if the job fails because it has already delivered derived
+ * results.
  */
 function rollBack(state: SparkDriver, application: Application, shuffle: Lineage, ctx: Ctx): string[] | null {
   const rules = selectRules(ctx.options.bug)
@@ -108,7 +115,7 @@ function rollBack(state: SparkDriver, application: Application, shuffle: Lineage
   ctx.note('an indeterminate stage is rolled back')
   const { job, mapOutputs, results } = application
   const tainted = new Set<number>()
-  for (const { id, parents, isCached } of sessionOf(application, ctx).graph.rdds.slice(shuffle.id)) {
+  for (const { id, parents, isCached } of getSession(application, ctx).graph.rdds.slice(shuffle.id)) {
     if (id !== shuffle.id && !parents.some((parent) => tainted.has(parent.id))) continue
     tainted.add(id)
     mapOutputs[id]?.fill(null)

@@ -7,9 +7,9 @@ import type { BatchMaster, MasterTimeout } from '../batch/master-state.ts'
 import type { BatchMessage, BatchTask, Split } from '../batch/messages.ts'
 import type { Records } from '../batch/records.ts'
 import type { Sums } from './lineage.ts'
-import { type Resumption, type Session, type SparkApplication, sessionAfter } from './session.ts'
+import { getSessionAfter, type Resumption, type Session, type SparkApplication } from './session.ts'
 
-/** One partition that a task gets hold of: it reads slots of its input, or computes it from those of earlier steps. */
+/** One partition that a task obtains: read from input slots, or computed from earlier steps. */
 export type Step = { readonly rdd: number; readonly partition: number; readonly caches: boolean } & (
   | { readonly slots: readonly [from: number, to: number] }
   | { readonly parents: readonly number[] }
@@ -18,25 +18,30 @@ export type Step = { readonly rdd: number; readonly partition: number; readonly 
 export interface SparkTask extends BatchTask {
   readonly attempt: AttemptId
   readonly steps: readonly Step[]
-  /** The RDD into whose partitions it deals its output; `null` in a result stage. */
+  /** The shuffle RDD that its output is partitioned for; `null` in a result stage. */
   readonly shuffle: number | null
-  /** How often the program has been resumed, and with what since the executor was last told. */
+  /**
+   * The total number of resumptions; `resumptions` holds those that the executor has not yet
+   * received.
+   */
   readonly resumed: number
   readonly resumptions: readonly Resumption[]
 }
 
-/** What an executor tells of a task that has succeeded, by the names of partitions. */
+/** A successful task's cached partitions and accumulator updates, by partition name. */
 export interface TaskFacts {
   readonly cached: readonly string[]
   readonly updates: Readonly<Record<string, Sums>>
 }
 
-/** The name of a partition; a cached copy has a slash and its attempt behind that. */
-export const partitionName = (job: number, { rdd, partition }: Pick<Step, 'rdd' | 'partition'>): string =>
-  `${job}/rdd${rdd}/${partition}`
+/** A cached copy's id is this name followed by `/<attempt>`. */
+export const formatPartitionName = (
+  job: number,
+  { rdd, partition }: Pick<Step, 'rdd' | 'partition'>,
+): string => `${job}/rdd${rdd}/${partition}`
 
-/** The partition of a cached copy. */
-export const partitionOf = (name: string): string => name.slice(0, name.lastIndexOf('/'))
+/** The partition name in a cached copy's id. */
+export const getCachedPartitionName = (name: string): string => name.slice(0, name.lastIndexOf('/'))
 
 export interface Location {
   readonly worker: NodeId
@@ -44,7 +49,7 @@ export interface Location {
 }
 
 export interface Stage {
-  /** Also that of its task set, which it has from when it can first run. */
+  /** Also the name of its task set, which is opened when it first becomes runnable. */
   readonly name: string
   /** The RDD whose partitions its tasks compute. */
   readonly rdd: number
@@ -60,18 +65,18 @@ export interface Stage {
 export interface Application {
   readonly job: number
   readonly resumptions: Resumption[]
-  /** How many of them each executor has. */
+  /** The number of resumptions already sent to each executor. */
   readonly told: Record<Connection, number>
-  // By the numbers of RDDs:
+  // By RDD id:
   readonly partitions: Record<number, number>
   readonly splits: Record<number, readonly Split[]>
   readonly checkpoints: Record<number, readonly { readonly path: string; readonly writer: NodeId }[]>
   readonly mapOutputs: Record<number, (Location | null)[]>
-  // By the names of partitions:
+  // By partition name:
   readonly cached: Record<string, Location>
   readonly updates: Record<string, Sums>
   sums: Sums
-  // Of the action that runs:
+  // For the current action:
   readonly stages: Record<string, Stage>
   results: ({ readonly worker: NodeId; readonly records: Records } | null)[]
   since: Micros
@@ -79,17 +84,17 @@ export interface Application {
   tasksRun: number
 }
 
-/** An action that has ended. */
+/** A finished action. */
 export interface EndedAction extends Resumption {
-  /** Its application, by its place among those of the cluster. */
+  /** Index into the cluster's list of applications. */
   readonly job: number
   /** Such as `collect`. */
   readonly name: string
   /** The directory that it has written. */
   readonly output: string | null
-  /** µs. */
+  /** In µs. */
   readonly took: Micros
-  /** How many stages and tasks were completed for it, each as often as it was. */
+  /** Stages and tasks completed for it, including re-executions. */
   readonly stages: number
   readonly tasks: number
 }
@@ -97,7 +102,7 @@ export interface EndedAction extends Resumption {
 /** The state of the driver. */
 export interface SparkDriver extends BatchMaster {
   readonly applications: Record<number, Application>
-  /** Those of all applications, in the order of their ends. */
+  /** The finished actions of all applications, in order of completion. */
   readonly actions: EndedAction[]
 }
 
@@ -113,6 +118,6 @@ export interface SparkSettings extends BatchSettings {
 export type Timeout = MasterTimeout | 'resubmitFailedStages'
 export type Ctx = Context<BatchMessage, SparkSettings, Timeout>
 
-export function sessionOf({ job, resumptions }: Application, { options }: Ctx): Session {
-  return sessionAfter(options.jobs[job]!, options.parallelism, resumptions)
+export function getSession({ job, resumptions }: Application, { options }: Ctx): Session {
+  return getSessionAfter(options.jobs[job]!, options.parallelism, resumptions)
 }

@@ -1,62 +1,62 @@
 import type { NodeId } from '../../node/context.ts'
 import type { Input } from '../batch/messages.ts'
 import type { Lineage } from './lineage.ts'
-import { type Application, partitionName, type Step } from './state.ts'
+import { type Application, formatPartitionName, type Step } from './state.ts'
 
-/** How a partition can be made of what there is now. */
+/** How to compute a partition from the data currently available. */
 export interface TaskPlan {
   readonly steps: Step[]
   readonly inputs: Input[]
-  /** Where it is best made: at a cached partition, or else near a file. */
+  /** Preferred workers: one with a cached partition, otherwise those near a file. */
   near: readonly NodeId[]
-  /** The shuffles that lack map output. While there is one, the plan cannot run. */
+  /** Shuffles with missing map output. The plan can run only if there are none. */
   readonly missing: Lineage[]
 }
 
 type Partition = readonly [rdd: Lineage, partition: number]
 
 /** Follows narrow dependencies back to caches, checkpoints, files and shuffles. */
-export function planOf(application: Application, target: Lineage, index: number): TaskPlan {
+export function planTask(application: Application, target: Lineage, index: number): TaskPlan {
   const plan: TaskPlan = { steps: [], inputs: [], near: [], missing: [] }
-  const stepOf = new Map<number, number>()
-  const keyOf = ([{ id }, partition]: Partition) => partition * (target.id + 1) + id
+  const stepByKey = new Map<number, number>()
+  const toKey = ([{ id }, partition]: Partition) => partition * (target.id + 1) + id
   const stack: Partition[] = [[target, index]]
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
-    if (stepOf.has(keyOf(top))) continue
+    if (stepByKey.has(toKey(top))) continue
     const [rdd, partition] = top
     const from = plan.inputs.length
-    const isInMemory = readsCache(application, top, plan)
+    const isInMemory = tryReadCache(application, top, plan)
     const caches = rdd.isCached && !isInMemory
-    if (isInMemory || readsStorage(application, top, plan))
+    if (isInMemory || tryReadStorage(application, top, plan))
       plan.steps.push({ rdd: rdd.id, partition, caches, slots: [from, plan.inputs.length] })
     else {
-      const parents = parentsOf(application, top)
-      const open = parents.filter((parent) => !stepOf.has(keyOf(parent)))
-      if (open.length > 0) {
-        stack.push(top, ...open)
+      const parents = listParentPartitions(application, top)
+      const unplanned = parents.filter((parent) => !stepByKey.has(toKey(parent)))
+      if (unplanned.length > 0) {
+        stack.push(top, ...unplanned)
         continue
       }
       plan.steps.push({
         rdd: rdd.id,
         partition,
         caches,
-        parents: parents.map((parent) => stepOf.get(keyOf(parent))!),
+        parents: parents.map((parent) => stepByKey.get(toKey(parent))!),
       })
     }
-    stepOf.set(keyOf(top), plan.steps.length - 1)
+    stepByKey.set(toKey(top), plan.steps.length - 1)
   }
   return plan
 }
 
-function readsCache({ job, cached }: Application, [rdd, partition]: Partition, plan: TaskPlan): boolean {
-  const location = rdd.isCached && cached[partitionName(job, { rdd: rdd.id, partition })]
+function tryReadCache({ job, cached }: Application, [rdd, partition]: Partition, plan: TaskPlan): boolean {
+  const location = rdd.isCached && cached[formatPartitionName(job, { rdd: rdd.id, partition })]
   if (!location) return false
   plan.inputs.push({ slot: plan.inputs.length, worker: location.worker, id: location.id, region: null })
   plan.near = [location.worker]
   return true
 }
 
-function readsStorage(application: Application, [rdd, partition]: Partition, plan: TaskPlan): boolean {
+function tryReadStorage(application: Application, [rdd, partition]: Partition, plan: TaskPlan): boolean {
   const { inputs } = plan
   const checkpoint = application.checkpoints[rdd.id]?.[partition]
   if (checkpoint !== undefined) {
@@ -76,14 +76,17 @@ function readsStorage(application: Application, [rdd, partition]: Partition, pla
   return true
 }
 
-function parentsOf({ partitions }: Application, [{ type, parents }, partition]: Partition): Partition[] {
+function listParentPartitions(
+  { partitions }: Application,
+  [{ type, parents }, partition]: Partition,
+): Partition[] {
   if (type !== 'union') return parents.map((parent) => [parent, partition])
   const first = partitions[parents[0]!.id]!
   return [partition < first ? [parents[0]!, partition] : [parents[1]!, partition - first]]
 }
 
-/** How many partitions an RDD has whose parents and splits are known. */
-export function partitionsOf({ partitions, splits }: Application, rdd: Lineage): number {
+/** Requires the RDD's splits and its parents' partition counts to be known. */
+export function countPartitions({ partitions, splits }: Application, rdd: Lineage): number {
   switch (rdd.type) {
     case 'file':
       return splits[rdd.id]!.length

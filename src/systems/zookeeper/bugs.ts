@@ -1,35 +1,40 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** ZooKeeper with one rule broken, by the names that the option `bug` of servers and of the lock recipe takes. */
+/**
+ * Planted bugs, each of which breaks one rule. Select one with the `bug` option of servers and of
+ * the lock recipe.
+ */
 export const zookeeperBugs = {
   'serves-who-has-seen-more': {
     id: 'Z10',
-    brokenRule: 'A server takes a client that has seen a later transaction than the server has.',
+    brokenRule: 'A server accepts a client that has seen a later transaction than the server has.',
     violates: 'ordered sequential consistency',
     rules: { mayServe: () => true },
   },
   'shows-before-it-tells': {
     id: 'Z11',
-    brokenRule: 'A change can be read before those who watch for it have been told.',
+    brokenRule: 'A change can be read before its watchers are notified.',
     violates: 'notification before change',
     rules: { tellsFirst: () => false },
   },
   'hears-the-old-server': {
     id: 'Z13',
-    brokenRule: 'What a client asked of a server that it has left is done when it comes.',
+    brokenRule: 'A request is executed although its session has moved to another server.',
     violates: 'FIFO client order',
     rules: { isAt: () => true },
   },
   'does-not-know-its-own-place': {
     id: 'Z14',
-    brokenRule: 'A client whose answer was lost queues up again, as it does not know its own znode.',
+    brokenRule:
+      'A client that lost the response to its create does not recognize its znode and queues again.',
     violates: 'every worker has its turns',
     rules: { isOwn: (child, _guid, created) => child === created },
   },
   'keeps-its-place-without-its-session': {
     id: 'Z15',
-    brokenRule: 'In a new session a client takes the znode of its old one for its own, which goes soon.',
+    brokenRule:
+      'In a new session, a client keeps using the znode of its old session, which is about to be deleted.',
     violates: 'mutual exclusion at the store',
     rules: { keepsPlace: () => true },
   },

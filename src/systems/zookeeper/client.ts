@@ -1,35 +1,41 @@
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Connection, Context, NodeId } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import {
   type Change,
+  getWatchKind,
   isWrite,
   type Messages,
   type Path,
   type Refusal,
   type SessionId,
   type WatchKind,
-  watchKindOf,
   type ZookeeperMessage,
   type ZookeeperRequest,
 } from './messages.ts'
-import { heardBy } from './watches.ts'
+import { triggeredWatchKinds } from './watches.ts'
 import { isAfter, noZxid, type Zxid } from './zab/history.ts'
 
-/** How a client of an ensemble is set up. */
+/** Options of `zookeeperClient`. */
 export interface ZookeeperClientOptions {
-  /** The servers, any of which will do. */
+  /** The servers. The client may connect to any of them. */
   readonly ensemble: readonly NodeId[]
-  /** After how long a silence its session ends, µs; 10 s unless told. Servers keep it within 2 and 20 ticks. */
+  /**
+   * Session timeout in µs. Servers clamp it to between 2 and 20 ticks.
+   * @defaultValue 10 s
+   */
   readonly sessionTimeout?: Micros
 }
 
 type Settings = Required<ZookeeperClientOptions>
 
-/** What the library answers the program that uses it; `changed` comes later, to who has watched for it. */
+/**
+ * A response of the client library. `changed` is a watch event, sent later to the caller that set
+ * the watch.
+ */
 export type ZookeeperAnswer =
   | {
       readonly type: 'done'
@@ -41,27 +47,27 @@ export type ZookeeperAnswer =
   | {
       readonly type: 'refused'
       readonly request: ZookeeperRequest
-      /** After a `connectionLoss` nobody knows whether a write takes effect. */
+      /** After `connectionLoss`, a write may or may not take effect. */
       readonly why: Refusal | 'connectionLoss'
       readonly zxid: Zxid | null
     }
   | { readonly type: 'changed'; readonly change: Change }
 
-/** Who wants to hear of a change, and the last transaction that the server had applied as it was asked to watch. */
+/** A watch: the caller to notify, and the server's last zxid when the watch was set. */
 export interface Watch {
   readonly caller: Caller
   readonly since: Zxid
 }
 
-/** A session with an ensemble, as its client sees it. */
+/** Client-side state of a ZooKeeper session. */
 export interface ZookeeperClient {
   status: 'connecting' | 'connected'
   connection: Connection | null
-  /** Which server it tries, by its place in `ensemble`. */
+  /** Index of the current server in `ensemble`. */
   server: number
   session: SessionId | null
   timeout: Micros
-  /** The latest transaction that it has seen the effect of. */
+  /** The latest zxid that the client has seen. */
   lastZxid: Zxid
   lastXid: number
   pending: {
@@ -71,7 +77,10 @@ export interface ZookeeperClient {
     isSent: boolean
   }[]
   watches: Record<WatchKind, Record<Path, Watch>>
-  /** When it said something last that is not answered yet: from then on its session lives for its time-out. */
+  /**
+   * When the last connect or ping was sent. Once the server replies, the session is valid for
+   * `timeout` from this time.
+   */
   asked: Micros
 }
 
@@ -98,31 +107,31 @@ const client = defineNode<
   }),
   boot(state, ctx) {
     const { length } = ctx.options.ensemble
-    // Who knows one server needs no chance, and so can be searched exhaustively.
+    // With one server, avoid the random draw so that the scenario can be model-checked.
     state.server = length === 1 ? 0 : ctx.random.int(0, length - 1)
     connect(state, ctx)
   },
   on: {
-    create: ask,
-    delete: ask,
-    setData: ask,
-    check: ask,
-    multi: ask,
-    sync: ask,
-    getData: ask,
-    exists: ask,
-    getChildren: ask,
-    connected,
+    create: enqueueRequest,
+    delete: enqueueRequest,
+    setData: enqueueRequest,
+    check: enqueueRequest,
+    multi: enqueueRequest,
+    sync: enqueueRequest,
+    getData: enqueueRequest,
+    exists: enqueueRequest,
+    getChildren: enqueueRequest,
+    connected: handleConnected,
     expired(state, _message, ctx) {
       if (ctx.connection === state.connection) endSession(state, ctx)
     },
-    reply: answered,
-    event,
+    reply: handleReply,
+    event: handleWatchEvent,
     pong(state, _message, ctx) {
-      if (ctx.connection === state.connection) live(state, ctx)
+      if (ctx.connection === state.connection) resetSessionTimers(state, ctx)
     },
     disconnected(state, _message, ctx) {
-      if (ctx.connection === state.connection) lose(state, ctx)
+      if (ctx.connection === state.connection) handleConnectionLoss(state, ctx)
     },
   },
   timeout: {
@@ -131,14 +140,14 @@ const client = defineNode<
       state.asked = ctx.steadyNow
       ctx.send(state.connection!, { type: 'ping' })
     },
-    silence: lose,
+    silence: handleConnectionLoss,
     expiry: endSession,
   },
   steady: ['connect', 'ping', 'silence', 'expiry'],
 })
 
-/** The library of ZooKeeper's clients: keeps a session, at one server after the other. */
-export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOptions> = configured(
+/** The ZooKeeper client library. It keeps a session alive, failing over between servers. */
+export const zookeeperClient: NodeFactory<ZookeeperClient, ZookeeperClientOptions> = withParsedOptions(
   client,
   (options: ZookeeperClientOptions) => is.settings(sessionShape)(options, 'zookeeperClient()'),
 )
@@ -167,36 +176,43 @@ function connect(state: ZookeeperClient, ctx: Ctx): void {
   ctx.after(Math.ceil(state.timeout / ensemble.length), 'connect')
 }
 
-function connected(state: ZookeeperClient, { session, timeout }: Messages['connected'], ctx: Ctx): void {
+function handleConnected(
+  state: ZookeeperClient,
+  { session, timeout }: Messages['connected'],
+  ctx: Ctx,
+): void {
   if (ctx.connection !== state.connection) return
   ctx.cancel('connect')
   state.status = 'connected'
   state.session = session
   state.timeout = timeout
-  live(state, ctx)
+  resetSessionTimers(state, ctx)
   for (const pending of state.pending) send(state, pending, ctx)
 }
 
-/** How long a client may hear nothing before it tries another server. */
+/** How long a client waits for a response before it tries another server. */
 export function readTimeout(timeout: Micros): Micros {
   return Math.floor((2 * timeout) / 3)
 }
 
-/** After how long without a word a client says that it is there. */
-export function pingAfter(timeout: Micros): Micros {
+/** Idle time after which a client sends a ping. */
+export function pingInterval(timeout: Micros): Micros {
   const half = Math.floor(readTimeout(timeout) / 2)
   return Math.min(half > seconds(1) ? Math.max(half - seconds(1), seconds(1)) : half, seconds(10))
 }
 
-/** The server has answered: the session lives on from when it was asked. */
-function live(state: ZookeeperClient, ctx: Ctx): void {
+/**
+ * Restarts the timers after a server response. Session expiry counts from when the request was
+ * sent.
+ */
+function resetSessionTimers(state: ZookeeperClient, ctx: Ctx): void {
   const { asked, timeout } = state
   ctx.after(readTimeout(timeout), 'silence')
-  ctx.after(pingAfter(timeout), 'ping')
+  ctx.after(pingInterval(timeout), 'ping')
   ctx.after(Math.max(asked + timeout - ctx.steadyNow, 0), 'expiry')
 }
 
-function ask(state: ZookeeperClient, request: ZookeeperRequest, ctx: Ctx): void {
+function enqueueRequest(state: ZookeeperClient, request: ZookeeperRequest, ctx: Ctx): void {
   const pending = { xid: ++state.lastXid, caller: ctx.caller, request, isSent: false }
   state.pending.push(pending)
   if (state.status === 'connected') send(state, pending, ctx)
@@ -207,14 +223,15 @@ function send({ connection }: ZookeeperClient, pending: ZookeeperClient['pending
   ctx.send(connection!, { type: 'request', xid: pending.xid, request: pending.request })
 }
 
-function answered(state: ZookeeperClient, { xid, zxid, outcome }: Messages['reply'], ctx: Ctx): void {
+function handleReply(state: ZookeeperClient, { xid, zxid, outcome }: Messages['reply'], ctx: Ctx): void {
   if (ctx.connection !== state.connection || state.pending[0]?.xid !== xid) return
   const { caller, request } = state.pending.shift()!
   if (isAfter(zxid, state.lastZxid)) state.lastZxid = zxid
   if (!isWrite(request) && request.watch && ('value' in outcome || request.type === 'exists')) {
-    const isThere = 'value' in outcome && outcome.value !== null
-    const watches = state.watches[watchKindOf(request, isThere)]
-    // One that is set again is still owed what has changed since it was set first.
+    const exists = 'value' in outcome && outcome.value !== null
+    const watches = state.watches[getWatchKind(request, exists)]
+    // Setting a watch again keeps the original `since`, because earlier changes must still be
+    // reported.
     watches[request.path] = { caller, since: watches[request.path]?.since ?? zxid }
   }
   ctx.replyTo(
@@ -225,9 +242,13 @@ function answered(state: ZookeeperClient, { xid, zxid, outcome }: Messages['repl
   )
 }
 
-function event({ watches, connection }: ZookeeperClient, { change }: Messages['event'], ctx: Ctx): void {
+function handleWatchEvent(
+  { watches, connection }: ZookeeperClient,
+  { change }: Messages['event'],
+  ctx: Ctx,
+): void {
   if (ctx.connection !== connection) return
-  for (const kind of heardBy[change.type]) {
+  for (const kind of triggeredWatchKinds[change.type]) {
     const watch = watches[kind][change.path]
     if (watch === undefined) continue
     delete watches[kind][change.path]
@@ -235,35 +256,35 @@ function event({ watches, connection }: ZookeeperClient, { change }: Messages['e
   }
 }
 
-/** The connection is lost, and with it what was asked over it; the session may live on at another server. */
-function lose(state: ZookeeperClient, ctx: Ctx): void {
+/** Fails the in-flight requests and reconnects. The session may continue on another server. */
+function handleConnectionLoss(state: ZookeeperClient, ctx: Ctx): void {
   if (state.connection !== null) ctx.close(state.connection)
   state.connection = null
   state.status = 'connecting'
   ctx.cancel('ping')
   ctx.cancel('silence')
-  refuse(state, 'connectionLoss', ({ isSent }) => isSent, ctx)
+  failPending(state, 'connectionLoss', ({ isSent }) => isSent, ctx)
   ctx.after([ms(1), ms(100)], 'connect')
 }
 
-function refuse(
+function failPending(
   state: ZookeeperClient,
   why: 'connectionLoss' | 'sessionExpired',
-  which: (pending: ZookeeperClient['pending'][number]) => boolean,
+  predicate: (pending: ZookeeperClient['pending'][number]) => boolean,
   ctx: Ctx,
 ): void {
-  const refused = state.pending.filter(which)
-  state.pending = state.pending.filter((pending) => !which(pending))
+  const refused = state.pending.filter(predicate)
+  state.pending = state.pending.filter((pending) => !predicate(pending))
   for (const { caller, request } of refused)
     ctx.replyTo(caller, { type: 'refused', request, why, zxid: null })
 }
 
-/** The session is over, or may be: a new one begins. */
+/** Abandons a session that has expired or may have, and starts a new one. */
 function endSession(state: ZookeeperClient, ctx: Ctx): void {
   ctx.note('a client loses its session')
   ctx.cancel('expiry')
   state.session = null
   state.watches = { data: {}, exists: {}, children: {} }
-  refuse(state, 'sessionExpired', () => true, ctx)
-  lose(state, ctx)
+  failPending(state, 'sessionExpired', () => true, ctx)
+  handleConnectionLoss(state, ctx)
 }

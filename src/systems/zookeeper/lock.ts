@@ -1,4 +1,4 @@
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Caller, Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
@@ -16,31 +16,35 @@ import {
 import type { SessionId, ZookeeperRequest } from './messages.ts'
 import type { Rules } from './rules.ts'
 
-/** Somebody's place in the queue for a lock. */
-interface Place {
+/** A client's entry in the queue for a lock. */
+interface LockRequestState {
   readonly caller: Caller
-  /** In the name of its znode, so that it is known again when the answer to its creation is lost. */
+  /**
+   * Prefix of the znode's name, which identifies it even if the response to its creation is lost.
+   */
   readonly guid: string
-  /** The name that the answer to its creation told. */
+  /** The znode name returned by `create`. */
   created: string | null
-  /** The session with which the znode goes; `null` until it is known to be there. */
+  /** The session that owns the znode; `null` until the znode is known to exist. */
   session: SessionId | null
   isHeld: boolean
 }
 
-/** Who asked for which lock. */
+/** State of `zookeeperLock`: its queue entries, by lock name. */
 export interface ZookeeperLocks {
-  places: Record<string, Place>
+  places: Record<string, LockRequestState>
 }
 
-/** For which lock something was asked, and by whom; `isRelease` for what has to go. */
-interface About {
+/**
+ * The lock attempt that a request belongs to. `isRelease` marks the requests that delete its znode.
+ */
+interface RequestContext {
   readonly name: string
   readonly guid: string
   readonly isRelease?: true
 }
 
-/** How a client of the lock recipe is set up. */
+/** Options of `zookeeperLock`. */
 export interface ZookeeperLockOptions extends ZookeeperClientOptions {
   /** A planted bug, by its name in `zookeeperBugs`. */
   readonly bug?: ZookeeperBug
@@ -55,34 +59,36 @@ type Ctx = Context<LockRequest | LockAnswer, LockSettings>
 
 const session = part('session', zookeeperClient, {
   options: ({ session: options }: LockSettings) => options,
-  answered(state: ZookeeperLocks, answer: ZookeeperAnswer, ctx: Ctx, about: About) {
-    if (about.isRelease) {
-      if (answer.type === 'refused') {
-        // With a session its znodes go by themselves; the queue is asked for right after a sync.
-        if (answer.why === 'connectionLoss' && answer.request.type !== 'sync') look(state, about, ctx)
-      } else if (answer.type === 'done' && answer.request.type === 'getChildren')
-        for (const child of answer.value as readonly string[])
-          if (child.startsWith(about.guid))
-            session.ask(state, ctx, { type: 'delete', path: `/${about.name}/${child}` }, about)
+  answered(state: ZookeeperLocks, response: ZookeeperAnswer, ctx: Ctx, context: RequestContext) {
+    if (context.isRelease) {
+      if (response.type === 'refused') {
+        // Session expiry deletes the znodes anyway, and a failed sync is followed by a getChildren
+        // that triggers the retry.
+        if (response.why === 'connectionLoss' && response.request.type !== 'sync')
+          readQueue(state, context, ctx)
+      } else if (response.type === 'done' && response.request.type === 'getChildren')
+        for (const child of response.value as readonly string[])
+          if (child.startsWith(context.guid))
+            session.ask(state, ctx, { type: 'delete', path: `/${context.name}/${child}` }, context)
       return
     }
-    const place = state.places[about.name]
-    if (place?.guid !== about.guid || place.isHeld) return
-    if (answer.type === 'changed') look(state, about, ctx)
-    else if (answer.type === 'refused') refused(state, answer.request, answer.why, about, ctx)
-    else if (answer.request.type === 'getChildren')
-      takePlace(state, place, answer.value as readonly string[], about, ctx)
-    else if (answer.request.type === 'create') {
-      const path = answer.value as string
-      if (answer.request.sequential) place.created = path.slice(path.lastIndexOf('/') + 1)
-      look(state, about, ctx)
+    const entry = state.places[context.name]
+    if (entry?.guid !== context.guid || entry.isHeld) return
+    if (response.type === 'changed') readQueue(state, context, ctx)
+    else if (response.type === 'refused') handleRefusal(state, response.request, response.why, context, ctx)
+    else if (response.request.type === 'getChildren')
+      handleQueue(state, entry, response.value as readonly string[], context, ctx)
+    else if (response.request.type === 'create') {
+      const path = response.value as string
+      if (response.request.sequential) entry.created = path.slice(path.lastIndexOf('/') + 1)
+      readQueue(state, context, ctx)
     }
-    // Who was before it has gone meanwhile.
-    else if (answer.request.type === 'exists' && answer.value === null) look(state, about, ctx)
+    // The predecessor's znode is already gone.
+    else if (response.request.type === 'exists' && response.value === null) readQueue(state, context, ctx)
   },
-  changed(state: ZookeeperLocks, { session: own }: ZookeeperClient, ctx: Ctx) {
-    for (const [name, { caller, session: held, isHeld }] of Object.entries(state.places)) {
-      if (held === null || held === own) continue
+  changed(state: ZookeeperLocks, { session: currentSession }: ZookeeperClient, ctx: Ctx) {
+    for (const [name, { caller, session: znodeSession, isHeld }] of Object.entries(state.places)) {
+      if (znodeSession === null || znodeSession === currentSession) continue
       if (isHeld) {
         delete state.places[name]
         ctx.replyTo(caller, { type: 'lost', name })
@@ -91,16 +97,19 @@ const session = part('session', zookeeperClient, {
   },
 })
 
-/** Locks by the recipe of ZooKeeper: a queue of ephemeral, sequential znodes, each of which watches the one before it. */
+/**
+ * ZooKeeper's lock recipe: a queue of ephemeral sequential znodes, in which each client watches its
+ * predecessor.
+ */
 const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings>('zookeeper-lock', {
   initial: () => ({ places: {} }),
   parts: [session],
   on: {
-    lock: (state, { name }, ctx) => begin(state, name, ctx.caller, ctx),
+    lock: (state, { name }, ctx) => startLockAttempt(state, name, ctx.caller, ctx),
     unlock(state, { name }, ctx) {
-      const place = state.places[name]
+      const entry = state.places[name]
       delete state.places[name]
-      if (place !== undefined) look(state, { name, guid: place.guid, isRelease: true }, ctx)
+      if (entry !== undefined) readQueue(state, { name, guid: entry.guid, isRelease: true }, ctx)
       ctx.reply({ type: 'unlocked', name })
     },
   },
@@ -108,8 +117,8 @@ const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings
 
 const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything }, ['ensemble'])
 
-/** The client of the problem *distributed lock* for an ensemble: the lock recipe. */
-export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = configured(
+/** A client for the distributed lock problem that uses ZooKeeper's lock recipe. */
+export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = withParsedOptions(
   client,
   (options: ZookeeperLockOptions) => {
     const { bug, ...session } = checkOptions(options, 'zookeeperLock()')
@@ -117,66 +126,69 @@ export const zookeeperLock: NodeFactory<ZookeeperLocks, ZookeeperLockOptions> = 
   },
 )
 
-function begin(state: ZookeeperLocks, name: string, caller: Caller, ctx: Ctx): void {
+function startLockAttempt(state: ZookeeperLocks, name: string, caller: Caller, ctx: Ctx): void {
   const guid = `${ctx.self}-${ctx.random.bits().toString(16)}-lock-`
   state.places[name] = { caller, guid, created: null, session: null, isHeld: false }
-  look(state, { name, guid }, ctx)
+  readQueue(state, { name, guid }, ctx)
 }
 
-/** In another session a client has no place in the queue any more. */
+/** Queues again after a session change, because the old znode is deleted with its session. */
 function queueAgain(state: ZookeeperLocks, name: string, ctx: Ctx): void {
-  const place = state.places[name]!
-  if (!ctx.options.rules.keepsPlace()) begin(state, name, place.caller, ctx)
+  const entry = state.places[name]!
+  if (!ctx.options.rules.keepsPlace()) startLockAttempt(state, name, entry.caller, ctx)
   else {
-    place.session = null
-    look(state, { name, guid: place.guid }, ctx)
+    entry.session = null
+    readQueue(state, { name, guid: entry.guid }, ctx)
   }
 }
 
-/** Whatever was asked for before is done, or never will be, when the queue is shown. */
-function look(state: ZookeeperLocks, about: About, ctx: Ctx): void {
-  session.ask(state, ctx, { type: 'sync' }, about)
-  session.ask(state, ctx, { type: 'getChildren', path: `/${about.name}` }, about)
+/**
+ * Lists the queue after a sync, so that every earlier request has either taken effect or never
+ * will.
+ */
+function readQueue(state: ZookeeperLocks, context: RequestContext, ctx: Ctx): void {
+  session.ask(state, ctx, { type: 'sync' }, context)
+  session.ask(state, ctx, { type: 'getChildren', path: `/${context.name}` }, context)
 }
 
-function refused(
+function handleRefusal(
   state: ZookeeperLocks,
   request: ZookeeperRequest,
   why: string,
-  about: About,
+  context: RequestContext,
   ctx: Ctx,
 ): void {
-  // What the old session may have in the queue is no place in it any more.
-  if (why === 'sessionExpired') queueAgain(state, about.name, ctx)
-  // The queue itself is asked for right after.
+  // A znode created by the old session no longer counts.
+  if (why === 'sessionExpired') queueAgain(state, context.name, ctx)
+  // A sync is always followed by a getChildren, whose result is handled instead.
   if (why === 'sessionExpired' || request.type === 'sync') return
   if (why === 'noNode' && request.type === 'getChildren')
-    session.ask(state, ctx, { type: 'create', path: `/${about.name}`, data: '' }, about)
-  else look(state, about, ctx)
+    session.ask(state, ctx, { type: 'create', path: `/${context.name}`, data: '' }, context)
+  else readQueue(state, context, ctx)
 }
 
-const numberOf = (child: string) => Number(child.slice(-10))
+const sequenceNumber = (child: string) => Number(child.slice(-10))
 
-function takePlace(
+function handleQueue(
   state: ZookeeperLocks,
-  place: Place,
+  entry: LockRequestState,
   children: readonly string[],
-  about: About,
+  context: RequestContext,
   ctx: Ctx,
 ): void {
-  const { name, guid } = about
-  const queue = [...children].sort((a, b) => numberOf(a) - numberOf(b))
-  const own = queue.findIndex((child) => ctx.options.rules.isOwn(child, guid, place.created))
-  if (own < 0) {
+  const { name, guid } = context
+  const queue = [...children].sort((a, b) => sequenceNumber(a) - sequenceNumber(b))
+  const ownIndex = queue.findIndex((child) => ctx.options.rules.isOwn(child, guid, entry.created))
+  if (ownIndex < 0) {
     const path = `/${name}/${guid}`
-    session.ask(state, ctx, { type: 'create', path, data: '', ephemeral: true, sequential: true }, about)
+    session.ask(state, ctx, { type: 'create', path, data: '', ephemeral: true, sequential: true }, context)
     return
   }
-  place.session = session.at(state).session
-  if (own > 0) {
-    session.ask(state, ctx, { type: 'exists', path: `/${name}/${queue[own - 1]}`, watch: true }, about)
+  entry.session = session.at(state).session
+  if (ownIndex > 0) {
+    session.ask(state, ctx, { type: 'exists', path: `/${name}/${queue[ownIndex - 1]}`, watch: true }, context)
     return
   }
-  place.isHeld = true
-  ctx.replyTo(place.caller, { type: 'locked', name, token: numberOf(queue[own]!) + 1 })
+  entry.isHeld = true
+  ctx.replyTo(entry.caller, { type: 'locked', name, token: sequenceNumber(queue[ownIndex]!) + 1 })
 }

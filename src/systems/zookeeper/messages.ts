@@ -3,12 +3,15 @@ import type { Disconnected } from '../../node/connection.ts'
 import type { Connection, MessagesByType } from '../../node/context.ts'
 import type { Zxid } from './zab/history.ts'
 
-/** `/` and names between more of them: `/locks/store`. */
+/** A znode path, such as `/locks/store`. */
 export type Path = string
 
 export type SessionId = string
 
-/** When a znode was created, its data written, and its children changed; and how often its data was written since. */
+/**
+ * The zxids of a znode's creation, last data change and last child change, and the number of data
+ * changes.
+ */
 export interface Stat {
   readonly czxid: Zxid
   readonly mzxid: Zxid
@@ -16,40 +19,43 @@ export interface Stat {
   readonly version: number
 }
 
-/** What changes the tree; with a `version`, only if the znode has that one. */
+/** A write operation. With `version`, it applies only if the znode has that version. */
 export type Operation =
   | {
       readonly type: 'create'
       readonly path: Path
       readonly data: string
-      /** It goes with the session. */
+      /** The znode is deleted when the session ends. */
       readonly ephemeral?: boolean
-      /** A number is put at the end of its name, greater than those of all before it. */
+      /** Appends a monotonically increasing number to the name. */
       readonly sequential?: boolean
     }
   | { readonly type: 'delete'; readonly path: Path; readonly version?: number }
   | { readonly type: 'setData'; readonly path: Path; readonly data: string; readonly version?: number }
   | { readonly type: 'check'; readonly path: Path; readonly version?: number }
 
-/** What takes a place in the order of all writes. */
+/** A request that is ordered through the leader. */
 export type WriteRequest =
   | Operation
-  /** All of it, or nothing. */
+  /** Applies all operations atomically. */
   | { readonly type: 'multi'; readonly operations: readonly Operation[] }
-  /** What is read after it is as new as this. */
+  /** Later reads reflect all writes ordered before the sync. */
   | { readonly type: 'sync' }
 
-/** What a server answers from its own copy; with `watch`, it tells once when the answer is another. */
+/**
+ * A read, served from the server's local tree. With `watch`, the server sends one notification when
+ * the result changes.
+ */
 export interface ReadRequest {
   readonly type: 'getData' | 'exists' | 'getChildren'
   readonly path: Path
   readonly watch?: boolean
 }
 
-/** What a client asks of a server. */
+/** A client's request to a server. */
 export type ZookeeperRequest = WriteRequest | ReadRequest
 
-/** What servers have their leader broadcast. */
+/** A transaction that a server submits to the leader for broadcast. */
 export type Submission =
   | { readonly type: 'createSession'; readonly session: SessionId; readonly timeout: Micros }
   | { readonly type: 'closeSession'; readonly session: SessionId }
@@ -60,25 +66,31 @@ export type Submission =
       readonly request: WriteRequest
     }
 
-/** What a client watches for: that a znode that is there changes, that there is one, or that its children change. */
+/**
+ * What a watch waits for: a change to an existing znode, a znode's creation, or a change of its
+ * children.
+ */
 export type WatchKind = 'data' | 'exists' | 'children'
 
 export type Watches = Readonly<Record<WatchKind, readonly Path[]>>
 
-/** What a read watches for, by whether there was such a znode. */
-export function watchKindOf({ type }: ReadRequest, isThere: boolean): WatchKind {
+/** The kind of watch that a read sets, given whether the znode exists. */
+export function getWatchKind({ type }: ReadRequest, exists: boolean): WatchKind {
   if (type === 'getChildren') return 'children'
-  return isThere ? 'data' : 'exists'
+  return exists ? 'data' : 'exists'
 }
 
 export type ZookeeperMessage =
   // From clients
   | {
       readonly type: 'connect'
-      /** `null` for a new one. */
+      /** `null` requests a new session. */
       readonly session: SessionId | null
       readonly timeout: Micros
-      /** The latest that the client has seen: it is served by nobody who is behind that. */
+      /**
+       * The latest zxid that the client has seen. A server that is behind it refuses the
+       * connection.
+       */
       readonly lastZxid: Zxid
       readonly watches: Watches
     }
@@ -114,7 +126,7 @@ export function isWrite(request: ZookeeperRequest): request is WriteRequest {
   return request.type !== 'getData' && request.type !== 'exists' && request.type !== 'getChildren'
 }
 
-/** What has become of a znode, as watches tell it. */
+/** A change to a znode, as reported to watches. */
 export interface Change {
   readonly type: 'created' | 'deleted' | 'dataChanged' | 'childrenChanged'
   readonly path: Path

@@ -1,19 +1,22 @@
-import { type Property, remembering, type WatchedNodes } from '../../checkers/property.ts'
+import { createMemoryProperty, type Property, type WatchedNodes } from '../../checkers/property.ts'
 import { type ZookeeperClient, zookeeperClient } from './client.ts'
 import type { Stat, Submission, WatchKind } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'
 import { isAfter, type Zxid } from './zab/history.ts'
-import { ofDeliveries } from './zab/observing.ts'
+import { deliveryProperty } from './zab/observing.ts'
 import { zookeeper } from './zookeeper.ts'
 
-/** FIFO client order: what a client writes takes effect in the order in which it asked (Hunt et al., "ZooKeeper", 2010). */
-export const fifoClientOrder: Property = ofDeliveries(
+/**
+ * FIFO client order: a client's writes take effect in the order in which it sent them (Hunt et al.,
+ * "ZooKeeper", 2010).
+ */
+export const fifoClientOrder: Property = deliveryProperty(
   'FIFO client order',
   () => ({ judged: 0, latest: {} as Record<string, number> }),
-  (memory, { transaction: { value }, place }, _server, { id }) => {
-    // All servers deliver the same: the first to do so tells.
-    if (place < memory.judged || value.type !== 'broadcast') return true
-    memory.judged = place + 1
+  (memory, { transaction: { value }, place: position }, _server, { id }) => {
+    // All servers deliver the same sequence, so check only the first delivery of each position.
+    if (position < memory.judged || value.type !== 'broadcast') return true
+    memory.judged = position + 1
     const submission = value.value as Submission
     if (submission.type !== 'request') return true
     const { session, xid } = submission
@@ -23,22 +26,25 @@ export const fifoClientOrder: Property = ofDeliveries(
   },
 )
 
-/** When that last changed which a client watches for. */
-const changeOf: Readonly<Record<WatchKind, (stat: Stat) => Zxid>> = {
+/** The zxid of the last change that triggers each kind of watch. */
+const lastChangeZxid: Readonly<Record<WatchKind, (stat: Stat) => Zxid>> = {
   data: ({ mzxid }) => mzxid,
   exists: ({ czxid }) => czxid,
   children: ({ pzxid }) => pzxid,
 }
 
-/** Who watches for a change is told before anything shows it (Hunt et al. 2010; the guide's "watches are ordered"). */
-export const notificationBeforeChange: Property = remembering(
+/**
+ * A watching client is notified of a change before it can observe it (Hunt et al. 2010; "watches
+ * are ordered" in the programmer's guide).
+ */
+export const notificationBeforeChange: Property = createMemoryProperty(
   'notification before change',
   [zookeeperClient.kind, zookeeper.kind],
   {
     memory: () => ({}),
     observer(nodes: WatchedNodes) {
       const servers = nodes.filter(({ kind }) => kind === zookeeper.kind)
-      const statOf = (path: string) =>
+      const statsOnAllServers = (path: string) =>
         servers.map(({ state }) => (state as ZookeeperServer).tree.znodes[path]?.stat)
       return (_memory, state, node) => {
         if ((node as (typeof nodes)[number]).kind !== zookeeperClient.kind) return null
@@ -47,9 +53,9 @@ export const notificationBeforeChange: Property = remembering(
         for (const kind of ['data', 'exists', 'children'] as const)
           for (const [path, { since }] of Object.entries(watches[kind])) {
             isWatching = true
-            for (const stat of statOf(path)) {
+            for (const stat of statsOnAllServers(path)) {
               if (stat === undefined) continue
-              const changed = changeOf[kind](stat)
+              const changed = lastChangeZxid[kind](stat)
               if (isAfter(changed, since) && !isAfter(changed, lastZxid))
                 return `${node.id} has seen transaction ${lastZxid.join('.')}, and has not been told of ${changed.join('.')}, which changed ${path}`
             }

@@ -3,15 +3,21 @@ import { isAfter, type Zxid } from './zab/history.ts'
 
 /** The rules of ZooKeeper's servers, and of the lock recipe, that planted bugs break. */
 export const rules = {
-  /** A client is served by nobody who is behind what it has seen. */
-  mayServe: (own: Zxid, seen: Zxid): boolean => !isAfter(seen, own),
-  /** Who watches for a change hears of it before anybody can read it. */
+  /** A server refuses a client that has seen a later zxid than the server has. */
+  mayServe: (serverZxid: Zxid, clientZxid: Zxid): boolean => !isAfter(clientZxid, serverZxid),
+  /** Watchers are notified of a change before it can be read. */
   tellsFirst: (): boolean => true,
-  /** What a session asks for counts only by the server that it is at; `null` while a new leader does not know which. */
+  /**
+   * A session's requests count only if they come through its current server. `owner` is `null`
+   * until a new leader learns which that is.
+   */
   isAt: (owner: NodeId | null, server: NodeId): boolean => owner === null || owner === server,
-  /** Which znode of a queue is one's own: the name tells, even if nobody has heard that it was created. */
+  /**
+   * A client recognizes its znode by the name's prefix, even if the response to its creation was
+   * lost.
+   */
   isOwn: (child: string, guid: string, _created: string | null): boolean => child.startsWith(guid),
-  /** A place in a queue goes with the session that it was taken in. */
+  /** A queue position ends with the session that created it. */
   keepsPlace: (): boolean => false,
 }
 

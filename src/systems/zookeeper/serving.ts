@@ -1,28 +1,28 @@
 import type { Connection } from '../../node/context.ts'
 import {
+  getWatchKind,
   isWrite,
   type Messages,
   type Outcome,
   type ReadRequest,
   type SessionId,
   type Submission,
-  watchKindOf,
 } from './messages.ts'
 import type { Client, Ctx, ZookeeperServer } from './state.ts'
-import { childrenOf } from './tree.ts'
-import { listWatcher, missedChanges, tell } from './watches.ts'
+import { listChildren } from './tree.ts'
+import { fireWatches, indexWatcher, missedChanges } from './watches.ts'
 
-/** Has the leader broadcast something. */
+/** Submits a transaction to the leader for broadcast. */
 export type Submit = (submission: Submission) => void
 
-/** A client comes, with a session that it has or for a new one. */
-export function welcome(
+/** Registers a connecting client, whose session is new or yet to be validated. */
+export function registerClient(
   server: ZookeeperServer,
   { lastZxid, watches }: Messages['connect'],
   session: SessionId,
   { connection }: Ctx,
 ): void {
-  for (const path of Object.values(watches).flat()) listWatcher(server, path, connection)
+  for (const path of Object.values(watches).flat()) indexWatcher(server, path, connection)
   server.connections[session] = connection
   server.clients[connection] = {
     session,
@@ -34,8 +34,8 @@ export function welcome(
   }
 }
 
-/** The client of a session, if it comes by this server. */
-export function clientWith(
+/** The connection and client of a session, if it is connected to this server. */
+export function findClient(
   { clients, connections }: ZookeeperServer,
   session: SessionId,
 ): readonly [Connection, Client] | undefined {
@@ -43,8 +43,10 @@ export function clientWith(
   return connection && clients[connection] ? [connection, clients[connection]] : undefined
 }
 
-/** Its session lives: it hears what it has missed. */
-export function admit(
+/**
+ * Completes a connection whose session is valid, and sends the watch events that the client missed.
+ */
+export function admitClient(
   server: ZookeeperServer,
   [connection, client]: readonly [Connection, Client],
   timeout: number,
@@ -52,10 +54,10 @@ export function admit(
 ): void {
   client.isConnected = true
   ctx.send(connection, { type: 'connected', session: client.session, timeout })
-  for (const change of missedChanges(server.tree, client)) tell(connection, client, change, ctx)
+  for (const change of missedChanges(server.tree, client)) fireWatches(connection, client, change, ctx)
 }
 
-export function turnAway(
+export function rejectExpiredClient(
   { clients }: ZookeeperServer,
   [connection]: readonly [Connection, Client],
   ctx: Ctx,
@@ -65,8 +67,8 @@ export function turnAway(
   delete clients[connection]
 }
 
-/** What a client asks for is answered in the order in which it asked. */
-export function request(
+/** Queues a client's request. Requests are answered in FIFO order. */
+export function handleRequest(
   server: ZookeeperServer,
   { xid, request }: Messages['request'],
   ctx: Ctx,
@@ -77,30 +79,30 @@ export function request(
   client.isHeard = true
   client.queue.push({ xid, request })
   if (isWrite(request)) submit({ type: 'request', session: client.session, xid, request })
-  else answerReads(server, ctx.connection, client, ctx)
+  else serveQueuedReads(server, ctx.connection, client, ctx)
 }
 
-/** The transaction that a client waits for has been applied, or never will be. */
-export function answerWrite(
+/** Responds to a write that has been applied or refused. */
+export function completeWrite(
   server: ZookeeperServer,
   session: SessionId,
   xid: number,
   outcome: Outcome,
   ctx: Ctx,
 ): void {
-  const found = clientWith(server, session)
+  const found = findClient(server, session)
   if (found === undefined || found[1].queue[0]?.xid !== xid) return
   const [connection, client] = found
   client.queue.shift()
   ctx.send(connection, { type: 'reply', xid, zxid: server.lastZxid, outcome })
-  answerReads(server, connection, client, ctx)
+  serveQueuedReads(server, connection, client, ctx)
 }
 
-/** Answers the reads that no write is before. */
-function answerReads(server: ZookeeperServer, connection: Connection, client: Client, ctx: Ctx): void {
+/** Serves the queued reads up to the next pending write. */
+function serveQueuedReads(server: ZookeeperServer, connection: Connection, client: Client, ctx: Ctx): void {
   for (let next = client.queue[0]; next !== undefined && !isWrite(next.request); next = client.queue[0]) {
     client.queue.shift()
-    if (next.request.watch) listWatcher(server, next.request.path, connection)
+    if (next.request.watch) indexWatcher(server, next.request.path, connection)
     const outcome = read(server, client, next.request)
     ctx.send(connection, { type: 'reply', xid: next.xid, zxid: server.lastZxid, outcome })
   }
@@ -109,11 +111,11 @@ function answerReads(server: ZookeeperServer, connection: Connection, client: Cl
 function read({ tree }: ZookeeperServer, { watches }: Client, request: ReadRequest): Outcome {
   const { type, path, watch } = request
   const znode = tree.znodes[path]
-  const kind = watchKindOf(request, znode !== undefined)
-  // Only who asks whether there is one may wait for one to come.
+  const kind = getWatchKind(request, znode !== undefined)
+  // Only `exists` can set a watch on a missing znode.
   if (watch && (znode !== undefined || type === 'exists') && !watches[kind].includes(path))
     watches[kind].push(path)
   if (type === 'exists') return { value: znode?.stat ?? null }
   if (znode === undefined) return { refused: 'noNode' }
-  return { value: type === 'getChildren' ? childrenOf(tree, path) : { data: znode.data, stat: znode.stat } }
+  return { value: type === 'getChildren' ? listChildren(tree, path) : { data: znode.data, stat: znode.stat } }
 }

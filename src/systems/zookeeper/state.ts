@@ -5,37 +5,43 @@ import type { ZookeeperSettings } from './options.ts'
 import type { Tree } from './tree.ts'
 import type { Zxid } from './zab/history.ts'
 
-/** A server of an ensemble. */
+/** State of a ZooKeeper server. */
 export interface ZookeeperServer {
-  /** Numbers the sessions that it has opened; on stable storage. */
+  /** Counter for session ids. Persistent. */
   lastSession: number
   tree: Tree
-  /** How many transactions the tree is made of, and the last of them. */
+  /** Number of transactions applied to the tree; `lastZxid` identifies the last. */
   applied: number
   lastZxid: Zxid
-  /** Under which leader it serves clients; `null` while it has none. */
+  /**
+   * Identifies the leadership under which the server serves clients (the epoch on the leader, the
+   * Zab connection on a follower); `null` while it has no leader.
+   */
   reign: string | null
-  /** The connection to that one's server; `null` of the leader itself. */
+  /** The connection for forwarding to the leader; `null` on the leader itself. */
   leader: Connection | null
   clients: Record<Connection, Client>
-  /** By which connection each session came last, and who has watched each path; some of them may have left. */
+  /**
+   * Indexes of each session's latest connection and each path's watchers. Entries may refer to
+   * closed connections.
+   */
   connections: Record<SessionId, Connection>
   watchers: Record<Path, Record<Connection, true>>
-  /** What the leader knows of all sessions. */
+  /** The leader's session table. */
   sessions: Record<SessionId, Session>
-  /** Changes of which watchers hear at the next tick; there are none unless a bug is planted. */
+  /** Changes whose notifications are delayed until the next tick. Empty unless a bug is planted. */
   untold: Change[]
 }
 
 export interface Client {
   readonly session: SessionId
-  /** The session is known to live. */
+  /** Whether the session has been validated. */
   isConnected: boolean
-  /** The latest that the client had seen as it came. */
+  /** The client's last seen zxid when it connected. */
   readonly seen: Zxid
-  /** It was heard since the leader was told last. */
+  /** Whether the client was active since the last report to the leader. */
   isHeard: boolean
-  /** What it waits for, in the order in which it asked. */
+  /** Pending requests in FIFO order. */
   queue: { readonly xid: number; readonly request: ZookeeperRequest }[]
   watches: Record<WatchKind, Path[]>
 }
@@ -43,7 +49,7 @@ export interface Client {
 export interface Session {
   readonly timeout: Micros
   until: Micros
-  /** By which server its client comes; `null` while a new leader has not heard. */
+  /** The server that the client is connected to; `null` until a new leader learns it. */
   owner: NodeId | null
 }
 

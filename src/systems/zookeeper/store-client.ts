@@ -1,12 +1,12 @@
 import type { RegisterInput } from '../../checkers/models/register.ts'
 import type { Property } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { configured } from '../../node/configured.ts'
+import { withParsedOptions } from '../../node/configured.ts'
 import type { Context } from '../../node/context.ts'
 import { defineNode } from '../../node/define-node.ts'
 import { part } from '../../node/parts/part.ts'
 import * as is from '../../options/checks.ts'
-import { everyOperationOf } from '../../workloads/client-progress.ts'
+import { createOperationsReturnProperty } from '../../workloads/client-progress.ts'
 import {
   endOperation,
   type RegisterClient,
@@ -16,9 +16,12 @@ import {
 } from '../../workloads/register-client.ts'
 import { sessionShape, type ZookeeperAnswer, type ZookeeperClientOptions, zookeeperClient } from './client.ts'
 
-/** How a client is set up that reads and writes znodes, each of which is a register. */
+/** Options of `zookeeperStoreClient`, which treats each znode as a register. */
 export interface ZookeeperStoreClientOptions extends ZookeeperClientOptions, RegisterClientOptions {
-  /** It watches what it reads; unless told, it does not. */
+  /**
+   * Set a watch with every read.
+   * @defaultValue false
+   */
   readonly watches?: boolean
 }
 
@@ -29,32 +32,35 @@ const session = part('session', zookeeperClient, {
     ensemble,
     ...(sessionTimeout !== undefined && { sessionTimeout }),
   }),
-  answered(state: RegisterClient, answer: ZookeeperAnswer, ctx: Ctx) {
+  answered(state: RegisterClient, response: ZookeeperAnswer, ctx: Ctx) {
     const { current } = state
-    if (current === null || answer.type === 'changed') return
+    if (current === null || response.type === 'changed') return
     const { operation, input } = current
-    const { zxid } = answer
-    if (answer.type === 'done')
-      ctx.complete(operation, input.f === 'read' ? { zxid, value: dataOf(answer.value) } : { zxid })
+    const { zxid } = response
+    if (response.type === 'done')
+      ctx.complete(operation, input.f === 'read' ? { zxid, value: getData(response.value) } : { zxid })
     else if (input.f === 'read') {
-      if (answer.why === 'noNode') ctx.complete(operation, { zxid, value: null })
-      else ctx.fail(operation, answer.why)
-    } else if (answer.why === 'noNode' || answer.why === 'nodeExists') {
-      write(state, input, answer.why === 'noNode' ? 'create' : 'setData', ctx)
+      if (response.why === 'noNode') ctx.complete(operation, { zxid, value: null })
+      else ctx.fail(operation, response.why)
+    } else if (response.why === 'noNode' || response.why === 'nodeExists') {
+      write(state, input, response.why === 'noNode' ? 'create' : 'setData', ctx)
       return
     }
-    // Whether a write takes effect whose connection was lost, nobody can tell: it stays open.
+    // A write whose connection was lost may or may not take effect, so its operation stays open.
     endOperation(state, ctx)
   },
 })
 
-function dataOf(value: unknown): string {
+function getData(value: unknown): string {
   return (value as { readonly data: string }).data
 }
 
 const definition = defineNode<RegisterClient, never, ZookeeperStoreClientOptions, 'next'>(
   'zookeeper-store-client',
-  { ...registerClient(({ ensemble }: ZookeeperStoreClientOptions) => ensemble, ask), parts: [session] },
+  {
+    ...registerClient(({ ensemble }: ZookeeperStoreClientOptions) => ensemble, sendOperation),
+    parts: [session],
+  },
 )
 
 const checkOptions = is.options<ZookeeperStoreClientOptions>(
@@ -62,18 +68,24 @@ const checkOptions = is.options<ZookeeperStoreClientOptions>(
   ['ensemble'],
 )
 
-/** Reads and writes znodes, for the checker of what ZooKeeper promises its clients, `orderedSequential`. */
-export const zookeeperStoreClient = configured(definition, (options: ZookeeperStoreClientOptions) =>
+/**
+ * A client that reads and writes znodes and records a history for the `orderedSequential` checker.
+ */
+export const zookeeperStoreClient = withParsedOptions(definition, (options: ZookeeperStoreClientOptions) =>
   checkOptions(options, 'zookeeperStoreClient()'),
 )
 
-/** Once the ensemble is whole again, every operation of its clients returns. */
+/** Liveness: once the ensemble has healed, every client operation returns. */
 export const everyStoreOperationReturns = (options: { readonly within?: Micros } = {}): Property =>
-  everyOperationOf(zookeeperStoreClient, options)
+  createOperationsReturnProperty(zookeeperStoreClient, options)
 
-function ask(state: RegisterClient, input: RegisterInput, ctx: Ctx): void {
+function sendOperation(state: RegisterClient, input: RegisterInput, ctx: Ctx): void {
   if (input.f === 'read')
-    session.ask(state, ctx, { type: 'getData', path: pathOf(input), watch: ctx.options.watches === true })
+    session.ask(state, ctx, {
+      type: 'getData',
+      path: registerPath(input),
+      watch: ctx.options.watches === true,
+    })
   else write(state, input, 'setData', ctx)
 }
 
@@ -83,9 +95,9 @@ function write(
   type: 'create' | 'setData',
   ctx: Ctx,
 ): void {
-  session.ask(state, ctx, { type, path: pathOf(input), data: String(input.value) })
+  session.ask(state, ctx, { type, path: registerPath(input), data: String(input.value) })
 }
 
-function pathOf({ key = 'register' }: RegisterInput): string {
+function registerPath({ key = 'register' }: RegisterInput): string {
   return `/${key}`
 }

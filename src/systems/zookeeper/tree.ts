@@ -11,74 +11,77 @@ import type {
 } from './messages.ts'
 import { noZxid, type Zxid } from './zab/history.ts'
 
-/** A node of the tree; one that has changed is another. */
+/** A node of the data tree. Immutable: a change replaces it. */
 export interface Znode {
   readonly data: string
   readonly stat: Stat
-  /** The session with which it goes; `null` of one that is persistent. */
+  /** The session that owns an ephemeral znode; `null` for a persistent one. */
   readonly owner: SessionId | null
   readonly numChildren: number
-  /** How many children were ever created: the number of the next that is sequential. */
+  /** Number of children ever created, which is the next sequential suffix. */
   readonly created: number
 }
 
-/** What the transactions so far have made; plain data. */
+/** The replicated data tree, as plain data. */
 export interface Tree {
   znodes: Record<Path, Znode>
   /** The paths of the children of each znode that has any. */
   children: Record<Path, Record<Path, true>>
-  /** The sessions that live, and after how long a silence they end, µs. */
+  /** The timeout of each live session, in µs. */
   sessions: Record<SessionId, Micros>
-  /** The znodes that go with each session that has had any. */
+  /** The ephemeral znodes of each session. */
   ephemerals: Record<SessionId, Record<Path, true>>
 }
 
-const newStat: Stat = { czxid: noZxid, mzxid: noZxid, pzxid: noZxid, version: 0 }
+const initialStat: Stat = { czxid: noZxid, mzxid: noZxid, pzxid: noZxid, version: 0 }
 
-export function newTree(): Tree {
+export function createTree(): Tree {
   return {
-    znodes: { '/': { data: '', stat: newStat, owner: null, numChildren: 0, created: 0 } },
+    znodes: { '/': { data: '', stat: initialStat, owner: null, numChildren: 0, created: 0 } },
     children: {},
     sessions: {},
     ephemerals: {},
   }
 }
 
-export function parentOf(path: Path): Path {
+export function parentPath(path: Path): Path {
   return path.slice(0, path.lastIndexOf('/')) || '/'
 }
 
-/** The names of a znode's children; sorted, lest a transaction that was refused show in their order. */
-export function childrenOf({ children }: Tree, path: Path): string[] {
+/**
+ * The names of a znode's children, sorted so that a rolled-back transaction cannot affect their
+ * order.
+ */
+export function listChildren({ children }: Tree, path: Path): string[] {
   return Object.keys(children[path] ?? {})
     .map((child) => child.slice(child.lastIndexOf('/') + 1))
     .sort()
 }
 
-/** Applies a transaction, as every server does; says what has changed. */
-export function apply(
+/** Applies a transaction deterministically, and returns its outcome and the changes for watches. */
+export function applyTransaction(
   tree: Tree,
   zxid: Zxid,
   submission: Submission,
 ): { readonly outcome: Outcome; readonly changes: readonly Change[] } {
   const { session } = submission
-  const attempt = new Attempt(tree, zxid, session)
+  const transaction = new TreeTransaction(tree, zxid, session)
   if (submission.type === 'createSession') tree.sessions[session] = submission.timeout
   else if (tree.sessions[session] === undefined)
     return { outcome: { refused: 'sessionExpired' }, changes: [] }
-  else if (submission.type === 'request') return attempt.make(submission.request)
+  else if (submission.type === 'request') return transaction.execute(submission.request)
   else {
     delete tree.sessions[session]
-    for (const path of Object.keys(tree.ephemerals[session] ?? {})) attempt.delete({ path })
+    for (const path of Object.keys(tree.ephemerals[session] ?? {})) transaction.delete({ path })
     delete tree.ephemerals[session]
   }
-  return { outcome: { value: null }, changes: attempt.changes }
+  return { outcome: { value: null }, changes: transaction.changes }
 }
 
-/** A transaction that is being applied: all of it takes effect, or nothing. */
-class Attempt {
+/** Applies operations to the tree atomically, rolling back with an undo log if one fails. */
+class TreeTransaction {
   readonly changes: Change[] = []
-  private readonly before: (readonly [Path, Znode | undefined])[] = []
+  private readonly undoLog: (readonly [Path, Znode | undefined])[] = []
   private readonly tree: Tree
   private readonly zxid: Zxid
   private readonly session: SessionId
@@ -89,14 +92,14 @@ class Attempt {
     this.session = session
   }
 
-  make(request: WriteRequest) {
+  execute(request: WriteRequest) {
     if (request.type === 'sync') return { outcome: { value: null }, changes: [] }
     const operations = request.type === 'multi' ? request.operations : [request]
     const values: unknown[] = []
     for (const operation of operations) {
-      const outcome = this.do(operation)
+      const outcome = this.applyOperation(operation)
       if ('refused' in outcome) {
-        for (const [path, znode] of this.before.reverse()) this.restore(path, znode)
+        for (const [path, znode] of this.undoLog.reverse()) this.setZnode(path, znode)
         return { outcome, changes: [] }
       }
       values.push(outcome.value)
@@ -104,7 +107,7 @@ class Attempt {
     return { outcome: { value: request.type === 'multi' ? values : values[0] }, changes: this.changes }
   }
 
-  private do(operation: Operation): Outcome {
+  private applyOperation(operation: Operation): Outcome {
     switch (operation.type) {
       case 'create':
         return this.create(operation)
@@ -113,24 +116,25 @@ class Attempt {
       case 'setData':
         return this.setData(operation)
       case 'check':
-        return this.versioned(operation, ({ stat }) => ({ value: stat }))
+        return this.withVersionCheck(operation, ({ stat }) => ({ value: stat }))
       default:
         return operation satisfies never
     }
   }
 
   private create({
-    path: asked,
+    path: requestedPath,
     data,
     ephemeral,
     sequential,
   }: Extract<Operation, { type: 'create' }>): Outcome {
-    if (!/^(\/[^/]+)+$/.test(sequential ? `${asked}0` : asked)) return { refused: 'badArguments' }
-    const above = parentOf(asked)
-    const parent = this.tree.znodes[above]
+    if (!/^(\/[^/]+)+$/.test(sequential ? `${requestedPath}0` : requestedPath))
+      return { refused: 'badArguments' }
+    const parentKey = parentPath(requestedPath)
+    const parent = this.tree.znodes[parentKey]
     if (parent === undefined) return { refused: 'noNode' }
     if (parent.owner !== null) return { refused: 'noChildrenForEphemerals' }
-    const path = sequential ? `${asked}${String(parent.created).padStart(10, '0')}` : asked
+    const path = sequential ? `${requestedPath}${String(parent.created).padStart(10, '0')}` : requestedPath
     if (this.tree.znodes[path] !== undefined) return { refused: 'nodeExists' }
     const { zxid } = this
     this.put(path, {
@@ -140,36 +144,36 @@ class Attempt {
       numChildren: 0,
       created: 0,
     })
-    this.put(above, {
+    this.put(parentKey, {
       ...parent,
       numChildren: parent.numChildren + 1,
       created: parent.created + 1,
       stat: { ...parent.stat, pzxid: zxid },
     })
-    this.changes.push({ type: 'created', path }, { type: 'childrenChanged', path: above })
+    this.changes.push({ type: 'created', path }, { type: 'childrenChanged', path: parentKey })
     return { value: path }
   }
 
   delete(operation: { readonly path: Path; readonly version?: number }): Outcome {
     if (operation.path === '/') return { refused: 'badArguments' }
-    return this.versioned(operation, ({ numChildren }) => {
+    return this.withVersionCheck(operation, ({ numChildren }) => {
       if (numChildren > 0) return { refused: 'notEmpty' }
       const { path } = operation
-      const above = parentOf(path)
-      const parent = this.tree.znodes[above]!
+      const parentKey = parentPath(path)
+      const parent = this.tree.znodes[parentKey]!
       this.put(path, undefined)
-      this.put(above, {
+      this.put(parentKey, {
         ...parent,
         numChildren: parent.numChildren - 1,
         stat: { ...parent.stat, pzxid: this.zxid },
       })
-      this.changes.push({ type: 'deleted', path }, { type: 'childrenChanged', path: above })
+      this.changes.push({ type: 'deleted', path }, { type: 'childrenChanged', path: parentKey })
       return { value: null }
     })
   }
 
   private setData(operation: Extract<Operation, { type: 'setData' }>): Outcome {
-    return this.versioned(operation, (znode) => {
+    return this.withVersionCheck(operation, (znode) => {
       const { path, data } = operation
       const stat = { ...znode.stat, mzxid: this.zxid, version: znode.stat.version + 1 }
       this.put(path, { ...znode, data, stat })
@@ -178,28 +182,28 @@ class Attempt {
     })
   }
 
-  /** Does something to a znode that is there, and of the version that is asked for, if any is. */
-  private versioned(
+  /** Runs `action` if the znode exists and has the requested version, if any. */
+  private withVersionCheck(
     { path, version }: { readonly path: Path; readonly version?: number },
-    act: (znode: Znode) => Outcome,
+    action: (znode: Znode) => Outcome,
   ): Outcome {
     const znode = this.tree.znodes[path]
     if (znode === undefined) return { refused: 'noNode' }
-    return version === undefined || version === znode.stat.version ? act(znode) : { refused: 'badVersion' }
+    return version === undefined || version === znode.stat.version ? action(znode) : { refused: 'badVersion' }
   }
 
   private put(path: Path, znode: Znode | undefined): void {
-    this.before.push([path, this.tree.znodes[path]])
-    this.restore(path, znode)
+    this.undoLog.push([path, this.tree.znodes[path]])
+    this.setZnode(path, znode)
   }
 
-  private restore(path: Path, znode: Znode | undefined): void {
+  private setZnode(path: Path, znode: Znode | undefined): void {
     const { znodes, children, ephemerals } = this.tree
     const { owner } = znode ?? znodes[path]!
     if (znode === undefined) delete znodes[path]
     else znodes[path] = znode
-    if (znode === undefined) delete children[parentOf(path)]?.[path]
-    else if (path !== '/') (children[parentOf(path)] ??= {})[path] = true
+    if (znode === undefined) delete children[parentPath(path)]?.[path]
+    else if (path !== '/') (children[parentPath(path)] ??= {})[path] = true
     if (znode?.numChildren === 0) delete children[path]
     if (owner === null) return
     const owned = (ephemerals[owner] ??= {})

@@ -4,19 +4,26 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import { part } from '../../node/parts/part.ts'
 import type { Messages, Submission, ZookeeperMessage } from './messages.ts'
-import { type ZookeeperOptions, type ZookeeperSettings, zookeeperSettings } from './options.ts'
-import { admit, answerWrite, clientWith, request, turnAway, welcome } from './serving.ts'
-import { begun, sessionTimeout, silentSessions, touch } from './sessions.ts'
+import { resolveZookeeperSettings, type ZookeeperOptions, type ZookeeperSettings } from './options.ts'
+import {
+  admitClient,
+  completeWrite,
+  findClient,
+  handleRequest,
+  registerClient,
+  rejectExpiredClient,
+} from './serving.ts'
+import { createSession, findExpiredSessions, negotiateTimeout, touchSessions } from './sessions.ts'
 import type { Ctx, ZookeeperServer } from './state.ts'
-import { apply, newTree, type Tree } from './tree.ts'
-import { tellWatchers } from './watches.ts'
+import { applyTransaction, createTree, type Tree } from './tree.ts'
+import { notifyWatchers } from './watches.ts'
 import { noZxid, transactionAt } from './zab/history.ts'
 import { isSnapshotDue } from './zab/snapshots.ts'
 import type { ZabServer } from './zab/state.ts'
 import { zab } from './zab/zab.ts'
 
 const broadcast = part('zab', zab, {
-  // Snapshots are taken when the server asks, as they hold its tree.
+  // The server triggers snapshots itself, because they must include its tree.
   options: ({ rules: _, ...settings }: ZookeeperSettings) => ({ ...settings, snapCount: Infinity }),
   changed(server: ZookeeperServer, log: ZabServer, ctx: Ctx) {
     const { snapshot, lastCommitted, role, currentEpoch } = log
@@ -40,29 +47,29 @@ const broadcast = part('zab', zab, {
     server.sessions = {}
     if (isServing && role.type === 'leading')
       for (const [session, timeout] of Object.entries(server.tree.sessions))
-        server.sessions[session] = begun(timeout, null, ctx)
+        server.sessions[session] = createSession(timeout, null, ctx)
   },
   answered() {},
 })
 
-/** Every server applies all transactions, and answers the clients that come by it. */
+/** Applies a committed transaction and responds if its client is connected to this server. */
 function applySubmission(server: ZookeeperServer, submission: Submission, ctx: Ctx): void {
-  const { outcome, changes } = apply(server.tree, server.lastZxid, submission)
-  if (ctx.options.rules.tellsFirst()) for (const change of changes) tellWatchers(server, change, ctx)
+  const { outcome, changes } = applyTransaction(server.tree, server.lastZxid, submission)
+  if (ctx.options.rules.tellsFirst()) for (const change of changes) notifyWatchers(server, change, ctx)
   else server.untold.push(...changes)
   const { type, session } = submission
   if (type === 'request') {
-    answerWrite(server, session, submission.xid, outcome, ctx)
+    completeWrite(server, session, submission.xid, outcome, ctx)
     return
   }
-  const client = clientWith(server, session)
+  const client = findClient(server, session)
   if (type === 'closeSession') delete server.connections[session]
   if (client === undefined) return
-  if (type === 'createSession') admit(server, client, submission.timeout, ctx)
-  else turnAway(server, client, ctx)
+  if (type === 'createSession') admitClient(server, client, submission.timeout, ctx)
+  else rejectExpiredClient(server, client, ctx)
 }
 
-/** Clients look for another server when theirs has no leader. */
+/** Closes all client connections, so that the clients reconnect. */
 function dropClients(server: ZookeeperServer, ctx: Ctx): void {
   for (const connection of Object.keys(server.clients)) ctx.close(connection)
   server.clients = {}
@@ -70,11 +77,11 @@ function dropClients(server: ZookeeperServer, ctx: Ctx): void {
   server.watchers = {}
 }
 
-/** A server of ZooKeeper: a tree of znodes, which all servers keep alike by Zab, and each shows to its clients. */
+/** A ZooKeeper server: replicates a tree of znodes with Zab and serves it to its clients. */
 const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 'tick'>('zookeeper', {
   initial: () => ({
     lastSession: 0,
-    tree: newTree(),
+    tree: createTree(),
     applied: 0,
     lastZxid: noZxid,
     reign: null,
@@ -89,9 +96,9 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
   parts: [broadcast],
   boot: (_state, ctx) => ctx.after(ctx.options.tick, 'tick'),
   on: {
-    connect,
+    connect: handleConnect,
     request: (state, message, ctx) =>
-      request(state, message, ctx, (submission) => submit(state, submission, ctx)),
+      handleRequest(state, message, ctx, (submission) => submit(state, submission, ctx)),
     ping(state, _message, ctx) {
       const client = state.clients[ctx.connection]
       if (client === undefined) return
@@ -99,20 +106,20 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
       ctx.reply({ type: 'pong' })
     },
     submit(state, { submission }, ctx) {
-      if (isLeader(state)) accept(state, submission, ctx.from, ctx)
+      if (isLeader(state)) handleSubmission(state, submission, ctx.from, ctx)
       else ctx.close(ctx.connection)
     },
-    notSubmitted,
+    notSubmitted: handleNotSubmitted,
     revalidate(state, message, ctx) {
-      if (isLeader(state)) ctx.reply(revalidated(state, message, ctx.from, ctx))
+      if (isLeader(state)) ctx.reply(revalidateSession(state, message, ctx.from, ctx))
       else ctx.close(ctx.connection)
     },
-    revalidated: admitOrTurnAway,
-    touch: (state, { sessions }, ctx) => touch(state, sessions, ctx),
+    revalidated: handleRevalidated,
+    touch: (state, { sessions }, ctx) => touchSessions(state, sessions, ctx),
     disconnected(state, _message, ctx) {
       delete state.clients[ctx.connection]
       if (ctx.connection !== state.leader) return
-      // What was on its way to the leader may be lost.
+      // Submissions in flight to the leader may be lost.
       dropClients(state, ctx)
       state.leader = ctx.connect(broadcastLeader(state))
     },
@@ -123,7 +130,7 @@ const server = defineNode<ZookeeperServer, ZookeeperMessage, ZookeeperSettings, 
 
 /** A server of a ZooKeeper ensemble. */
 export const zookeeper: NodeFactory<ZookeeperServer, ZookeeperOptions> = Object.assign(
-  (options: ZookeeperOptions = {}) => server(zookeeperSettings(options)),
+  (options: ZookeeperOptions = {}) => server(resolveZookeeperSettings(options)),
   { kind: server.kind, definition: server.definition! },
 )
 
@@ -135,111 +142,120 @@ function isLeader({ reign, leader }: ZookeeperServer): boolean {
   return reign !== null && leader === null
 }
 
-function connect(state: ZookeeperServer, message: Messages['connect'], ctx: Ctx): void {
+function handleConnect(state: ZookeeperServer, message: Messages['connect'], ctx: Ctx): void {
   const { session, timeout, lastZxid } = message
-  // It would show the client older data than another server has.
+  // Refuse if this server has no leader or would show the client older data than it has seen.
   if (state.reign === null || !ctx.options.rules.mayServe(state.lastZxid, lastZxid)) {
     ctx.close(ctx.connection)
     return
   }
   if (session === null) {
-    const opened = `${ctx.self}-${++state.lastSession}`
-    welcome(state, message, opened, ctx)
+    const newSession = `${ctx.self}-${++state.lastSession}`
+    registerClient(state, message, newSession, ctx)
     submit(
       state,
-      { type: 'createSession', session: opened, timeout: sessionTimeout(timeout, ctx.options.tick) },
+      { type: 'createSession', session: newSession, timeout: negotiateTimeout(timeout, ctx.options.tick) },
       ctx,
     )
     return
   }
-  const older = clientWith(state, session)
+  const older = findClient(state, session)
   if (older !== undefined) {
     ctx.close(older[0])
     delete state.clients[older[0]]
   }
-  welcome(state, message, session, ctx)
-  const question = { type: 'revalidate', client: ctx.connection, session } as const
-  if (state.leader !== null) ctx.send(state.leader, question)
-  else admitOrTurnAway(state, revalidated(state, question, ctx.self, ctx), ctx)
+  registerClient(state, message, session, ctx)
+  const revalidation = { type: 'revalidate', client: ctx.connection, session } as const
+  if (state.leader !== null) ctx.send(state.leader, revalidation)
+  else handleRevalidated(state, revalidateSession(state, revalidation, ctx.self, ctx), ctx)
 }
 
-/** The leader says whether a session lives, which comes by another server from now on. */
-function revalidated(
+/** On the leader: checks that a session is alive and moves it to the server `owner`. */
+function revalidateSession(
   state: ZookeeperServer,
   { client, session }: Messages['revalidate'],
   owner: NodeId,
   ctx: Ctx,
 ): Messages['revalidated'] {
   const timeout = state.sessions[session]?.timeout ?? null
-  if (timeout !== null) state.sessions[session] = begun(timeout, owner, ctx)
+  if (timeout !== null) state.sessions[session] = createSession(timeout, owner, ctx)
   return { type: 'revalidated', client, session, timeout }
 }
 
-function admitOrTurnAway(
+function handleRevalidated(
   state: ZookeeperServer,
   { client: connection, session, timeout }: Messages['revalidated'],
   ctx: Ctx,
 ): void {
-  const client = clientWith(state, session)
-  // The answer may be for an earlier connection: a client that is admitted twice sends its requests twice.
+  const client = findClient(state, session)
+  // The response may be for an earlier connection, and a client that is admitted twice sends its
+  // requests twice.
   if (client?.[0] !== connection) return
-  if (timeout === null) turnAway(state, client, ctx)
-  else admit(state, client, timeout, ctx)
+  if (timeout === null) rejectExpiredClient(state, client, ctx)
+  else admitClient(state, client, timeout, ctx)
 }
 
 function submit(state: ZookeeperServer, submission: Submission, ctx: Ctx): void {
   if (state.leader !== null) ctx.send(state.leader, { type: 'submit', submission })
-  else accept(state, submission, ctx.self, ctx)
+  else handleSubmission(state, submission, ctx.self, ctx)
 }
 
-/** The leader broadcasts what live sessions ask for, each by the server that it is at. */
-function accept(state: ZookeeperServer, submission: Submission, from: NodeId, ctx: Ctx): void {
+/**
+ * On the leader: broadcasts a submission if its session is alive and owned by the submitting
+ * server.
+ */
+function handleSubmission(state: ZookeeperServer, submission: Submission, from: NodeId, ctx: Ctx): void {
   const { type, session } = submission
-  const known = state.sessions[session]
-  if (type === 'createSession') state.sessions[session] = begun(submission.timeout, from, ctx)
+  const record = state.sessions[session]
+  if (type === 'createSession') state.sessions[session] = createSession(submission.timeout, from, ctx)
   else if (type === 'closeSession') delete state.sessions[session]
-  else if (known === undefined || !ctx.options.rules.isAt(known.owner, from)) {
-    const why = known === undefined ? 'sessionExpired' : 'sessionMoved'
-    const answer = { type: 'notSubmitted', session, xid: submission.xid, why } as const
-    if (from === ctx.self) notSubmitted(state, answer, ctx)
-    else ctx.reply(answer)
+  else if (record === undefined || !ctx.options.rules.isAt(record.owner, from)) {
+    const why = record === undefined ? 'sessionExpired' : 'sessionMoved'
+    const refusal = { type: 'notSubmitted', session, xid: submission.xid, why } as const
+    if (from === ctx.self) handleNotSubmitted(state, refusal, ctx)
+    else ctx.reply(refusal)
     return
   }
   broadcast.ask(state, ctx, { type: 'broadcast', value: submission })
 }
 
-/** A client whose session seems to be at another server has to come again, so that the leader knows better. */
-function notSubmitted(
+/**
+ * If the leader thinks that the session has moved, disconnects the client so that it reconnects and
+ * is revalidated.
+ */
+function handleNotSubmitted(
   state: ZookeeperServer,
   { session, xid, why }: Messages['notSubmitted'],
   ctx: Ctx,
 ): void {
   if (why === 'sessionExpired') {
-    answerWrite(state, session, xid, { refused: why }, ctx)
+    completeWrite(state, session, xid, { refused: why }, ctx)
     return
   }
-  const client = clientWith(state, session)
+  const client = findClient(state, session)
   if (client === undefined) return
   ctx.close(client[0])
   delete state.clients[client[0]]
 }
 
-/** Servers tell their leader which sessions they have heard; it ends those that nobody has. */
+/** Followers report active sessions to the leader, which expires the inactive ones. */
 function tick(state: ZookeeperServer, ctx: Ctx): void {
   if (isSnapshotDue(broadcast.at(state), ctx.options.snapCount))
     broadcast.ask(state, ctx, { type: 'takeSnapshot', held: state.tree })
-  for (const change of state.untold.splice(0)) tellWatchers(state, change, ctx)
+  for (const change of state.untold.splice(0)) notifyWatchers(state, change, ctx)
   ctx.after(ctx.options.tick, 'tick')
-  const heard = Object.values(state.clients).filter(({ isHeard, isConnected }) => isHeard && isConnected)
-  for (const client of heard) client.isHeard = false
-  const sessions = heard.map(({ session }) => session)
+  const activeClients = Object.values(state.clients).filter(
+    ({ isHeard, isConnected }) => isHeard && isConnected,
+  )
+  for (const client of activeClients) client.isHeard = false
+  const sessions = activeClients.map(({ session }) => session)
   if (state.leader !== null) {
     if (sessions.length > 0) ctx.send(state.leader, { type: 'touch', sessions })
     return
   }
-  touch(state, sessions, ctx)
-  for (const session of silentSessions(state, ctx)) {
+  touchSessions(state, sessions, ctx)
+  for (const session of findExpiredSessions(state, ctx)) {
     ctx.note('a session expires')
-    accept(state, { type: 'closeSession', session }, ctx.self, ctx)
+    handleSubmission(state, { type: 'closeSession', session }, ctx.self, ctx)
   }
 }

@@ -2,7 +2,7 @@ import type * as fc from 'fast-check'
 import * as is from '../../options/checks.ts'
 
 /** Validates an argument that must be an arbitrary, possibly from another copy of fast-check. */
-export const arbitrary = is.satisfying<fc.Arbitrary<unknown>>(
+export const checkArbitrary = is.satisfying<fc.Arbitrary<unknown>>(
   'a fast-check arbitrary, such as fc.constant([])',
-  (given) => typeof given.generate === 'function' && typeof given.shrink === 'function',
+  (value) => typeof value.generate === 'function' && typeof value.shrink === 'function',
 )

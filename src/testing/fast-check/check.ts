@@ -1,14 +1,14 @@
 import * as fc from 'fast-check'
 import type { Property } from '../../checkers/property.ts'
 import { saveFailure } from '../../corpus/corpus.ts'
-import { usualCorpus } from '../../corpus/project.ts'
+import { defaultCorpusFolder } from '../../corpus/project.ts'
 import { version } from '../../corpus/version.ts'
-import { Games } from '../../explore/adversary/games-to-play.ts'
-import { scriptOf } from '../../explore/explain/script.ts'
+import { GuidedRunScheduler } from '../../explore/adversary/games-to-play.ts'
+import { formatScript } from '../../explore/explain/script.ts'
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
-import { tokenOf } from '../../explore/replay/token.ts'
-import { otherFailures } from '../../explore/shrink/other-failures.ts'
-import { judgedByOne } from '../../explore/shrink/trials.ts'
+import { encodeToken } from '../../explore/replay/token.ts'
+import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
+import { restrictToProperty } from '../../explore/shrink/trials.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
@@ -18,14 +18,14 @@ import type { Plan } from '../../simulation/plan.ts'
 import { isScenario, type Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
-import { callerFile } from '../caller-file.ts'
-import { explainedFailure, replayParagraph, unnamed } from '../explained-failure.ts'
+import { findCallerFile } from '../caller-file.ts'
+import { explainFailure, formatReplayCommand, placeholderFileName } from '../explained-failure.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
-import { declares, judgedBy, propertyOf } from '../judged-property.ts'
-import { plain } from '../palette.ts'
-import { findFailingSaved, type ReplayedPlan, requireCorpus } from '../saved-plans.ts'
+import { declaresProperty, resolveProperty, withOnlyProperty } from '../judged-property.ts'
+import { plainPalette } from '../palette.ts'
+import { findFailingSavedFailure, type ReplayedPlan, requireCorpus } from '../saved-plans.ts'
 import { locateScenario, type ScenarioLocation } from '../scenario-file.ts'
-import { arbitrary } from './arbitrary-check.ts'
+import { checkArbitrary } from './arbitrary-check.ts'
 import { plans } from './plans.ts'
 
 /** Which plans to run, what to assert about them, and what happens to a failure. */
@@ -81,7 +81,7 @@ const checkOptions = is.options<CheckOptions>(
     ...explanationChecks,
     ...corpusChecks,
     runs: checkRuns,
-    plan: arbitrary,
+    plan: checkArbitrary,
     // Anything but a function is validated as a property.
     assert: is.anything,
     seed: is.satisfying<number>('a number', Number.isFinite),
@@ -92,52 +92,60 @@ const checkOptions = is.options<CheckOptions>(
 )
 
 /**
- * Runs a scenario under many plans, after replaying its saved failures.
- * @throws Error with the minimal counterexample, what happens in it, and how to replay it.
- * @throws UsageError for an `assert` that is asynchronous or returns something other than a boolean.
+ * Runs a scenario under many fast-check plans, after replaying its saved failures.
+ *
+ * @example
+ * ```ts
+ * it('is safe', () => check(lock, { runs: 100 }))
+ * ```
+ * @throws Error with the minimal counterexample, its explanation, and how to replay it.
+ * @throws UsageError for an `assert` that is asynchronous or returns something other than a
+ *   boolean.
  */
 export function check(scenario: Scenario, options: CheckOptions = {}): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
   const { assert, path, corpus, save = false, file } = checkOptions(options, 'check()')
   const runs =
     options.runs ?? checkRuns(fc.readConfigureGlobal().numRuns ?? 100, 'fc.configureGlobal({ numRuns })')
-  const property = assert === undefined || typeof assert === 'function' ? null : propertyOf(scenario, assert)
+  const property =
+    assert === undefined || typeof assert === 'function' ? null : resolveProperty(scenario, assert)
   is.ensure(
     property?.judge === undefined,
     `check() cannot decide the distribution '${property?.name}' run by run; write expect(scenario).toUphold('${property?.name}').`,
   )
-  const judged = property === null ? scenario : judgedBy(scenario, property)
-  const location = locateScenario(scenario, { file, test: callerFile() })
-  const checking: Checking = {
-    scenario: judged,
-    holds: typeof assert === 'function' ? toPredicate(assert) : (run) => isAsDeclared(judged, run),
+  const checked = property === null ? scenario : withOnlyProperty(scenario, property)
+  const location = locateScenario(scenario, { file, test: findCallerFile() })
+  const context: CheckContext = {
+    scenario: checked,
+    passes: typeof assert === 'function' ? toPredicate(assert) : (run) => isExpectedOutcome(checked, run),
     options: { ...options, runs },
-    isDeclared: property === null || declares(scenario, property),
-    games: new Games(judged),
+    isDeclared: property === null || declaresProperty(scenario, property),
+    guidedRuns: new GuidedRunScheduler(checked),
     name: location.name,
   }
-  if (save) requireCorpus(checking, corpus)
-  replayCorpus(checking, location)
+  if (save) requireCorpus(context, corpus)
+  replayCorpus(context, location)
   // Our shrinker knows the structure of plans, so fast-check stops at the first failure.
-  const found = runPlans(checking, { ...(path !== undefined && { path }), endOnFailure: true })
+  const found = runPlans(context, { ...(path !== undefined && { path }), endOnFailure: true })
   if (!found.failed) {
     const isGuided =
       typeof assert !== 'function' && options.plan === undefined && scenario.violates.length === 0
-    const won = isGuided && !found.interrupted ? checking.games.play(found.seed) : null
-    if (won === null) return
-    const which = `All ${found.numRuns} plans pass, but an adversary that played after them won ${won.plan.seed}.`
-    throw violation(checking, won.plan, which) ?? new Error(which)
+    const guidedFailure =
+      isGuided && !found.interrupted ? context.guidedRuns.runWithinBudget(found.seed) : null
+    if (guidedFailure === null) return
+    const summary = `All ${found.numRuns} plans pass, but the adversarial run ${guidedFailure.plan.seed} that followed them fails.`
+    throw explainViolation(context, guidedFailure.plan, summary) ?? new Error(summary)
   }
   if (found.counterexample === null) throw new Error(fc.defaultReportMessage(found))
   if (found.errorInstance instanceof InvalidAssertion) throw found.errorInstance
   const [plan] = found.counterexample
   throw (
-    violation(checking, plan, whichOf(found, checking.options), found.errorInstance) ??
-    otherFailure(checking, found)
+    explainViolation(context, plan, describeFailingPlan(found, context.options), found.errorInstance) ??
+    explainAssertionFailure(context, found)
   )
 }
 
-/** An `assert` function whose result is no verdict. */
+/** Thrown when an `assert` function returns something other than a boolean or nothing. */
 class InvalidAssertion extends UsageError {}
 
 /** Refuses the results that would otherwise count as a pass although nothing was decided. */
@@ -161,68 +169,77 @@ function toPredicate(assert: (run: Run) => unknown): (run: Run) => boolean {
 }
 
 /** @throws Error if a saved failure still fails, or cannot be replayed. */
-function replayCorpus(checking: Checking, location: ScenarioLocation): void {
-  const { scenario, name: file, isDeclared, options } = checking
+function replayCorpus(context: CheckContext, location: ScenarioLocation): void {
+  const { scenario, name: file, isDeclared, options } = context
   // The user's own assertion decides whether a violation fails this test.
-  const counts = ({ failure }: ReplayedPlan) =>
-    typeof options.assert !== 'function' || fails(checking, failure.plan)
-  const failing = findFailingSaved(scenario, location, options.corpus, counts)
+  const failsTest = ({ failure }: ReplayedPlan) =>
+    typeof options.assert !== 'function' || fails(context, failure.plan)
+  const failing = findFailingSavedFailure(scenario, location, options.corpus, failsTest)
   if (failing === null) return
   if ('message' in failing) throw new Error(failing.message)
   const { failure, run, found, saved } = failing
   const { property } = run.violations[0]!
   const plan = { scenario, plan: failure.plan, property, found, isOfSeed: false, isDeclared, file }
-  throw new Error(explainedFailure(plan, options.budget).text(plain, saved))
+  throw new Error(explainFailure(plan, options.budget).text(plainPalette, saved))
 }
 
-interface Checking {
+interface CheckContext {
   readonly scenario: Scenario
-  readonly holds: (run: Run) => boolean
+  readonly passes: (run: Run) => boolean
   readonly options: CheckOptions & { readonly runs: number }
   readonly isDeclared: boolean
-  readonly games: Games
+  readonly guidedRuns: GuidedRunScheduler
   /** The name by which the command line finds the scenario. */
   readonly name: string | null
 }
 
-type Tried = fc.RunDetails<[Plan]>
+type PlanResults = fc.RunDetails<[Plan]>
 
-function runPlans({ scenario, holds, games, options }: Checking, parameters: fc.Parameters<[Plan]>): Tried {
+function runPlans(
+  { scenario, passes, guidedRuns, options }: CheckContext,
+  parameters: fc.Parameters<[Plan]>,
+): PlanResults {
   const { runs, plan = plans(scenario), seed } = options
-  const property = fc.property(plan, (one) => {
-    const run = simulate(scenario, { plan: one })
-    // Tests try fewer plans than campaigns try seeds, so each earns twice as many guided runs.
-    games.count(run, 2)
-    if (!holds(run)) throw new AnsweredFalse('it answers false.')
+  const property = fc.property(plan, (generated) => {
+    const run = simulate(scenario, { plan: generated })
+    // Tests run fewer plans than campaigns run seeds, so each plan counts double towards the budget
+    // of guided runs.
+    guidedRuns.recordRun(run, 2)
+    if (!passes(run)) throw new ReturnedFalse('it returned false.')
   })
   return fc.check(property, { numRuns: runs, ...(seed !== undefined && { seed }), ...parameters })
 }
 
-class AnsweredFalse extends Error {}
+class ReturnedFalse extends Error {}
 
-/** What an assertion said when it threw; `null` when it said nothing of its own, or what an explanation says as well. */
-function saidBy(error: unknown): string | null {
-  if (error instanceof AnsweredFalse) return null
+/**
+ * The message of an error thrown by an assertion, or `null` if it would add nothing to the
+ * explanation.
+ */
+function getAssertionMessage(error: unknown): string | null {
+  if (error instanceof ReturnedFalse) return null
   if (!(error instanceof Error)) return String(error)
-  // A matcher of lightcone makes its text when it is read.
+  // lightcone's matchers compute their message lazily, in a getter.
   const isExplanation = Object.getOwnPropertyDescriptor(error, 'message')?.get !== undefined
   return isExplanation ? null : error.message
 }
 
-/** Whether a run came to its end, and violates no more than its scenario declares. */
-function isAsDeclared(scenario: Scenario, run: Run): boolean {
-  return run.violations.length === 0 ? run.verdict === 'passed' : undeclared(scenario, run) === undefined
+/** Whether a run passed, or violated only properties that its scenario lists under `violates`. */
+function isExpectedOutcome(scenario: Scenario, run: Run): boolean {
+  return run.violations.length === 0
+    ? run.verdict === 'passed'
+    : findUnexpectedViolation(scenario, run) === undefined
 }
 
-function undeclared({ violates }: Scenario, { violations }: Run): string | undefined {
+function findUnexpectedViolation({ violates }: Scenario, { violations }: Run): string | undefined {
   return violations.find(({ property }) => !violates.some(({ name }) => name === property))?.property
 }
 
-/** The failure explained by the property that is violated; `null` when it is about something else. */
-function violation(checking: Checking, plan: Plan, found: string, thrown?: unknown): Error | null {
-  const { scenario, options } = checking
+/** Explains a failure by its violated property. Returns `null` if no violation accounts for it. */
+function explainViolation(context: CheckContext, plan: Plan, found: string, thrown?: unknown): Error | null {
+  const { scenario, options } = context
   const run = simulate(scenario, { plan })
-  const property = undeclared(scenario, run) ?? run.violations[0]?.property
+  const property = findUnexpectedViolation(scenario, run) ?? run.violations[0]?.property
   if (property === undefined) return null
   const failing = {
     scenario,
@@ -230,26 +247,28 @@ function violation(checking: Checking, plan: Plan, found: string, thrown?: unkno
     property,
     found,
     isOfSeed: false,
-    isDeclared: checking.isDeclared,
-    file: checking.name,
-    // Who draws plans of his own, or asks something of his own, means no others.
+    isDeclared: context.isDeclared,
+    file: context.name,
+    // With custom plans or a custom assertion, failures from other plans would be irrelevant.
     ...(options.plan === undefined &&
       typeof options.assert !== 'function' && {
-        others: (stop: () => boolean) => otherFailures(scenario, plan, property, { stop }),
+        others: (stop: () => boolean) => findOtherFailures(scenario, plan, property, { stop }),
       }),
   }
-  const { record, text } = explainedFailure(failing, options.budget)
-  if (!fails(checking, record.plan)) return null
-  const { corpus = usualCorpus(), save = false } = options
+  const { record, text } = explainFailure(failing, options.budget)
+  if (!fails(context, record.plan)) return null
+  const { corpus = defaultCorpusFolder(), save = false } = options
   const saved = save && corpus !== false ? saveFailure(corpus, record) : undefined
-  const explanation = text(plain, saved)
-  const said = thrown === undefined ? null : saidBy(thrown)
-  return new Error(said === null ? explanation : `✗ The assertion fails: ${said}\n\n${explanation}`)
+  const explanation = text(plainPalette, saved)
+  const assertionMessage = thrown === undefined ? null : getAssertionMessage(thrown)
+  return new Error(
+    assertionMessage === null ? explanation : `✗ The assertion fails: ${assertionMessage}\n\n${explanation}`,
+  )
 }
 
-function fails({ scenario, holds }: Checking, plan: Plan): boolean {
+function fails({ scenario, passes }: CheckContext, plan: Plan): boolean {
   try {
-    return !holds(simulate(scenario, { plan }))
+    return !passes(simulate(scenario, { plan }))
   } catch (error) {
     if (error instanceof InvalidAssertion) throw error
     // A plan that `fc.pre` rejects is no counterexample.
@@ -257,33 +276,39 @@ function fails({ scenario, holds }: Checking, plan: Plan): boolean {
   }
 }
 
-/** The failure of an assertion that no property expresses, in the smallest plan that fast-check finds. */
-function otherFailure(checking: Checking, found: Tried): Error {
-  const { scenario, options } = checking
+/**
+ * Explains the failure of an assertion that no property expresses, using fast-check's own
+ * shrinking.
+ */
+function explainAssertionFailure(context: CheckContext, found: PlanResults): Error {
+  const { scenario, options } = context
   const { budget = seconds(5) } = options
   const { seed, counterexamplePath: path } = found
-  const shrunk = runPlans(checking, { seed, path: path ?? '', interruptAfterTimeLimit: budget / 1000 })
+  const shrunk = runPlans(context, { seed, path: path ?? '', interruptAfterTimeLimit: budget / 1000 })
   const best = shrunk.counterexample === null ? found : shrunk
   const plan = best.counterexample![0]
   const cause = best.errorInstance
-  const file = checking.name
-  const token = tokenOf(recordOf(scenario, plan, file ?? unnamed))
+  const file = context.name
+  const token = encodeToken(createFailureRecord(scenario, plan, file ?? placeholderFileName))
   const text = [
     `✗ The assertion fails: ${cause instanceof Error ? cause.message : String(cause)}`,
-    whichOf(found, options),
-    ['The script:', ...scriptOf(scenario, plan).map((line) => `  ${line}`)].join('\n'),
-    replayParagraph(file === null ? [token, unnamed] : [token], file),
+    describeFailingPlan(found, options),
+    ['The script:', ...formatScript(scenario, plan).map((line) => `  ${line}`)].join('\n'),
+    formatReplayCommand(file === null ? [token, placeholderFileName] : [token], file),
   ]
   return new Error(text.join('\n\n'), { cause })
 }
 
-/** A run that violates nothing, as a record of what is always judged: that no handler throws. */
-function recordOf(scenario: Scenario, plan: Plan, name: string): FailureRecord {
-  const { hash } = simulate(judgedByOne(scenario, noCrash.name), { plan })
+/** Records a run that violates no property under `noCrash`, which every scenario checks. */
+function createFailureRecord(scenario: Scenario, plan: Plan, name: string): FailureRecord {
+  const { hash } = simulate(restrictToProperty(scenario, noCrash.name), { plan })
   return { format: failureFormat, engine: version, scenario: name, property: noCrash.name, plan, hash }
 }
 
-function whichOf({ numRuns, seed, counterexamplePath }: Tried, { runs, path }: Checking['options']): string {
-  const number = path === undefined ? `Plan ${numRuns} of ${runs} fails` : 'The plan fails again'
-  return `${number}; to begin with it: check(scenario, { seed: ${seed}, path: '${counterexamplePath}', … }).`
+function describeFailingPlan(
+  { numRuns, seed, counterexamplePath }: PlanResults,
+  { runs, path }: CheckContext['options'],
+): string {
+  const prefix = path === undefined ? `Plan ${numRuns} of ${runs} fails` : 'The plan fails again'
+  return `${prefix}; to start from it: check(scenario, { seed: ${seed}, path: '${counterexamplePath}', … }).`
 }

@@ -1,29 +1,33 @@
 import * as fc from 'fast-check'
-import { isEnding } from '../../faults/ending.ts'
+import { isRecovery } from '../../faults/ending.ts'
 import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
 import { planOf } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import { mostOf } from './lists.ts'
+import { largeSubsequences } from './lists.ts'
 
 /**
- * The faults with a time that a scenario has, or draws from a seed, or some of them; fewer when they shrink. What ends a
- * fault is never left out: a node that stays down for ever may be more than a scenario allows.
- * Parameters have their current values: only `plans` draws from a `swarm`.
+ * An arbitrary of the timed faults that a scenario lists or draws from a seed, or a subset of them.
+ * It shrinks by dropping faults. Recovery actions are never dropped, because a permanent failure
+ * may exceed what the scenario tolerates. Parameters keep their current values: only `plans` draws
+ * from a `swarm`.
  */
 export function drawnFaults(scenario: Scenario): fc.Arbitrary<readonly TimedFault[]> {
   return fc.nat({ max: 1_000_000 }).chain((seed) => {
     const { faults } = planOf({ ...scenario, swarm: {} }, seed)
-    const strikes = faults.filter(({ fault }) => !isEnding(fault))
-    return mostOf(strikes).map((kept) =>
-      faults.filter((timed) => isEnding(timed.fault) || kept.includes(timed)),
+    const injections = faults.filter(({ fault }) => !isRecovery(fault))
+    return largeSubsequences(injections).map((selected) =>
+      faults.filter((timed) => isRecovery(timed.fault) || selected.includes(timed)),
     )
   })
 }
 
-/** Which of a scenario's conditional faults are armed, or some of them; all that end others. */
+/**
+ * Subsets of a scenario's armed conditional faults. Those that end other faults are always
+ * included.
+ */
 export function drawnConditions({ faults }: Scenario, armed: readonly number[]): fc.Arbitrary<number[]> {
-  const isBound = (index: number) => isEnding((faults[index] as ConditionalFault).fault)
-  return mostOf(armed.filter((index) => !isBound(index))).map((kept) =>
-    armed.filter((index) => isBound(index) || kept.includes(index)),
+  const isRequired = (index: number) => isRecovery((faults[index] as ConditionalFault).fault)
+  return largeSubsequences(armed.filter((index) => !isRequired(index))).map((selected) =>
+    armed.filter((index) => isRequired(index) || selected.includes(index)),
   )
 }

@@ -1,14 +1,20 @@
 import * as fc from 'fast-check'
 import { simplerFaults } from '../../explore/shrink/simpler.ts'
-import { type Budget, minority, withinBudget } from '../../faults/budget.ts'
+import { type Budget, filterByBudget, minority } from '../../faults/budget.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
-import { inOrder, type Span } from '../../faults/generator.ts'
+import { type Span, sortByTime } from '../../faults/generator.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { chosenKinds, classifyFault, type FaultChoice, type FaultKind, faultsOf } from './faults.ts'
-import { listsOf } from './lists.ts'
+import {
+  classifyFault,
+  type FaultChoice,
+  type FaultKind,
+  faultArbitrary,
+  selectFaultKinds,
+} from './faults.ts'
+import { shrinkableLists } from './lists.ts'
 
 export interface FaultScheduleConstraints<Id extends string = string> extends FaultChoice<Id> {
   /** Every fault starts before this time, in µs. */
@@ -41,7 +47,7 @@ function validate(nodes: readonly string[], constraints: FaultScheduleConstraint
       lastFor: is.range('[ms(10), ms(50)]', 0),
       maxLength: is.integer(undefined, 0),
       victims: is.list(is.node(nodes), { min: 1, distinct: true }),
-      // `chosenKinds` validates these three.
+      // `selectFaultKinds` validates these three.
       include: is.anything,
       exclude: is.anything,
       upgradeTo: is.anything,
@@ -67,7 +73,7 @@ export function faultSchedules<Id extends string>(
   validate(nodes, constraints)
   const { until, budget = { atMost: minority(nodes.length) }, maxLength = 256 } = constraints
   const upgradeTo = [constraints.upgradeTo ?? []].flat()
-  const kinds = chosenKinds(constraints, nodes.length)
+  const kinds = selectFaultKinds(constraints, nodes.length)
   // Whole milliseconds are easier to read, unless the run is too short for them.
   const tick = Math.min(ms(1), Math.max(1, Math.floor(until / 1_000)))
   const [lowerBound, longest] = constraints.lastFor ?? [
@@ -77,34 +83,34 @@ export function faultSchedules<Id extends string>(
   // A fault without duration has no effect.
   const shortest = lowerBound > 0 ? lowerBound : Math.min(tick, longest)
   const time = fc.nat({ max: Math.max(0, Math.ceil(until / tick) - 1) }).map((count) => count * tick)
-  const all = [...(constraints.victims ?? nodes)]
-  const victims = fc.oneof(fc.constant(all), fc.subarray(all, { minLength: 1 }))
+  const allVictims = [...(constraints.victims ?? nodes)]
+  const victims = fc.oneof(fc.constant(allVictims), fc.subarray(allVictims, { minLength: 1 }))
   const ofKind = (kind: FaultKind) =>
     fc
       .record({
         victims,
-        most: fc.constantFrom(...scales(8, maxLength)),
-        longest: fc.constantFrom(...scales(shortest, longest)),
+        most: fc.constantFrom(...geometricSizes(8, maxLength)),
+        longest: fc.constantFrom(...geometricSizes(shortest, longest)),
       })
-      .chain(({ victims: some, most, longest: lasting }) => {
-        const scene = {
+      .chain(({ victims: subset, most, longest: durationMax }) => {
+        const context = {
           nodes,
-          victims: some,
-          lastFor: [shortest, lasting] as const,
+          victims: subset,
+          lastFor: [shortest, durationMax] as const,
           tick,
           upgradeTo,
         }
-        return fc.array(fc.record({ at: time, fault: faultsOf(kind, scene) }), {
+        return fc.array(fc.record({ at: time, fault: faultArbitrary(kind, context) }), {
           maxLength: most,
           size: 'max',
         })
       })
   // The filter only removes faults, so the rest are still on the given nodes.
   const applyBudget = (faults: readonly TimedFault[]) =>
-    withinBudget(faults, nodes, budget) as TimedFault<Id>[]
+    filterByBudget(faults, nodes, budget) as TimedFault<Id>[]
   const schedules = fc
     .subarray(kinds, { minLength: 1 })
-    .chain((some) => fc.tuple(...some.map(ofKind)))
+    .chain((subset) => fc.tuple(...subset.map(ofKind)))
     // Removing a crash can prolong the pause that it ended, so the budget is applied again.
     .map((byKind) => applyBudget(thinOut(applyBudget(byKind.flat()), maxLength)))
 
@@ -115,18 +121,18 @@ export function faultSchedules<Id extends string>(
     return (
       at < until &&
       kinds.some((kind) => kind === classifyFault(fault)) &&
-      (!('node' in fault) || all.some((victim) => victim === fault.node)) &&
+      (!('node' in fault) || allVictims.some((victim) => victim === fault.node)) &&
       (instantaneous.includes(fault.type) || (lasts >= shortest && lasts <= longest))
     )
   }
-  return listsOf(schedules, {
+  return shrinkableLists(schedules, {
     accepts: (list) =>
       list.length <= maxLength &&
       list.every(isAllowed) &&
       list.every(({ at }, index) => at >= (list[index - 1]?.at ?? 0)) &&
       applyBudget(list).length === list.length,
     simplify: (timed) => simplify(timed, shortest) as TimedFault<Id>[],
-    sort: (list) => inOrder(list) as TimedFault<Id>[],
+    sort: (list) => sortByTime(list) as TimedFault<Id>[],
   })
 }
 
@@ -157,9 +163,9 @@ function isTimedFault(
 function simplify(timed: TimedFault, shortest: Micros): TimedFault[] {
   const { at, fault } = timed
   const lasts = readDuration(fault)
-  const briefest = 'lasts' in fault && lasts > shortest ? [{ at, fault: { ...fault, lasts: shortest } }] : []
+  const shortened = 'lasts' in fault && lasts > shortest ? [{ at, fault: { ...fault, lasts: shortest } }] : []
   const others = simplerFaults(timed).filter((other) => other.at <= at && readDuration(other.fault) <= lasts)
-  return [...briefest, ...others]
+  return [...shortened, ...others]
 }
 
 /** At most `count` of the items, evenly spaced, so that late faults are as likely as early ones. */
@@ -171,9 +177,9 @@ function thinOut<Item>(items: readonly Item[], count: number): readonly Item[] {
   )
 }
 
-/** Sizes from `least` (1 or more) to `most`, each eight times the previous one. */
-function scales(least: number, most: number): number[] {
+/** Sizes from `min` (1 or more) to `max`, each eight times the previous one. */
+function geometricSizes(min: number, max: number): number[] {
   const scale: number[] = []
-  for (let size = least; size < most; size *= 8) scale.push(size)
-  return [...scale, most]
+  for (let size = min; size < max; size *= 8) scale.push(size)
+  return [...scale, max]
 }

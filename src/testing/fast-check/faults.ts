@@ -27,16 +27,17 @@ import * as is from '../../options/checks.ts'
 import { type DiskFaultKind, diskFaultKinds } from '../../storage/disk.ts'
 import { scaledDurations, scaledIntegers } from './scaled-integers.ts'
 
-/** Which kinds of fault there are, as `chaos` has them. */
+/** Selects the kinds of fault, with the same options as `chaos`. */
 export interface FaultChoice<Id extends string = string> {
   /** The nodes that faults target; all by default. */
   readonly victims?: readonly Id[]
   /**
-   * Faults that the protocol's model must allow for: `wipe`, `upgrade` (with `upgradeTo`), `clockJump`, `clockDrift`,
-   * `silentCorruption`, `replay`, `alter`, `forge`, `torn-write`, `bit-rot`, `fsync-fails`, `fsync-lies`, `full`. None by default.
+   * Additional faults, which the protocol's fault model must allow: `wipe`, `upgrade` (with
+   * `upgradeTo`), `clockJump`, `clockDrift`, `silentCorruption`, `replay`, `alter`, `forge`,
+   * `torn-write`, `bit-rot`, `fsync-fails`, `fsync-lies`, `full`. None by default.
    */
   readonly include?: NonNullable<ChaosOptions['include']>
-  /** Faults to leave out of what is drawn anyway: `crash`, `pause`, `slow`, `partition`, `clog`, `degrade`. */
+  /** Default faults to leave out: `crash`, `pause`, `slow`, `partition`, `clog`, `degrade`. */
   readonly exclude?: NonNullable<ChaosOptions['exclude']>
   /** The version, or versions, to which `upgrade` upgrades. */
   readonly upgradeTo?: string | readonly string[]
@@ -47,17 +48,23 @@ export type FaultKind =
   | NonNullable<ChaosOptions['include']>[number]
   | NonNullable<ChaosOptions['exclude']>[number]
 
-const usual: readonly FaultKind[] = ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade']
+const defaultKinds: readonly FaultKind[] = ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade']
 
-/** The kinds that a choice leaves among `count` nodes. @throws UsageError for a choice that makes no sense. */
-export function chosenKinds(
+/**
+ * The selected fault kinds that are possible among `count` nodes.
+ * @throws UsageError if the selection is invalid.
+ */
+export function selectFaultKinds(
   { include = [], exclude = [], upgradeTo }: FaultChoice,
   count: number,
 ): FaultKind[] {
-  // What chaos would complain of is no better here.
+  // Reuse the option validation of `chaos`.
   chaos({ include, exclude, ...(upgradeTo !== undefined && { upgradeTo }) })
   const kinds = [
-    ...new Set([...usual.filter((kind) => !(exclude as readonly FaultKind[]).includes(kind)), ...include]),
+    ...new Set([
+      ...defaultKinds.filter((kind) => !(exclude as readonly FaultKind[]).includes(kind)),
+      ...include,
+    ]),
   ]
   const possible = kinds.filter((kind) => count > 1 || (kind !== 'partition' && kind !== 'clog'))
   is.ensure(
@@ -67,22 +74,25 @@ export function chosenKinds(
   return possible
 }
 
-interface Scene<Id extends string> {
+interface FaultContext<Id extends string> {
   readonly nodes: readonly Id[]
   readonly victims: readonly Id[]
   /** How long faults last. */
   readonly lastFor: Span
-  /** The unit of times, µs: they are multiples of it. */
+  /** All times are multiples of this, in µs. */
   readonly tick: Micros
   readonly upgradeTo: readonly string[]
 }
 
-/** Faults of a kind, which end by themselves; shorter and milder when they shrink. */
-export function faultsOf<Id extends string>(kind: FaultKind, scene: Scene<Id>): fc.Arbitrary<Fault<Id>> {
-  const node = fc.constantFrom(...scene.victims)
-  const lasting = lastingFor(scene)
+/** Faults of one kind that end by themselves. They shrink to shorter and milder ones. */
+export function faultArbitrary<Id extends string>(
+  kind: FaultKind,
+  context: FaultContext<Id>,
+): fc.Arbitrary<Fault<Id>> {
+  const node = fc.constantFrom(...context.victims)
+  const duration = durationArbitrary(context)
   const onNode = (make: (node: Id, options: { lasts: Micros }) => Fault<Id>) =>
-    fc.tuple(node, lasting).map(([id, lasts]) => make(id, { lasts }))
+    fc.tuple(node, duration).map(([id, lasts]) => make(id, { lasts }))
   switch (kind) {
     case 'crash':
       return onNode(crash)
@@ -92,19 +102,19 @@ export function faultsOf<Id extends string>(kind: FaultKind, scene: Scene<Id>): 
       return onNode(wipe)
     case 'slow':
       return fc
-        .tuple(node, scaledIntegers(2, 1_000), lasting)
+        .tuple(node, scaledIntegers(2, 1_000), duration)
         .map(([id, factor, lasts]) => slow(id, factor, { lasts }))
     case 'upgrade':
       return fc
-        .tuple(node, fc.constantFrom(...scene.upgradeTo), lasting)
+        .tuple(node, fc.constantFrom(...context.upgradeTo), duration)
         .map(([id, to, lasts]) => upgrade(id, to, { lasts }))
     case 'partition':
-      return cuts(scene)
+      return partitionArbitrary(context)
     case 'clog':
-      return fc.tuple(sides(scene), lasting).map(([[from, to], lasts]) => clog(from, to, { lasts }))
+      return fc.tuple(twoGroups(context), duration).map(([[from, to], lasts]) => clog(from, to, { lasts }))
     case 'degrade':
     case 'silentCorruption':
-      return degradations(kind, scene)
+      return degradationArbitrary(kind, context)
     case 'replay':
       return scaledIntegers(1, 256).map((nth) => ({ type: kind, ...(nth > 1 && { back: nth - 1 }) }))
     case 'alter':
@@ -117,7 +127,7 @@ export function faultsOf<Id extends string>(kind: FaultKind, scene: Scene<Id>): 
         .map(([id, back, by]) => clockJump(id, back ? -by : by))
     case 'clockDrift':
       return fc
-        .tuple(node, fc.boolean(), scaledIntegers(1, 100_000), lasting)
+        .tuple(node, fc.boolean(), scaledIntegers(1, 100_000), duration)
         .map(([id, back, drift, lasts]) => clockDrift(id, back ? -drift : drift, { lasts }))
     default:
       return isDiskFault(kind)
@@ -130,67 +140,72 @@ function isDiskFault(kind: FaultKind): kind is DiskFaultKind {
   return (diskFaultKinds as readonly string[]).includes(kind)
 }
 
-function lastingFor<Id extends string>({ lastFor: [min, max], tick }: Scene<Id>): fc.Arbitrary<Micros> {
+function durationArbitrary<Id extends string>({
+  lastFor: [min, max],
+  tick,
+}: FaultContext<Id>): fc.Arbitrary<Micros> {
   return scaledDurations(min, max, tick)
 }
 
-/** The option of `include` or `exclude` that stands for a fault. */
+/** The name of a fault's kind in `include` and `exclude`. */
 export function classifyFault(fault: Fault): string {
   if (fault.type === 'disk') return fault.fault
   return fault.type === 'degrade' && fault.change.corruptionIs === 'silent' ? 'silentCorruption' : fault.type
 }
 
-/** Some of the nodes and the others, either side not empty. */
-function sides<Id extends string>({ nodes, victims }: Scene<Id>): fc.Arbitrary<[Id[], Id[]]> {
+/** Splits the nodes into two non-empty groups. */
+function twoGroups<Id extends string>({ nodes, victims }: FaultContext<Id>): fc.Arbitrary<[Id[], Id[]]> {
   const group = fc.subarray([...victims], {
     minLength: 1,
     maxLength: Math.min(victims.length, nodes.length - 1),
   })
-  return fc.tuple(group, fc.boolean()).map(([some, turned]) => {
-    const others = nodes.filter((id) => !some.includes(id))
-    return turned ? [others, some] : [some, others]
+  return fc.tuple(group, fc.boolean()).map(([subset, isSwapped]) => {
+    const others = nodes.filter((id) => !subset.includes(id))
+    return isSwapped ? [others, subset] : [subset, others]
   })
 }
 
-function cuts<Id extends string>(scene: Scene<Id>): fc.Arbitrary<Fault<Id>> {
-  const { nodes, victims } = scene
-  const lasting = lastingFor(scene).map((lasts) => ({ lasts }))
-  const bridges = fc.tuple(fc.constantFrom(...victims), lasting).map(([bridge, options]) => {
+function partitionArbitrary<Id extends string>(context: FaultContext<Id>): fc.Arbitrary<Fault<Id>> {
+  const { nodes, victims } = context
+  const duration = durationArbitrary(context).map((lasts) => ({ lasts }))
+  const bridges = fc.tuple(fc.constantFrom(...victims), duration).map(([bridge, options]) => {
     const others = nodes.filter((id) => id !== bridge)
     const half = Math.ceil(others.length / 2)
     return partitionBridge(bridge, [others.slice(0, half), others.slice(half)], options)
   })
   const rings = fc
-    .tuple(fc.shuffledSubarray([...nodes], { minLength: nodes.length }), lasting)
+    .tuple(fc.shuffledSubarray([...nodes], { minLength: nodes.length }), duration)
     .map(([ring, options]) => partitionRing(ring, options))
   return fc.oneof(
-    fc.tuple(fc.constantFrom(...victims), lasting).map(([id, options]) => isolate(id, options)),
-    fc.tuple(sides(scene), lasting).map(([groups, options]) => partition(groups, options)),
-    fc.tuple(sides(scene), lasting).map(([[from, to], options]) => partitionOneWay(from, to, options)),
+    fc.tuple(fc.constantFrom(...victims), duration).map(([id, options]) => isolate(id, options)),
+    fc.tuple(twoGroups(context), duration).map(([groups, options]) => partition(groups, options)),
+    fc.tuple(twoGroups(context), duration).map(([[from, to], options]) => partitionOneWay(from, to, options)),
     ...(nodes.length >= 3 ? [bridges] : []),
     ...(nodes.length >= 4 ? [rings] : []),
   )
 }
 
-function degradations<Id extends string>(
+function degradationArbitrary<Id extends string>(
   kind: 'degrade' | 'silentCorruption',
-  scene: Scene<Id>,
+  context: FaultContext<Id>,
 ): fc.Arbitrary<Fault<Id>> {
-  const share: fc.Arbitrary<PerMillion> = fc.integer({ min: 1, max: 80 }).map(percent)
-  const slowness = scaledIntegers(1, 500).map((count) => ms(count))
+  const rate: fc.Arbitrary<PerMillion> = fc.integer({ min: 1, max: 80 }).map(percent)
+  const delay = scaledIntegers(1, 500).map((count) => ms(count))
   const changes: fc.Arbitrary<Partial<LinkOptions>>[] =
     kind === 'silentCorruption'
-      ? [share.map((corruption) => ({ corruption, corruptionIs: 'silent' }))]
+      ? [rate.map((corruption) => ({ corruption, corruptionIs: 'silent' }))]
       : [
-          share.map((loss) => ({ loss })),
-          share.map((duplication) => ({ duplication })),
-          share.map((corruption) => ({ corruption, corruptionIs: 'detected' })),
-          slowness.map((latency) => ({ latency: uniform(latency, Math.ceil(latency * 1.25)) })),
-          slowness.map((latency) => ({ latency: uniform(0, latency) })),
+          rate.map((loss) => ({ loss })),
+          rate.map((duplication) => ({ duplication })),
+          rate.map((corruption) => ({ corruption, corruptionIs: 'detected' })),
+          delay.map((latency) => ({ latency: uniform(latency, Math.ceil(latency * 1.25)) })),
+          delay.map((latency) => ({ latency: uniform(0, latency) })),
         ]
-  const links = fc.option(scene.nodes.length > 1 ? sides(scene) : fc.constant(null), { nil: null })
-  return fc.tuple(fc.oneof(...changes), links, lastingFor(scene)).map(([change, ends, lasts]) => {
-    const where = ends === null ? {} : { from: ends[0], to: ends[1] }
-    return degrade(change, { ...where, lasts }) as Fault<Id>
-  })
+  const links = fc.option(context.nodes.length > 1 ? twoGroups(context) : fc.constant(null), { nil: null })
+  return fc
+    .tuple(fc.oneof(...changes), links, durationArbitrary(context))
+    .map(([change, endpoints, lasts]) => {
+      const where = endpoints === null ? {} : { from: endpoints[0], to: endpoints[1] }
+      return degrade(change, { ...where, lasts }) as Fault<Id>
+    })
 }

@@ -14,18 +14,20 @@ export interface ListRules<Item> {
  * Lists from another arbitrary that shrink by removing chunks, the largest first, and then by
  * simplifying items. (`fc.array` tries suffixes first, which is slow for long lists.)
  */
-export function listsOf<Item>(
+export function shrinkableLists<Item>(
   source: fc.Arbitrary<readonly Item[]>,
   rules: ListRules<Item>,
 ): fc.Arbitrary<Item[]> {
-  return new Lists(source, rules)
+  return new ListArbitrary(source, rules)
 }
 
 /** Subsequences that contain most of the items, and shrink to fewer. */
-export function mostOf<Item>(items: readonly Item[]): fc.Arbitrary<Item[]> {
-  const kept = items.map((item) => fc.option(fc.constant({ item }), { freq: 10 }))
-  const some = fc.tuple(...kept).map((parts) => parts.flatMap((part) => (part === null ? [] : [part.item])))
-  return listsOf(some, { accepts: (list) => isSubsequence(list, items) })
+export function largeSubsequences<Item>(items: readonly Item[]): fc.Arbitrary<Item[]> {
+  const optionalItems = items.map((item) => fc.option(fc.constant({ item }), { freq: 10 }))
+  const subsequences = fc
+    .tuple(...optionalItems)
+    .map((parts) => parts.flatMap((part) => (part === null ? [] : [part.item])))
+  return shrinkableLists(subsequences, { accepts: (list) => isSubsequence(list, items) })
 }
 
 function isSubsequence(list: readonly unknown[], items: readonly unknown[]): boolean {
@@ -34,7 +36,7 @@ function isSubsequence(list: readonly unknown[], items: readonly unknown[]): boo
   return matched === list.length
 }
 
-class Lists<Item> extends fc.Arbitrary<Item[]> {
+class ListArbitrary<Item> extends fc.Arbitrary<Item[]> {
   private readonly source: fc.Arbitrary<readonly Item[]>
   private readonly rules: ListRules<Item>
 

@@ -10,13 +10,13 @@ import type { Scenario } from '../../simulation/scenario.ts'
 import type { KeyValueClientOperation } from '../../workloads/key-value-client.ts'
 import type { LogClientOperation } from '../../workloads/replicated-log-client.ts'
 import type { TransactionClientOperation } from '../../workloads/transaction-client.ts'
-import { arbitrary } from './arbitrary-check.ts'
-import { mostOf } from './lists.ts'
+import { checkArbitrary } from './arbitrary-check.ts'
+import { largeSubsequences } from './lists.ts'
 
-/** What a client does, and how fast. */
+/** Limits on the number and pace of a client's operations. */
 export interface OperationConstraints {
   /**
-   * The most operations.
+   * The maximum number of operations.
    * @defaultValue 10
    */
   readonly maxLength?: number
@@ -40,26 +40,29 @@ const checkKeyed = is.options<KeyedOperationConstraints>({ ...operationChecks, k
 const checkUnkeyed = is.options<OperationConstraints>(operationChecks)
 
 /**
- * The operations that a client of a scenario draws from a seed, or some of them in their order: whatever the client,
- * fewer when they shrink.
+ * An arbitrary of the operations that one of the scenario's clients draws from a seed, or a
+ * subsequence of them. It works for any client and shrinks by dropping operations.
  */
 export function drawnOperations(scenario: Scenario, client: NodeId): fc.Arbitrary<readonly unknown[]> {
   is.node(Object.keys(planOf({ ...scenario, swarm: {} }, 0).operations))(
     client,
     'the client of drawnOperations()',
   )
-  return wholeOperations(scenario, client).chain(mostOf)
+  return fullOperationLists(scenario, client).chain(largeSubsequences)
 }
 
 /** All operations that a client of a scenario draws from a seed. */
-export function wholeOperations(scenario: Scenario, client: NodeId): fc.Arbitrary<readonly unknown[]> {
+export function fullOperationLists(scenario: Scenario, client: NodeId): fc.Arbitrary<readonly unknown[]> {
   return fc
     .nat({ max: 1_000_000 })
     .map((seed) => planOf({ ...scenario, faults: [], swarm: {} }, seed).operations[client] ?? [])
 }
 
-/** Operations after pauses: of `make`, which gets their number, from 1, so that values can be unique. */
-function afterPauses<Part, Operation extends { readonly after: Micros }>(
+/**
+ * Lists of operations with a pause before each. `make` gets the operation's number, from 1, so that
+ * it can produce unique values.
+ */
+function timedOperations<Part, Operation extends { readonly after: Micros }>(
   part: fc.Arbitrary<Part>,
   { maxLength = 10, pause = ms(200) }: OperationConstraints,
   make: (part: Part, number: number, after: Micros) => Operation,
@@ -67,14 +70,16 @@ function afterPauses<Part, Operation extends { readonly after: Micros }>(
   const after = fc.nat({ max: Math.floor(pause / ms(1)) }).map((count) => ms(count))
   return fc
     .array(fc.tuple(after, part), { maxLength, size: 'max' })
-    .map((list) => list.map(([pauseBefore, one], index) => make(one, index + 1, pauseBefore)))
+    .map((list) => list.map(([pauseBefore, value], index) => make(value, index + 1, pauseBefore)))
 }
 
-function keysOf({ keys = 2 }: KeyedOperationConstraints): fc.Arbitrary<string> {
+function keyArbitrary({ keys = 2 }: KeyedOperationConstraints): fc.Arbitrary<string> {
   return fc.integer({ min: 1, max: keys }).map((number) => `k${number}`)
 }
 
-/** What a `logClient` asks of a replicated key-value store: reads, appends and writes, each value only once. */
+/**
+ * Operations for a `logClient` of a key-value store: reads, appends and writes, with unique values.
+ */
 export function keyValueOperations(
   client: NodeId,
   constraints: KeyedOperationConstraints = {},
@@ -82,30 +87,34 @@ export function keyValueOperations(
   is.name()(client, 'the client of keyValueOperations()')
   checkKeyed(constraints, 'keyValueOperations()')
   const f = fc.constantFrom('read', 'append', 'write')
-  return afterPauses(fc.tuple(f, keysOf(constraints)), constraints, ([kind, key], number, after) => {
-    const value = `${client}.${number}`
-    const input: KeyValueInput =
-      kind === 'read'
-        ? { f: 'read', key }
-        : kind === 'append'
-          ? { f: 'append', key, value }
-          : { f: 'write', key, value: [value] }
-    return { after, input }
-  })
+  return timedOperations(
+    fc.tuple(f, keyArbitrary(constraints)),
+    constraints,
+    ([kind, key], number, after) => {
+      const value = `${client}.${number}`
+      const input: KeyValueInput =
+        kind === 'read'
+          ? { f: 'read', key }
+          : kind === 'append'
+            ? { f: 'append', key, value }
+            : { f: 'write', key, value: [value] }
+      return { after, input }
+    },
+  )
 }
 
-/** What a `keyValueClient` asks for: reads and writes of registers, each value only once. */
+/** Operations for a `keyValueClient`: register reads and writes, with unique values. */
 export function registerOperations(
   client: NodeId,
   constraints: KeyedOperationConstraints = {},
 ): fc.Arbitrary<KeyValueClientOperation[]> {
   is.name()(client, 'the client of registerOperations()')
   checkKeyed(constraints, 'registerOperations()')
-  return afterPauses(
-    fc.tuple(fc.boolean(), keysOf(constraints)),
+  return timedOperations(
+    fc.tuple(fc.boolean(), keyArbitrary(constraints)),
     constraints,
-    ([writes, key], number, after) => {
-      const input: RegisterInput = writes
+    ([isWrite, key], number, after) => {
+      const input: RegisterInput = isWrite
         ? { f: 'write', key, value: `${client}.${number}` }
         : { f: 'read', key }
       return { after, input }
@@ -113,41 +122,41 @@ export function registerOperations(
   )
 }
 
-/** What any client asks for that plans its operations as `{ after, input }`. */
+/** Operations for any client that plans them as `{ after, input }`. */
 export function operations<Input>(
   input: fc.Arbitrary<Input>,
   constraints: OperationConstraints = {},
 ): fc.Arbitrary<{ readonly after: Micros; readonly input: Input }[]> {
-  arbitrary(input, 'the input of operations()')
+  checkArbitrary(input, 'the input of operations()')
   checkUnkeyed(constraints, 'operations()')
-  return afterPauses(input, constraints, (one, _number, after) => ({ after, input: one }))
+  return timedOperations(input, constraints, (value, _number, after) => ({ after, input: value }))
 }
 
-/** What a `transactionClient` asks for, and of which coordinator. */
+/** Operations for a `transactionClient`, each with a coordinator. */
 export function transactionOperations<Input>(
   coordinators: readonly NodeId[],
   input: fc.Arbitrary<Input>,
   constraints: OperationConstraints = {},
 ): fc.Arbitrary<TransactionClientOperation<Input>[]> {
   is.list(is.name(), { min: 1 })(coordinators, 'the coordinators of transactionOperations()')
-  arbitrary(input, 'the input of transactionOperations()')
+  checkArbitrary(input, 'the input of transactionOperations()')
   checkUnkeyed(constraints, 'transactionOperations()')
   const part = fc.tuple(fc.constantFrom(...coordinators), input)
-  return afterPauses(part, constraints, ([coordinator, one], _number, after) => ({
+  return timedOperations(part, constraints, ([coordinator, value], _number, after) => ({
     after,
     coordinator,
-    input: one,
+    input: value,
   }))
 }
 
 /** Transfers between accounts, and reads of all balances: inputs of `transferTransactions`. */
-export function transferInputs(accounts: readonly string[], most = 20): fc.Arbitrary<BankInput> {
+export function transferInputs(accounts: readonly string[], amountMax = 20): fc.Arbitrary<BankInput> {
   is.list(is.name(), { min: 2, distinct: true })(accounts, 'the accounts of transferInputs()')
-  is.integer()(most, 'the largest amount of transferInputs()')
+  is.integer()(amountMax, 'the largest amount of transferInputs()')
   const pair = fc.shuffledSubarray([...accounts], { minLength: 2, maxLength: 2 })
   return fc.oneof(
     fc.constant<BankInput>({ f: 'read' }),
-    fc.tuple(pair, fc.integer({ min: 1, max: most })).map(
+    fc.tuple(pair, fc.integer({ min: 1, max: amountMax })).map(
       ([[from, to], amount]): BankInput => ({
         f: 'transfer',
         from: from!,

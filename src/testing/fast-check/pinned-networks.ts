@@ -5,7 +5,10 @@ import * as is from '../../options/checks.ts'
 import type { Pin, PinnedNetwork } from '../../simulation/pinned-network.ts'
 import { scaledDurations, scaledIntegers } from './scaled-integers.ts'
 
-/** How late messages come, and how many are pinned. */
+/**
+ * Limits for `pinnedNetworks`. A pinned message has a fixed outcome: dropped, delayed or
+ * duplicated.
+ */
 export interface PinnedNetworkConstraints {
   /**
    * The maximum latency of messages that are not pinned, in µs.
@@ -23,7 +26,7 @@ export interface PinnedNetworkConstraints {
    */
   readonly messages?: number
   /**
-   * The most pinned messages.
+   * The maximum number of pinned messages.
    * @defaultValue 32
    */
   readonly maxLength?: number
@@ -37,8 +40,8 @@ const parseConstraints = is.settings<Required<PinnedNetworkConstraints>>({
 })
 
 /**
- * Networks without chance: every message takes the same time, but for some that are dropped, delayed, or arrive twice.
- * Fewer of these, and sooner, when they shrink.
+ * An arbitrary of deterministic networks. Every message has the same latency, except for some
+ * pinned ones that are dropped, delayed or duplicated. It shrinks to fewer pins and shorter delays.
  */
 export function pinnedNetworks(
   nodes: readonly NodeId[],
@@ -47,7 +50,7 @@ export function pinnedNetworks(
   is.names([])(nodes, 'the nodes of pinnedNetworks()')
   const { latencyMax, delayMax, messages, maxLength } = parseConstraints(constraints, 'pinnedNetworks()')
   const latency = scaledDurations(1, latencyMax, ms(1))
-  if (nodes.length < 2) return latency.map((usual) => ({ latency: usual, pins: [] }))
+  if (nodes.length < 2) return latency.map((baseLatency) => ({ latency: baseLatency, pins: [] }))
   const delay = scaledDurations(1, delayMax, ms(1))
   const link = fc.shuffledSubarray([...nodes], { minLength: 2, maxLength: 2 })
   const arrivals = fc.oneof(

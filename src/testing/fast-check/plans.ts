@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { scriptOf } from '../../explore/explain/script.ts'
+import { formatScript } from '../../explore/explain/script.ts'
 import type { TimedFault } from '../../faults/fault.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
@@ -8,36 +8,45 @@ import type { PinnedNetwork } from '../../simulation/pinned-network.ts'
 import { type Plan, planOf } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { selectVariant } from '../../simulation/swarm.ts'
-import { arbitrary } from './arbitrary-check.ts'
+import { checkArbitrary } from './arbitrary-check.ts'
 import { drawnConditions, drawnFaults } from './drawn-faults.ts'
-import { drawnOperations, wholeOperations } from './operations.ts'
+import { drawnOperations, fullOperationLists } from './operations.ts'
 import { seeds } from './seeds.ts'
 
-/** What plans are made of. */
+/** Arbitraries for the parts of a plan. */
 export interface PlanConstraints {
   /**
-   * The schedules of faults, such as `faultSchedules`. By default, those that the scenario draws, or some of them: what
-   * else may strike, and whether the scenario's properties are meant to bear it, it does not say.
+   * Fault schedules, such as `faultSchedules`. The default is the scenario's own faults or a
+   * subset, because its properties may not tolerate any others.
    */
   readonly faults?: fc.Arbitrary<readonly TimedFault[]>
   /**
-   * What clients do, by node; of others, what the scenario draws, or some of it. All of it where something must come to
-   * hold: whoever asks for less is served less, whatever the protocol does.
+   * Operations by client. Other clients get the scenario's own operations or a subsequence. With
+   * liveness properties they get all of them, because dropping operations could prevent the
+   * required progress.
    */
   readonly operations?: Readonly<Record<string, fc.Arbitrary<readonly unknown[]>>>
-  /** Networks without chance, such as `pinnedNetworks`; the scenario's own, drawn from the plan's seed, by default. */
+  /**
+   * Deterministic networks, such as `pinnedNetworks`. The default is the scenario's network, driven
+   * by the plan's seed.
+   */
   readonly network?: fc.Arbitrary<PinnedNetwork>
 }
 
 const checkConstraints = is.options<PlanConstraints>({
-  faults: arbitrary,
-  operations: is.record(is.optional(arbitrary)),
-  network: arbitrary,
+  faults: checkArbitrary,
+  operations: is.record(is.optional(checkArbitrary)),
+  network: checkArbitrary,
 })
 
 /**
- * Whole plans of a scenario, which print as readable scripts: a seed, faults, operations, the armed
- * conditional faults, and the parameters of a scenario that has a `swarm`.
+ * An arbitrary of complete plans for a scenario: a seed, faults, operations, the armed conditional
+ * faults, and the parameters if the scenario has a `swarm`. Plans print as readable scripts.
+ *
+ * @example
+ * ```ts
+ * fc.assert(fc.property(plans(lock), (plan) => simulate(lock, { plan }).verdict === 'passed'))
+ * ```
  */
 export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc.Arbitrary<Plan> {
   checkConstraints(constraints, 'plans()')
@@ -52,7 +61,7 @@ export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc
         })
   return unprintable.map((plan) =>
     Object.defineProperty({ ...plan }, fc.toStringMethod, {
-      value: () => scriptOf(scenario, plan).join('\n'),
+      value: () => formatScript(scenario, plan).join('\n'),
     }),
   )
 }
@@ -64,11 +73,13 @@ function createPlans(scenario: Scenario, constraints: PlanConstraints): fc.Arbit
   for (const id of Object.keys(constraints.operations ?? {}))
     if (!clients.includes(id))
       throw new UsageError(
-        `Expected plans({ operations }) to name clients that plan what they do (${clients.join(', ') || 'there are none'}), got '${id}'.${didYouMean(id, clients)}`,
+        `Expected plans({ operations }) to name clients with planned operations (${clients.join(', ') || 'there are none'}), got '${id}'.${didYouMean(id, clients)}`,
       )
   const isLiveness = [...scenario.holds, ...scenario.violates].some(({ type }) => type === 'eventually')
-  const drawn = isLiveness ? wholeOperations : drawnOperations
-  const byClient = clients.map((id) => [id, constraints.operations?.[id] ?? drawn(scenario, id)] as const)
+  const defaultOperations = isLiveness ? fullOperationLists : drawnOperations
+  const byClient = clients.map(
+    (id) => [id, constraints.operations?.[id] ?? defaultOperations(scenario, id)] as const,
+  )
   const parts = {
     seed: seeds().map(String),
     faults: constraints.faults ?? drawnFaults(scenario),

@@ -2,8 +2,8 @@ import * as fc from 'fast-check'
 import type { Micros } from '../../kernel/time.ts'
 
 /**
- * A whole number from `min` (1 or more) to `max`, each doubling about as likely: what breaks at one scale, and nobody
- * knows at which, is met at all of them. Shrinks towards `min`.
+ * Integers from `min` (1 or more) to `max` with a roughly log-uniform distribution, so that every
+ * order of magnitude is tested. Shrinks towards `min`.
  */
 export function scaledIntegers(min: number, max: number): fc.Arbitrary<number> {
   const ranges: fc.Arbitrary<number>[] = []
@@ -13,6 +13,8 @@ export function scaledIntegers(min: number, max: number): fc.Arbitrary<number> {
 
 /** Durations from `min` (1 or more) to `max` µs: multiples of `unit`, if there are any in that range. */
 export function scaledDurations(min: Micros, max: Micros, unit: Micros): fc.Arbitrary<Micros> {
-  const [fewest, most] = [Math.ceil(min / unit), Math.floor(max / unit)]
-  return fewest <= most ? scaledIntegers(fewest, most).map((count) => count * unit) : scaledIntegers(min, max)
+  const [countMin, countMax] = [Math.ceil(min / unit), Math.floor(max / unit)]
+  return countMin <= countMax
+    ? scaledIntegers(countMin, countMax).map((count) => count * unit)
+    : scaledIntegers(min, max)
 }

@@ -1,42 +1,44 @@
 import { chai, type MatcherState } from 'vitest'
 import type { Palette } from '../palette.ts'
 
-/** What a matcher found. */
+/** The result of a matcher's check. */
 export interface Expectation {
-  /** Whether it is as expected, with `.not` as without. */
+  /** Whether the assertion passes, with `.not` already taken into account. */
   readonly isMet: boolean
-  /** Why not, in words for people; asked only when somebody reads them. */
+  /** Builds the failure message. Called only if the message is read. */
   readonly text: () => string
 }
 
-/** What vitest wants a matcher to return. */
-export interface MatcherAnswer {
+/** The return value that vitest expects from a matcher. */
+export interface MatcherResult {
   readonly pass: boolean
   readonly message: () => string
 }
 
 /**
- * The answer of `matcher`. As a part of what another matcher compares with (`toEqual({ run: expect.toUphold(…) })`) it is
- * returned. After `expect(…)` it is thrown where it is not met, with a text that is made when it is read: vitest would
- * make it at once, but fast-check tries hundreds of failing plans, and only the last of them is worth an explanation.
+ * Reports the result of `matcher`. For an asymmetric matcher
+ * (`toEqual({ run: expect.toUphold(…) })`) it is returned. After `expect(…)`, a failure is thrown
+ * with a lazy message instead: vitest would build the message at once, but fast-check tries
+ * hundreds of failing plans and only the last needs an explanation.
  */
-export function answer(
+export function toMatcherResult(
   state: MatcherState,
-  matcher: (...received: never[]) => MatcherAnswer,
+  matcher: (...received: never[]) => MatcherResult,
   { isMet, text }: Expectation,
-): MatcherAnswer {
+): MatcherResult {
   const { isNot, assertion } = state as MatcherState & { readonly assertion?: object }
   if (isMet) return { pass: !isNot, message: () => '' }
   if (assertion === undefined) return { pass: isNot, message: text }
   const error = new Error('An expectation is not met.')
-  // The stack begins where the user stands; it must be taken before there is a text to make.
+  // Start the stack at the user's call. Capture it now, because doing so later would evaluate the
+  // lazy message.
   Error.captureStackTrace(error, matcher)
-  /** What the user says of it: `expect(run, 'after the upgrade')`. */
-  const said: unknown = chai.util.flag(assertion, 'message')
+  /** The user's custom message: `expect(run, 'after the upgrade')`. */
+  const customMessage: unknown = chai.util.flag(assertion, 'message')
   Object.defineProperty(error, 'message', {
     configurable: true,
     get() {
-      const value = typeof said === 'string' ? `${said}: ${text()}` : text()
+      const value = typeof customMessage === 'string' ? `${customMessage}: ${text()}` : text()
       Object.defineProperty(error, 'message', { value, writable: true, configurable: true })
       return value
     },
@@ -45,6 +47,6 @@ export function answer(
 }
 
 /** The colours of the test runner. */
-export function paletteOf({ utils }: MatcherState): Palette {
+export function getPalette({ utils }: MatcherState): Palette {
   return { violated: utils.RECEIVED_COLOR, heading: utils.BOLD_WEIGHT, faint: utils.DIM_COLOR }
 }

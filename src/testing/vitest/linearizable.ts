@@ -8,10 +8,10 @@ import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import { explanationChecks } from '../failure-options.ts'
-import { declares, judgedBy } from '../judged-property.ts'
-import { answer, type MatcherAnswer, paletteOf } from './expectation.ts'
-import { isRun, scenarioOfRun } from './received.ts'
-import { type ExplainedOptions, explained } from './uphold.ts'
+import { declaresProperty, withOnlyProperty } from '../judged-property.ts'
+import { getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
+import { getReplayableScenario, isRun } from './received.ts'
+import { type ExplainedOptions, explainInTest } from './uphold.ts'
 
 const checkOptions = is.options<ExplainedOptions>(explanationChecks)
 
@@ -21,36 +21,41 @@ export function toBeLinearizable<State, Input, Output>(
   received: unknown,
   model: Model<State, Input, Output>,
   options: ExplainedOptions = {},
-): MatcherAnswer {
+): MatcherResult {
   checkOptions(options, 'toBeLinearizable()')
-  const history = historyOf(received) as History<Input, Output>
+  const history = getHistory(received) as History<Input, Output>
   const { verdict } = checkLinearizability(history, model, { explain: false })
   const isMet = verdict === (this.isNot ? 'not-linearizable' : 'linearizable')
   const text = (): string => {
     if (verdict === 'unknown')
-      return `Whether a history of ${history.length} operations is linearizable (${model.name}) was not decided within the usual number of steps.`
+      return `Whether a history of ${history.length} operations is linearizable (${model.name}) was not decided within the default step budget.`
     if (verdict === 'linearizable')
-      return `Expected a history that is not linearizable (${model.name}), but its ${history.length} operations can be explained one by one.`
+      return `Expected a history that is not linearizable (${model.name}), but its ${history.length} operations have a valid sequential order.`
     if (isRun(received)) {
       const property = linearizable(model)
-      const original = scenarioOfRun(received)
-      const scenario = judgedBy(original, property)
+      const original = getReplayableScenario(received)
+      const scenario = withOnlyProperty(original, property)
       const { plan } = received
       const { name } = property
-      const isDeclared = declares(original, property)
+      const isDeclared = declaresProperty(original, property)
       if (simulate(scenario, { plan }).violations.some((violation) => violation.property === name))
-        return explained(this, options, { scenario, plan, property: name, isOfSeed: false, isDeclared }).text(
-          paletteOf(this),
-        )
+        return explainInTest(this, options, {
+          scenario,
+          plan,
+          property: name,
+          isOfSeed: false,
+          isDeclared,
+        }).text(getPalette(this))
     }
-    const told = checkLinearizability(history, model)
-    if (told.verdict === 'not-linearizable' && told.violation) return describeViolation(told.violation, model)
+    const explainedResult = checkLinearizability(history, model)
+    if (explainedResult.verdict === 'not-linearizable' && explainedResult.violation)
+      return describeViolation(explainedResult.violation, model)
     return `The history of ${history.length} operations is not linearizable (${model.name}).`
   }
-  return answer(this, toBeLinearizable, { isMet, text })
+  return toMatcherResult(this, toBeLinearizable, { isMet, text })
 }
 
-function historyOf(received: unknown): History {
+function getHistory(received: unknown): History {
   if (isRun(received)) return received.history
   if (Array.isArray(received)) return received
   throw new UsageError(

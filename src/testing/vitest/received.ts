@@ -1,6 +1,6 @@
 import { UsageError } from '../../kernel/errors.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
-import { type Run, type SimulationOptions, scenarioOf } from '../../simulation/simulation.ts'
+import { findScenario, type Run, type SimulationOptions } from '../../simulation/simulation.ts'
 
 /** Whether a value is what `simulate` returns. */
 export function isRun(value: unknown): value is Run {
@@ -15,22 +15,23 @@ export function isRun(value: unknown): value is Run {
   )
 }
 
-/** What it takes to run a run again. @throws UsageError for a copy of a run, and for one that its plan does not tell. */
-export function scenarioOfRun(run: Run): Scenario {
-  const scenario = scenarioOf(run)
+/**
+ * Returns the scenario needed to repeat a run.
+ * @throws UsageError for a copy of a run, or a run with manually injected faults.
+ */
+export function getReplayableScenario(run: Run): Scenario {
+  const scenario = findScenario(run)
   if (scenario === undefined)
     throw new UsageError(
-      'Expected a run as simulate(…) returned it, got a copy of one, which does not tell its scenario.',
+      'Expected a run as simulate(…) returned it, got a copy of one, which is not linked to its scenario.',
     )
   if (run.trace?.injected)
-    throw new UsageError(
-      'Expected a run whose plan tells all that happened in it, got one with faults that were injected by hand.',
-    )
+    throw new UsageError('Expected a run that its plan can reproduce, got one with manually injected faults.')
   return scenario
 }
 
-/** How to run a run again: one that was told to end early is told so again. */
-export function sameRun({ plan, verdict, endedAt }: Run, { until }: Scenario): SimulationOptions {
-  const isCut = verdict === 'undecided' && endedAt < until
-  return { plan, ...(isCut && { until: endedAt }) }
+/** The options that repeat a run, including its early end if it was cut short. */
+export function getReplayOptions({ plan, verdict, endedAt }: Run, { until }: Scenario): SimulationOptions {
+  const endedEarly = verdict === 'undecided' && endedAt < until
+  return { plan, ...(endedEarly && { until: endedAt }) }
 }

@@ -6,55 +6,58 @@ import { type Plan, planOf, type RandomSource, type Seed } from '../../simulatio
 import { isScenario, type Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import { Simulation, type SimulationOptions } from '../../simulation/simulation.ts'
-import { judgedBy, propertyOf } from '../judged-property.ts'
-import { answer, type MatcherAnswer } from './expectation.ts'
-import { isRun, sameRun, scenarioOfRun } from './received.ts'
+import { resolveProperty, withOnlyProperty } from '../judged-property.ts'
+import { type MatcherResult, toMatcherResult } from './expectation.ts'
+import { getReplayableScenario, getReplayOptions, isRun } from './received.ts'
 
-/** What can be run again: a scenario with a seed, a plan or the token of a saved failure. */
+/** A run to repeat: a scenario with a seed, a plan or the token of a saved failure. */
 export type Replayable = { readonly scenario: Scenario } & (
   | { readonly seed: Seed | RandomSource }
   | { readonly plan: Plan }
   | { readonly token: string }
 )
 
-const ways: Readonly<Record<string, SimulationOptions>> = {
+const modes: Readonly<Record<string, SimulationOptions>> = {
   plain: {},
   immutable: { states: 'immutable' },
   recorded: { record: true },
 }
 
-/** `expect(run).toReplayIdentically()`, and `expect({ scenario, seed }).toReplayIdentically()`: the same hash in all ways to run. */
-export function toReplayIdentically(this: MatcherState, received: unknown): MatcherAnswer {
-  const { scenario, options, hash, whose } = originalOf(received)
-  const hashes = Object.entries(ways).map(
-    ([way, how]) => [way, simulate(scenario, { ...options, ...how }).hash] as const,
+/**
+ * `expect(run).toReplayIdentically()` and `expect({ scenario, seed }).toReplayIdentically()`: the
+ * trace hash is the same in all modes.
+ */
+export function toReplayIdentically(this: MatcherState, received: unknown): MatcherResult {
+  const { scenario, options, hash, source } = getReferenceRun(received)
+  const hashes = Object.entries(modes).map(
+    ([mode, modeOptions]) => [mode, simulate(scenario, { ...options, ...modeOptions }).hash] as const,
   )
-  const others = hashes.filter(([, other]) => other !== hash)
-  return answer(this, toReplayIdentically, {
-    isMet: this.isNot ? others.length > 0 : others.length === 0,
+  const mismatches = hashes.filter(([, other]) => other !== hash)
+  return toMatcherResult(this, toReplayIdentically, {
+    isMet: this.isNot ? mismatches.length > 0 : mismatches.length === 0,
     text: () =>
-      others.length === 0
-        ? `Expected another run than the one with the hash ${hash}, but it is the same again: plain, immutable and recorded.`
+      mismatches.length === 0
+        ? `Expected a run other than the one with hash ${hash}, but it is identical in plain, immutable and recorded mode.`
         : [
-            `Expected the same run again, with the hash ${hash} of ${whose}, got:`,
-            ...hashes.map(([way, other]) => `  ${other} ${way}${other === hash ? '' : ', which is another'}`),
-            firstDifference(scenario, options),
+            `Expected the same run again, with the hash ${hash} of ${source}, got:`,
+            ...hashes.map(([mode, other]) => `  ${other} ${mode}${other === hash ? '' : ', which differs'}`),
+            describeDivergence(scenario, options),
           ].join('\n'),
   })
 }
 
-interface Original {
+interface ReferenceRun {
   readonly scenario: Scenario
   readonly options: SimulationOptions
   readonly hash: string
-  /** Of whom the hash is. */
-  readonly whose: string
+  /** Where the hash comes from, for the failure message. */
+  readonly source: string
 }
 
-function originalOf(received: unknown): Original {
+function getReferenceRun(received: unknown): ReferenceRun {
   if (isRun(received)) {
-    const scenario = scenarioOfRun(received)
-    return { scenario, options: sameRun(received, scenario), hash: received.hash, whose: 'the run' }
+    const scenario = getReplayableScenario(received)
+    return { scenario, options: getReplayOptions(received, scenario), hash: received.hash, source: 'the run' }
   }
   const { scenario, seed, plan, token } = (received ?? {}) as { readonly [field: string]: unknown }
   if (!isScenario(scenario))
@@ -63,26 +66,29 @@ function originalOf(received: unknown): Original {
     )
   if (typeof token === 'string') {
     const saved = parseToken(token)
-    const judged = judgedBy(scenario, propertyOf(scenario, saved.property))
+    const checked = withOnlyProperty(scenario, resolveProperty(scenario, saved.property))
     const options = { plan: saved.plan }
-    return { scenario: judged, options, hash: saved.hash, whose: `the token (lightcone ${saved.engine})` }
+    return { scenario: checked, options, hash: saved.hash, source: `the token (lightcone ${saved.engine})` }
   }
   const options = { plan: plan === undefined ? planOf(scenario, seed as Seed) : (plan as Plan) }
-  return { scenario, options, hash: simulate(scenario, options).hash, whose: 'the first run' }
+  return { scenario, options, hash: simulate(scenario, options).hash, source: 'the first run' }
 }
 
-/** Where two runs of today part; a saved run is no more than a hash, and nothing to compare with. */
-function firstDifference(scenario: Scenario, options: SimulationOptions): string {
-  const record = (how: SimulationOptions) => {
-    const simulation = new Simulation(scenario, { ...options, ...how, record: true })
-    // Run up to a time, it keeps its messages; else they would be found by running it again.
+/**
+ * Finds the first divergence between two fresh runs. A saved run has only a hash, so it cannot be
+ * compared event by event.
+ */
+function describeDivergence(scenario: Scenario, options: SimulationOptions): string {
+  const record = (modeOptions: SimulationOptions) => {
+    const simulation = new Simulation(scenario, { ...options, ...modeOptions, record: true })
+    // `runUntil` records messages as it goes; otherwise the trace would get them by re-running.
     simulation.runUntil(scenario.until)
     return simulation.finish().trace!
   }
   const first = record({})
-  for (const again of [record({}), record({ states: 'immutable' })]) {
-    const difference = differenceOf(first, again)
+  for (const repeat of [record({}), record({ states: 'immutable' })]) {
+    const difference = differenceOf(first, repeat)
     if (difference) return difference.sentence
   }
-  return 'Two runs of now are the same: the code has changed since, or what differs is in no event.'
+  return 'Two fresh runs are identical: the code has changed since, or the difference is not visible in any event.'
 }

@@ -1,29 +1,34 @@
 import type { MatcherState } from 'vitest'
 import type { Property } from '../../checkers/property.ts'
 import { saveFailure } from '../../corpus/corpus.ts'
-import { usualCorpus } from '../../corpus/project.ts'
-import { Games } from '../../explore/adversary/games-to-play.ts'
+import { defaultCorpusFolder } from '../../corpus/project.ts'
+import { GuidedRunScheduler } from '../../explore/adversary/games-to-play.ts'
 import { parseToken } from '../../explore/replay/token.ts'
-import { otherFailures } from '../../explore/shrink/other-failures.ts'
+import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { isScenario, type Scenario } from '../../simulation/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
-import { type ExplainedFailure, explainedFailure, type FailingPlan } from '../explained-failure.ts'
+import { type ExplainedFailure, explainFailure, type FailingPlan } from '../explained-failure.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
-import { declares, findingOf, judgedBy, propertyOf } from '../judged-property.ts'
 import {
-  findFailingSaved,
+  declaresProperty,
+  getPropertyOutcome,
+  resolveProperty,
+  withOnlyProperty,
+} from '../judged-property.ts'
+import {
+  findFailingSavedFailure,
+  formatUndecided,
   type ReplayedPlan,
-  replayedPlan,
+  replaySavedFailure,
   requireCorpus,
-  undecidedText,
 } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
-import { answer, type Expectation, type MatcherAnswer, paletteOf } from './expectation.ts'
-import { isRun, sameRun, scenarioOfRun } from './received.ts'
+import { type Expectation, getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
+import { getReplayableScenario, getReplayOptions, isRun } from './received.ts'
 
 /** How a failure is explained. */
 export interface ExplainedOptions {
@@ -72,115 +77,121 @@ const checkUpholdOptions = is.options<UpholdOptions>(
 export function toUphold(
   this: MatcherState,
   received: unknown,
-  wanted: Property | string,
+  propertyOrName: Property | string,
   options: UpholdOptions = {},
-): MatcherAnswer {
+): MatcherResult {
   checkUpholdOptions(options, 'toUphold()')
-  if (isRun(received)) return answer(this, toUphold, runUpholds(this, received, wanted, options))
+  if (isRun(received))
+    return toMatcherResult(this, toUphold, checkRun(this, received, propertyOrName, options))
   if (!isScenario(received))
     throw new UsageError(
       'Expected a run or a scenario, as in expect(simulate(scenario, { seed: 1 })).toUphold(…) or expect(scenario).toUphold(…).',
     )
-  const property = propertyOf(received, wanted)
-  const scenario = judgedBy(received, property)
+  const property = resolveProperty(received, propertyOrName)
+  const scenario = withOnlyProperty(received, property)
   const { token } = options
-  const judging: Judging = {
+  const context: UpholdContext = {
     scenario,
     property,
-    isDeclared: declares(received, property),
-    isSound: received.violates.length === 0,
+    isDeclared: declaresProperty(received, property),
+    expectsNoViolations: received.violates.length === 0,
     options,
   }
-  const found = token === undefined ? null : tokenUpholds(this, judging, token)
-  return answer(this, toUphold, found ?? scenarioUpholds(this, judging))
+  const found = token === undefined ? null : checkToken(this, context, token)
+  return toMatcherResult(this, toUphold, found ?? checkScenario(this, context))
 }
 
-function runUpholds(
+function checkRun(
   state: MatcherState,
   run: Run,
-  wanted: Property | string,
+  propertyOrName: Property | string,
   options: UpholdOptions,
 ): Expectation {
-  const scenario = scenarioOfRun(run)
-  const property = propertyOf(scenario, wanted)
+  const scenario = getReplayableScenario(run)
+  const property = resolveProperty(scenario, propertyOrName)
   if (property.judge !== undefined)
     throw new UsageError(
-      `Expected a property that one run can uphold, got the distribution '${property.name}', which many decide; write expect(scenario).toUphold('${property.name}').`,
+      `Expected a property that one run can uphold, got the distribution '${property.name}', which needs many runs; write expect(scenario).toUphold('${property.name}').`,
     )
   is.ensure(
     options.seeds === undefined && options.token === undefined,
     'toUphold() got seeds or a token for a single run. Pass the scenario instead: expect(scenario).toUphold(…).',
   )
-  const judged = judgedBy(scenario, property)
-  const wasJudged = run.verdict === 'passed' && [...scenario.holds, ...scenario.violates].includes(property)
-  // What was judged beside it may have ended the run before its time: then it is run again for this property alone.
-  const again = wasJudged ? run : simulate(judged, sameRun(run, scenario))
-  const finding = findingOf(again)
+  const checked = withOnlyProperty(scenario, property)
+  const wasChecked = run.verdict === 'passed' && [...scenario.holds, ...scenario.violates].includes(property)
+  // Another property's violation may have ended the run early, so repeat it with only this
+  // property.
+  const checkedRun = wasChecked ? run : simulate(checked, getReplayOptions(run, scenario))
+  const finding = getPropertyOutcome(checkedRun)
   return {
     isMet: finding === (state.isNot ? 'violated' : 'upheld'),
     text: () => {
-      if (finding === 'undecided') return undecidedText(property.name, 'The run')
+      if (finding === 'undecided') return formatUndecided(property.name, 'The run')
       if (state.isNot) return `Expected the run not to uphold '${property.name}', but it does.`
-      const violated = again.violations[0]!.property
-      const isDeclared = declares(scenario, property)
-      const failing = { scenario: judged, plan: run.plan, property: violated, isOfSeed: false, isDeclared }
-      return explained(state, options, failing).text(paletteOf(state))
+      const violated = checkedRun.violations[0]!.property
+      const isDeclared = declaresProperty(scenario, property)
+      const failing = { scenario: checked, plan: run.plan, property: violated, isOfSeed: false, isDeclared }
+      return explainInTest(state, options, failing).text(getPalette(state))
     },
   }
 }
 
-/** What of a scenario is to be judged, and how. */
-interface Judging {
+/** The scenario and property under test, with the matcher's options. */
+interface UpholdContext {
   readonly scenario: Scenario
   readonly property: Property
   readonly isDeclared: boolean
-  /** Nothing is declared to break in the scenario, from which anything might follow. */
-  readonly isSound: boolean
+  /**
+   * The scenario lists nothing under `violates`. An expected violation could cause any other, so
+   * guided runs need this.
+   */
+  readonly expectsNoViolations: boolean
   readonly options: UpholdOptions
 }
 
-function tokenUpholds(state: MatcherState, judging: Judging, token: string): Expectation {
-  const { scenario, property } = judging
+function checkToken(state: MatcherState, context: UpholdContext, token: string): Expectation {
+  const { scenario, property } = context
   const failure = parseToken(token)
   if (failure.property !== property.name)
     throw new UsageError(
       `Expected the token of a run that violated '${property.name}', got one of '${failure.property}'.`,
     )
-  const replayed = replayedPlan(scenario, failure)
+  const replayed = replaySavedFailure(scenario, failure)
   const { finding } = replayed
   return {
     isMet: finding === (state.isNot ? 'violated' : 'upheld'),
     text: () => {
-      if (finding === 'undecided') return undecidedText(property.name, 'The saved run')
+      if (finding === 'undecided') return formatUndecided(property.name, 'The saved run')
       if (state.isNot)
         return `Expected the saved run to violate '${property.name}' still, but the property holds in it now.`
-      return explainedAgain(state, judging, replayed).text(paletteOf(state))
+      return explainSavedFailure(state, context, replayed).text(getPalette(state))
     },
   }
 }
 
-/** Saved failures first, and then seeds. */
-function scenarioUpholds(state: MatcherState, judging: Judging): Expectation {
-  const { scenario, property, options } = judging
-  const range = seedsOf(options)
-  if (property.judge !== undefined) return distributionUpheld(state, scenario, property.judge, range)
+/** Replays the saved failures, and then runs the seeds. */
+function checkScenario(state: MatcherState, context: UpholdContext): Expectation {
+  const { scenario, property, options } = context
+  const range = getSeedRange(options)
+  if (property.judge !== undefined) return checkDistribution(state, scenario, property.judge, range)
   const { corpus, save = false, file } = options
   const location = locateScenario(scenario, { file, test: state.testPath })
-  if (save) requireCorpus({ ...judging, name: location.name }, corpus)
-  const failing = findFailingSaved(scenario, location, corpus)
-  if (failing === null) return seedsUphold(state, judging, range)
+  if (save) requireCorpus({ ...context, name: location.name }, corpus)
+  const failing = findFailingSavedFailure(scenario, location, corpus)
+  if (failing === null) return checkSeeds(state, context, range)
   if ('message' in failing) return { isMet: false, text: () => failing.message }
   return {
     isMet: state.isNot,
-    text: () => explainedAgain(state, judging, failing, failing.found).text(paletteOf(state), failing.saved),
+    text: () =>
+      explainSavedFailure(state, context, failing, failing.found).text(getPalette(state), failing.saved),
   }
 }
 
-/** All seeds together decide. */
-function distributionUpheld(
+/** A distribution property is decided over all seeds together. */
+function checkDistribution(
   { isNot }: MatcherState,
   scenario: Scenario,
-  judge: NonNullable<Property['judge']>,
+  decide: NonNullable<Property['judge']>,
   [first, last]: readonly [first: number, last: number],
 ): Expectation {
   const values: number[] = []
@@ -191,7 +202,7 @@ function distributionUpheld(
     values.push(measured.value)
     unit = measured.unit
   }
-  const { answer, sentence } = judge(values, unit)
+  const { answer, sentence } = decide(values, unit)
   return {
     isMet: answer === (isNot ? 'violated' : 'holds'),
     text: () =>
@@ -199,82 +210,82 @@ function distributionUpheld(
   }
 }
 
-/** So many failures are shrunk at most, to tell the one of which least is left. */
-const mostFailures = 5
+/** At most this many failures are shrunk; the smallest result is reported. */
+const shrinkCandidatesMax = 5
 
-function seedsUphold(
+function checkSeeds(
   state: MatcherState,
-  { scenario, property, isDeclared, isSound, options }: Judging,
+  { scenario, property, isDeclared, expectsNoViolations, options }: UpholdContext,
   [first, last]: readonly [first: number, last: number],
 ): Expectation {
-  const all = last === first ? '1 seed' : `${last - first + 1} seeds`
-  /** Those with the shortest runs, as they shrink best. */
+  const seedCount = last === first ? '1 seed' : `${last - first + 1} seeds`
+  /** The failures with the shortest runs, which shrink best. */
   let failures: Run[] = []
   let [failed, undecided, exercised] = [0, 0, 0]
-  const games = new Games(scenario)
+  const guidedRuns = new GuidedRunScheduler(scenario)
   for (let seed = first; seed <= last; seed++) {
     const run = simulate(scenario, { seed })
-    games.count(run)
-    const finding = findingOf(run)
+    guidedRuns.recordRun(run)
+    const finding = getPropertyOutcome(run)
     if (finding === 'undecided') undecided++
     if (run.properties.some(({ name, exercised: times }) => name === property.name && times > 0)) exercised++
     if (finding !== 'violated') continue
     failed++
-    failures = [...failures, run].sort((a, b) => a.events - b.events).slice(0, mostFailures)
+    failures = [...failures, run].sort((a, b) => a.events - b.events).slice(0, shrinkCandidatesMax)
   }
   const isOfSeed = failures.length > 0
-  const [shortest = isSound && first < last ? games.play(first) : null] = failures
+  const [shortest = expectsNoViolations && first < last ? guidedRuns.runWithinBudget(first) : null] = failures
   if (shortest && !state.isNot) {
     const { plan, violations } = shortest
     const violated = violations[0]!.property
     const others = isOfSeed
       ? () => failures.slice(1).flatMap((run) => (run.violations[0]!.property === violated ? run.plan : []))
-      : (stop: () => boolean) => otherFailures(scenario, plan, violated, { stop })
+      : (stop: () => boolean) => findOtherFailures(scenario, plan, violated, { stop })
     const found = isOfSeed
-      ? `${failed} of ${all} ${failed === 1 ? 'fails' : 'fail'}; the shortest run is that of seed ${plan.seed}.`
-      : `None of ${all} fails, but an adversary that played after them won ${plan.seed}.`
+      ? `${failed} of ${seedCount} ${failed === 1 ? 'fails' : 'fail'}; the shortest run is that of seed ${plan.seed}.`
+      : `None of ${seedCount} fails, but the adversarial run ${plan.seed} that followed them does.`
     const failing = { scenario, plan, property: violated, found, isOfSeed, isDeclared, others }
-    let known: ExplainedFailure | null = null
+    let cached: ExplainedFailure | null = null
     const failure = () => {
-      known ??= explained(state, options, failing)
-      return known
+      cached ??= explainInTest(state, options, failing)
+      return cached
     }
-    const { corpus = usualCorpus(), save = false } = options
+    const { corpus = defaultCorpusFolder(), save = false } = options
     const saved = save && corpus !== false ? saveFailure(corpus, failure().record) : undefined
-    return { isMet: false, text: () => failure().text(paletteOf(state), saved) }
+    return { isMet: false, text: () => failure().text(getPalette(state), saved) }
   }
   return {
     isMet: state.isNot ? shortest !== null : undecided === 0 && exercised > 0,
     text: () => {
-      if (undecided > 0) return undecidedText(property.name, `${undecided} of ${all}`)
+      if (undecided > 0) return formatUndecided(property.name, `${undecided} of ${seedCount}`)
       if (exercised === 0)
-        return `'${property.name}' was never put at risk in ${all} of '${scenario.title}': that it held says nothing.`
-      return `Expected some of ${all} of '${scenario.title}' to violate '${property.name}', but all uphold it.`
+        return `'${property.name}' was never exercised in ${seedCount} of '${scenario.title}', so it held only vacuously.`
+      return `Expected some of ${seedCount} of '${scenario.title}' to violate '${property.name}', but all uphold it.`
     },
   }
 }
 
-function seedsOf({ seeds = 100 }: UpholdOptions): readonly [first: number, last: number] {
+function getSeedRange({ seeds = 100 }: UpholdOptions): readonly [first: number, last: number] {
   return typeof seeds === 'number' ? [1, seeds] : seeds
 }
 
-/** A failing plan, shrunk and told. */
-export function explained(
+/** Shrinks and explains a failing plan, locating its scenario's file from the current test. */
+export function explainInTest(
   state: MatcherState,
   { budget, file }: ExplainedOptions,
   failing: Omit<FailingPlan, 'file'>,
 ): ExplainedFailure {
   const { name } = locateScenario(failing.scenario, { file, test: state.testPath })
-  return explainedFailure({ ...failing, file: name }, budget)
+  return explainFailure({ ...failing, file: name }, budget)
 }
 
-function explainedAgain(
+function explainSavedFailure(
   state: MatcherState,
-  { scenario, isDeclared, options }: Judging,
+  { scenario, isDeclared, options }: UpholdContext,
   { failure, run }: ReplayedPlan,
   found = 'It is a failure that was saved before.',
 ): ExplainedFailure {
   const { plan } = failure
   const property = run.violations[0]!.property
-  return explained(state, options, { scenario, plan, property, found, isOfSeed: false, isDeclared })
+  return explainInTest(state, options, { scenario, plan, property, found, isOfSeed: false, isDeclared })
 }

@@ -1,61 +1,62 @@
 /**
- * Checks the assumptions under which a search has merged states, before its verdict is believed.
+ * Checks the assumptions under which a search merged states, before its verdict is accepted.
  *
- * 1. Handlers are functions of their arguments, as each ran once for a state and an input. A sample
- *    of them is run again; a different result is refused.
- * 2. Layout does not matter (see `layouts.ts`). Every transition that the search took is taken from
- *    every layout of its state and its message, and must have an equal result. That can turn up
- *    further layouts, so it is repeated until there are none. By induction over its steps, every
- *    execution then passes through known layouts only, and does what the search did. Properties
- *    must agree on all combinations of layouts too.
- *    Orders of keys are many, so this is first done for one order of each shape. That is enough
- *    if no handler and no property lists the keys of a record there (see `order-probe.ts`): by the
- *    same induction, no execution can then tell one order from another.
- * 3. Properties and bounds treat the nodes of a symmetry alike.
- * 4. Nothing compares shared objects by identity (see `identity.ts`), which is refused.
+ * 1. Handlers are pure, because each ran only once per state and input. A sample is run again, and
+ *    a different result is an error.
+ * 2. Layout does not matter (see `layouts.ts`). Every transition is repeated from every layout of
+ *    its state and message, and must give an equal result. That can produce new layouts, so it
+ *    iterates to a fixed point. By induction, every execution then passes only through known
+ *    layouts and behaves as the search did. Properties must also agree on all combinations of
+ *    layouts. Key orders are numerous, so at first only one order per shape is tried. That suffices
+ *    if no handler or property enumerates a record's keys (see `order-probe.ts`).
+ * 3. Properties and bounds treat symmetric nodes equally.
+ * 4. No code compares shared objects by identity (see `identity.ts`). That is an error.
  *
- * If 2 or 3 fails, the search is repeated without that reduction. So a false alarm here, from a
- * combination that cannot occur, costs time and never changes a verdict.
+ * If 2 or 3 fails, the search is repeated without that reduction. A false alarm, from a combination
+ * that cannot occur, therefore costs time but never changes a verdict.
  */
 import { equal } from '../../data/equal.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { withoutAmbient } from '../../simulation/ambient-guard.ts'
-import type { JudgedSystem } from '../states/judged-system.ts'
+import { withDeterminismGuard } from '../../simulation/ambient-guard.ts'
+import type { CheckedModel } from '../states/judged-system.ts'
 import type { Envelope, LocalState } from '../states/local-state.ts'
 import type { LocalStates } from '../states/local-states.ts'
-import type { Outcome, Stimulus } from '../states/node-runner.ts'
+import type { StepOutcome, Stimulus } from '../states/node-runner.ts'
 import type { Call, CallLog } from './calls.ts'
 import type { Gap } from './gaps.ts'
 import { checkIdentity } from './identity.ts'
 import { hasKeyOrder, OrderProbe } from './order-probe.ts'
 
 /** A reduction that was not valid for a scenario. */
-export interface Unsound {
+export interface UnsoundReduction {
   readonly reduction: 'layout' | 'symmetry'
-  /** Why, for people. */
+  /** A human-readable explanation. */
   readonly reason: string
 }
 
-/** Layouts that one thread has met, as data that `structuredClone` preserves. */
+/** Layouts that one thread has seen, as data that survives `structuredClone`. */
 export interface LayoutBatch {
   readonly locals: readonly LocalState[]
   readonly envelopes: readonly Envelope[]
   /** Every order of keys must be tried, because code elsewhere in the search may read it. */
   readonly needsOrders?: boolean
-  /** What properties remember, each with the index of its property; checkpoints have none. */
+  /** Property memories, each with the index of its property. Absent in checkpoints. */
   readonly memories?: readonly (readonly [property: number, memory: object])[]
 }
 
-/** What the audit of a whole search has found. */
+/** The result of auditing a whole search. */
 export interface AuditResult {
-  readonly unsound: Unsound | null
+  readonly unsound: UnsoundReduction | null
   readonly gaps: readonly Gap[]
 }
 
-/** Of the transitions of each handler, the first and then one in so many are run a second time. */
+/** Each handler's first transition is run again, and then one in this many. */
 const sampleInterval = 32
 
-/** Beyond so many combinations of the nodes' layouts, a property gets each layout in fewer. */
+/**
+ * Above this many combinations of node layouts, a property is tested on a subset that covers each
+ * layout.
+ */
 const combinationsMax = 256
 
 /** By transition, how many variants of its state and of its message have been paired. */
@@ -64,7 +65,7 @@ type Coverage = [states: number, stimuli: number][]
 const keepNames = <Value>(value: Value) => value
 
 export class Audit {
-  private readonly judged: JudgedSystem
+  private readonly model: CheckedModel
   private readonly local: LocalStates
   /** Whether transitions are taken from all layouts, or from one of each shape. */
   private variants: 'layouts' | 'shapes' = 'shapes'
@@ -76,25 +77,25 @@ export class Audit {
   private hasCheckedIdentity = false
   private hasSampled = false
 
-  constructor(judged: JudgedSystem) {
-    this.judged = judged
-    this.local = judged.system.local
+  constructor(model: CheckedModel) {
+    this.model = model
+    this.local = model.system.local
   }
 
   /**
-   * Checks all that the search has done so far; `null` if its reductions were valid.
+   * Audits the search so far. Returns `null` if its reductions were valid.
    * @throws UsageError if a handler is not a function of its arguments.
    */
-  run(): Unsound | null {
-    // Such a search merges nothing, and follows one whose handlers were sampled.
+  run(): UnsoundReduction | null {
+    // This search merges no layouts, and the search before it already sampled the handlers.
     if (this.local.rules.keepsLayouts) return null
     const { runner } = this.local
     const { runs } = runner
-    const unsound = withoutAmbient(() => {
+    const unsound = withDeterminismGuard(() => {
       this.sampleHandlers()
       const found = this.checkLayouts()
       if (found !== null) return found
-      if (!this.hasCheckedIdentity) checkIdentity(this.judged, this.isSame.bind(this))
+      if (!this.hasCheckedIdentity) checkIdentity(this.model, this.isSameOutcome.bind(this))
       this.hasCheckedIdentity = true
       return this.checkSymmetry()
     })
@@ -102,9 +103,9 @@ export class Audit {
     return unsound
   }
 
-  /** What the search, or `run`, has left out. */
+  /** The cases that the search or the audit did not cover. */
   get gaps(): Gap[] {
-    const { configurations, memories } = this.judged.system
+    const { configurations, memories } = this.model.system
     const envelopeLayouts = this.local.envelopes.layouts
     const localLayouts = this.local.locals.layouts
     const isPartial =
@@ -115,7 +116,7 @@ export class Audit {
     return gaps
   }
 
-  /** The layouts that have been met since the last call, for other threads or a checkpoint. */
+  /** Returns the layouts seen since the previous call, for other threads or a checkpoint. */
   exportLayouts(): LayoutBatch {
     const { exported, local } = this
     const locals = local.locals.layouts.all.slice(exported.locals)
@@ -124,7 +125,7 @@ export class Audit {
     exported.envelopes += envelopes.length
     const needsOrders = this.variants === 'layouts' && !exported.needsOrders
     exported.needsOrders ||= needsOrders
-    const memories = this.judged.system.memories.flatMap(({ layouts }, index) => {
+    const memories = this.model.system.memories.flatMap(({ layouts }, index) => {
       const added = layouts.all.slice(exported.memories[index])
       exported.memories[index] = layouts.all.length
       return added.map(({ memory }) => [index, memory] as const)
@@ -133,7 +134,7 @@ export class Audit {
   }
 
   importLayouts({ locals, envelopes, memories = [], needsOrders }: LayoutBatch): void {
-    for (const [index, memory] of memories) this.judged.system.memories[index]!.id(memory)
+    for (const [index, memory] of memories) this.model.system.memories[index]!.internByKey(memory)
     if (needsOrders) this.includeOrders()
     for (const state of locals) this.local.locals.intern(state)
     for (const envelope of envelopes) this.local.envelopes.intern(envelope)
@@ -152,32 +153,32 @@ export class Audit {
     for (let transition = 0; transition < local.transitions.size; transition++) {
       const before = local.locals.values[local.sources.items[transition]!]!
       const input = local.inputs.items[transition]!
-      const stimulus = local.stimulusOf(input)
-      const { kind } = local.specOf(before.node)
+      const stimulus = local.decodeInput(input)
+      const { kind } = local.getSpec(before.node)
       const handler = `${kind} ${stimulus.type === 'deliver' ? stimulus.envelope.message.type : input}`
       const count = counts.get(handler) ?? 0
       counts.set(handler, count + 1)
       if (count % sampleInterval !== 0) continue
-      if (this.isSame(transition, local.runner.run(before, stimulus))) continue
+      if (this.isSameOutcome(transition, local.runner.run(before, stimulus))) continue
       throw new UsageError(
         `Expected the handlers of '${kind}' to depend only on their state, message and options when they are verified, but ${local.ids[before.node]} did something else the second time on ${local.describeInput(input)}; does a handler write to a module variable or to ctx.options? Keep that in the state.`,
       )
     }
   }
 
-  private checkLayouts(): Unsound | null {
-    let subject = this.findHandler()
+  private checkLayouts(): UnsoundReduction | null {
+    let subject = this.findLayoutDependentHandler()
     if (subject === null && this.variants === 'shapes' && this.mayReadOrder()) {
       this.includeOrders()
-      subject = this.findHandler()
+      subject = this.findLayoutDependentHandler()
     }
-    subject ??= this.findProperty() ?? this.findOtherArgument()
+    subject ??= this.findLayoutDependentProperty() ?? this.findLayoutDependentArgument()
     if (subject === null) return null
     return { reduction: 'layout', reason: `${subject} depends on the order of keys or on shared objects` }
   }
 
   /** The first handler whose result depends on a layout. */
-  private findHandler(): string | null {
+  private findLayoutDependentHandler(): string | null {
     const { local } = this
     const count = () => local.locals.layouts.all.length + local.envelopes.layouts.all.length
     for (let known = -1; known < count(); ) {
@@ -199,7 +200,7 @@ export class Audit {
     )
   }
 
-  /** Checks the pairs of a variant of a transition's state and of its message not covered yet. */
+  /** Checks the not yet covered pairs of a state variant and a message variant for a transition. */
   private checkPairs(
     transition: number,
     coverage: Coverage,
@@ -208,8 +209,8 @@ export class Audit {
     const { local, variants } = this
     const source = local.sources.items[transition]!
     const states =
-      variants === 'shapes' ? local.locals.layouts.shapesOf(source) : local.locals.layouts.of(source)
-    const stimuli = local.stimuliOf(local.inputs.items[transition]!, variants)
+      variants === 'shapes' ? local.locals.layouts.getShapes(source) : local.locals.layouts.get(source)
+    const stimuli = local.listInputVariants(local.inputs.items[transition]!, variants)
     const [rowsCovered, columnsCovered] = coverage[transition] ?? [0, 0]
     // A check may add to `states`.
     const rows = states.length
@@ -230,7 +231,7 @@ export class Audit {
     try {
       return this.handlersListKeys() || this.propertiesListKeys()
     } catch {
-      // Perhaps because of a proxy. If not, trying every order meets the error again.
+      // The proxy may have caused the error. If not, trying every order raises it again.
       return true
     }
   }
@@ -250,12 +251,12 @@ export class Audit {
     const localLayouts = this.local.locals.layouts
     const probe = new OrderProbe()
     const isOrdered = locals.values.map((_, id) =>
-      localLayouts.shapesOf(id).some(({ state }) => hasKeyOrder(state)),
+      localLayouts.getShapes(id).some(({ state }) => hasKeyOrder(state)),
     )
     const watched: LocalState[][] = []
     const watch = (id: number) => {
       watched[id] ??= localLayouts
-        .shapesOf(id)
+        .getShapes(id)
         .map((shape) => ({ ...shape, state: probe.watch(shape.state) }))
       return watched[id]
     }
@@ -264,37 +265,37 @@ export class Audit {
         for (const states of combine(call.locals.map(watch))) call.repeat(states, keepNames)
       return !probe.hasFired
     }
-    return this.findCall(ignoresOrder) !== null
+    return this.findInvalidCall(ignoresOrder) !== null
   }
 
   private agreesOn(transition: number, state: LocalState, stimulus: Stimulus): boolean {
-    return passes(() => this.isSame(transition, this.local.runner.run(state, stimulus)))
+    return passes(() => this.isSameOutcome(transition, this.local.runner.run(state, stimulus)))
   }
 
-  /** Whether an outcome equals that of a transition. Its layouts are recorded on the way. */
-  private isSame(transition: number, { next, sent, effects, breaches }: Outcome): boolean {
+  /** Whether an outcome equals that of a transition. Records its layouts as a side effect. */
+  private isSameOutcome(transition: number, { next, sent, effects, violations }: StepOutcome): boolean {
     const { local } = this
-    const expected = local.consequences[transition]!
-    const names = (all: Outcome['breaches']) => all.map(({ property }) => property)
+    const expected = local.transitionEffects[transition]!
+    const names = (all: StepOutcome['violations']) => all.map(({ property }) => property)
     const envelopes = sent.map((envelope) => local.envelopes.intern(envelope))
     return (
       local.locals.intern(next) === local.transitions.next(transition) &&
       local.historyId(next.node, effects.history) === local.transitions.history(transition) &&
-      equal(local.envelopes.inDeliveryOrder(envelopes), local.envelopes.inDeliveryOrder(expected.sent)) &&
-      equal(names(breaches), names(expected.breaches))
+      equal(local.envelopes.sortForDelivery(envelopes), local.envelopes.sortForDelivery(expected.sent)) &&
+      equal(names(violations), names(expected.violations))
     )
   }
 
   /** The first property or condition whose result depends on a layout. */
-  private findProperty(): string | null {
+  private findLayoutDependentProperty(): string | null {
     const { locals } = this.local
     const localLayouts = this.local.locals.layouts
-    const varies = locals.values.map((_, id) => localLayouts.structuresOf(id).length > 1)
+    const varies = locals.values.map((_, id) => localLayouts.getStructures(id).length > 1)
     if (!varies.includes(true)) return null
-    const hasShapes = (id: number) => localLayouts.shapesOf(id).length > 1
-    return this.findCall((call) => {
+    const hasShapes = (id: number) => localLayouts.getShapes(id).length > 1
+    return this.findInvalidCall((call) => {
       if (!call.locals.some((id) => varies[id])) return true
-      const layouts = call.locals.map((id) => localLayouts.structuresOf(id))
+      const layouts = call.locals.map((id) => localLayouts.getStructures(id))
       // Orders that no code reads need not be combined.
       if (hasTooManyCombinations(layouts) && (this.variants === 'layouts' || call.locals.some(hasShapes)))
         this.hasSkippedCombinations = true
@@ -304,37 +305,40 @@ export class Audit {
     })
   }
 
-  /** The first property that depends on the layout of its memory, or guard on that of a message. */
-  private findOtherArgument(): string | null {
-    const logs = [...this.judged.system.memories, this.local.guards]
+  /**
+   * Returns the first property that depends on its memory's layout, or guard that depends on a
+   * message's.
+   */
+  private findLayoutDependentArgument(): string | null {
+    const logs = [...this.model.system.memories, this.local.guards]
     const found = logs.find((log) => !passes(() => log.agreesOnLayouts()))
     return found === undefined ? null : `'${found.name}'`
   }
 
-  private checkSymmetry(): Unsound | null {
-    const { symmetry } = this.judged
+  private checkSymmetry(): UnsoundReduction | null {
+    const { symmetry } = this.model
     if (symmetry === null) return null
-    const subject = symmetry.asymmetry ?? this.findCall((call) => symmetry.isInvariant(call))
+    const subject = symmetry.asymmetry ?? this.findInvalidCall((call) => symmetry.isInvariant(call))
     if (subject === null) return null
     return { reduction: 'symmetry', reason: `${subject} tells symmetric nodes apart` }
   }
 
-  private findCall(isValid: (call: Call) => boolean): string | null {
+  private findInvalidCall(isValid: (call: Call) => boolean): string | null {
     const isValidLog = (log: CallLog) => {
       for (const call of log.calls()) {
-        this.local.beat()
+        this.local.heartbeat()
         if (!isValid(call)) return false
       }
       return true
     }
-    const log = this.judged.callLogs.find((one) => !passes(() => isValidLog(one)))
+    const log = this.model.callLogs.find((candidate) => !passes(() => isValidLog(candidate)))
     return log === undefined ? null : `'${log.name}'`
   }
 }
 
 /**
- * A check fails if the user's code throws in it, as that did not in the search. A search without
- * the reduction meets the error again, if the arguments can occur.
+ * A check fails if user code throws in it, since it did not throw in the search. If the arguments
+ * are reachable, the search without the reduction raises the error again.
  */
 function passes(check: () => boolean): boolean {
   try {
@@ -349,7 +353,10 @@ function hasTooManyCombinations(lists: readonly (readonly unknown[])[]): boolean
   return lists.reduce((count, { length }) => count * length, 1) > combinationsMax
 }
 
-/** All choices of one item of each list or, if those are too many, some in which each item occurs. */
+/**
+ * Returns the Cartesian product of the lists or, if that is too large, a subset that covers every
+ * item.
+ */
 function combine<Item>(lists: readonly (readonly Item[])[]): Item[][] {
   if (!hasTooManyCombinations(lists))
     return lists.reduce<Item[][]>(

@@ -1,11 +1,11 @@
 import type { LocalState } from '../states/local-state.ts'
 
-/** Exchanges the names of nodes in a value. */
+/** Permutes the node names in a value. */
 export type Rename = <Value>(value: Value) => Value
 
 /** One evaluation of a property or a condition, whose result the search has reused. */
 export interface Call {
-  /** The local states that it read, by number. */
+  /** The ids of the local states that it read. */
   readonly locals: readonly number[]
   /**
    * Evaluates it again on other states, and returns the result as data.

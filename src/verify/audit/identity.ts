@@ -7,13 +7,13 @@
 import { cloneGraph } from '../../data/clone.ts'
 import { equal, identical } from '../../data/equal.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import type { JudgedSystem } from '../states/judged-system.ts'
+import type { CheckedModel } from '../states/judged-system.ts'
 import type { LocalState } from '../states/local-state.ts'
 import type { LocalStates } from '../states/local-states.ts'
-import type { Outcome, Stimulus } from '../states/node-runner.ts'
+import type { StepOutcome, Stimulus } from '../states/node-runner.ts'
 import type { CallLog } from './calls.ts'
 
-/** Of the steps of a handler, so many are repeated, and then one in so many. */
+/** Each handler's first 32 steps are repeated, and then one in 32. */
 const sampleInterval = 32
 
 /** How many evaluations of a property are repeated. */
@@ -24,39 +24,40 @@ const callsMax = 256
  * @throws UsageError if a handler or a property behaves differently on merged objects.
  */
 export function checkIdentity(
-  { system: { local }, callLogs }: JudgedSystem,
-  isSame: (transition: number, outcome: Outcome) => boolean,
+  { system: { local }, callLogs }: CheckedModel,
+  isSame: (transition: number, outcome: StepOutcome) => boolean,
 ): void {
   if (![...local.locals.layouts.all, ...local.envelopes.layouts.all].some(({ shared }) => shared)) return
   const external = [...local.runner.sharing.external]
   const subject =
-    findHandler(local, external, isSame) ??
-    callLogs.filter((log) => !isIndifferent(log, local, external)).map(({ name }) => `'${name}'`)[0]
+    findIdentityDependentHandler(local, external, isSame) ??
+    callLogs.filter((log) => !ignoresIdentity(log, local, external)).map(({ name }) => `'${name}'`)[0]
   if (subject === undefined) return
   throw new UsageError(
     `Expected handlers and properties to compare objects by value when they are verified, but ${subject} depends on the identity of an object that is part of a message, of the options or of a constant, as with ===, includes or a Set. A run passes it by reference, and verify copies it. Compare an id or the fields instead.`,
   )
 }
 
-function findHandler(
+function findIdentityDependentHandler(
   local: LocalStates,
   external: readonly object[],
-  isSame: (transition: number, outcome: Outcome) => boolean,
+  isSame: (transition: number, outcome: StepOutcome) => boolean,
 ): string | undefined {
   const counts = new Map<string, number>()
   for (let transition = 0; transition < local.transitions.size; transition++) {
-    const before = findMostShared(local.locals.layouts.of(local.sources.items[transition]!), listShared)
+    const before = findMostShared(local.locals.layouts.get(local.sources.items[transition]!), listShared)
     const input = local.inputs.items[transition]!
-    const stimulus = findMostShared(local.stimuliOf(input, 'layouts'), listReceived)
+    const stimulus = findMostShared(local.listInputVariants(input, 'layouts'), listReceived)
     const [held, received] = [listShared(before), listReceived(stimulus)]
     const message = stimulus.type === 'deliver' ? stimulus.envelope.message : undefined
-    // A constant message without parts is common, and a handler tells it by its type.
+    // Skip a constant message without nested objects: it is common, and handlers dispatch on its
+    // type.
     if (held.length === 0 && received.every((object) => object === message)) continue
     const handler = `${before.node} ${message?.type ?? input} ${held.length > 0}`
     const count = counts.get(handler) ?? 0
     counts.set(handler, count + 1)
     if (count >= sampleInterval && count % sampleInterval !== 0) continue
-    const merged = new Map([...match(held, external), ...match(received, [...external, ...held])])
+    const merged = new Map([...matchTwins(held, external), ...matchTwins(received, [...external, ...held])])
     for (const twin of merged.values()) if (!merged.has(twin)) merged.set(twin, twin)
     if (merged.size === 0 || isSame(transition, local.runner.run(before, stimulus, merged))) continue
     return `what ${local.ids[before.node]} does on ${local.describeInput(input)}`
@@ -64,13 +65,13 @@ function findHandler(
   return undefined
 }
 
-function isIndifferent(log: CallLog, local: LocalStates, external: readonly object[]): boolean {
+function ignoresIdentity(log: CallLog, local: LocalStates, external: readonly object[]): boolean {
   const keepNames = <Value>(value: Value) => value
   let count = 0
   for (const { locals, repeat } of log.calls()) {
     if (count++ === callsMax) break
-    const states = locals.map((id) => findMostShared(local.locals.layouts.of(id), listShared))
-    const matches = match(states.flatMap(listShared), external)
+    const states = locals.map((id) => findMostShared(local.locals.layouts.get(id), listShared))
+    const matches = matchTwins(states.flatMap(listShared), external)
     if (matches.length === 0) continue
     const merged = cloneGraph(states, new Map(matches)).copy
     if (!equal(repeat(merged, keepNames), repeat(states, keepNames))) return false
@@ -79,7 +80,7 @@ function isIndifferent(log: CallLog, local: LocalStates, external: readonly obje
 }
 
 /** Pairs objects with candidates that differ from them in identity alone. */
-function match(objects: readonly object[], candidates: readonly object[]): [object, object][] {
+function matchTwins(objects: readonly object[], candidates: readonly object[]): [object, object][] {
   return objects.flatMap((object): [object, object][] => {
     const twin = candidates.includes(object) ? object : candidates.find((other) => identical(object, other))
     return twin === undefined ? [] : [[object, twin]]

@@ -1,24 +1,23 @@
 /**
- * The layout of a value is what a handler can observe of it, but its fingerprint leaves out: the
- * order of the keys of its records, fields that are `undefined`, two references to one object, and
- * which objects are shared with others. A search merges values that differ in layout alone, and
- * keeps the layouts that it meets, so that `audit.ts` can check that none behaves differently.
+ * A value's layout is everything that a handler can observe but its fingerprint omits: the key
+ * order of records, `undefined` fields, aliasing, and which objects are shared with other nodes.
+ * The search merges values that differ only in layout, and records the layouts that it sees, so
+ * that `audit.ts` can check that they all behave the same.
  *
- * The shape of a value is its layout without the order of keys.
+ * A value's shape is its layout without the key order.
  */
-import { classify, type Fields, isObject, listParts } from '../../data/kind.ts'
+import { classify, type Fields, isObject, listChildren } from '../../data/kind.ts'
 import type { Sharing } from '../states/sharing.ts'
 
 /**
- * Up to so many layouts of one value are all kept: every order of four keys. Beyond that, a layout
- * is kept only if it has something new, such as a key in a position where it has not been.
+ * The first 24 layouts of a value (every order of four keys) are all kept. After that, a layout is
+ * kept only if it has a new feature, such as a key in a new position.
  */
 const exhaustiveMax = 24
 
 /**
- * A text that equal values share exactly if they have the same layout. Shared objects are never
- * mutated, so it leaves out whether two references lead to the same one of those.
- *
+ * Returns a string that is the same for equal values exactly if they have the same layout. Aliasing
+ * among shared objects is omitted, because they are never mutated.
  * @param omitted An aspect of the layout to leave out.
  */
 export function describeLayout(
@@ -49,7 +48,7 @@ export function describeLayout(
         const part = (value as Fields)[key]
         if (isObject(part)) visit(part, isShared)
       }
-    else for (const part of listParts(value, kind)) if (isObject(part)) visit(part, isShared)
+    else for (const part of listChildren(value, kind)) if (isObject(part)) visit(part, isShared)
     text += ')'
     ancestors.pop()
   }
@@ -57,9 +56,9 @@ export function describeLayout(
   return text
 }
 
-/** The layouts in which the values of one `Interned` table have been met. */
+/** The layouts seen for each value of one `Interned` table. */
 export class Layouts<Value extends Sharing> {
-  /** Every layout that is kept, in the order in which they were met. */
+  /** All kept layouts, in the order seen. */
   readonly all: Value[] = []
   /** Whether a layout, or even a shape, has been left out because its value has too many. */
   readonly skipped = { layouts: false, shapes: false }
@@ -72,12 +71,12 @@ export class Layouts<Value extends Sharing> {
   }
 
   /** The layouts of a value, the first of which the search uses. */
-  of(id: number): readonly Value[] {
+  get(id: number): readonly Value[] {
     return this.entries[id]!.values
   }
 
-  /** Those of them that differ in more than what is shared, which a predicate cannot see. */
-  structuresOf(id: number): readonly Value[] {
+  /** Returns the layouts that differ in more than sharing, which a predicate cannot observe. */
+  getStructures(id: number): readonly Value[] {
     const entry = this.entries[id]!
     if (entry.values.length === 1) return entry.values
     entry.structures ??= [
@@ -89,7 +88,7 @@ export class Layouts<Value extends Sharing> {
   }
 
   /** The first layout of each shape of a value. Later layouts only add to the end of the list. */
-  shapesOf(id: number): readonly Value[] {
+  getShapes(id: number): readonly Value[] {
     const entry = this.entries[id]!
     if (entry.values.length === 1) return entry.values
     if (entry.shapes === undefined) {
@@ -103,12 +102,12 @@ export class Layouts<Value extends Sharing> {
     return entry.shapes
   }
 
-  /** Whether some value has been met in two layouts that differ only in the order of keys. */
+  /** Whether some value was seen in two layouts that differ only in key order. */
   hasSeveralOrders(): boolean {
-    return this.entries.some(({ values }, id) => this.shapesOf(id).length < values.length)
+    return this.entries.some(({ values }, id) => this.getShapes(id).length < values.length)
   }
 
-  /** Records that a value was met; true if it is kept. */
+  /** Records a value's layout. Returns true if it is new and kept. */
   add(id: number, value: Value): boolean {
     const entry = this.entries[id]
     if (entry === undefined) this.entries[id] = { values: [value] }
@@ -123,20 +122,20 @@ export class Layouts<Value extends Sharing> {
 
   private isNew(id: number, value: Value): boolean {
     const entry = this.entries[id]!
-    const describe = (one: Value) => describeLayout(this.contents(one), one)
+    const describe = (layout: Value) => describeLayout(this.contents(layout), layout)
     entry.texts ??= new Set(entry.values.map(describe))
     const text = describe(value)
     if (entry.texts.has(text)) return false
     entry.texts.add(text)
     if (entry.values.length >= exhaustiveMax) {
-      const list = (one: Value) => listFeatures(this.contents(one), one)
+      const list = (layout: Value) => listFeatures(this.contents(layout), layout)
       entry.features ??= new Set(entry.values.flatMap(list))
       const { size } = entry.features
       for (const feature of list(value)) entry.features.add(feature)
       if (entry.features.size === size) {
-        const describeShape = (one: Value) => describeLayout(this.contents(one), one, 'order')
+        const describeShape = (layout: Value) => describeLayout(this.contents(layout), layout, 'order')
         this.skipped.layouts = true
-        this.skipped.shapes ||= !this.shapesOf(id).map(describeShape).includes(describeShape(value))
+        this.skipped.shapes ||= !this.getShapes(id).map(describeShape).includes(describeShape(value))
         return false
       }
     }
@@ -146,14 +145,14 @@ export class Layouts<Value extends Sharing> {
 
 interface Entry<Value> {
   readonly values: Value[]
-  // Computed when they are first needed.
+  // Computed lazily.
   texts?: Set<string>
   features?: Set<string>
   structures?: readonly Value[] | undefined
   shapes?: readonly Value[] | undefined
 }
 
-/** The position of each key, each second reference and each shared object, by their paths. */
+/** Lists the position of each key, each alias and each shared object, by path. */
 function listFeatures(root: unknown, { shared = [] }: Sharing): string[] {
   const paths = new Map<object, string>()
   const features: string[] = []
@@ -166,7 +165,7 @@ function listFeatures(root: unknown, { shared = [] }: Sharing): string[] {
     paths.set(value, path)
     if (shared.includes(value)) features.push(`${path} shared`)
     if (classify(value) !== 'record')
-      for (const [index, part] of listParts(value).entries()) visit(part, `${path}[${index}]`)
+      for (const [index, part] of listChildren(value).entries()) visit(part, `${path}[${index}]`)
     else
       for (const [position, key] of Object.keys(value).entries()) {
         features.push(`${path}.${key} at ${position}`)

@@ -1,10 +1,11 @@
 /**
- * Detects whether code reads the order of a record's keys. The only way to read it is to list the
- * keys (`Object.keys`, `for…in`, a spread, `JSON.stringify`), and a proxy sees all of those. Code
- * that lists none does the same for every order, so one run stands for all of them.
+ * Detects whether code depends on the order of a record's keys. The order is observable only by
+ * enumerating the keys (`Object.keys`, `for…in`, a spread, `JSON.stringify`), which a proxy can
+ * intercept. Code that enumerates none behaves the same for every order, so one run covers them
+ * all.
  */
 import { clone } from '../../data/clone.ts'
-import { classify, type Fields, isObject, listParts, setField } from '../../data/kind.ts'
+import { classify, type Fields, isObject, listChildren, setField } from '../../data/kind.ts'
 
 /** Node's `util.inspect` bypasses the traps of a proxy, but looks this method up on its target. */
 const inspect = Symbol.for('nodejs.util.inspect.custom')
@@ -67,6 +68,6 @@ export function hasKeyOrder(value: unknown, visited = new Set<object>()): boolea
   if (!isObject(value) || visited.has(value)) return false
   visited.add(value)
   const kind = classify(value)
-  const parts = listParts(value, kind)
+  const parts = listChildren(value, kind)
   return (kind === 'record' && parts.length > 1) || parts.some((part) => hasKeyOrder(part, visited))
 }

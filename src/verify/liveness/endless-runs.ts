@@ -1,47 +1,50 @@
 import type { Plan } from '../../simulation/plan.ts'
 import type { Scenario } from '../../simulation/scenario.ts'
 import { type Counterexample, violates } from '../counterexample.ts'
-import type { Exhausted } from '../ending.ts'
-import { type LassoPath, pathOf } from '../path.ts'
-import { planOfPath } from '../plan-of-path.ts'
+import type { ExhaustedBound } from '../ending.ts'
+import { type LassoPath, reconstructLasso } from '../path.ts'
+import { createPlanForPath } from '../plan-of-path.ts'
 import type { Search } from '../search.ts'
-import type { HinderingBound } from './fair-components.ts'
-import { judgeLiveness } from './liveness.ts'
+import type { BlockingBound } from './fair-components.ts'
+import { checkLiveness } from './liveness.ts'
 
-/** What never comes to hold in the states of a search, and what may for all that was seen; `beat` is called now and then. */
-export function endlessRuns(
+/**
+ * Returns the liveness counterexamples of a finished search, and the properties left undecided.
+ * `heartbeat` is called periodically.
+ */
+export function findLivenessViolations(
   scenario: Scenario,
   search: Search,
   seed: string,
   operations: Plan['operations'],
-  beat: () => void,
-): { endless: Counterexample[]; unsettled: Record<string, Exhausted | HinderingBound> } {
-  const { graph, exhausted, judged } = search
+  heartbeat: () => void,
+): { endless: Counterexample[]; unsettled: Record<string, ExhaustedBound | BlockingBound> } {
+  const { graph, exhausted, model } = search
   const endless: Counterexample[] = []
-  const unsettled: Record<string, Exhausted | HinderingBound> = {}
+  const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}
   if (graph === null) return { endless, unsettled }
-  // A search that something else has ended, such as a violation, has not looked for it.
-  const isWhole = exhausted === null && search.queued === 0
-  const isPart = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
-  const actionOf = (step: number) => graph.actionsByNumber[graph.actions.items[step]!]!
-  for (const { property, type, lasso, hindered } of isWhole || isPart
-    ? judgeLiveness(graph, (scenario.healAt ?? 0) > 0, beat)
+  // Liveness is not checked if the search was cut short for another reason, such as a violation.
+  const isComplete = exhausted === null && search.queued === 0
+  const isBounded = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
+  const getAction = (step: number) => graph.actionsById[graph.actions.items[step]!]!
+  for (const { property, type, lasso, blockingBound } of isComplete || isBounded
+    ? checkLiveness(graph, (scenario.healAt ?? 0) > 0, heartbeat)
     : []) {
     if (lasso === null) {
-      if (hindered !== null) unsettled[property.name] = hindered
+      if (blockingBound !== null) unsettled[property.name] = blockingBound
       continue
     }
-    const path = pathOf(
-      judged,
-      search.statesToState(lasso.beginning),
-      lasso.stem.map(actionOf),
-      lasso.cycle.map(actionOf),
+    const path = reconstructLasso(
+      model,
+      search.traceToState(lasso.initialState),
+      lasso.stem.map(getAction),
+      lasso.cycle.map(getAction),
     )
-    const reason = property.violation(path.vector, -1) ?? ''
-    const hasHeld = path.vectors.some((vector) => property.violation(vector, -1) === null)
+    const reason = property.check(path.vector, -1) ?? ''
+    const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
     const how =
       type === 'stay' ? 'does not stay true' : hasHeld || type === 'progress' ? 'never again so' : 'never so'
-    endless.push(endlessRun(scenario, property.name, { how, reason }, path, seed, operations))
+    endless.push(createLassoCounterexample(scenario, property.name, { how, reason }, path, seed, operations))
   }
   const violated = new Set(endless.map(({ property }) => property))
   if (exhausted !== null)
@@ -50,7 +53,7 @@ export function endlessRuns(
   return { endless, unsettled }
 }
 
-function endlessRun(
+function createLassoCounterexample(
   scenario: Scenario,
   property: string,
   { how, reason }: { readonly how: string; readonly reason: string },
@@ -58,13 +61,17 @@ function endlessRun(
   seed: string,
   operations: Plan['operations'],
 ): Counterexample {
-  const turn = cycle === null ? [] : steps.slice(cycle)
-  const plan = planOfPath(scenario, seed, operations, [...steps, ...turn, ...turn], { isEndless: true })
+  const cycleSteps = cycle === null ? [] : steps.slice(cycle)
+  const plan = createPlanForPath(scenario, seed, operations, [...steps, ...cycleSteps, ...cycleSteps], {
+    isEndless: true,
+  })
   const replays = violates(scenario, plan, property)
   const depth = steps.filter(({ type }) => type !== 'begin').length
-  const again =
-    turn.length === 1 ? 'the last step can be repeated' : `the last ${turn.length} steps can be repeated`
-  const ending = cycle === null ? 'nothing more has to happen' : `${again} for ever`
+  const repetition =
+    cycleSteps.length === 1
+      ? 'the last step can be repeated'
+      : `the last ${cycleSteps.length} steps can be repeated`
+  const ending = cycle === null ? 'nothing more has to happen' : `${repetition} for ever`
   return {
     property,
     message: `${how}, as ${ending}${reason && `: ${reason}`}`,

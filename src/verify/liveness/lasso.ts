@@ -1,44 +1,44 @@
 import type { FairComponents } from './fair-components.ts'
-import { Round } from './round.ts'
-import { ShortRounds } from './short-rounds.ts'
+import { FairCycleBuilder } from './round.ts'
+import { ShortestFairCycles } from './short-rounds.ts'
 import type { StepGraph } from './step-graph.ts'
-import type { Ways } from './ways.ts'
+import type { StemPaths } from './ways.ts'
 
-/** The steps of a run that stays for ever without what had to come to hold, by their numbers. */
+/** A fair infinite run that violates a liveness property, as step ids. */
 export interface Lasso {
-  /** The state in which it begins. */
-  readonly beginning: number
-  /** From the beginning to where it stays. */
+  /** The initial state. */
+  readonly initialState: number
+  /** The steps from the initial state to the cycle. */
   readonly stem: readonly number[]
-  /** What it does there, round and round; nothing, where nothing more has to happen. */
+  /** The steps that repeat forever. Empty if the run can simply stop. */
   readonly cycle: readonly number[]
 }
 
 /**
- * A lasso that is fair; `null` if there is none. Of all those in the steps that are known none has fewer, stem and
- * cycle together, and of those that have as few none has a shorter cycle. Only if telling so would take too long (see
- * `ShortRounds`), it is the shortest that was found until then; its stem is still a shortest to where its cycle begins.
+ * Finds the shortest fair lasso (stem plus cycle) in the graph, preferring shorter cycles, or
+ * returns `null`. If the cycle search runs out of budget (see `ShortestFairCycles`), returns the
+ * best so far, whose stem is still a shortest path to its cycle.
  */
-export function shortLasso(
+export function findShortestLasso(
   graph: StepGraph,
-  ways: Ways,
+  stems: StemPaths,
   components: FairComponents,
-  beat: () => void,
+  heartbeat: () => void,
 ): Lasso | null {
   const { fair, componentOf } = components
-  const entry = ways.states.find((state) => fair.has(componentOf[state]!))
+  const entry = stems.states.find((state) => fair.has(componentOf[state]!))
   if (entry === undefined) return null
-  const rounds = new ShortRounds(graph, components, beat)
+  const cycles = new ShortestFairCycles(graph, components, heartbeat)
   let best = entry
-  let cycle = new Round(graph, components, entry).steps()
-  for (const state of ways.states) {
-    const most = ways.distanceOf(best) + cycle.length - ways.distanceOf(state)
-    if (most < 0) break
+  let cycle = new FairCycleBuilder(graph, components, entry).build()
+  for (const state of stems.states) {
+    const lengthMax = stems.getDistance(best) + cycle.length - stems.getDistance(state)
+    if (lengthMax < 0) break
     if (!fair.has(componentOf[state]!)) continue
-    const shorter = rounds.from(state, Math.min(most, cycle.length - 1))
+    const shorter = cycles.find(state, Math.min(lengthMax, cycle.length - 1))
     if (shorter === null) continue
     best = state
     cycle = shorter
   }
-  return { beginning: ways.beginningOf(best), stem: ways.stepsTo(best), cycle }
+  return { initialState: stems.findInitialState(best), stem: stems.traceSteps(best), cycle }
 }

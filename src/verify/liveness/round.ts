@@ -1,66 +1,69 @@
 import type { FairComponents } from './fair-components.ts'
 import type { StepGraph } from './step-graph.ts'
 
-/** A way through a component and back to where it begins, on which each fair action gets its due. */
-export class Round {
+/** Greedily builds a fair cycle through a component, starting and ending at `entry`. */
+export class FairCycleBuilder {
   private readonly graph: StepGraph
   private readonly components: FairComponents
   private readonly entry: number
-  private readonly done: number[] = []
-  /** The fair actions that were possible everywhere so far, and not taken. */
-  private readonly due: Set<number>
-  private at: number
+  private readonly cycle: number[] = []
+  /** The fair actions that have been enabled in every state so far and not yet taken. */
+  private readonly starved: Set<number>
+  private current: number
 
   constructor(graph: StepGraph, components: FairComponents, entry: number) {
     this.graph = graph
     this.components = components
     this.entry = entry
-    this.at = entry
-    this.due = components.ways.fairAt(entry)
+    this.current = entry
+    this.starved = components.stems.listFairActions(entry)
   }
 
-  steps(): readonly number[] {
+  build(): readonly number[] {
     const { entry } = this
-    while (this.due.size > 0) {
-      const [action] = this.due
-      this.go((step) => {
+    while (this.starved.size > 0) {
+      const [action] = this.starved
+      this.walkUntil((step) => {
         const { targets, actions } = this.graph
         return (
-          actions.items[step] === action || !this.components.ways.fairAt(targets.items[step]!).has(action!)
+          actions.items[step] === action ||
+          !this.components.stems.listFairActions(targets.items[step]!).has(action!)
         )
       })
     }
-    // Round at least once, if there is a way.
-    if (this.at !== entry) this.go((step) => this.graph.targets.items[step] === entry)
-    return this.done
+    // Close the cycle.
+    if (this.current !== entry) this.walkUntil((step) => this.graph.targets.items[step] === entry)
+    return this.cycle
   }
 
-  /** Goes a shortest way, inside the component, that ends with such a step. */
-  private go(isLast: (step: number) => boolean): void {
+  /** Follows a shortest path within the component that ends with a step matching `isLast`. */
+  private walkUntil(isLast: (step: number) => boolean): void {
     const { graph, components, entry } = this
     const component = components.componentOf[entry]!
-    const from = new Map<number, { readonly state: number; readonly step: number } | null>([[this.at, null]])
-    for (const state of from.keys())
-      for (let step = graph.beginOf(state); step < graph.endOf(state); step++) {
-        if (!components.stays(step, component)) continue
+    const parents = new Map<number, { readonly state: number; readonly step: number } | null>([
+      [this.current, null],
+    ])
+    for (const state of parents.keys())
+      for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
+        if (!components.staysInside(step, component)) continue
         const target = graph.targets.items[step]!
         if (isLast(step)) {
-          const way = [step]
-          for (let last = from.get(state); last; last = from.get(last.state)) way.push(last.step)
-          for (const one of way.reverse()) this.take(one)
+          const path = [step]
+          for (let last = parents.get(state); last; last = parents.get(last.state)) path.push(last.step)
+          for (const pathStep of path.reverse()) this.take(pathStep)
           return
         }
-        if (!from.has(target)) from.set(target, { state, step })
+        if (!parents.has(target)) parents.set(target, { state, step })
       }
-    throw new Error('a component has a way from each of its states to each')
+    throw new Error('a strongly connected component has a path between any two of its states')
   }
 
   private take(step: number): void {
     const { targets, actions } = this.graph
-    this.done.push(step)
-    this.at = targets.items[step]!
-    this.due.delete(actions.items[step]!)
-    const possible = this.components.ways.fairAt(this.at)
-    for (const action of this.due) if (!possible.has(action)) this.due.delete(action)
+    this.cycle.push(step)
+    this.current = targets.items[step]!
+    this.starved.delete(actions.items[step]!)
+    const enabled = this.components.stems.listFairActions(this.current)
+    for (const action of this.starved) if (!enabled.has(action)) this.starved.delete(action)
   }
 }

@@ -1,87 +1,97 @@
 import type { FairComponents } from './fair-components.ts'
 import type { StepGraph } from './step-graph.ts'
 
-/** How many steps are looked at in all, before what was found is taken as it is: some second of time. */
-const mostLooks = 1_000_000
+/** The total budget, about one second. After that, the best cycle so far is used. */
+const edgeVisitsMax = 1_000_000
 
-/** Where a walk is, how it came there, and which fair actions are due: possible everywhere so far, and not taken. */
-interface Place {
+/**
+ * A state, the path to it, and the fair actions that were always enabled on that path but not
+ * taken.
+ */
+interface SearchNode {
   readonly state: number
-  readonly due: bigint
+  readonly starved: bigint
   readonly step: number
-  readonly before: Place | null
+  readonly parent: SearchNode | null
 }
 
 /**
- * The shortest ways from states back to themselves on which each fair action gets its due, found in breadth among
- * pairs of a state and what is due. What is due only ever gets less, so a walk that is where one has been before with
- * as little due is no use. (In general no quick way to shortest fair cycles is known: Clarke, Grumberg, McMillan &
+ * Finds the shortest fair cycle through a state, by breadth-first search over (state, starved
+ * actions) pairs. The starved set only shrinks, so a pair is pruned if its state was already
+ * reached with a subset. (No efficient algorithm is known in general: Clarke, Grumberg, McMillan &
  * Zhao 1995.)
  */
-export class ShortRounds {
+export class ShortestFairCycles {
   private readonly graph: StepGraph
   private readonly components: FairComponents
-  private readonly beat: () => void
-  /** By state, the fair actions that are possible there, a bit each. */
-  private readonly possible = new Map<number, bigint>()
-  private looks = 0
+  private readonly heartbeat: () => void
+  /** The enabled fair actions of each state, as a bit set. */
+  private readonly enabledByState = new Map<number, bigint>()
+  private edgeVisits = 0
 
-  constructor(graph: StepGraph, components: FairComponents, beat: () => void) {
+  constructor(graph: StepGraph, components: FairComponents, heartbeat: () => void) {
     this.graph = graph
     this.components = components
-    this.beat = beat
+    this.heartbeat = heartbeat
   }
 
-  /** The steps of the shortest, if it has at most so many, and all looks are not spent; else `null`. */
-  from(state: number, most: number): readonly number[] | null {
-    if (most < 0) return null
+  /**
+   * Returns the shortest fair cycle of at most `lengthMax` steps; `null` if there is none or the
+   * budget is spent.
+   */
+  find(state: number, lengthMax: number): readonly number[] | null {
+    if (lengthMax < 0) return null
     const { graph, components } = this
     const component = components.componentOf[state]!
-    const begin: Place = { state, due: this.possibleAt(state), step: -1, before: null }
-    if (begin.due === 0n) return []
+    const root: SearchNode = { state, starved: this.getEnabled(state), step: -1, parent: null }
+    if (root.starved === 0n) return []
     const seen = new Map<number, bigint[]>()
-    let places = [begin]
-    for (let length = 1; length <= most && places.length > 0; length++) {
-      const next: Place[] = []
-      for (const place of places)
-        for (let step = graph.beginOf(place.state); step < graph.endOf(place.state); step++) {
-          if (this.looks >= mostLooks) return null
-          if ((++this.looks & 0xffff) === 0) this.beat()
-          if (!components.stays(step, component)) continue
+    let frontier = [root]
+    for (let length = 1; length <= lengthMax && frontier.length > 0; length++) {
+      const next: SearchNode[] = []
+      for (const node of frontier)
+        for (let step = graph.getFirstStep(node.state); step < graph.getStepsEnd(node.state); step++) {
+          if (this.edgeVisits >= edgeVisitsMax) return null
+          if ((++this.edgeVisits & 0xffff) === 0) this.heartbeat()
+          if (!components.staysInside(step, component)) continue
           const target = graph.targets.items[step]!
           const taken = 1n << BigInt(graph.actions.items[step]!)
-          const due = place.due & this.possibleAt(target) & ~taken
-          const further: Place = { state: target, due, step, before: place }
-          if (due === 0n && target === state) return stepsOf(further)
-          if (isNew(seen, further)) next.push(further)
+          const starved = node.starved & this.getEnabled(target) & ~taken
+          const child: SearchNode = { state: target, starved, step, parent: node }
+          if (starved === 0n && target === state) return traceSteps(child)
+          if (addIfUndominated(seen, child)) next.push(child)
         }
-      places = next
+      frontier = next
     }
     return null
   }
 
-  private possibleAt(state: number): bigint {
-    let possible = this.possible.get(state)
-    if (possible === undefined) {
-      possible = 0n
-      for (const action of this.components.ways.fairAt(state)) possible |= 1n << BigInt(action)
-      this.possible.set(state, possible)
+  private getEnabled(state: number): bigint {
+    let enabled = this.enabledByState.get(state)
+    if (enabled === undefined) {
+      enabled = 0n
+      for (const action of this.components.stems.listFairActions(state)) enabled |= 1n << BigInt(action)
+      this.enabledByState.set(state, enabled)
     }
-    return possible
+    return enabled
   }
 }
 
-/** Whether no walk was there with as little due. */
-function isNew(seen: Map<number, bigint[]>, { state, due }: Place): boolean {
-  const before = seen.get(state)
-  if (before === undefined) seen.set(state, [due])
-  else if (before.some((less) => (less & due) === less)) return false
-  else before.push(due)
+/**
+ * Records a pair and returns true, unless its state was already reached with a subset of its
+ * starved actions.
+ */
+function addIfUndominated(seen: Map<number, bigint[]>, { state, starved }: SearchNode): boolean {
+  const known = seen.get(state)
+  if (known === undefined) seen.set(state, [starved])
+  else if (known.some((subset) => (subset & starved) === subset)) return false
+  else known.push(starved)
   return true
 }
 
-function stepsOf(place: Place): readonly number[] {
+function traceSteps(node: SearchNode): readonly number[] {
   const steps: number[] = []
-  for (let at: Place | null = place; at !== null && at.step >= 0; at = at.before) steps.push(at.step)
+  for (let current: SearchNode | null = node; current !== null && current.step >= 0; current = current.parent)
+    steps.push(current.step)
   return steps.reverse()
 }

@@ -1,5 +1,5 @@
 import { fsyncTimer } from '../../simulation/timer-pins.ts'
-import { Bits } from '../order/bits.ts'
+import { BitSet } from '../order/bits.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions } from '../states/action.ts'
 import { PairTable } from '../states/pair-table.ts'
@@ -7,122 +7,120 @@ import type { Goal } from '../states/state-properties.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**
- * Where a step leads that is not looked at: what comes after it is not `within`, a bound hinders it, or a timer has to
- * wait for messages or for one that was set for a shorter time.
+ * Pseudo-targets of steps that the search does not follow: the successor is outside `within`, the
+ * timeout bound is used up, or, in a synchronous system, the timer must wait for messages or a
+ * shorter timer.
  */
-export const hinderedBy = { within: -1, timeouts: -2, synchronous: -3 } as const
+export const blockedBy = { within: -1, timeouts: -2, synchronous: -3 } as const
 
-/** The states and steps of a search, written down as far as what must come to hold depends on them. */
+/** The explored state graph, recorded for liveness checking. */
 export class StepGraph {
-  /** What must come to hold, and where it does. */
-  readonly goals: readonly (Goal & { readonly holds: Bits })[]
-  /** By step, the state it leads to, or what hinders it; and the number of its action. */
+  /** The liveness properties, each with the set of states in which it holds. */
+  readonly goals: readonly (Goal & { readonly holds: BitSet })[]
+  /** Per step: its target state or `blockedBy` code, and the id of its action. */
   readonly targets = new GrowingInts()
   readonly actions = new GrowingInts()
-  /** By number: what is done. */
-  readonly actionsByNumber: Action[] = []
-  private readonly numbers = new PairTable()
-  /** By state, where its steps begin and end; both -1 until it has been expanded. */
-  private readonly begins = new GrowingInts()
-  private readonly ends = new GrowingInts()
-  /** How many states are beginnings: the first ones. */
-  beginnings = 0
+  readonly actionsById: Action[] = []
+  private readonly actionIds = new PairTable()
+  /** Per state, the range of its steps; both -1 until it has been expanded. */
+  private readonly stepStarts = new GrowingInts()
+  private readonly stepEnds = new GrowingInts()
+  /** The number of initial states, which have the lowest ids. */
+  initialCount = 0
   private readonly system: TransitionSystem
-  private readonly nodes: number
+  private readonly nodeCount: number
   private readonly isSynchronous: boolean
 
   constructor(system: TransitionSystem, goals: readonly Goal[], isSynchronous: boolean) {
     this.isSynchronous = isSynchronous
     this.system = system
-    this.nodes = system.local.ids.length
-    this.goals = goals.map((goal) => ({ ...goal, holds: new Bits() }))
+    this.nodeCount = system.local.ids.length
+    this.goals = goals.map((goal) => ({ ...goal, holds: new BitSet() }))
   }
 
-  /** How many states there are. */
+  /** The number of states. */
   get size(): number {
-    return this.begins.length
+    return this.stepStarts.length
   }
 
-  /** How much memory it takes, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
-    const { targets, actions: done, begins, ends } = this
-    return [targets, done, begins, ends].reduce((sum, { bytes }) => sum + bytes, 0)
+    const { targets, actions: stepActions, stepStarts, stepEnds } = this
+    return [targets, stepActions, stepStarts, stepEnds].reduce((sum, { bytes }) => sum + bytes, 0)
   }
 
-  /** Adds a state. */
-  add(vector: Int32Array): void {
-    const number = this.begins.length
-    this.begins.push(-1)
-    this.ends.push(-1)
-    for (const { property, holds } of this.goals)
-      if (property.violation(vector, -1) === null) holds.add(number)
+  addState(vector: Int32Array): void {
+    const id = this.stepStarts.length
+    this.stepStarts.push(-1)
+    this.stepEnds.push(-1)
+    for (const { property, holds } of this.goals) if (property.check(vector, -1) === null) holds.add(id)
   }
 
-  /** The steps told of next are those of this state. */
-  begin(state: number): void {
-    if (this.targets.length === 0 && this.beginnings === 0) this.beginnings = this.size
-    this.begins.items[state] = this.targets.length
+  /** Starts recording the steps of a state. */
+  beginState(state: number): void {
+    if (this.targets.length === 0 && this.initialCount === 0) this.initialCount = this.size
+    this.stepStarts.items[state] = this.targets.length
   }
 
   /** Adds the step that was just found. */
   addStep(target: number): void {
     const { type, node, detail } = this.system.action
-    this.put(target, type, node, detail)
+    this.appendStep(target, type, node, detail)
   }
 
-  /** All steps of the state have been told: what remains are timers that are set and hindered. */
-  end(state: number, vector: Int32Array, start: number): void {
+  /** Finishes a state by adding a blocked step for each timer that is set but may not fire. */
+  endState(state: number, vector: Int32Array, start: number): void {
     const { local, configurations, budgets } = this.system
-    for (let node = 0; node < this.nodes; node++) {
-      const id = configurations.localOf(vector[start + node]!)
+    for (let node = 0; node < this.nodeCount; node++) {
+      const id = configurations.getLocal(vector[start + node]!)
       if (local.locals.isUp.items[id] !== 1) continue
-      const isAllowed = budgets.allow(actions.timeout, node, vector, start)
+      const isAllowed = budgets.allows(actions.timeout, node, vector, start)
       const isTimeout = (timer: number) => local.timers.types[timer] === actions.timeout
-      for (const timer of local.locals.timersOf[id]!.filter(isTimeout))
-        if (!isAllowed || !budgets.mayFire(timer)) this.put(hinderedBy.timeouts, actions.timeout, node, timer)
-        else if (this.isSynchronous && !this.hasTimeout(this.begins.items[state]!, node, timer))
-          this.put(hinderedBy.synchronous, actions.timeout, node, timer)
+      for (const timer of local.locals.timersByState[id]!.filter(isTimeout))
+        if (!isAllowed || !budgets.mayFire(timer))
+          this.appendStep(blockedBy.timeouts, actions.timeout, node, timer)
+        else if (this.isSynchronous && !this.hasTimeout(this.stepStarts.items[state]!, node, timer))
+          this.appendStep(blockedBy.synchronous, actions.timeout, node, timer)
     }
-    this.ends.items[state] = this.targets.length
+    this.stepEnds.items[state] = this.targets.length
   }
 
-  /** Where a state's steps begin; -1 of one that was not expanded. */
-  beginOf(state: number): number {
-    return this.begins.items[state]!
+  /** Returns a state's first step, or -1 if it was not expanded. */
+  getFirstStep(state: number): number {
+    return this.stepStarts.items[state]!
   }
 
-  endOf(state: number): number {
-    return this.ends.items[state]!
+  getStepsEnd(state: number): number {
+    return this.stepEnds.items[state]!
   }
 
-  /** What kind of action it is. */
-  typeOf(action: number): number {
-    return this.actionsByNumber[action]!.type
+  getActionType(action: number): number {
+    return this.actionsById[action]!.type
   }
 
   /** Whether an action is the completion of an fsync. */
   isFsync(action: number): boolean {
-    const { type, detail } = this.actionsByNumber[action]!
+    const { type, detail } = this.actionsById[action]!
     return type === actions.disk && this.system.local.timers.values[detail]!.startsWith(fsyncTimer)
   }
 
-  /** Whether a timer fires in one of the steps from one on. */
+  /** Whether the timer fires in one of the steps from `begin` on. */
   private hasTimeout(begin: number, node: number, timer: number): boolean {
     for (let step = begin; step < this.targets.length; step++) {
-      const action = this.actionsByNumber[this.actions.items[step]!]!
+      const action = this.actionsById[this.actions.items[step]!]!
       if (action.type === actions.timeout && action.node === node && action.detail === timer) return true
     }
     return false
   }
 
-  private put(target: number, type: number, node: number, detail: number): void {
-    const a = type * this.nodes + node
-    let number = this.numbers.get(a, detail)
-    if (number < 0) {
-      number = this.actionsByNumber.push({ type, node, detail }) - 1
-      this.numbers.add(a, detail, number)
+  private appendStep(target: number, type: number, node: number, detail: number): void {
+    const key = type * this.nodeCount + node
+    let id = this.actionIds.get(key, detail)
+    if (id < 0) {
+      id = this.actionsById.push({ type, node, detail }) - 1
+      this.actionIds.add(key, detail, id)
     }
     this.targets.push(target)
-    this.actions.push(number)
+    this.actions.push(id)
   }
 }

@@ -1,78 +1,77 @@
-import type { Bits } from '../order/bits.ts'
+import type { BitSet } from '../order/bits.ts'
 import { actions as kinds } from '../states/action.ts'
 import type { StepGraph } from './step-graph.ts'
 
 /**
- * How a goal must hold.
- * - `once`: at some moment. The stretch at the start in which it holds already does not count,
- *   unless it never ends.
+ * When a goal must hold.
+ * - `once`: at some moment. An initial stretch in which it already holds does not count, unless it
+ *   never ends.
  * - `recurring`: infinitely often.
  * - `progress`: infinitely often, even if crashed nodes never restart.
- * - `stable`: for ever from some moment on.
+ * - `stable`: forever from some moment on.
  */
-export type Demand = 'once' | 'recurring' | 'progress' | 'stable'
+export type LivenessRequirement = 'once' | 'recurring' | 'progress' | 'stable'
 
 /**
- * The shortest paths to the states in which the cycle of a counterexample can begin; the goal is
- * false in all of them. A path has two phases: a prefix in which the goal may hold, and a rest in
- * which it does not. A place is a state and a phase.
+ * The shortest paths to the states in which a counterexample's cycle can begin; the goal is false
+ * in all of them. A path has two phases: a prefix in which the goal may hold, and a suffix in which
+ * it does not. The breadth-first search runs over vertices that are (state, phase) pairs.
  */
-export class Ways {
-  /** The states that they lead to, the nearest first. */
+export class StemPaths {
+  /** The candidate states, nearest first. */
   readonly states: number[] = []
 
   private readonly graph: StepGraph
-  private readonly holds: Bits
-  private readonly demand: Demand
-  /** By place, how many steps it is away (-1 of those that are not reached), the step to it, and the place before. */
+  private readonly holds: BitSet
+  private readonly requirement: LivenessRequirement
+  /** Per vertex: its distance (-1 if unreached), the step into it, and its parent. */
   private readonly distance: Int32Array
-  private readonly enteredBy: Int32Array
-  private readonly enteredFrom: Int32Array
+  private readonly parentStep: Int32Array
+  private readonly parentVertex: Int32Array
 
-  constructor(graph: StepGraph, holds: Bits, demand: Demand) {
+  constructor(graph: StepGraph, holds: BitSet, requirement: LivenessRequirement) {
     this.graph = graph
     this.holds = holds
-    this.demand = demand
-    // The places of the prefix come after those of the rest.
-    const places = 2 * graph.size
-    this.distance = new Int32Array(places).fill(-1)
-    this.enteredBy = new Int32Array(places).fill(-1)
-    this.enteredFrom = new Int32Array(places).fill(-1)
-    this.measure()
+    this.requirement = requirement
+    // Vertex `state` is in the suffix phase, and `size + state` in the prefix phase.
+    const vertexCount = 2 * graph.size
+    this.distance = new Int32Array(vertexCount).fill(-1)
+    this.parentStep = new Int32Array(vertexCount).fill(-1)
+    this.parentVertex = new Int32Array(vertexCount).fill(-1)
+    this.search()
   }
 
-  /** How many steps a state is away. */
-  distanceOf(state: number): number {
+  getDistance(state: number): number {
     return this.distance[state]!
   }
 
-  /** The beginning from which they lead to a state. */
-  beginningOf(state: number): number {
-    let place = state
-    while (this.enteredBy[place]! >= 0) place = this.enteredFrom[place]!
-    return place % this.graph.size
+  /** Returns the initial state of the shortest path to a state. */
+  findInitialState(state: number): number {
+    let vertex = state
+    while (this.parentStep[vertex]! >= 0) vertex = this.parentVertex[vertex]!
+    return vertex % this.graph.size
   }
 
-  /** The steps to a state. */
-  stepsTo(state: number): readonly number[] {
+  /** Returns the steps of the shortest path to a state. */
+  traceSteps(state: number): readonly number[] {
     const steps: number[] = []
-    for (let place = state; this.enteredBy[place]! >= 0; place = this.enteredFrom[place]!)
-      steps.push(this.enteredBy[place]!)
+    for (let vertex = state; this.parentStep[vertex]! >= 0; vertex = this.parentVertex[vertex]!)
+      steps.push(this.parentStep[vertex]!)
     return steps.reverse()
   }
 
-  /** Whether an action must be taken if it stays possible. */
+  /** Whether an action must be taken if it stays enabled. */
   isFair(action: number): boolean {
-    const type = this.graph.typeOf(action)
-    if (type === kinds.restart) return this.demand !== 'progress'
+    const type = this.graph.getActionType(action)
+    if (type === kinds.restart) return this.requirement !== 'progress'
     return type === kinds.deliver || type === kinds.timeout || this.graph.isFsync(action)
   }
 
-  /** The fair actions that are possible in a state, or would be but for a bound. */
-  fairAt(state: number): Set<number> {
+  /** Returns the fair actions that are enabled in a state, including those blocked by a bound. */
+  listFairActions(state: number): Set<number> {
     const { graph } = this
     const fair = new Set<number>()
-    for (let step = graph.beginOf(state); step < graph.endOf(state); step++) {
+    for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
       const action = graph.actions.items[step]!
       if (this.isFair(action)) fair.add(action)
     }
@@ -80,9 +79,9 @@ export class Ways {
   }
 
   /** Whether a step can be part of a counterexample's cycle. */
-  follows(step: number): boolean {
+  canBeInCycle(step: number): boolean {
     const target = this.graph.targets.items[step]!
-    return target >= 0 && (this.demand === 'stable' || !this.holds.has(target))
+    return target >= 0 && (this.requirement === 'stable' || !this.holds.has(target))
   }
 
   /** Whether the goal is false in a state. */
@@ -90,28 +89,28 @@ export class Ways {
     return !this.holds.has(state)
   }
 
-  private measure(): void {
-    const { graph, holds, demand, distance } = this
+  private search(): void {
+    const { graph, holds, requirement, distance } = this
     const { size, targets } = graph
     const queue: number[] = []
-    const enter = (place: number, from: number, step: number) => {
-      if (distance[place]! >= 0) return
-      distance[place] = from < 0 ? 0 : distance[from]! + 1
-      this.enteredBy[place] = step
-      this.enteredFrom[place] = from
-      queue.push(place)
-      if (place < size) this.states.push(place)
+    const enter = (vertex: number, from: number, step: number) => {
+      if (distance[vertex]! >= 0) return
+      distance[vertex] = from < 0 ? 0 : distance[from]! + 1
+      this.parentStep[vertex] = step
+      this.parentVertex[vertex] = from
+      queue.push(vertex)
+      if (vertex < size) this.states.push(vertex)
     }
     const reach = (state: number, from: number, step: number, isPrefix: boolean) => {
       if (!holds.has(state)) enter(state, from, step)
-      if (isPrefix && (demand !== 'once' || holds.has(state))) enter(size + state, from, step)
+      if (isPrefix && (requirement !== 'once' || holds.has(state))) enter(size + state, from, step)
     }
-    for (let state = 0; state < graph.beginnings; state++) reach(state, -1, -1, true)
-    for (const place of queue) {
-      const state = place % size
-      for (let step = Math.max(0, graph.beginOf(state)); step < graph.endOf(state); step++) {
+    for (let state = 0; state < graph.initialCount; state++) reach(state, -1, -1, true)
+    for (const vertex of queue) {
+      const state = vertex % size
+      for (let step = Math.max(0, graph.getFirstStep(state)); step < graph.getStepsEnd(state); step++) {
         const target = targets.items[step]!
-        if (target >= 0) reach(target, place, step, place >= size)
+        if (target >= 0) reach(target, vertex, step, vertex >= size)
       }
     }
   }

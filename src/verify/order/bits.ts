@@ -1,21 +1,21 @@
 import { GrowingInts } from './growing-ints.ts'
 
-/** A set of whole numbers from 0 on, a bit each. */
-export class Bits {
+/** A growable set of non-negative integers. */
+export class BitSet {
   private readonly words = new GrowingInts()
 
   get bytes(): number {
     return this.words.bytes
   }
 
-  /** Adds a number; false when it was there. */
+  /** Adds a number. Returns false if it was already present. */
   add(number: number): boolean {
-    const at = number >>> 5
-    this.words.grow(at + 1)
+    const wordIndex = number >>> 5
+    this.words.grow(wordIndex + 1)
     const { items } = this.words
     const bit = 1 << (number & 31)
-    if ((items[at]! & bit) !== 0) return false
-    items[at]! |= bit
+    if ((items[wordIndex]! & bit) !== 0) return false
+    items[wordIndex]! |= bit
     return true
   }
 

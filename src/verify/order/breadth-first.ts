@@ -2,24 +2,24 @@ import type { NextState } from '../states/next-state.ts'
 import { Frontier, type FrontierReader } from './frontier.ts'
 import type { Order } from './order.ts'
 
-/** By distance from the beginning: what is found first is found in the least number of steps. */
+/** Expands states by distance from the initial state, so that every trace is shortest. */
 export class BreadthFirst implements Order {
   depth = -1
-  leftOut: 'depth' | null = null
+  exhaustedBound: 'depth' | null = null
   readonly isRepeated = false
   readonly walks = null
   readonly levels: number[] = []
   current: FrontierReader
-  private readonly spare: Int32Array[] = []
-  private level = new Frontier(this.spare)
-  private next = new Frontier(this.spare)
+  private readonly spareChunks: Int32Array[] = []
+  private level = new Frontier(this.spareChunks)
+  private next = new Frontier(this.spareChunks)
   private waiting = 0
   private readonly limit: number
 
-  /** @param limit the number of steps at which states are not expanded any more */
+  /** @param limit the depth at which states are no longer expanded */
   constructor(limit: number) {
     this.limit = limit
-    this.current = this.level.reader()
+    this.current = this.level.createReader()
   }
 
   get queued(): number {
@@ -34,26 +34,26 @@ export class BreadthFirst implements Order {
     this.next.push(vector, length, index, high, low)
   }
 
-  meet(): boolean {
+  revisit(): boolean {
     return false
   }
 
   advance(): boolean {
-    if (this.waiting === 0 && !this.turn()) return false
+    if (this.waiting === 0 && !this.startNextLevel()) return false
     this.waiting--
     return this.current.advance()
   }
 
-  /** The states found become those to be expanded. */
-  private turn(): boolean {
+  /** Moves on to the next level. */
+  private startNextLevel(): boolean {
     if (this.next.size === 0) return false
     this.levels.push(this.next.size)
-    if (++this.depth >= this.limit) this.leftOut = 'depth'
-    if (this.leftOut !== null) return false
+    if (++this.depth >= this.limit) this.exhaustedBound = 'depth'
+    if (this.exhaustedBound !== null) return false
     this.level = this.next
-    this.next = new Frontier(this.spare)
+    this.next = new Frontier(this.spareChunks)
     this.waiting = this.level.size
-    this.current = this.level.reader()
+    this.current = this.level.createReader()
     return true
   }
 }

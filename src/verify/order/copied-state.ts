@@ -1,7 +1,7 @@
-import type { WaitingState } from './order.ts'
+import type { QueuedState } from './order.ts'
 
-/** A state with a copy of its vector, which stays what it is when what it was copied from goes on. */
-export class CopiedState implements WaitingState {
+/** A state that owns a copy of its vector. */
+export class CopiedState implements QueuedState {
   chunk: Int32Array = new Int32Array(256)
   readonly start = 0
   length = 0
@@ -9,8 +9,8 @@ export class CopiedState implements WaitingState {
   high = 0
   low = 0
 
-  /** Becomes the state of that number and fingerprint, whose vector stands in `items` from `start` on. */
-  take(items: Int32Array, start: number, length: number, index: number, high: number, low: number): void {
+  /** Copies the state whose vector is in `items` at `start`. */
+  copyFrom(items: Int32Array, start: number, length: number, index: number, high: number, low: number): void {
     if (this.chunk.length < length) this.chunk = new Int32Array(2 * length)
     for (let i = 0; i < length; i++) this.chunk[i] = items[start + i]!
     this.length = length

@@ -1,98 +1,100 @@
-import type { NextState, Successors } from '../states/next-state.ts'
+import type { NextState, SuccessorVisitor } from '../states/next-state.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
-import { Bits } from './bits.ts'
+import { BitSet } from './bits.ts'
 import type { Order } from './order.ts'
-import { Stack } from './stack.ts'
+import { StateStack } from './stack.ts'
 
-/** What says which of the visited states a vector is. */
-interface Numbering {
+/** Maps states to their ids in the visited set. */
+interface StateIndex {
   readonly system: TransitionSystem
-  numberOf(next: NextState): number
+  findId(next: NextState): number
 }
 
 /**
- * Iterative deepening (Korf 1985) that remembers the states: each round goes depth-first from the beginning to those
- * that the round before found, and only they are expanded. No more waits than what branches off one way; the price is
- * that the steps to a state are taken again in each round. States are numbered by their distance from the beginning,
- * so that a longer way to one, which is met first, is left; every counterexample is a shortest one.
+ * Iterative deepening (Korf 1985) with a visited set. Each round goes depth-first from the initial
+ * states to those that the previous round found, and expands only those. The stack holds only the
+ * branches of one path, at the cost of repeating the steps in each round. State ids increase with
+ * distance, so longer paths to a state are pruned, and every counterexample is shortest.
  */
-export class Deepening implements Order, Successors {
+export class Deepening implements Order, SuccessorVisitor {
   depth = -1
-  leftOut: 'depth' | null = null
+  exhaustedBound: 'depth' | null = null
   readonly isRepeated = false
   readonly walks = null
   readonly levels: number[] = []
-  readonly current = new Stack()
-  private readonly numbering: Numbering
+  readonly current = new StateStack()
+  private readonly stateIndex: StateIndex
   private readonly limit: number
-  /** By distance from the beginning, the first state that is so far away; last, how many are known. */
-  private readonly begins = [0]
-  private readonly passed = new Bits()
-  private known = 0
-  private turns = 0
-  private readonly beginnings: {
+  /** The first state id at each depth, followed by the number of known states. */
+  private readonly levelStarts = [0]
+  private readonly seenThisRound = new BitSet()
+  private knownCount = 0
+  private expandedCount = 0
+  private readonly initialStates: {
     readonly vector: Int32Array
     readonly high: number
     readonly low: number
   }[] = []
 
-  /** @param limit the number of steps at which states are not expanded any more */
-  constructor(numbering: Numbering, limit: number) {
-    this.numbering = numbering
+  /** @param limit the depth at which states are no longer expanded */
+  constructor(stateIndex: StateIndex, limit: number) {
+    this.stateIndex = stateIndex
     this.limit = limit
   }
 
   get queued(): number {
-    return this.known - this.turns
+    return this.knownCount - this.expandedCount
   }
 
   get bytes(): number {
-    return this.current.bytes + this.passed.bytes
+    return this.current.bytes + this.seenThisRound.bytes
   }
 
   push({ vector, length, high, low }: NextState): void {
-    this.known++
-    if (this.depth < 0) this.beginnings.push({ vector: vector.slice(0, length), high, low })
+    this.knownCount++
+    if (this.depth < 0) this.initialStates.push({ vector: vector.slice(0, length), high, low })
   }
 
-  meet(): boolean {
+  revisit(): boolean {
     return false
   }
 
   advance(): boolean {
     const { current } = this
-    const { system } = this.numbering
+    const { system } = this.stateIndex
     for (;;) {
       if (!current.pop()) {
         if (!this.deepen()) return false
       } else if (current.depth === this.depth) {
-        this.turns++
+        this.expandedCount++
         return true
       } else system.expand(current.chunk, 0, current.high, current.low, this)
     }
   }
 
-  /** Told of the next states of one that has been expanded in an earlier round. */
+  /** Receives the successors of a state that was expanded in an earlier round. */
   found(next: NextState): void {
-    const { current, begins, numbering } = this
-    const number = numbering.numberOf(next)
+    const { current, levelStarts, stateIndex } = this
+    const id = stateIndex.findId(next)
     const depth = current.depth + 1
-    if (number < begins[depth]! || number >= begins[depth + 1]! || !this.passed.add(number)) return
+    if (id < levelStarts[depth]! || id >= levelStarts[depth + 1]! || !this.seenThisRound.add(id)) return
     const { vector, length, high, low } = next
-    current.push(vector, length, number, high, low, depth)
+    current.push(vector, length, id, high, low, depth)
   }
 
   stayed(): void {}
 
-  /** Begins the next round; false when the last one found nothing, or all that is near enough was expanded. */
+  /**
+   * Starts the next round. Returns false if there are no new states or the depth limit is reached.
+   */
   private deepen(): boolean {
-    if (this.known === this.turns) return false
-    this.levels.push(this.known - this.begins.at(-1)!)
-    if (++this.depth >= this.limit) this.leftOut = 'depth'
-    if (this.leftOut !== null) return false
-    this.begins.push(this.known)
-    this.passed.clear()
-    for (const [index, { vector, high, low }] of this.beginnings.entries())
+    if (this.knownCount === this.expandedCount) return false
+    this.levels.push(this.knownCount - this.levelStarts.at(-1)!)
+    if (++this.depth >= this.limit) this.exhaustedBound = 'depth'
+    if (this.exhaustedBound !== null) return false
+    this.levelStarts.push(this.knownCount)
+    this.seenThisRound.clear()
+    for (const [index, { vector, high, low }] of this.initialStates.entries())
       this.current.push(vector, vector.length, index, high, low, 0)
     return true
   }

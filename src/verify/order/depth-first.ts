@@ -1,30 +1,30 @@
 import type { NextState } from '../states/next-state.ts'
-import { Bits } from './bits.ts'
+import { BitSet } from './bits.ts'
 import { GrowingInts } from './growing-ints.ts'
 import type { Order } from './order.ts'
-import { Stack } from './stack.ts'
+import { StateStack } from './stack.ts'
 
 /**
- * What was found last comes first: long ways are gone soon, and less has to wait. A way to a violation can be longer
- * than need be. Where depth is bounded, a state that is met again after fewer steps gets another turn, as then what
- * comes after it may be within the bound.
+ * Expands the most recently found state first. It reaches deep states quickly and queues few, but
+ * its traces may be longer than necessary. With a depth bound, a state is expanded again if it is
+ * reached by a shorter path, because more of its successors may then be within the bound.
  */
 export class DepthFirst implements Order {
   depth = -1
   isRepeated = false
   readonly walks = null
   readonly levels = null
-  readonly current = new Stack()
-  /** By state, after how few steps it was found; kept only if depth is bounded. */
+  readonly current = new StateStack()
+  /** The least depth at which each state was found. Kept only if depth is bounded. */
   private readonly depths = new GrowingInts()
-  private readonly expanded = new Bits()
+  private readonly expanded = new BitSet()
   private readonly limit: number
   private readonly isBounded: boolean
-  /** How many states were found, and how many of them have had a turn. */
-  private found = 0
-  private turns = 0
+  /** The number of states found, and how many of them have been expanded. */
+  private foundCount = 0
+  private expandedCount = 0
 
-  /** @param limit the number of steps at which states are not expanded any more */
+  /** @param limit the depth at which states are no longer expanded */
   constructor(limit: number) {
     this.limit = limit
     this.isBounded = limit < Number.POSITIVE_INFINITY
@@ -38,21 +38,21 @@ export class DepthFirst implements Order {
     return this.current.bytes + this.depths.bytes + this.expanded.bytes
   }
 
-  get leftOut(): 'depth' | null {
-    return this.turns < this.found ? 'depth' : null
+  get exhaustedBound(): 'depth' | null {
+    return this.expandedCount < this.foundCount ? 'depth' : null
   }
 
   push(next: NextState, index: number): void {
-    this.found++
+    this.foundCount++
     if (this.isBounded) this.depths.push(this.depth + 1)
-    this.wait(next, index)
+    this.enqueue(next, index)
   }
 
-  meet(next: NextState, index: number): boolean {
+  revisit(next: NextState, index: number): boolean {
     const depth = this.depth + 1
     if (!this.isBounded || this.depths.items[index]! <= depth) return false
     this.depths.items[index] = depth
-    this.wait(next, index)
+    this.enqueue(next, index)
     return true
   }
 
@@ -60,17 +60,17 @@ export class DepthFirst implements Order {
     const { current, isBounded } = this
     do if (!current.pop()) return false
     while (
-      // Since it began to wait, it may have been met after fewer steps.
+      // Skip an entry whose state has since been reached by a shorter path.
       isBounded &&
       this.depths.items[current.index]! < current.depth
     )
     this.depth = current.depth
     this.isRepeated = isBounded && !this.expanded.add(current.index)
-    if (!this.isRepeated) this.turns++
+    if (!this.isRepeated) this.expandedCount++
     return true
   }
 
-  private wait({ vector, length, high, low }: NextState, index: number): void {
+  private enqueue({ vector, length, high, low }: NextState, index: number): void {
     const depth = this.depth + 1
     if (depth < this.limit) this.current.push(vector, length, index, high, low, depth)
   }

@@ -1,63 +1,67 @@
 import {
-  type Prospects,
-  prospectHighAt,
-  prospectLength,
-  prospectLowAt,
-  prospectNumberAt,
-  prospectPlaceAt,
+  type SuccessorBatch,
+  successorHighAt,
+  successorIdAt,
+  successorLowAt,
+  successorStride,
+  successorVectorAt,
 } from '../states/prospects.ts'
-import type { WaitingState } from './order.ts'
+import type { QueuedState } from './order.ts'
 
-/** A new chunk is as long as all before it together, but no shorter or longer than these. */
-const firstLength = 1 << 12
-const chunkLength = 1 << 18
-/** So many chunks are kept for later. */
-const mostSpare = 8
-const nothing = new Int32Array(0)
-/** Before each vector: its length, the number of the state, its fingerprint. */
+/** A new chunk is as long as all earlier ones together, clamped to this range. */
+const chunkLengthMin = 1 << 12
+const chunkLengthMax = 1 << 18
+/** The maximum number of chunks kept for reuse. */
+const spareChunksMax = 8
+const emptyChunk = new Int32Array(0)
+/**
+ * The length of the header before each vector: vector length, state id, and both fingerprint
+ * halves.
+ */
 export const frontierHeader = 4
-/** How far before it these stand. */
-export const numberBefore = 3
+/** Offsets of the header fields, counted backwards from the start of the vector. */
+export const idBefore = 3
 export const highBefore = 2
 export const lowBefore = 1
 
-/** The states of one depth that wait to be expanded: their vectors with number and fingerprint, first in, first out. */
+/**
+ * A FIFO queue of the states of one depth, stored as header-plus-vector records in large chunks.
+ */
 export class Frontier {
-  /** How many states there are. */
+  /** The number of states. */
   size = 0
   private readonly chunks: Int32Array[] = []
   private readonly lengths: number[] = []
-  private readonly spare: Int32Array[]
-  /** The last chunk, and where it ends. */
+  private readonly spareChunks: Int32Array[]
+  /** The last chunk, and the end of its used part. */
   last: Int32Array = new Int32Array(0)
   private end = 0
 
-  /** @param spare chunks that are not used any more, for it to take and its readers to add to */
-  constructor(spare: Int32Array[] = []) {
-    this.spare = spare
+  /** @param spareChunks a pool of free chunks, which readers refill */
+  constructor(spareChunks: Int32Array[] = []) {
+    this.spareChunks = spareChunks
   }
 
-  /** How much memory it takes, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
     return this.chunks.reduce((sum, chunk) => sum + chunk.byteLength, 0)
   }
 
-  /** Adds a state. */
   push(vector: Int32Array, length: number, index: number, high: number, low: number): void {
-    const at = this.makeRoom(length)
-    for (let i = 0; i < length; i++) this.last[at + i] = vector[i]!
-    this.keep(length, index, high, low)
+    const offset = this.reserve(length)
+    for (let i = 0; i < length; i++) this.last[offset + i] = vector[i]!
+    this.commit(length, index, high, low)
   }
 
-  /** Where in `last` the vector of the next state that is kept is to stand. */
-  makeRoom(length: number): number {
+  /** Reserves space for a vector and returns its offset in `last`. Call `commit` to keep it. */
+  reserve(length: number): number {
     const needed = length + frontierHeader
     if (this.end + needed > this.last.length) this.addChunk(needed)
     return this.end + frontierHeader
   }
 
-  /** Adds the state whose vector was written there. */
-  keep(length: number, index: number, high: number, low: number): void {
+  /** Adds the state whose vector was written at the reserved offset. */
+  commit(length: number, index: number, high: number, low: number): void {
     const { last, end } = this
     last[end] = length
     last[end + 1] = index
@@ -69,23 +73,23 @@ export class Frontier {
   }
 
   /**
-   * Adds the states that prospects lead to, each for now with the vector of the state before, which stands in `vectors`;
-   * and leaves with each where in `last` that is.
+   * Adds a record for each successor in the batch, initialized with its parent's vector from
+   * `vectors`. Updates each successor's vector offset to point into `last`.
    */
-  addAll({ items, end }: Prospects, vectors: Int32Array, length: number): void {
-    const distance = length + frontierHeader
-    const count = end / prospectLength
-    if (this.end + count * distance > this.last.length) this.addChunk(count * distance)
+  addAll({ items, end }: SuccessorBatch, vectors: Int32Array, length: number): void {
+    const stride = length + frontierHeader
+    const count = end / successorStride
+    if (this.end + count * stride > this.last.length) this.addChunk(count * stride)
     const { last } = this
     let to = this.end
-    for (let at = 0; at < end; at += prospectLength) {
-      const from = items[at + prospectPlaceAt]!
+    for (let offset = 0; offset < end; offset += successorStride) {
+      const from = items[offset + successorVectorAt]!
       last[to] = length
-      last[to + 1] = items[at + prospectNumberAt]!
-      last[to + 2] = items[at + prospectHighAt]!
-      last[to + 3] = items[at + prospectLowAt]!
+      last[to + 1] = items[offset + successorIdAt]!
+      last[to + 2] = items[offset + successorHighAt]!
+      last[to + 3] = items[offset + successorLowAt]!
       to += frontierHeader
-      items[at + prospectPlaceAt] = to
+      items[offset + successorVectorAt] = to
       for (let slot = 0; slot < length; slot++) last[to + slot] = vectors[from + slot]!
       to += length
     }
@@ -94,7 +98,7 @@ export class Frontier {
     this.size += count
   }
 
-  /** Adds states that stand one after another, and keeps their memory. */
+  /** Takes ownership of an array of consecutive records. */
   adopt(records: Int32Array): void {
     if (records.length === 0) return
     this.last = records
@@ -105,10 +109,10 @@ export class Frontier {
   }
 
   private addChunk(needed: number): void {
-    const held = this.chunks.reduce((sum, chunk) => sum + chunk.length, 0)
-    const length = Math.min(chunkLength, Math.max(firstLength, held))
-    const spare = this.spare.pop()
-    // New memory is wiped, page by page.
+    const totalLength = this.chunks.reduce((sum, chunk) => sum + chunk.length, 0)
+    const length = Math.min(chunkLengthMax, Math.max(chunkLengthMin, totalLength))
+    const spare = this.spareChunks.pop()
+    // Reuse a chunk if possible, because fresh memory has to be zeroed page by page.
     this.last =
       spare !== undefined && spare.length >= needed ? spare : new Int32Array(Math.max(length, needed))
     this.end = 0
@@ -116,19 +120,19 @@ export class Frontier {
     this.lengths.push(0)
   }
 
-  /** All of them, one after another. */
+  /** A copy of all records, concatenated. */
   get records(): Int32Array {
-    return joined(this.chunks, this.lengths)
+    return concatenate(this.chunks, this.lengths)
   }
 
-  /** Reads one state after another, and gives back the memory of what has been read. */
-  reader(): FrontierReader {
-    return new FrontierReader(this.chunks, this.lengths, this.spare)
+  /** Returns a reader that consumes the states and recycles their chunks. */
+  createReader(): FrontierReader {
+    return new FrontierReader(this.chunks, this.lengths, this.spareChunks)
   }
 }
 
-/** A place in a frontier: the state that stands there. */
-export class FrontierReader implements WaitingState {
+/** A cursor over a frontier. Its fields describe the current state. */
+export class FrontierReader implements QueuedState {
   chunk: Int32Array = new Int32Array(0)
   start = 0
   length = 0
@@ -139,21 +143,21 @@ export class FrontierReader implements WaitingState {
   private end = 0
   private readonly chunks: Int32Array[]
   private readonly lengths: number[]
-  private readonly spare: Int32Array[]
+  private readonly spareChunks: Int32Array[]
 
-  constructor(chunks: Int32Array[], lengths: number[], spare: Int32Array[]) {
+  constructor(chunks: Int32Array[], lengths: number[], spareChunks: Int32Array[]) {
     this.chunks = chunks
     this.lengths = lengths
-    this.spare = spare
+    this.spareChunks = spareChunks
   }
 
-  /** Those that it has not come to, one after another. */
+  /** A copy of the unread records, concatenated. */
   get rest(): Int32Array {
     const { chunk, next, end, chunks, lengths } = this
-    return joined([chunk.subarray(next), ...chunks], [end - next, ...lengths])
+    return concatenate([chunk.subarray(next), ...chunks], [end - next, ...lengths])
   }
 
-  /** Takes away so many of the last states, whose vectors have a length. */
+  /** Removes and returns the last `count` records, whose vectors have the given length. */
   splitOff(count: number, length: number): Int32Array {
     const { chunks, lengths } = this
     const records = new Int32Array(count * (frontierHeader + length))
@@ -171,42 +175,48 @@ export class FrontierReader implements WaitingState {
     return records
   }
 
-  /** Moves to the next state; false when there is none. */
+  /** Moves to the next state. Returns false if there is none. */
   advance(): boolean {
-    if (this.ahead(1) === 0) return false
-    this.show(this.next + frontierHeader)
+    if (this.countContiguous(1) === 0) return false
+    this.seek(this.next + frontierHeader)
     this.next = this.start + this.length
     return true
   }
 
-  /** How many of the next states, so many at most, stand in `chunk` behind each other; 0 when there is none. */
-  ahead(most: number): number {
-    // A chunk stays empty when the state for which it was made is not kept.
+  /**
+   * Returns how many of the next states, up to `countMax`, are contiguous in `chunk`; 0 at the end.
+   */
+  countContiguous(countMax: number): number {
+    // A chunk is empty if the state reserved in it was never committed.
     while (this.next >= this.end) {
-      if (this.chunk.length > 0 && this.chunk.length <= chunkLength && this.spare.length < mostSpare)
-        this.spare.push(this.chunk)
+      if (
+        this.chunk.length > 0 &&
+        this.chunk.length <= chunkLengthMax &&
+        this.spareChunks.length < spareChunksMax
+      )
+        this.spareChunks.push(this.chunk)
       const chunk = this.chunks.shift()
-      this.chunk = chunk ?? nothing
+      this.chunk = chunk ?? emptyChunk
       this.next = 0
       this.end = 0
       if (chunk === undefined) return 0
       this.end = this.lengths.shift()!
     }
-    const distance = this.chunk[this.next]! + frontierHeader
-    return Math.min(most, (this.end - this.next) / distance) | 0
+    const stride = this.chunk[this.next]! + frontierHeader
+    return Math.min(countMax, (this.end - this.next) / stride) | 0
   }
 
-  /** Where the vector of the next state begins, and how far the one behind it is from there. */
-  get following(): number {
+  /** The offset of the next state's vector in `chunk`. */
+  get nextStart(): number {
     return this.next + frontierHeader
   }
 
-  get distance(): number {
+  get stride(): number {
     return this.chunk[this.next]! + frontierHeader
   }
 
-  /** Shows the state whose vector begins in `chunk` at `start`. */
-  show(start: number): void {
+  /** Makes the state whose vector is at `start` the current one. */
+  seek(start: number): void {
     const { chunk } = this
     this.start = start
     this.length = chunk[start - frontierHeader]!
@@ -215,18 +225,18 @@ export class FrontierReader implements WaitingState {
     this.low = chunk[start - frontierHeader + 3]!
   }
 
-  /** Moves past some states without a look at each. */
+  /** Skips states without decoding them. */
   skip(count: number): void {
-    this.next += count * this.distance
+    this.next += count * this.stride
   }
 }
 
-function joined(chunks: readonly Int32Array[], lengths: readonly number[]): Int32Array {
+function concatenate(chunks: readonly Int32Array[], lengths: readonly number[]): Int32Array {
   const all = new Int32Array(lengths.reduce((sum, length) => sum + length, 0))
-  let at = 0
+  let offset = 0
   for (const [index, chunk] of chunks.entries()) {
-    all.set(chunk.subarray(0, lengths[index]!), at)
-    at += lengths[index]!
+    all.set(chunk.subarray(0, lengths[index]!), offset)
+    offset += lengths[index]!
   }
   return all
 }

@@ -1,4 +1,4 @@
-/** A list of 32-bit integers that grows. */
+/** A growable array of 32-bit integers. */
 export class GrowingInts {
   items: Int32Array
   length = 0
@@ -7,12 +7,12 @@ export class GrowingInts {
     this.items = new Int32Array(capacity)
   }
 
-  /** How much memory it takes, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
     return this.items.byteLength
   }
 
-  /** A copy of what is in it. */
+  /** A copy of the contents. */
   get all(): Int32Array {
     return this.items.slice(0, this.length)
   }
@@ -22,7 +22,7 @@ export class GrowingInts {
     this.items[this.length++] = item
   }
 
-  /** Makes room for so many. */
+  /** Ensures the given capacity. */
   grow(capacity: number): void {
     if (capacity <= this.items.length) return
     const grown = new Int32Array(Math.max(capacity, this.items.length * 2))

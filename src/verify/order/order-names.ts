@@ -2,21 +2,21 @@ import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
 
 /**
- * The orders in which one process looks at one state after another.
- * - `breadth`: by distance from the beginning, so that counterexamples are shortest; where nothing has to come to hold,
- *   many workers can share it.
- * - `depth`: what was found last comes first.
- * - `deepening`: as `breadth`, with less memory and more work.
- * - `random`: walks; they see a part, and verify nothing.
+ * The search orders of the model checker.
+ * - `breadth`: breadth-first, so counterexamples are shortest. Without liveness properties, several
+ *   workers can share it.
+ * - `depth`: depth-first.
+ * - `deepening`: iterative deepening; like `breadth`, with less memory and more work.
+ * - `random`: random walks, which can find violations but cannot prove their absence.
  */
 export const orderNames = ['breadth', 'depth', 'deepening', 'random'] as const
 
-/** In which order an exhaustive search looks at states. */
+/** A search order; see `orderNames`. */
 export type OrderName = (typeof orderNames)[number]
 
 /** @throws UsageError when there is no such order. */
 export function parseOrder(name: string): OrderName {
-  const order = orderNames.find((one) => one === name)
+  const order = orderNames.find((candidate) => candidate === name)
   if (order !== undefined) return order
   throw new UsageError(
     `Expected an order to search in: ${orderNames.join(', ')}, got '${name}'.${didYouMean(name, orderNames)}`,

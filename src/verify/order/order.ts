@@ -1,38 +1,40 @@
 import type { NextState } from '../states/next-state.ts'
 
-/** A state that waits, or is being expanded: its vector stands in `chunk` from `start` on. */
-export interface WaitingState {
+/** A state that is queued or being expanded. Its vector is in `chunk` at `start`. */
+export interface QueuedState {
   readonly chunk: Int32Array
   readonly start: number
   readonly length: number
-  /** Its number among those visited. */
+  /** Its id in the visited set. */
   readonly index: number
   readonly high: number
   readonly low: number
 }
 
-/** In which order the states that a search finds are expanded. */
+/** A search strategy: it decides which discovered state is expanded next. */
 export interface Order {
-  /** The state whose turn it is. */
-  readonly current: WaitingState
-  /** How many steps away from the beginning it was found. */
+  /** The state being expanded. */
+  readonly current: QueuedState
+  /** The depth at which `current` was found. */
   readonly depth: number
-  /** Whether its turn has come before. */
+  /** Whether `current` has been expanded before. */
   readonly isRepeated: boolean
-  /** Of which bound it comes that something was left out; `null` if nothing was. */
-  readonly leftOut: 'depth' | 'walks' | null
-  /** How many walks have begun; `null` of orders that do not walk. */
+  /** The bound that cut off part of the state space, or `null`. */
+  readonly exhaustedBound: 'depth' | 'walks' | null
+  /** The number of random walks started; `null` in other orders. */
   readonly walks: number | null
-  /** How many states are so many steps away, by number of steps, as far as all of them are found; else `null`. */
+  /**
+   * The number of states at each fully explored depth; `null` in orders that do not go by depth.
+   */
   readonly levels: readonly number[] | null
-  /** How many states wait. */
+  /** The number of queued states. */
   readonly queued: number
-  /** How much memory those that wait take, bytes. */
+  /** Memory use of the queue, in bytes. */
   readonly bytes: number
-  /** Takes in a state that was found from the current one (or is the beginning), which is only lent. */
+  /** Adds a new successor of `current`, or an initial state. `next` is reused after the call. */
   push(next: NextState, index: number): void
-  /** Told that the current state leads to one that is known; whether that way is the one to remember now. */
-  meet(next: NextState, index: number): boolean
-  /** Goes on to the next state; false when there is none. */
+  /** Reports an already visited successor. Returns whether `current` should become its parent. */
+  revisit(next: NextState, index: number): boolean
+  /** Moves to the next state. Returns false if there is none. */
   advance(): boolean
 }

@@ -6,24 +6,28 @@ import type { Order } from './order.ts'
 import type { OrderName } from './order-names.ts'
 import { RandomWalk } from './random-walk.ts'
 
-/** How walks are taken. */
-export interface Walks {
+export interface WalkOptions {
   readonly seed: string
   readonly count: number
 }
 
-/** How many steps a walk takes at most where depth is not bounded. */
-const stepsOfWalk = 1_000
+/** The maximum length of a walk if depth is unbounded. */
+const defaultWalkLength = 1_000
 
 const orders = {
   breadth: (_search: Search, limit: number) => new BreadthFirst(limit),
   depth: (_search: Search, limit: number) => new DepthFirst(limit),
   deepening: (search: Search, limit: number) => new Deepening(search, limit),
-  random: (_search: Search, limit: number, { seed, count }: Walks) =>
-    new RandomWalk(seed, limit === Number.POSITIVE_INFINITY ? stepsOfWalk : limit, count),
-} as const satisfies Record<OrderName, (search: Search, limit: number, walks: Walks) => Order>
+  random: (_search: Search, limit: number, { seed, count }: WalkOptions) =>
+    new RandomWalk(seed, limit === Number.POSITIVE_INFINITY ? defaultWalkLength : limit, count),
+} as const satisfies Record<OrderName, (search: Search, limit: number, walks: WalkOptions) => Order>
 
-/** The order of that name. `depth` bounds the number of steps. */
-export function orderOf(name: OrderName, search: Search, depth: number | undefined, walks: Walks): Order {
+/** Creates the named search order. `depth` bounds the number of steps. */
+export function createOrder(
+  name: OrderName,
+  search: Search,
+  depth: number | undefined,
+  walks: WalkOptions,
+): Order {
   return orders[name](search, depth ?? Number.POSITIVE_INFINITY, walks)
 }

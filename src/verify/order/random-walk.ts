@@ -1,37 +1,37 @@
 import { Random } from '../../kernel/random.ts'
 import type { NextState } from '../states/next-state.ts'
-import { Bits } from './bits.ts'
+import { BitSet } from './bits.ts'
 import { CopiedState } from './copied-state.ts'
 import type { Order } from './order.ts'
 
 /**
- * Walks from the beginning, each step drawn from all that can happen (West 1986): for what is too large to be seen
- * whole. Nothing waits, and what was seen says nothing of the rest.
+ * Random walks from an initial state, choosing each step uniformly (West 1986). For state spaces
+ * too large to explore exhaustively. It needs no queue, and proves nothing about unvisited states.
  */
 export class RandomWalk implements Order {
   depth = -1
   isRepeated = false
-  leftOut: 'walks' | null = null
+  exhaustedBound: 'walks' | null = null
   walks = 0
   readonly levels = null
   current = new CopiedState()
   readonly queued = 0
   private next = new CopiedState()
-  private readonly beginnings: CopiedState[] = []
+  private readonly initialStates: CopiedState[] = []
   private readonly random: Random
-  private readonly expanded = new Bits()
-  private readonly steps: number
+  private readonly expanded = new BitSet()
+  private readonly stepsMax: number
   private readonly walksMax: number
-  /** How many next states of the current one were seen so far. */
+  /** The number of successors of the current state seen so far. */
   private choices = 0
 
   /**
-   * @param steps how many each walk takes at most
-   * @param walksMax how many walks to take
+   * @param stepsMax the maximum length of a walk
+   * @param walksMax the number of walks
    */
-  constructor(seed: string, steps: number, walksMax: number) {
+  constructor(seed: string, stepsMax: number, walksMax: number) {
     this.random = new Random(`${seed}/walk`)
-    this.steps = steps
+    this.stepsMax = stepsMax
     this.walksMax = walksMax
   }
 
@@ -44,47 +44,47 @@ export class RandomWalk implements Order {
       this.consider(next, index)
       return
     }
-    const beginning = new CopiedState()
-    beginning.take(next.vector, 0, next.length, index, next.high, next.low)
-    this.beginnings.push(beginning)
+    const initialState = new CopiedState()
+    initialState.copyFrom(next.vector, 0, next.length, index, next.high, next.low)
+    this.initialStates.push(initialState)
   }
 
-  meet(next: NextState, index: number): boolean {
+  revisit(next: NextState, index: number): boolean {
     this.consider(next, index)
     return false
   }
 
   advance(): boolean {
-    if (this.beginnings.length === 0) return false
-    const goesOn = this.choices > 0 && this.depth + 1 < this.steps
+    if (this.initialStates.length === 0) return false
+    const canContinue = this.choices > 0 && this.depth + 1 < this.stepsMax
     this.choices = 0
-    if (goesOn) {
+    if (canContinue) {
       const { next } = this
       this.next = this.current
       this.current = next
       this.depth++
     } else {
       if (this.walks >= this.walksMax) {
-        this.leftOut = 'walks'
+        this.exhaustedBound = 'walks'
         return false
       }
       this.walks++
-      const { beginnings, random } = this
-      const drawn = beginnings.length === 1 ? 0 : random.int(0, beginnings.length - 1)
-      const { chunk, start, length, index, high, low } = beginnings[drawn]!
-      this.current.take(chunk, start, length, index, high, low)
+      const { initialStates, random } = this
+      const drawn = initialStates.length === 1 ? 0 : random.int(0, initialStates.length - 1)
+      const { chunk, start, length, index, high, low } = initialStates[drawn]!
+      this.current.copyFrom(chunk, start, length, index, high, low)
       this.depth = 0
     }
     this.isRepeated = !this.expanded.add(this.current.index)
     return true
   }
 
-  /** Keeps one of the next states, each as likely (Vitter's reservoir of size one). */
+  /** Picks one successor uniformly, by reservoir sampling (Vitter). */
   private consider(found: NextState, index: number): void {
     const { current } = this
     const { high, low } = found
     if (high === current.high && low === current.low) return
     if (this.random.int(0, this.choices++) === 0)
-      this.next.take(found.vector, 0, found.length, index, high, low)
+      this.next.copyFrom(found.vector, 0, found.length, index, high, low)
   }
 }

@@ -1,13 +1,16 @@
 import { mix } from '../../kernel/mix.ts'
 
-/** The two halves of a 64-bit hash of a text. */
-export interface Lanes {
+/** The two 32-bit halves of a 64-bit hash. */
+export interface Hash64 {
   readonly high: number
   readonly low: number
 }
 
-/** Multiply–rotate rounds of MurmurHash3 (Appleby) in two lanes with other constants, which take in each other. */
-export function lanesOf(text: string): Lanes {
+/**
+ * Hashes a string with MurmurHash3's (Appleby) multiply–rotate rounds, in two cross-mixed lanes
+ * with different constants.
+ */
+export function hashText64(text: string): Hash64 {
   let high = 0x2f0b4c47 ^ text.length
   let low = 0x6a09e667
   for (let index = 0; index < text.length; index++) {

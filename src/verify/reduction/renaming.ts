@@ -1,30 +1,32 @@
 import { mapStrings } from '../../data/map-strings.ts'
 import type { NodeId } from '../../node/context.ts'
 
-/** Data with other names of nodes in it: wherever a name stands as a word of its own, in fields and in their names. */
+/**
+ * A permutation of node names. It applies to whole-word occurrences in both keys and string values.
+ */
 export class Renaming {
-  /** By number, the node that each becomes. */
+  /** Maps each node index to its image. */
   readonly to: readonly number[]
   private readonly names: ReadonlyMap<string, string>
-  private readonly words: RegExp
+  private readonly namePattern: RegExp
 
   constructor(to: readonly number[], ids: readonly NodeId[]) {
     this.to = to
     this.names = new Map(to.map((target, node) => [ids[node]!, ids[target]!]))
     const escaped = ids.map((id) => id.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'))
     // Longer names first, so that n10 is not read as n1.
-    const either = escaped.sort((a, b) => b.length - a.length).join('|')
-    this.words = new RegExp(`(?<![A-Za-z0-9_])(?:${either})(?![A-Za-z0-9_])`, 'g')
+    const alternatives = escaped.sort((a, b) => b.length - a.length).join('|')
+    this.namePattern = new RegExp(`(?<![A-Za-z0-9_])(?:${alternatives})(?![A-Za-z0-9_])`, 'g')
   }
 
   /** A renamed copy. It keeps the order of keys, entries and members, and shared references. */
-  of<Value>(value: Value): Value {
-    return mapStrings(value, (text) => text.replace(this.words, (name) => this.names.get(name)!))
+  apply<Value>(value: Value): Value {
+    return mapStrings(value, (text) => text.replace(this.namePattern, (name) => this.names.get(name)!))
   }
 }
 
-/** All ways to exchange the nodes of each group among themselves, but for leaving all as they are. */
-export function permutationsOf(
+/** Lists all permutations of the nodes within each group, except the identity. */
+export function listPermutations(
   groups: readonly (readonly NodeId[])[],
   ids: readonly NodeId[],
 ): readonly (readonly number[])[] {
@@ -32,20 +34,20 @@ export function permutationsOf(
   for (const group of groups) {
     const members = group.map((id) => ids.indexOf(id))
     all = all.flatMap((permutation) =>
-      orders(members).map((order) => {
-        const exchanged = [...permutation]
-        for (const [place, member] of members.entries()) exchanged[member] = order[place]!
-        return exchanged
+      permute(members).map((order) => {
+        const permuted = [...permutation]
+        for (const [index, member] of members.entries()) permuted[member] = order[index]!
+        return permuted
       }),
     )
   }
   return all.slice(1)
 }
 
-/** All orders of some items, the given one first. */
-function orders(items: readonly number[]): readonly (readonly number[])[] {
+/** Lists all permutations of the items, the identity first. */
+function permute(items: readonly number[]): readonly (readonly number[])[] {
   if (items.length === 0) return [[]]
-  return items.flatMap((first, place) =>
-    orders(items.filter((_, other) => other !== place)).map((rest) => [first, ...rest]),
+  return items.flatMap((first, index) =>
+    permute(items.filter((_, other) => other !== index)).map((rest) => [first, ...rest]),
   )
 }

@@ -1,95 +1,96 @@
 import { GrowingInts } from '../order/growing-ints.ts'
-import type { Listener } from '../shards/portable-states.ts'
-import { type Action, type Asleep, actions, isOfMessage } from '../states/action.ts'
+import type { IdImporter } from '../shards/portable-states.ts'
+import { type Action, actions, isMessageStep, type SleepSet } from '../states/action.ts'
 import type { NextState } from '../states/next-state.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 import { Independence } from './independence.ts'
 import type { Symmetry } from './symmetry.ts'
 
-/** Before the steps that sleep in a state, as plain data: how many they are, and the state's number. */
-export const asleepHeader = 2
+/** The header length of a serialized sleep set: its number of steps, and the state's id. */
+export const sleepSetHeader = 2
 
-/** The sleep sets of the states of one depth, in the order of their numbers. */
-class Layer {
-  /** The number of its first state. */
+/** The sleep sets of the states of one depth, in id order. */
+class LevelSleepSets {
+  /** The id of the first state. */
   first = 0
-  /** By state, where its steps begin in `steps`, and how many there are. */
-  readonly from = new GrowingInts()
+  /** Per state, the offset and length of its set in `steps`. */
+  readonly offsets = new GrowingInts()
   readonly counts = new GrowingInts()
   readonly steps = new GrowingInts()
-  /** By step, what `Independence` keeps of it, if it does. */
-  readonly kept = new GrowingInts()
-  /** By state, how its nodes are renamed in `steps`. */
+  /** Per step, the value of `Independence.encodeCache`, if it is used. */
+  readonly caches = new GrowingInts()
+  /** Per state, the renaming that was applied to its `steps`. */
   readonly renamings = new GrowingInts()
 
   get bytes(): number {
-    const lists = [this.from, this.counts, this.steps, this.kept, this.renamings]
+    const lists = [this.offsets, this.counts, this.steps, this.caches, this.renamings]
     return lists.reduce((sum, { bytes }) => sum + bytes, 0)
   }
 
   clear(): void {
-    for (const list of [this.from, this.counts, this.steps, this.kept, this.renamings]) list.length = 0
+    for (const list of [this.offsets, this.counts, this.steps, this.caches, this.renamings]) list.length = 0
   }
 }
 
 /**
- * Sleep sets (Godefroid 1996, ch. 5), for a search by distance: where steps t and u commute, what comes after u and t
- * is looked for after one of them only – in the state after t, if u was taken first, u sleeps, until a step comes
- * that it does not commute with. All states are visited, at their distances; only steps are saved.
+ * Sleep sets (Godefroid 1996, ch. 5) for breadth-first search. If steps t and u commute and u was
+ * explored first, then u sleeps (is skipped) after t, until a step occurs that does not commute
+ * with u. Every state is still visited, at its true depth; only transitions are saved.
  *
- * A state x is given its set when it is found, and each further step to x **from the depth before** takes away what
- * does not sleep by it; other steps to x are of no concern, and nothing is ever looked at again. Why that is enough:
- * let Z(x) be the set when x is expanded, and P(x, t) what sleeps after a step t from there: what commutes with t in x
- * and is in Z(x) or was taken before t. Claim: from a visited state x let the steps w lead to a state s, so that no
- * shorter way from the beginning leads there than by x. If no step of Z(x) can be brought to the front of w by
- * exchanging neighbours that commute, then s is visited, and by |w| steps from x. By induction over |w|: of the steps
- * that can be brought to the front of w, none is in Z(x), so all are taken; let t be the first of them, and w be as
- * good as t w'. The state after t is one step further away (else a shorter way would lead to s), so its set is
- * within P(x, t). If a step v of this set could be brought to the front of w', it could, as it commutes with t in x,
- * be brought to the front of w as well; then it is not in Z(x), and taken later than t, hence not in P(x, t): a
- * contradiction. So the claim holds for w', and for w. Nothing sleeps at the beginning: all states are visited, each
- * at its distance.
+ * A state gets its set when it is found. Each further step to it from the previous depth intersects
+ * that set with its own. Other steps to it are ignored, and no state is expanded twice.
  *
- * What a step shows besides its state – violations of steps, notes – it has shown where it was taken, as its node's
- * state was the same there; `Independence` sees to what properties remember. A step that leads back to its state never
- * sleeps, so that a state where some step sleeps is no end. Under symmetry, sets are kept under the names of the
- * canonical representative: the nodes of the argument's ways are renamed along.
+ * Proof. Let Z(x) be the set of x when it is expanded, and P(x, t) the steps that sleep after t:
+ * those that commute with t in x and are in Z(x) or were taken before t. Claim: let w lead from a
+ * visited x to s, on a shortest path from the initial state. If no step of Z(x) can be commuted to
+ * the front of w, then s is visited, |w| steps after x. By induction on |w|: no step that can be
+ * commuted to the front of w is in Z(x), so all of them are taken. Let t be the first, with w
+ * equivalent to t w'. The state after t is one level deeper (or s would have a shorter path), so
+ * its set is a subset of P(x, t). Suppose that a step v in that set could be commuted to the front
+ * of w'. It commutes with t in x, so it could be commuted to the front of w too. Then it is not in
+ * Z(x) and is taken after t, so it is not in P(x, t): a contradiction. Hence the claim holds for w'
+ * and for w. Nothing sleeps in an initial state, so all states are visited at their depths.
+ *
+ * A sleeping step has already shown its violations and notes where it was taken, because its node's
+ * state was the same there; `Independence` accounts for property memories. Self-loops never sleep,
+ * so a state with a sleeping step is not terminal. Under symmetry, sets are stored under the names
+ * of the canonical representative, and the paths in the proof are renamed with them.
  */
-export class SleepSets implements Asleep {
-  private readonly nodes: number
+export class SleepSets implements SleepSet {
+  private readonly nodeCount: number
   private readonly system: TransitionSystem
   private readonly symmetry: Symmetry | null
   private readonly independence: Independence
-  private readonly keeps: boolean
-  private current = new Layer()
-  private next = new Layer()
-  /** By step, the state (counted from 1) in which it was last met, and its index there. */
-  private readonly metIn = new GrowingInts()
-  private readonly metAs = new GrowingInts()
-  private met = 0
-  /** By renaming, what each step is under its names, as far as it was asked for. */
+  private readonly usesCaches: boolean
+  private current = new LevelSleepSets()
+  private next = new LevelSleepSets()
+  /** Per step: the expansion in which it was last seen, and its index in `steps` then. */
+  private readonly seenInExpansion = new GrowingInts()
+  private readonly seenAtIndex = new GrowingInts()
+  private expansionId = 0
+  /** Per renaming, a lazily filled map from steps to renamed steps. */
   private readonly renamings: GrowingInts[] = []
   private readonly action: Action = { type: 0, node: 0, detail: 0 }
-  /** The steps of the state being expanded, by index; those that sleep come first. */
+  /** The steps of the state being expanded, sleeping ones first. */
   private readonly steps = new GrowingInts(64)
-  /** How many steps sleep in the state being expanded. */
-  sleeping = 0
+  /** The number of sleeping steps in the state being expanded. */
+  sleepingCount = 0
 
   constructor(system: TransitionSystem, symmetry: Symmetry | null) {
     this.system = system
     this.symmetry = symmetry
-    this.nodes = system.local.ids.length
+    this.nodeCount = system.local.ids.length
     this.independence = new Independence(system)
-    this.keeps = this.independence.looksCloser
+    this.usesCaches = this.independence.needsEffects
   }
 
-  /** How much memory the sets take, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
     return this.current.bytes + this.next.bytes
   }
 
-  /** The states found become those to be expanded; the next one found has this number. */
-  turn(first: number): void {
+  /** Moves on to the next level. `first` is the id of the next state to be found. */
+  startNextLevel(first: number): void {
     const { next, current } = this
     this.current = next
     this.next = current
@@ -97,28 +98,28 @@ export class SleepSets implements Asleep {
     current.first = first
   }
 
-  /** What sleeps in the states from a number on, of the depth that is being expanded or the next, as plain data. */
-  records(ofNext: boolean, first: number): Int32Array {
-    const layer = ofNext ? this.next : this.current
+  /** Serializes the sleep sets of the current or the next level, from state `first` on. */
+  serialize(isNextLevel: boolean, first: number): Int32Array {
+    const layer = isNextLevel ? this.next : this.current
     const records = new GrowingInts()
-    // Of a renamed state, it is left out: others would have to know its name.
-    const last = this.symmetry === null ? layer.from.length : 0
-    for (let place = Math.max(0, first - layer.first); place < last; place++) {
-      const count = layer.counts.items[place]!
-      const from = layer.from.items[place]!
+    // Under symmetry nothing is saved, because the reader would also need each state's renaming.
+    const last = this.symmetry === null ? layer.offsets.length : 0
+    for (let stateIndex = Math.max(0, first - layer.first); stateIndex < last; stateIndex++) {
+      const count = layer.counts.items[stateIndex]!
+      const offset = layer.offsets.items[stateIndex]!
       records.push(count)
-      records.push(layer.first + place)
-      for (let at = from; at < from + count; at++) records.push(layer.steps.items[at]!)
+      records.push(layer.first + stateIndex)
+      for (let cursor = offset; cursor < offset + count; cursor++) records.push(layer.steps.items[cursor]!)
     }
     return records.all
   }
 
-  /** Begins anew with so many states of the depth that is being expanded, numbered from `first` on, or of the next. */
-  begin(ofNext: boolean, first: number, count: number): void {
-    const layer = ofNext ? this.next : this.current
+  /** Resets the current or the next level to `count` empty sets, for the states from `first` on. */
+  resetLevel(isNextLevel: boolean, first: number, count: number): void {
+    const layer = isNextLevel ? this.next : this.current
     layer.clear()
     layer.first = first
-    for (const list of [layer.from, layer.counts, layer.renamings]) {
+    for (const list of [layer.offsets, layer.counts, layer.renamings]) {
       list.grow(count)
       list.items.fill(0, 0, count)
       list.length = count
@@ -126,148 +127,149 @@ export class SleepSets implements Asleep {
     layer.renamings.items.fill(-1, 0, count)
   }
 
-  /** Takes in what sleeps in those states, as another search has put it. */
-  restore(ofNext: boolean, records: Int32Array, by: Listener): void {
-    const layer = ofNext ? this.next : this.current
-    for (let at = 0; at < records.length; at += asleepHeader + records[at]!) {
-      const place = records[at + 1]! - layer.first
-      layer.from.items[place] = layer.steps.length
-      layer.counts.items[place] = records[at]!
-      for (let index = 0; index < records[at]!; index++)
-        this.put(layer, this.translated(records[at + asleepHeader + index]!, by), 0)
+  /** Loads sleep sets that another search has serialized. */
+  restore(isNextLevel: boolean, records: Int32Array, importer: IdImporter): void {
+    const layer = isNextLevel ? this.next : this.current
+    for (let cursor = 0; cursor < records.length; cursor += sleepSetHeader + records[cursor]!) {
+      const stateIndex = records[cursor + 1]! - layer.first
+      layer.offsets.items[stateIndex] = layer.steps.length
+      layer.counts.items[stateIndex] = records[cursor]!
+      for (let index = 0; index < records[cursor]!; index++)
+        this.put(layer, this.importStep(records[cursor + sleepSetHeader + index]!, importer), 0)
     }
   }
 
-  /** Begins to expand the state of a number. */
-  enter(number: number, vector: Int32Array, start: number): void {
-    this.met++
+  /** Starts expanding the state with this id. */
+  enter(id: number, vector: Int32Array, start: number): void {
+    this.expansionId++
     this.steps.length = 0
-    this.independence.look(vector, start)
-    const { from, counts, steps, kept, renamings } = this.current
-    const place = number - this.current.first
-    // Where nobody has told what sleeps, nothing does.
-    const isKnown = place >= 0 && place < from.length
-    this.sleeping = isKnown ? counts.items[place]! : 0
-    const begin = isKnown ? from.items[place]! : 0
-    const back = this.symmetry === null || !isKnown ? -1 : this.symmetry.inverseOf(renamings.items[place]!)
-    for (let at = begin; at < begin + this.sleeping; at++) {
-      const step = this.renamed(steps.items[at]!, back)
-      this.meet(step)
-      this.independence.addKept(this.actionOf(step), this.keeps ? kept.items[at]! : 0)
+    this.independence.reset(vector, start)
+    const { offsets, counts, steps, caches, renamings } = this.current
+    const stateIndex = id - this.current.first
+    // A state without a recorded set has an empty one.
+    const isKnown = stateIndex >= 0 && stateIndex < offsets.length
+    this.sleepingCount = isKnown ? counts.items[stateIndex]! : 0
+    const begin = isKnown ? offsets.items[stateIndex]! : 0
+    const inverse =
+      this.symmetry === null || !isKnown ? -1 : this.symmetry.getInverse(renamings.items[stateIndex]!)
+    for (let cursor = begin; cursor < begin + this.sleepingCount; cursor++) {
+      const step = this.rename(steps.items[cursor]!, inverse)
+      this.addStep(step)
+      this.independence.addSleeping(this.decodeStep(step), this.usesCaches ? caches.items[cursor]! : 0)
     }
   }
 
-  /** Whether a step sleeps in the state being expanded; asked before it is taken. */
+  /** Whether a step sleeps in the state being expanded. Call it before taking the step. */
   has(type: number, node: number, detail: number): boolean {
-    return this.indexOf(this.stepOf(type, node, detail)) >= 0
+    return this.indexOf(this.encodeStep(type, node, detail)) >= 0
   }
 
-  /** A step from the state being expanded was taken, and leads to another state. */
+  /** Records a step taken from the state being expanded to a different state. */
   take(action: Action, next: NextState): void {
-    this.meet(this.stepOf(action.type, action.node, action.detail))
+    this.addStep(this.encodeStep(action.type, action.node, action.detail))
     this.independence.addTaken(action, next)
   }
 
-  /** The state that the last step leads to is new, and has the next number; `renaming` as in `Symmetry`. */
+  /** Creates the sleep set of the new state that the last step reached. See `Symmetry.renaming`. */
   found(renaming: number): void {
     const { next, steps, independence } = this
     const begin = next.steps.length
-    next.from.push(begin)
+    next.offsets.push(begin)
     if (this.symmetry !== null) next.renamings.push(renaming)
     const last = steps.length - 1
     for (let index = 0; index < last; index++) {
       if (!independence.commute(index, last)) continue
-      const kept = this.keeps ? independence.kept(index, last, this.symmetry !== null) : 0
-      this.put(next, this.renamed(steps.items[index]!, renaming), kept)
+      const cache = this.usesCaches ? independence.encodeCache(index, last, this.symmetry !== null) : 0
+      this.put(next, this.rename(steps.items[index]!, renaming), cache)
     }
     next.counts.push(next.steps.length - begin)
   }
 
-  /** The state that the last step leads to has been found before, from the depth that is being expanded. */
-  foundAgain(number: number, renaming: number): void {
-    const { next, independence, keeps } = this
-    const { steps, kept, counts } = next
-    const place = number - next.first
-    const begin = next.from.items[place]!
-    const end = begin + counts.items[place]!
+  /** Intersects the sleep set of a next-level state that the last step reached again. */
+  foundAgain(id: number, renaming: number): void {
+    const { next, independence, usesCaches } = this
+    const { steps, caches, counts } = next
+    const stateIndex = id - next.first
+    const begin = next.offsets.items[stateIndex]!
+    const end = begin + counts.items[stateIndex]!
     const last = this.steps.length - 1
-    const back = this.symmetry === null ? -1 : this.symmetry.inverseOf(renaming)
+    const inverse = this.symmetry === null ? -1 : this.symmetry.getInverse(renaming)
     let to = begin
-    for (let at = begin; at < end; at++) {
-      const step = steps.items[at]!
-      const index = this.indexOf(this.renamed(step, back))
+    for (let cursor = begin; cursor < end; cursor++) {
+      const step = steps.items[cursor]!
+      const index = this.indexOf(this.rename(step, inverse))
       if (index < 0 || index === last || !independence.commute(index, last)) continue
       steps.items[to] = step
-      if (keeps) kept.items[to] = kept.items[at]!
+      if (usesCaches) caches.items[to] = caches.items[cursor]!
       to++
     }
-    counts.items[place] = to - begin
+    counts.items[stateIndex] = to - begin
   }
 
-  private put(layer: Layer, step: number, kept: number): void {
+  private put(layer: LevelSleepSets, step: number, cache: number): void {
     layer.steps.push(step)
-    if (this.keeps) layer.kept.push(kept)
+    if (this.usesCaches) layer.caches.push(cache)
   }
 
-  private translated(step: number, by: Listener): number {
-    const { type, node, detail } = this.actionOf(step, by)
-    return this.stepOf(type, node, detail)
+  private importStep(step: number, importer: IdImporter): number {
+    const { type, node, detail } = this.decodeStep(step, importer)
+    return this.encodeStep(type, node, detail)
   }
 
-  private meet(step: number): void {
-    if (step >= this.metIn.items.length) {
-      this.metIn.grow(step + 1)
-      this.metAs.grow(step + 1)
+  private addStep(step: number): void {
+    if (step >= this.seenInExpansion.items.length) {
+      this.seenInExpansion.grow(step + 1)
+      this.seenAtIndex.grow(step + 1)
     }
-    this.metIn.items[step] = this.met
-    this.metAs.items[step] = this.steps.length
+    this.seenInExpansion.items[step] = this.expansionId
+    this.seenAtIndex.items[step] = this.steps.length
     this.steps.push(step)
   }
 
-  /** The index of a step among those that sleep or were taken in the state being expanded; -1 when it is none of them. */
+  /** Returns a step's index among the current state's sleeping and taken steps, or -1. */
   private indexOf(step: number): number {
-    return step < this.metIn.items.length && this.metIn.items[step] === this.met
-      ? this.metAs.items[step]!
+    return step < this.seenInExpansion.items.length && this.seenInExpansion.items[step] === this.expansionId
+      ? this.seenAtIndex.items[step]!
       : -1
   }
 
-  /** Steps by number: those with messages are even, those of nodes alone odd. */
-  private stepOf(type: number, node: number, detail: number): number {
-    if (isOfMessage(type)) return 2 * (3 * detail + type)
-    const isOfTimer = type === actions.timeout || type === actions.disk
-    return 2 * ((isOfTimer ? detail + 2 : type - actions.crash) * this.nodes + node) + 1
+  /** Encodes a step as a number: even for message steps, odd for the others. */
+  private encodeStep(type: number, node: number, detail: number): number {
+    if (isMessageStep(type)) return 2 * (3 * detail + type)
+    const isTimerStep = type === actions.timeout || type === actions.disk
+    return 2 * ((isTimerStep ? detail + 2 : type - actions.crash) * this.nodeCount + node) + 1
   }
 
-  /** What a step does; `by` is who knows its number, if it is another's. */
-  private actionOf(step: number, by: Listener | null = null): Action {
-    const { action, nodes } = this
+  /** Decodes a step. `importer` translates its ids if it comes from another search. */
+  private decodeStep(step: number, importer: IdImporter | null = null): Action {
+    const { action, nodeCount } = this
     const code = step >> 1
     if ((step & 1) === 0) {
       const envelope = Math.trunc(code / 3)
-      action.detail = by === null ? envelope : by.envelope(envelope)
+      action.detail = importer === null ? envelope : importer.envelope(envelope)
       action.type = code % 3
       action.node = this.system.local.envelopes.values[action.detail]!.to
       return action
     }
-    const kind = Math.trunc(code / nodes)
-    action.node = code % nodes
-    action.detail = kind < 2 ? -1 : by === null ? kind - 2 : by.timer(kind - 2)
+    const kind = Math.trunc(code / nodeCount)
+    action.node = code % nodeCount
+    action.detail = kind < 2 ? -1 : importer === null ? kind - 2 : importer.timer(kind - 2)
     action.type = kind < 2 ? actions.crash + kind : this.system.local.timers.types[action.detail]!
     return action
   }
 
-  /** A step under the names of a renaming. */
-  private renamed(step: number, renaming: number): number {
+  /** Applies a renaming to a step. */
+  private rename(step: number, renaming: number): number {
     if (renaming < 0) return step
     const known = (this.renamings[renaming] ??= new GrowingInts())
     known.grow(step + 1)
-    // Counted from 1, as 0 stands for what is not known yet.
-    if (known.items[step] === 0) known.items[step] = 1 + this.renamedStep(renaming, step)
+    // Entries are offset by 1, because 0 means not yet computed.
+    if (known.items[step] === 0) known.items[step] = 1 + this.computeRenamed(renaming, step)
     return known.items[step]! - 1
   }
 
-  private renamedStep(renaming: number, step: number): number {
-    const { type, node, detail } = this.symmetry!.renamedAction(renaming, this.actionOf(step))
-    return this.stepOf(type, node, detail)
+  private computeRenamed(renaming: number, step: number): number {
+    const { type, node, detail } = this.symmetry!.renameAction(renaming, this.decodeStep(step))
+    return this.encodeStep(type, node, detail)
   }
 }

@@ -10,23 +10,23 @@ import { deliverInput, type Envelope, type LocalState, timeoutInput } from '../s
 import type { LocalStates } from '../states/local-states.ts'
 import { counterHigh, type Hashes, lowerHalf } from '../states/state-hash.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
-import { type Lanes, lanesOf } from './canonical.ts'
-import { permutationsOf, Renaming } from './renaming.ts'
+import { type Hash64, hashText64 } from './canonical.ts'
+import { listPermutations, Renaming } from './renaming.ts'
 
-/** The most ways to exchange nodes that are tried for every state. */
+/** The maximum number of permutations (7!). Each is tried for every state. */
 const permutationLimit = 5_040
 
 /**
- * Nodes that can be exchanged for each other (Ip & Dill 1996): of the states that differ in their names alone, one is
- * enough. All of them share one fingerprint, the least of theirs, so that the representative is canonical.
+ * Symmetry reduction (Ip & Dill 1996): of the states that differ only by a permutation of symmetric
+ * nodes, one is explored. They share a canonical fingerprint, the least over all permutations.
  */
 export class Symmetry {
-  /** The fingerprint that was asked for last. */
+  /** The result of the last `fingerprint` call. */
   high = 0
   low = 0
-  /** The number of the renaming under which it is the state's plain one; -1 when no name is to be changed. */
+  /** The index of the renaming that gave that fingerprint; -1 for the identity. */
   renaming = -1
-  /** A bound or a step property that tells the nodes apart, for people; `null` if none is known. */
+  /** The name of a bound or step property that distinguishes the nodes; `null` if none is known. */
   asymmetry: string | null
   /** By renaming and local state, the renamed state. */
   private readonly renamedStates: LocalState[][]
@@ -35,37 +35,40 @@ export class Symmetry {
   private readonly inverses: readonly number[]
   private readonly local: LocalStates
 
-  /** @throws UsageError when the nodes of a group are not set up alike, or there are too many ways to exchange them. */
+  /**
+   * @throws UsageError if a group's nodes are configured differently, or there are too many
+   *   permutations.
+   */
   constructor(groups: readonly (readonly string[])[], bounds: VerifyBounds, system: TransitionSystem) {
     const { local, histories } = system
     if (histories !== null)
       throw new UsageError(
-        'Expected no symmetry where what clients saw is judged, as it tells the clients apart; leave symmetry out.',
+        'Expected no symmetry with a history property, because it distinguishes the clients; leave symmetry out.',
       )
-    const ways = permutationsOf(groups, local.ids)
-    if (ways.length >= permutationLimit)
+    const mappings = listPermutations(groups, local.ids)
+    if (mappings.length >= permutationLimit)
       throw new UsageError(
-        `Expected symmetry among so few nodes that there are at most ${permutationLimit} ways to exchange them, got ${ways.length + 1}; leave some nodes out.`,
+        `Expected symmetry among so few nodes that there are at most ${permutationLimit} ways to exchange them, got ${mappings.length + 1}; leave some nodes out.`,
       )
-    const renamings = ways.map((to) => new Renaming(to, local.ids))
+    const renamings = mappings.map((to) => new Renaming(to, local.ids))
     this.local = local
     this.renamings = renamings
-    this.inverses = ways.map((to) =>
-      ways.findIndex((back) => to.every((target, node) => back[target] === node)),
+    this.inverses = mappings.map((to) =>
+      mappings.findIndex((inverse) => to.every((target, node) => inverse[target] === node)),
     )
-    for (const renaming of renamings) requireAlike(renaming, local)
+    for (const renaming of renamings) requireSameSetup(renaming, local)
     this.permutations = renamings.map((renaming) => new RenamedHashes(renaming, system))
     local.onTransition = (transition, before, input) => {
       for (const renaming of renamings) {
         const other = requireEquivariance(renaming, local, transition, before, input)
-        this.asymmetry ??= findAsymmetricBreach(local, transition, other)
+        this.asymmetry ??= findAsymmetricViolation(local, transition, other)
       }
     }
     this.renamedStates = renamings.map(() => [])
     this.asymmetry = findAsymmetricBound(groups, bounds)
   }
 
-  /** Whether a property gives the same result, under other names, however nodes are exchanged. */
+  /** Whether a property's result is the same, up to renaming, under every permutation. */
   isInvariant({ locals, repeat }: Call): boolean {
     const { values } = this.local.locals
     const result = repeat(
@@ -74,22 +77,22 @@ export class Symmetry {
     )
     return this.renamings.every((renaming, index) => {
       const renamed = this.renamedStates[index]!
-      for (const id of locals) renamed[id] ??= renamedLocal(renaming, values[id]!)
+      for (const id of locals) renamed[id] ??= renameLocal(renaming, values[id]!)
       const states = locals.map((id) => renamed[id]!)
       return equal(
-        repeat(states, (value) => renaming.of(value)),
-        renaming.of(result),
+        repeat(states, (value) => renaming.apply(value)),
+        renaming.apply(result),
       )
     })
   }
 
-  /** How much memory the hashes under other names take, bytes. */
+  /** Memory use of the renamed hashes, in bytes. */
   get bytes(): number {
-    // All of them are asked for the same numbers.
+    // All permutations cache the same ids, so they have the same size.
     return this.permutations.length * (this.permutations[0]?.bytes ?? 0)
   }
 
-  /** Leaves in `high` and `low` the fingerprint that a state shares with all that it can be renamed to. */
+  /** Sets `high` and `low` to a state's canonical fingerprint. */
   fingerprint(vector: Int32Array, high: number, low: number): void {
     this.high = high
     this.low = low
@@ -105,55 +108,55 @@ export class Symmetry {
     }
   }
 
-  /** The number of the renaming that takes another back. */
-  inverseOf(renaming: number): number {
+  getInverse(renaming: number): number {
     return renaming < 0 ? renaming : this.inverses[renaming]!
   }
 
-  /** A step under other names. */
-  renamedAction(renaming: number, { type, node, detail }: Action): Action {
+  /** Applies a renaming to an action. */
+  renameAction(renaming: number, { type, node, detail }: Action): Action {
     const { local } = this
-    const by = this.renamings[renaming]!
-    const to = by.to[node]!
+    const mapping = this.renamings[renaming]!
+    const to = mapping.to[node]!
     if (type === actions.crash || type === actions.restart) return { type, node: to, detail }
     const other =
       type === actions.timeout
-        ? local.timers.intern(by.of(local.timers.values[detail]!))
-        : local.envelopes.intern(renamedEnvelope(by, local.envelopes.values[detail]!), false)
+        ? local.timers.intern(mapping.apply(local.timers.values[detail]!))
+        : local.envelopes.intern(renameEnvelope(mapping, local.envelopes.values[detail]!), false)
     return { type, node: to, detail: other }
   }
 }
 
-/** What a state's hash would be if its nodes had exchanged their names. */
+/** Computes the hash that a state would have under one renaming. */
 class RenamedHashes {
   high = 0
   low = 0
   private readonly to: readonly number[]
   private readonly system: TransitionSystem
-  private readonly locals: RenamedColumns
-  private readonly envelopes: RenamedColumns
-  private readonly configurations: RenamedColumns
-  private readonly memories: readonly RenamedColumns[]
+  private readonly locals: RenamedHashTable
+  private readonly envelopes: RenamedHashTable
+  private readonly configurations: RenamedHashTable
+  private readonly memories: readonly RenamedHashTable[]
 
   constructor(renaming: Renaming, system: TransitionSystem) {
     const { local, configurations, memories } = system
     this.to = renaming.to
     this.system = system
-    const locals = new RenamedColumns((id) =>
-      lanesOf(local.locals.toText(renamedLocal(renaming, local.locals.values[id]!))),
+    const locals = new RenamedHashTable((id) =>
+      hashText64(local.locals.toText(renameLocal(renaming, local.locals.values[id]!))),
     )
-    const envelopes = new RenamedColumns((id) =>
-      lanesOf(local.envelopes.toText(renamedEnvelope(renaming, local.envelopes.values[id]!))),
+    const envelopes = new RenamedHashTable((id) =>
+      hashText64(local.envelopes.toText(renameEnvelope(renaming, local.envelopes.values[id]!))),
     )
     this.locals = locals
     this.envelopes = envelopes
-    this.configurations = new RenamedColumns((id) => {
-      locals.upTo(configurations.localOf(id))
-      for (const envelope of configurations.messagesOf(id)) envelopes.upTo(envelope)
-      return configurations.hashOf(id, locals, envelopes)
+    this.configurations = new RenamedHashTable((id) => {
+      locals.fillUpTo(configurations.getLocal(id))
+      for (const envelope of configurations.getMessages(id)) envelopes.fillUpTo(envelope)
+      return configurations.computeHash(id, locals, envelopes)
     })
     this.memories = memories.map(
-      (memory) => new RenamedColumns((id) => lanesOf(memory.textOf(renaming.of(memory.values.values[id]!)))),
+      (memory) =>
+        new RenamedHashTable((id) => hashText64(memory.toKey(renaming.apply(memory.values.values[id]!)))),
     )
   }
 
@@ -171,8 +174,8 @@ class RenamedHashes {
     this.low = 0
     for (let node = 0; node < nodes; node++) this.add(configurations, vector[node]!)
     for (let slot = nodes; slot < memoriesAt; slot++) {
-      const ofNode = timeoutsAt >= 0 && slot >= timeoutsAt
-      const high = counterHigh(ofNode ? timeoutsAt + to[slot - timeoutsAt]! : slot, vector[slot]!)
+      const isPerNode = timeoutsAt >= 0 && slot >= timeoutsAt
+      const high = counterHigh(isPerNode ? timeoutsAt + to[slot - timeoutsAt]! : slot, vector[slot]!)
       this.high = (this.high + high) | 0
       this.low = (this.low + lowerHalf(high)) | 0
     }
@@ -180,20 +183,20 @@ class RenamedHashes {
       this.add(memories[index]!, vector[memoriesAt + index]!)
   }
 
-  private add(hashes: RenamedColumns, id: number): void {
-    hashes.upTo(id)
+  private add(hashes: RenamedHashTable, id: number): void {
+    hashes.fillUpTo(id)
     this.high = (this.high + hashes.high.items[id]!) | 0
     this.low = (this.low + hashes.low.items[id]!) | 0
   }
 }
 
-/** Hashes under other names, by number, found as far as they are asked for. */
-class RenamedColumns implements Hashes {
+/** A lazily filled table of renamed hashes, by id. */
+class RenamedHashTable implements Hashes {
   readonly high = new GrowingInts()
   readonly low = new GrowingInts()
-  private readonly hash: (id: number) => Lanes
+  private readonly hash: (id: number) => Hash64
 
-  constructor(hash: (id: number) => Lanes) {
+  constructor(hash: (id: number) => Hash64) {
     this.hash = hash
   }
 
@@ -201,7 +204,7 @@ class RenamedColumns implements Hashes {
     return this.high.bytes + this.low.bytes
   }
 
-  upTo(id: number): void {
+  fillUpTo(id: number): void {
     while (this.high.length <= id) {
       const { high, low } = this.hash(this.high.length)
       this.high.push(high)
@@ -211,13 +214,17 @@ class RenamedColumns implements Hashes {
 }
 
 // A value and the list of its shared objects are renamed together, so that the list refers into it.
-function renamedLocal(renaming: Renaming, local: LocalState): LocalState {
+function renameLocal(renaming: Renaming, local: LocalState): LocalState {
   const { node, state, timers, shared } = local
-  return { ...local, node: renaming.to[node]!, ...renaming.of({ state, timers, ...(shared && { shared }) }) }
+  return {
+    ...local,
+    node: renaming.to[node]!,
+    ...renaming.apply({ state, timers, ...(shared && { shared }) }),
+  }
 }
 
-function renamedEnvelope(renaming: Renaming, { from, to, message, shared }: Envelope): Envelope {
-  const contents = renaming.of({ message, ...(shared && { shared }) })
+function renameEnvelope(renaming: Renaming, { from, to, message, shared }: Envelope): Envelope {
+  const contents = renaming.apply({ message, ...(shared && { shared }) })
   return { from: renaming.to[from]!, to: renaming.to[to]!, ...contents }
 }
 
@@ -232,22 +239,25 @@ function findAsymmetricBound(
 }
 
 /** A property that only one of two transitions violates. */
-function findAsymmetricBreach(local: LocalStates, transition: number, other: number): string | null {
-  const names = [transition, other].flatMap((one) =>
-    local.consequences[one]!.breaches.map(({ property }) => property),
+function findAsymmetricViolation(local: LocalStates, transition: number, other: number): string | null {
+  const names = [transition, other].flatMap((item) =>
+    local.transitionEffects[item]!.violations.map(({ property }) => property),
   )
-  const name = names.find((one) => names.indexOf(one) === names.lastIndexOf(one))
+  const name = names.find((item) => names.indexOf(item) === names.lastIndexOf(item))
   return name === undefined ? null : `'${name}'`
 }
 
-/** @throws UsageError when nodes that are to be exchanged are not of one kind, with options that differ in names alone. */
-function requireAlike(renaming: Renaming, local: LocalStates): void {
+/**
+ * @throws UsageError unless symmetric nodes have the same kind, and the same options up to
+ *   renaming.
+ */
+function requireSameSetup(renaming: Renaming, local: LocalStates): void {
   for (const [node, target] of renaming.to.entries()) {
-    const spec = local.specOf(node)
-    const other = local.specOf(target)
-    // The order of a list of names is left to what handlers make of it.
-    const isAlike = equal(sortNames(renaming.of(spec.options)), sortNames(other.options))
-    if (spec.kind === other.kind && isAlike) continue
+    const spec = local.getSpec(node)
+    const other = local.getSpec(target)
+    // Ignore the order of name lists. If it matters, `requireEquivariance` will detect that.
+    const haveSameOptions = equal(sortNames(renaming.apply(spec.options)), sortNames(other.options))
+    if (spec.kind === other.kind && haveSameOptions) continue
     throw new UsageError(
       `Expected symmetry among nodes that are set up alike, but ${local.ids[node]} is ${spec.kind} with ${formatValue(spec.options)} and ${local.ids[target]} is ${other.kind} with ${formatValue(other.options)}; leave one of them out.`,
     )
@@ -264,9 +274,9 @@ function sortNames(value: unknown): unknown {
 }
 
 /**
- * Names must be all that nodes differ in: a node with another name has to do the same, under that name.
- * @returns The transition under the other names.
- * @throws UsageError where it does something else.
+ * Checks that renaming commutes with a transition: the renamed node must do the renamed thing.
+ * @returns The renamed transition.
+ * @throws UsageError if it behaves differently.
  */
 function requireEquivariance(
   renaming: Renaming,
@@ -280,17 +290,17 @@ function requireEquivariance(
       ? input
       : input % 2 === 0
         ? deliverInput(
-            local.envelopes.intern(renamedEnvelope(renaming, local.envelopes.values[input / 2]!), false),
+            local.envelopes.intern(renameEnvelope(renaming, local.envelopes.values[input / 2]!), false),
           )
-        : timeoutInput(local.timers.intern(renaming.of(local.timers.values[(input - 1) / 2]!)))
-  const was = local.locals.values[before]!
-  const other = local.transition(local.locals.intern(renamedLocal(renaming, was), false), renamedInput)
+        : timeoutInput(local.timers.intern(renaming.apply(local.timers.values[(input - 1) / 2]!)))
+  const source = local.locals.values[before]!
+  const other = local.transition(local.locals.intern(renameLocal(renaming, source), false), renamedInput)
   const next = local.locals.intern(
-    renamedLocal(renaming, local.locals.values[local.transitions.next(transition)]!),
+    renameLocal(renaming, local.locals.values[local.transitions.next(transition)]!),
     false,
   )
-  const sent = (one: number, rename: (envelope: Envelope) => Envelope) =>
-    local.consequences[one]!.sent.map((id) => local.envelopes.values[id]!)
+  const sent = (item: number, rename: (envelope: Envelope) => Envelope) =>
+    local.transitionEffects[item]!.sent.map((id) => local.envelopes.values[id]!)
       .map(rename)
       .map((envelope) => ({
         link: `${envelope.from}>${envelope.to}`,
@@ -302,10 +312,9 @@ function requireEquivariance(
       .join()
   const isSame =
     local.transitions.next(other) === next &&
-    sent(other, (envelope) => envelope) ===
-      sent(transition, (envelope) => renamedEnvelope(renaming, envelope))
+    sent(other, (envelope) => envelope) === sent(transition, (envelope) => renameEnvelope(renaming, envelope))
   if (isSame) return other
-  const [node, target] = [local.ids[was.node]!, local.ids[renaming.to[was.node]!]!]
+  const [node, target] = [local.ids[source.node]!, local.ids[renaming.to[source.node]!]!]
   throw new UsageError(
     `Expected nodes of a symmetry to do the same under each other's names, but what ${node} does on ${local.describeInput(input)} is not what ${target} does on ${local.describeInput(renamedInput)}; does a handler compare names, or go by their order? Then leave these nodes out of symmetry.`,
   )

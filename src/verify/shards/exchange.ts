@@ -1,71 +1,76 @@
+// The messages between the coordinator of a sharded breadth-first search and its shards.
+
 import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
-import type { Gift } from './gifts.ts'
-import type { Table } from './table.ts'
-import { isLess } from './visited.ts'
-import type { Waiting } from './waiting.ts'
+import type { WorkBatch } from './gifts.ts'
+import type { VisitedTable } from './table.ts'
+import { isFingerprintLess } from './visited.ts'
+import type { QueueSnapshot } from './waiting.ts'
 
 /**
- * A violation or a situation in the step to a state, of those of one depth that with the least fingerprint; of a
- * deadlock, the state is its own parent.
+ * A violation or reached target at the current depth. Per property, the one with the least
+ * fingerprint is reported. For a deadlock, the state is its own parent.
  */
-export interface Candidate extends Fingerprint {
+export interface CandidateFinding extends Fingerprint {
   readonly property: string
   readonly message: string
-  /** The state before the step, by its number, and its fingerprint; -1 of the beginning. */
+  /** The id and fingerprint of the state before the step; -1 for an initial state. */
   readonly parent: number
   readonly parentHigh: number
   readonly parentLow: number
   readonly stack?: string
 }
 
-/** What has been found out before the depth that is being expanded, by all shards. */
-export interface Known {
-  readonly shown: readonly string[]
+/** The properties that any shard has violated or reached at earlier depths. */
+export interface KnownFindings {
+  readonly violated: readonly string[]
   readonly reached: readonly string[]
 }
 
-/** The depth whose states are being found. */
-export interface Turn extends Known {
-  /** The least number that they have. */
+/** Starts the next level. */
+export interface LevelStart extends KnownFindings {
+  /** The lowest id of the states that will be found. */
   readonly levelStart: number
 }
 
-/** What a shard is told that joins a search: which it is, of so many, and where the search stands. */
-export interface Invitation {
+/** Sent to a shard that joins a search: its index, the shard count, and the search's position. */
+export interface JoinRequest {
   readonly index: number
   readonly count: number
-  readonly table: Table
-  readonly turn: Turn
+  readonly table: VisitedTable
+  readonly level: LevelStart
 }
 
-/** What goes on in shards: it yields what each is to do, takes what each answers, and comes to something. */
-export type Course<Result> = Generator<readonly Command[], Result, readonly Reply[]>
+/**
+ * A coordinator routine. It yields one command per shard, receives their replies, and returns a
+ * result.
+ */
+export type Coordination<Result> = Generator<readonly ShardCommand[], Result, readonly ShardReply[]>
 
-/** What a shard does in a round. */
-export interface Command {
-  /** A larger table, to which it moves its share of the visited states. */
-  readonly move: Table | null
-  /** It goes one step deeper. */
-  readonly turn: Turn | null
-  /** It leaves so many of the states that wait to another shard, or takes those of another. */
+/** A shard's work for one round. */
+export interface ShardCommand {
+  /** A larger table, into which the shard rehashes its share of the visited states. */
+  readonly rehashInto: VisitedTable | null
+  /** Advance to the next level. */
+  readonly level: LevelStart | null
+  /** Hand `count` queued states over to another shard, or accept states from one. */
   readonly give: { readonly to: number; readonly count: number } | null
-  readonly take: Gift | null
-  /** How many states it expands at most, and how many numbers it may take of a shared table. */
+  readonly take: WorkBatch | null
+  /** The most states to expand, and the most ids to allocate in a shared table. */
   readonly expand: number
   readonly allowance: number
-  /** Whether it tells of all states that wait. */
+  /** Whether to reply with all queued states, for a checkpoint. */
   readonly part: boolean
-  /** It takes in the layouts that others have met, and audits what it has searched. */
+  /** Import the other shards' layouts, and audit this shard's part of the search. */
   readonly audit: readonly LayoutBatch[] | null
 }
 
-/** How far a shard is. */
-export interface Reply {
-  readonly gift: Gift | null
-  /** It has stopped for want of room in the table. */
-  readonly isCramped: boolean
-  /** How many states of this depth wait to be expanded, and how many of the next. */
+/** A shard's status after a round. */
+export interface ShardReply {
+  readonly batch: WorkBatch | null
+  /** Whether it stopped because the table is full. */
+  readonly isTableFull: boolean
+  /** The number of queued states at this depth, and at the next. */
   readonly waiting: number
   readonly next: number
   readonly generated: number
@@ -74,17 +79,19 @@ export interface Reply {
   readonly ends: number
   readonly bytes: number
   readonly handlerRuns: number
-  readonly violations: readonly Candidate[]
-  readonly reached: readonly Candidate[]
-  readonly part: Waiting | null
-  /** Of an audit: its result, and the layouts that the other shards have not been sent yet. */
+  readonly violations: readonly CandidateFinding[]
+  readonly reached: readonly CandidateFinding[]
+  readonly part: QueueSnapshot | null
+  /** After an audit: its result, and the layouts not yet sent to the other shards. */
   readonly audit: (AuditResult & { readonly layouts: LayoutBatch }) | null
 }
 
-/** Which of two findings of one depth is told of: the same one, in whatever order they come. */
-export function isBefore(a: Candidate, b: Candidate): boolean {
-  if (a.high !== b.high || a.low !== b.low) return isLess(a.high, a.low, b.high, b.low)
-  // Words come last: under symmetry, the names in them depend on who came first.
+/**
+ * A total order on the findings of one depth, so that the reported one does not depend on timing.
+ */
+export function isBefore(a: CandidateFinding, b: CandidateFinding): boolean {
+  if (a.high !== b.high || a.low !== b.low) return isFingerprintLess(a.high, a.low, b.high, b.low)
+  // Compare messages last: under symmetry, the names in them depend on which state was found first.
   if (a.parent === b.parent) return a.message < b.message
-  return isLess(a.parentHigh, a.parentLow, b.parentHigh, b.parentLow)
+  return isFingerprintLess(a.parentHigh, a.parentLow, b.parentHigh, b.parentLow)
 }

@@ -1,7 +1,7 @@
-import { type Candidate, isBefore, type Known } from './exchange.ts'
+import { type CandidateFinding, isBefore, type KnownFindings } from './exchange.ts'
 
-/** Where something is found: in a state, by its fingerprint, or at the end of one; and the state that it came from. */
-export interface Whereabouts {
+/** The location of a finding: the fingerprint of its state, and that state's parent. */
+export interface FindingLocation {
   readonly keyHigh: number
   readonly keyLow: number
   readonly parent: number
@@ -10,82 +10,84 @@ export interface Whereabouts {
 }
 
 /**
- * What a part of a search finds in one depth, of each property or situation the one that is told of: that of the least
- * fingerprint, so that it does not depend on the order in which states come.
+ * One shard's findings at the current depth. Per property it keeps the one with the least
+ * fingerprint, so that the result does not depend on the order of expansion.
  */
-export class Findings {
+export class LevelFindings {
   /** By property. */
-  violations = new Map<string, Candidate>()
-  /** By situation or label. */
-  reached = new Map<string, Candidate>()
-  /** What was found in earlier depths, by anybody. */
-  private shown: ReadonlySet<string> = new Set()
-  private known: ReadonlySet<string> = new Set()
+  violations = new Map<string, CandidateFinding>()
+  /** By `sometimes` property. */
+  reached = new Map<string, CandidateFinding>()
+  /** The properties that any shard violated or reached at earlier depths. */
+  private violatedEarlier: ReadonlySet<string> = new Set()
+  private reachedEarlier: ReadonlySet<string> = new Set()
 
-  learn({ shown, reached }: Known): void {
-    this.shown = new Set(shown)
-    this.known = new Set(reached)
+  setKnown({ violated, reached }: KnownFindings): void {
+    this.violatedEarlier = new Set(violated)
+    this.reachedEarlier = new Set(reached)
   }
 
-  /** Takes in what was found in this depth before the search was parted. */
-  restore(violations: readonly Candidate[], reached: readonly Candidate[]): void {
+  /** Loads the findings of this depth from a checkpoint. */
+  restore(violations: readonly CandidateFinding[], reached: readonly CandidateFinding[]): void {
     for (const candidate of violations) keepBest(this.violations, candidate)
     for (const candidate of reached) keepBest(this.reached, candidate)
   }
 
-  /** Begins the next depth. */
-  turn(): void {
+  startNextLevel(): void {
     this.violations = new Map()
     this.reached = new Map()
   }
 
-  isShown(property: string): boolean {
-    return this.shown.has(property)
+  wasViolated(property: string): boolean {
+    return this.violatedEarlier.has(property)
   }
 
-  isKnown(situation: string): boolean {
-    return this.known.has(situation)
+  wasReached(target: string): boolean {
+    return this.reachedEarlier.has(target)
   }
 
-  /** Whether a violation found there would be told of. */
-  mayViolate(property: string, where: Whereabouts): boolean {
-    return mayBeTold(this.shown, this.violations, property, where)
+  /** Whether a violation at this location could be the reported one. */
+  mayViolate(property: string, location: FindingLocation): boolean {
+    return mayBeReported(this.violatedEarlier, this.violations, property, location)
   }
 
-  /** Whether a situation reached there would be told of. */
-  mayReach(situation: string, where: Whereabouts): boolean {
-    return mayBeTold(this.known, this.reached, situation, where)
+  /** Whether reaching a target at this location could be the reported finding. */
+  mayReach(target: string, location: FindingLocation): boolean {
+    return mayBeReported(this.reachedEarlier, this.reached, target, location)
   }
 
-  violated(property: string, where: Whereabouts, message: string, stack?: string): void {
-    if (!this.shown.has(property))
-      keepBest(this.violations, candidateOf(property, where, message || `${property} does not hold`, stack))
+  recordViolation(property: string, location: FindingLocation, message: string, stack?: string): void {
+    if (!this.violatedEarlier.has(property))
+      keepBest(
+        this.violations,
+        createCandidate(property, location, message || `${property} does not hold`, stack),
+      )
   }
 
-  reach(situation: string, where: Whereabouts): void {
-    keepBest(this.reached, candidateOf(situation, where, ''))
+  recordReached(target: string, location: FindingLocation): void {
+    keepBest(this.reached, createCandidate(target, location, ''))
   }
 }
 
-function mayBeTold(
-  told: ReadonlySet<string>,
-  candidates: ReadonlyMap<string, Candidate>,
+function mayBeReported(
+  reported: ReadonlySet<string>,
+  candidates: ReadonlyMap<string, CandidateFinding>,
   property: string,
-  { keyHigh, keyLow }: Whereabouts,
+  { keyHigh, keyLow }: FindingLocation,
 ): boolean {
   // Most of the time, nothing has been found of any property.
-  if (told.size === 0 && candidates.size === 0) return true
-  if (told.has(property)) return false
+  if (reported.size === 0 && candidates.size === 0) return true
+  if (reported.has(property)) return false
   const best = candidates.get(property)
   return best === undefined || keyHigh < best.high || (keyHigh === best.high && keyLow <= best.low)
 }
 
-function candidateOf(
+function createCandidate(
   property: string,
-  { keyHigh, keyLow, parent, parentHigh, parentLow }: Whereabouts,
+  { keyHigh, keyLow, parent, parentHigh, parentLow }: FindingLocation,
   message: string,
   stack?: string,
-): Candidate {
+): CandidateFinding {
   return {
     property,
     message,
@@ -98,7 +100,7 @@ function candidateOf(
   }
 }
 
-function keepBest(candidates: Map<string, Candidate>, candidate: Candidate): void {
+function keepBest(candidates: Map<string, CandidateFinding>, candidate: CandidateFinding): void {
   const best = candidates.get(candidate.property)
   if (best === undefined || isBefore(candidate, best)) candidates.set(candidate.property, candidate)
 }

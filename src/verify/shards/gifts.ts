@@ -1,34 +1,34 @@
 import type { Frontier } from '../order/frontier.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
-import { type Definitions, Glossary, Listener } from './portable-states.ts'
+import { type Definitions, IdExporter, IdImporter } from './portable-states.ts'
 
-/** States that one shard leaves to another to expand, as plain data. */
-export interface Gift {
+/** Queued states that one shard hands over to another, as plain data. */
+export interface WorkBatch {
   readonly from: number
-  /** What the numbers stand for that the receiver has not been told of before. */
+  /** The values of the sender's ids that the receiver has not seen before. */
   readonly definitions: Definitions
-  /** As a frontier has them. */
+  /** The states, in `Frontier`'s record format. */
   readonly records: Int32Array
 }
 
-/** What a shard has told each of the others of its numbers, and heard of theirs. */
-export class Gifts {
+/** Packs and unpacks work batches, with one id translation per peer shard. */
+export class WorkSharing {
   private readonly system: TransitionSystem
-  private readonly glossaries: Glossary[] = []
-  private readonly listeners: Listener[] = []
+  private readonly exporters: IdExporter[] = []
+  private readonly importers: IdImporter[] = []
 
   constructor(system: TransitionSystem) {
     this.system = system
   }
 
-  wrap(records: Int32Array, from: number, to: number): Gift {
-    const glossary = (this.glossaries[to] ??= new Glossary(this.system))
-    return { from, definitions: glossary.explain([records]), records }
+  pack(records: Int32Array, from: number, to: number): WorkBatch {
+    const exporter = (this.exporters[to] ??= new IdExporter(this.system))
+    return { from, definitions: exporter.exportDefinitions([records]), records }
   }
 
-  unwrap({ from, definitions, records }: Gift, into: Frontier): void {
-    const listener = (this.listeners[from] ??= new Listener(this.system))
-    listener.learn(definitions)
-    listener.read(records, into)
+  unpack({ from, definitions, records }: WorkBatch, into: Frontier): void {
+    const importer = (this.importers[from] ??= new IdImporter(this.system))
+    importer.importDefinitions(definitions)
+    importer.importRecords(records, into)
   }
 }

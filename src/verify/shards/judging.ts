@@ -1,66 +1,66 @@
-import type { JudgedSystem } from '../states/judged-system.ts'
+import type { CheckedModel } from '../states/judged-system.ts'
 import {
-  type Prospects,
-  prospectLength,
-  prospectNodeAt,
-  prospectNumberAt,
-  prospectPlaceAt,
+  type SuccessorBatch,
+  successorIdAt,
+  successorNodeAt,
+  successorStride,
+  successorVectorAt,
 } from '../states/prospects.ts'
-import type { Findings } from './findings.ts'
-import type { Position } from './position.ts'
+import type { LevelFindings } from './findings.ts'
+import type { SearchPosition } from './position.ts'
 
-/** Judges new states: what properties and situations say of each is among the findings of its depth. */
-export class Judging {
-  private readonly judged: JudgedSystem
-  private readonly findings: Findings
-  private readonly position: Position
+/** Checks invariants and `sometimes` targets on new states, and records the findings. */
+export class StateChecker {
+  private readonly model: CheckedModel
+  private readonly findings: LevelFindings
+  private readonly position: SearchPosition
 
-  constructor(judged: JudgedSystem, findings: Findings, position: Position) {
-    this.judged = judged
+  constructor(model: CheckedModel, findings: LevelFindings, position: SearchPosition) {
+    this.model = model
     this.findings = findings
     this.position = position
   }
 
   /**
-   * Judges the state that the search has come to by a change of `changed`, or -1 for any; its vector stands in `vectors`
-   * at a place. False where the search is not to go any further.
+   * Checks the state whose vector is in `vectors` at `offset`. `changed` is the node that changed,
+   * or -1 for any. Returns false if the state is outside the `within` constraint.
    */
-  admits(vectors: Int32Array, changed: number, place: number): boolean {
-    const { judged, findings, position } = this
-    for (const property of judged.always) {
+  checkState(vectors: Int32Array, changed: number, offset: number): boolean {
+    const { model, findings, position } = this
+    for (const property of model.invariants) {
       if (!findings.mayViolate(property.name, position)) continue
-      const sentence = property.violation(vectors, changed, place)
-      if (sentence !== null) findings.violated(property.name, position, sentence)
+      const message = property.check(vectors, changed, offset)
+      if (message !== null) findings.recordViolation(property.name, position, message)
     }
-    const { within } = judged
-    if (within !== null && within.violation(vectors, changed, place) !== null) return false
-    for (const situation of judged.situations)
-      if (findings.mayReach(situation.name, position) && situation.violation(vectors, -1, place) === null)
-        findings.reach(situation.name, position)
+    const { within } = model
+    if (within !== null && within.check(vectors, changed, offset) !== null) return false
+    for (const target of model.reachTargets)
+      if (findings.mayReach(target.name, position) && target.check(vectors, -1, offset) === null)
+        findings.recordReached(target.name, position)
     return true
   }
 
-  /** Judges the states that prospects have led to, with their vectors in `vectors`. */
-  judgeAll(prospects: Prospects, vectors: Int32Array): void {
-    const { judged, findings, position } = this
-    const { items, end } = prospects
-    for (const property of judged.always) {
-      for (let at = 0; ; at += prospectLength) {
-        at = property.nextUnasked(prospects, at, vectors)
-        if (at >= end) break
-        position.comeTo(items[at + prospectNumberAt]!)
+  /** Checks a batch of new states, whose vectors are in `vectors`. */
+  checkBatch(batch: SuccessorBatch, vectors: Int32Array): void {
+    const { model, findings, position } = this
+    const { items, end } = batch
+    for (const property of model.invariants) {
+      for (let row = 0; ; row += successorStride) {
+        row = property.findUncached(batch, row, vectors)
+        if (row >= end) break
+        position.moveToSuccessor(items[row + successorIdAt]!)
         if (!findings.mayViolate(property.name, position)) continue
-        const place = items[at + prospectPlaceAt]!
-        const sentence = property.violation(vectors, items[at + prospectNodeAt]!, place)
-        if (sentence !== null) findings.violated(property.name, position, sentence)
+        const offset = items[row + successorVectorAt]!
+        const message = property.check(vectors, items[row + successorNodeAt]!, offset)
+        if (message !== null) findings.recordViolation(property.name, position, message)
       }
     }
-    for (const situation of judged.situations)
-      for (let at = 0; at < end; at += prospectLength) {
-        position.comeTo(items[at + prospectNumberAt]!)
-        if (!findings.mayReach(situation.name, position)) continue
-        if (situation.violation(vectors, -1, items[at + prospectPlaceAt]!) === null)
-          findings.reach(situation.name, position)
+    for (const target of model.reachTargets)
+      for (let row = 0; row < end; row += successorStride) {
+        position.moveToSuccessor(items[row + successorIdAt]!)
+        if (!findings.mayReach(target.name, position)) continue
+        if (target.check(vectors, -1, items[row + successorVectorAt]!) === null)
+          findings.recordReached(target.name, position)
       }
   }
 }

@@ -1,122 +1,131 @@
 import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
-import type { LayoutBatch, Unsound } from '../audit/audit.ts'
+import type { LayoutBatch, UnsoundReduction } from '../audit/audit.ts'
 import type { Gap } from '../audit/gaps.ts'
-import { type Exhausted, isEnough, isOutOfMemory } from '../ending.ts'
+import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from '../ending.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import type { VerifyProgress } from '../progress.ts'
-import { type Candidate, type Course, type Invitation, isBefore, type Known, type Reply } from './exchange.ts'
-import { Rounds } from './rounds.ts'
+import {
+  type CandidateFinding,
+  type Coordination,
+  isBefore,
+  type JoinRequest,
+  type KnownFindings,
+  type ShardReply,
+} from './exchange.ts'
+import { RoundScheduler } from './rounds.ts'
 import type { Shard } from './shard.ts'
-import { columnsOf, type ShardPart } from './shard-part.ts'
+import { exportVisited, type SearchSnapshot } from './shard-part.ts'
 import type { SharedMemory } from './table.ts'
 
-/** A property that was violated, or a situation that was reached. */
+/** A violation or a reached `sometimes` target. */
 export interface Finding {
   readonly property: string
   readonly message: string
-  /** After how many steps. */
+  /** The number of steps from the initial state. */
   readonly depth: number
-  /** The states on a shortest way to it, from the first on. */
+  /** A shortest path to it, starting at an initial state. */
   readonly states: readonly Fingerprint[]
   readonly stack?: string
 }
 
-/** What is counted and found, as plain data. */
+/** The coordinator's counts and findings, as stored in a checkpoint. */
 export interface SavedLevels {
   readonly violations: readonly Finding[]
   readonly reached: readonly Finding[]
   readonly generated: number
-  /** Left out by versions that did not count them. */
+  /** Absent in older checkpoints. */
   readonly unchanged?: number | null
   readonly states: number
   readonly queued: number
   readonly ends: number
   readonly handlerRuns: number
   readonly depth: number
-  /** How many steps away the states are that are being found. */
+  /** The depth of the states being found. */
   readonly level: number
-  /** Whether they all are found. */
+  /** Whether all states at that depth have been found. */
   readonly isLevelDone: boolean
   readonly levels: readonly number[]
-  /** The layouts that have been met; absent in older checkpoints. */
+  /** The layouts seen; absent in older checkpoints. */
   readonly layouts?: LayoutBatch
   /** Absent in older checkpoints. */
   readonly gaps?: readonly Gap[]
 }
 
 /**
- * The course of a breadth-first search over shards: all of them expand the states of one depth, round by round, before
- * any goes deeper. So a depth is looked at to its end, and what is counted and found there does not depend on how many
- * shards there are.
+ * Coordinates a level-synchronous breadth-first search. All shards finish one depth, in several
+ * rounds, before any goes deeper. Counts and findings therefore do not depend on the number of
+ * shards.
  */
-export class Levels {
+export class LevelCoordinator {
   readonly violations: Finding[] = []
   readonly reached: Finding[] = []
-  /** How many steps were looked at, the beginning included. */
+  /** The number of transitions examined, including those into initial states. */
   generated = 0
-  /** How many of them lead back to where they are taken from; `null` when that is not known. */
+  /** How many of those are self-loops; `null` if unknown. */
   unchanged: number | null = 0
   states = 0
-  /** How many states wait to be expanded. */
+  /** The number of states waiting to be expanded. */
   queued = 0
-  /** How many steps the farthest state is away. */
+  /** The greatest depth reached. */
   depth = 0
-  /** How many states have no other next one than themselves. */
+  /** The number of terminal states. */
   ends = 0
   bytes = 0
   handlerRuns = 0
-  exhausted: Exhausted | null = null
+  exhausted: ExhaustedBound | null = null
   /** A reduction that the audit at the end of the search found invalid. */
-  unsound: Unsound | null = null
-  /** What the search or its audit has left out. */
+  unsound: UnsoundReduction | null = null
+  /** The cases that the search or its audit did not cover. */
   readonly gaps = new Set<Gap>()
-  /** How many states each shard expands in a round; it makes no difference to what is counted and found. */
-  pace = 1024
+  /** The most states that a shard expands per round. It does not affect the results. */
+  statesPerRound = 1024
 
   private readonly bounds: VerifyBounds
   private readonly expected: ReadonlySet<string>
-  /** How many steps away the states are that are found now. */
+  /** The depth of the states being found. */
   private level = 0
-  /** All that is so many steps away has been found. */
+  /** Whether all states at that depth have been found. */
   private isLevelDone = false
-  /** By number of steps, how many states are so far away. */
-  private readonly sizes: number[] = []
+  /** The number of states at each depth. */
+  private readonly levelSizes: number[] = []
   private isPaused = false
-  /** What was counted before the shards began to count. */
-  private before: Pick<Levels, 'generated' | 'unchanged' | 'ends' | 'handlerRuns'> = {
+  /** The counts from the checkpoint that this search resumed. */
+  private restoredCounts: Pick<LevelCoordinator, 'generated' | 'unchanged' | 'ends' | 'handlerRuns'> = {
     generated: 0,
     unchanged: 0,
     ends: 0,
     handlerRuns: 0,
   }
-  private readonly first: Shard
-  private readonly shards: Rounds
-  /** What shards last said of this level. */
-  private candidates: { readonly violations: readonly Candidate[]; readonly reached: readonly Candidate[] } =
-    {
-      violations: [],
-      reached: [],
-    }
+  private readonly firstShard: Shard
+  private readonly scheduler: RoundScheduler
+  /** The findings in the shards' latest replies. */
+  private candidates: {
+    readonly violations: readonly CandidateFinding[]
+    readonly reached: readonly CandidateFinding[]
+  } = {
+    violations: [],
+    reached: [],
+  }
 
   /**
-   * @param expected the properties that are declared to be violated
-   * @param first the shard of this thread
+   * @param expected the properties that are expected to be violated
+   * @param firstShard the shard on this thread
    */
-  constructor(bounds: VerifyBounds, expected: ReadonlySet<string>, first: Shard) {
-    this.first = first
-    this.shards = new Rounds(first.visited)
+  constructor(bounds: VerifyBounds, expected: ReadonlySet<string>, firstShard: Shard) {
+    this.firstShard = firstShard
+    this.scheduler = new RoundScheduler(firstShard.visited)
     this.bounds = bounds
     this.expected = expected
   }
 
   get progress(): VerifyProgress {
-    const { generated, unchanged, states, queued, depth, bytes, sizes } = this
-    return { generated, unchanged, states, queued, depth, bytes, walks: null, levels: sizes }
+    const { generated, unchanged, states, queued, depth, bytes, levelSizes } = this
+    return { generated, unchanged, states, queued, depth, bytes, walks: null, levels: levelSizes }
   }
 
-  /** What has been found out before the depth that is being expanded. */
-  private get known(): Known {
-    return { shown: namesOf(this.violations), reached: namesOf(this.reached) }
+  /** The properties violated or reached at earlier depths. */
+  private get known(): KnownFindings {
+    return { violated: listNames(this.violations), reached: listNames(this.reached) }
   }
 
   /** Ends the search after this round. */
@@ -124,58 +133,62 @@ export class Levels {
     this.exhausted ??= reason
   }
 
-  /** Interrupts the search after this round; it goes on with the next call of `rounds`. */
+  /** Pauses the search after this round. Call `rounds` again to resume it. */
   pause(): void {
     this.isPaused = true
   }
 
-  /** Yields what each shard is to do, and takes what came of it, until the search is over; false if it is only paused. */
-  *rounds(): Course<boolean> {
+  /** Runs the search. Returns true when it is over, or false if it was paused. */
+  *rounds(): Coordination<boolean> {
     this.isPaused = false
     for (;;) {
       if ((this.isLevelDone && this.isOver()) || this.exhausted !== null) {
-        const { unsound, gaps } = yield* this.shards.audit(this.exhausted !== null)
+        const { unsound, gaps } = yield* this.scheduler.audit(this.exhausted !== null)
         this.unsound = unsound
         for (const gap of gaps) this.gaps.add(gap)
         return true
       }
       if (this.isPaused) return false
-      const turn = this.isLevelDone ? { ...this.known, levelStart: this.first.visited.taken } : null
+      const level = this.isLevelDone ? { ...this.known, levelStart: this.firstShard.visited.allocated } : null
       if (this.isLevelDone) this.level++
       this.isLevelDone = false
-      this.add(yield* this.shards.expand(turn, this.pace))
+      this.aggregate(yield* this.scheduler.expand(level, this.statesPerRound))
       if (!this.isLevelDone && isOutOfMemory(this.bounds, this.bytes)) this.exhausted ??= 'memory'
     }
   }
 
-  /** Lets so many others join a search that is paused, and that the first shard has had to itself. */
-  invite(others: number, memory: SharedMemory): readonly Invitation[] {
+  /** Creates the requests with which `others` more shards join a paused single-shard search. */
+  invite(others: number, memory: SharedMemory): readonly JoinRequest[] {
     const count = 1 + others
-    const table = this.shards.share(count, memory)
-    const turn = { ...this.known, levelStart: this.first.visited.levelStart }
-    this.first.count = count
-    return Array.from({ length: others }, (_, other) => ({ index: other + 1, count, table, turn }))
+    const table = this.scheduler.share(count, memory)
+    const level = { ...this.known, levelStart: this.firstShard.visited.levelStart }
+    this.firstShard.shardCount = count
+    return Array.from({ length: others }, (_, other) => ({ index: other + 1, count, table, level }))
   }
 
-  /** What the shards hold, from which a search can go on. */
-  *part(): Course<ShardPart> {
-    const replies = yield* this.shards.tell(() => ({ part: true }))
-    this.add(replies)
-    return { ...columnsOf(this.first.visited), waiting: replies.map(({ part }) => part!), ...this.candidates }
+  /** Collects the visited and queued states of all shards, for a checkpoint. */
+  *snapshot(): Coordination<SearchSnapshot> {
+    const replies = yield* this.scheduler.broadcast(() => ({ part: true }))
+    this.aggregate(replies)
+    return {
+      ...exportVisited(this.firstShard.visited),
+      waiting: replies.map(({ part }) => part!),
+      ...this.candidates,
+    }
   }
 
-  /** What is violated; of a search that has ended early, also what was found of the depth that it was at. */
-  findings(): readonly Finding[] {
-    if (!this.isLevelDone) this.conclude()
+  /** Returns the violations, including those of an unfinished level if the search ended early. */
+  listViolations(): readonly Finding[] {
+    if (!this.isLevelDone) this.reportLevelFindings()
     return this.violations
   }
 
-  /** All that is counted and found, to go on from later. */
+  /** Returns the counts and findings, for a checkpoint. */
   save(): SavedLevels {
     const { generated, unchanged, states, queued, ends, handlerRuns, depth, level, isLevelDone } = this
     const [violations, reached] = [[...this.violations], [...this.reached]]
-    const levels = [...this.sizes]
-    const { local } = this.first.system
+    const levels = [...this.levelSizes]
+    const { local } = this.firstShard.system
     return {
       violations,
       reached,
@@ -190,12 +203,12 @@ export class Levels {
       isLevelDone,
       levels,
       layouts: { locals: [...local.locals.layouts.all], envelopes: [...local.envelopes.layouts.all] },
-      gaps: [...new Set([...this.gaps, ...this.first.audit.gaps])],
+      gaps: [...new Set([...this.gaps, ...this.firstShard.audit.gaps])],
     }
   }
 
-  /** Goes on from there, with a first shard that begins to count anew. */
-  restore(saved: SavedLevels, parts: readonly ShardPart[]): void {
+  /** Resumes from a checkpoint. The first shard counts from zero. */
+  restore(saved: SavedLevels, parts: readonly SearchSnapshot[]): void {
     this.violations.splice(0, this.violations.length, ...saved.violations)
     this.reached.splice(0, this.reached.length, ...saved.reached)
     const {
@@ -209,8 +222,8 @@ export class Levels {
       level,
       isLevelDone,
     } = saved
-    this.sizes.splice(0, this.sizes.length, ...saved.levels)
-    this.before = { generated, unchanged, ends, handlerRuns }
+    this.levelSizes.splice(0, this.levelSizes.length, ...saved.levels)
+    this.restoredCounts = { generated, unchanged, ends, handlerRuns }
     this.generated = generated
     this.unchanged = unchanged
     this.states = states
@@ -222,21 +235,23 @@ export class Levels {
     this.isLevelDone = isLevelDone
     for (const gap of saved.gaps ?? []) this.gaps.add(gap)
     this.gaps.add('resumed')
-    if (saved.layouts !== undefined) this.first.audit.importLayouts(saved.layouts)
-    this.first.restore(parts, this.known)
+    if (saved.layouts !== undefined) this.firstShard.audit.importLayouts(saved.layouts)
+    this.firstShard.restore(parts, this.known)
   }
 
-  /** Counts, and concludes the depth as soon as all that is so many steps away has been found. */
-  private add(replies: readonly Reply[]): void {
-    const sum = (part: (reply: Reply) => number) => replies.reduce((all, reply) => all + part(reply), 0)
-    const { before } = this
-    this.generated = before.generated + sum(({ generated }) => generated)
-    this.unchanged = before.unchanged === null ? null : before.unchanged + sum(({ unchanged }) => unchanged)
+  /** Sums the shards' counts, and finishes the level once all its states have been found. */
+  private aggregate(replies: readonly ShardReply[]): void {
+    const sum = (select: (reply: ShardReply) => number) =>
+      replies.reduce((all, reply) => all + select(reply), 0)
+    const { restoredCounts } = this
+    this.generated = restoredCounts.generated + sum(({ generated }) => generated)
+    this.unchanged =
+      restoredCounts.unchanged === null ? null : restoredCounts.unchanged + sum(({ unchanged }) => unchanged)
     this.states = sum(({ states }) => states)
     this.queued = sum(({ waiting, next }) => waiting + next)
-    this.ends = before.ends + sum(({ ends }) => ends)
-    this.bytes = this.first.visited.bytes + sum(({ bytes }) => bytes)
-    this.handlerRuns = before.handlerRuns + sum(({ handlerRuns }) => handlerRuns)
+    this.ends = restoredCounts.ends + sum(({ ends }) => ends)
+    this.bytes = this.firstShard.visited.bytes + sum(({ bytes }) => bytes)
+    this.handlerRuns = restoredCounts.handlerRuns + sum(({ handlerRuns }) => handlerRuns)
     if (replies.some(({ next }) => next > 0)) this.depth = this.level
     this.candidates = {
       violations: replies.flatMap(({ violations }) => violations),
@@ -244,31 +259,31 @@ export class Levels {
     }
     if (this.isLevelDone || replies.some(({ waiting }) => waiting > 0)) return
     this.isLevelDone = true
-    if (this.queued > 0) this.sizes.push(this.queued)
-    this.conclude()
+    if (this.queued > 0) this.levelSizes.push(this.queued)
+    this.reportLevelFindings()
   }
 
-  /** What this depth has shown. */
-  private conclude(): void {
+  /** Turns this level's best candidates into findings with traces. */
+  private reportLevelFindings(): void {
     const { violations, reached } = this.candidates
     for (const [candidates, findings] of [
-      [best(violations), this.violations],
-      [best(reached), this.reached],
+      [pickBestPerProperty(violations), this.violations],
+      [pickBestPerProperty(reached), this.reached],
     ] as const)
       for (const candidate of candidates) {
         const { property, message, stack } = candidate
-        const states = this.first.wayTo(candidate)
+        const states = this.firstShard.traceTo(candidate)
         const depth = states.length - 1
         findings.push({ property, message, depth, states, ...(stack !== undefined && { stack }) })
       }
   }
 
-  /** Whether all has been seen, or enough, or a bound is reached. */
+  /** Whether the state space is exhausted, the verdict is certain, or a bound is reached. */
   private isOver(): boolean {
-    const isAll = this.queued === 0 || isEnough(this.violations, this.expected)
-    if (isAll) this.exhausted = null
+    const isFinished = this.queued === 0 || isVerdictCertain(this.violations, this.expected)
+    if (isFinished) this.exhausted = null
     else this.checkBounds()
-    return isAll || this.exhausted !== null
+    return isFinished || this.exhausted !== null
   }
 
   private checkBounds(): void {
@@ -279,16 +294,16 @@ export class Levels {
   }
 }
 
-/** Of each property, that which is told of. */
-function best(candidates: readonly Candidate[]): readonly Candidate[] {
-  const told = new Map<string, Candidate>()
+/** Returns the candidate to report for each property, sorted by name. */
+function pickBestPerProperty(candidates: readonly CandidateFinding[]): readonly CandidateFinding[] {
+  const bestByProperty = new Map<string, CandidateFinding>()
   for (const candidate of candidates) {
-    const other = told.get(candidate.property)
-    if (other === undefined || isBefore(candidate, other)) told.set(candidate.property, candidate)
+    const other = bestByProperty.get(candidate.property)
+    if (other === undefined || isBefore(candidate, other)) bestByProperty.set(candidate.property, candidate)
   }
-  return [...told.values()].sort((a, b) => (a.property < b.property ? -1 : 1))
+  return [...bestByProperty.values()].sort((a, b) => (a.property < b.property ? -1 : 1))
 }
 
-function namesOf(findings: readonly Finding[]): readonly string[] {
+function listNames(findings: readonly Finding[]): readonly string[] {
   return findings.map(({ property }) => property)
 }

@@ -1,3 +1,7 @@
+// Translates state vectors between searches. Each thread interns values in its own order, so a
+// vector's ids mean nothing elsewhere. The sender attaches each id's value once, and the receiver
+// interns it and maps the id.
+
 import { findUnsupported, isBuffer } from '../../data/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type Frontier, frontierHeader } from '../order/frontier.ts'
@@ -8,36 +12,36 @@ import type { Envelope, LocalState } from '../states/local-state.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**
- * What the numbers in vectors stand for, as plain data that another process can read: for each kind (local states,
- * envelopes, configurations, what each property remembers, what clients saw) the numbers and, beside them, their values.
+ * The values behind ids, as plain data for another thread or process. There is one entry per table:
+ * local states, envelopes, configurations, each property memory, client histories and timers.
  */
 export type Definitions = readonly {
   readonly numbers: readonly number[]
   readonly values: readonly unknown[]
 }[]
 
-/** A configuration in the numbers of the search that tells of it: the node's state, then the messages that wait. */
+/** A configuration in the sender's ids: the local state, then the pending messages. */
 type PortableConfiguration = readonly number[]
 
-/** Values of one kind, which each search numbers in its own way. */
-interface Kind {
+/** One table of interned values. */
+interface IdTable {
   readonly size: number
   value(number: number): unknown
-  /** The number of a value in this search, as told in the numbers of another. */
-  id(value: unknown, teller: Listener): number
+  /** Interns a value, using `importer` to translate the sender's ids within it. */
+  id(value: unknown, importer: IdImporter): number
 }
 
-/** The kinds of what a search numbers, timers being the last, in an order that every search of a scenario shares. */
-function kindsOf({ local, configurations, memories, histories }: TransitionSystem): readonly Kind[] {
+/** Lists the tables in an order that all searches of a scenario share. Timers come last. */
+function listTables({ local, configurations, memories, histories }: TransitionSystem): readonly IdTable[] {
   const interned = <Value>(
     values: readonly Value[],
     id: (value: Value) => number,
-    where?: (value: Value) => string,
-  ): Kind => ({
+    describeSource?: (value: Value) => string,
+  ): IdTable => ({
     get size() {
       return values.length
     },
-    value: (number) => (where ? requirePortable(values[number]!, where) : values[number]),
+    value: (number) => (describeSource ? requirePortable(values[number]!, describeSource) : values[number]),
     id: (value) => id(value as Value),
   })
   return [
@@ -56,21 +60,21 @@ function kindsOf({ local, configurations, memories, histories }: TransitionSyste
         return configurations.size
       },
       value: (number): PortableConfiguration => [
-        configurations.localOf(number),
-        ...configurations.messagesOf(number),
+        configurations.getLocal(number),
+        ...configurations.getMessages(number),
       ],
-      id(value, teller) {
+      id(value, importer) {
         const [state, ...messages] = value as PortableConfiguration
-        return configurations.of(
-          teller.local(state!),
-          messages.map((envelope) => teller.envelope(envelope)),
+        return configurations.internWith(
+          importer.local(state!),
+          messages.map((envelope) => importer.envelope(envelope)),
         )
       },
     },
     ...memories.map((memory) =>
       interned(
         memory.values.values,
-        (value: object) => memory.id(value),
+        (value: object) => memory.internByKey(value),
         () => `the memory of '${memory.name}'`,
       ),
     ),
@@ -82,134 +86,141 @@ function kindsOf({ local, configurations, memories, histories }: TransitionSyste
 }
 
 /** @throws UsageError for a `Buffer`, which would arrive as a `Uint8Array` and behave differently. */
-function requirePortable<Value>(value: Value, where: (value: Value) => string): Value {
+function requirePortable<Value>(value: Value, describeSource: (value: Value) => string): Value {
   const found = findUnsupported(value, (part, kind) =>
     kind === 'binary' && isBuffer(part as object) ? 'a Buffer' : null,
   )
   if (found === null) return value
   throw new UsageError(
-    `Expected data that can move between threads and into checkpoints in ${where(value)}, got a Buffer at ${found.path}; use a Uint8Array, or one thread (--jobs 1) without a checkpoint.`,
+    `Expected data that can move between threads and into checkpoints in ${describeSource(value)}, got a Buffer at ${found.path}; use a Uint8Array, or one thread (--jobs 1) without a checkpoint.`,
   )
 }
 
-/** The first kinds. */
-const locals = 0
-const envelopes = 1
-const configurationsKind = 2
-const others = 3
+/** Indices into the list of tables. */
+const localsTable = 0
+const envelopesTable = 1
+const configurationsTable = 2
+const firstMemoryTable = 3
 
-/** By slot of a vector, the kind of what its number stands for; -1 for what is a number itself. */
-function kindsOfSlots({ local, memoriesAt, memories, historyAt, length }: TransitionSystem): Int32Array {
-  const kinds = new Int32Array(length).fill(-1)
-  kinds.fill(configurationsKind, 0, local.ids.length)
-  for (const index of memories.keys()) kinds[memoriesAt + index] = others + index
-  if (historyAt >= 0) kinds[historyAt] = others + memories.length
-  return kinds
+/** Returns the table of each vector slot, or -1 for a slot that holds a plain counter. */
+function mapSlotsToTables({ local, memoriesAt, memories, historyAt, length }: TransitionSystem): Int32Array {
+  const slotTables = new Int32Array(length).fill(-1)
+  slotTables.fill(configurationsTable, 0, local.ids.length)
+  for (const index of memories.keys()) slotTables[memoriesAt + index] = firstMemoryTable + index
+  if (historyAt >= 0) slotTables[historyAt] = firstMemoryTable + memories.length
+  return slotTables
 }
 
-/** Tells another search what numbers stand for: each one once. */
-export class Glossary {
+/** Sends another search the value of each id, once. */
+export class IdExporter {
   private readonly configurations: Configurations
-  private readonly kinds: readonly Kind[]
+  private readonly tables: readonly IdTable[]
   private readonly slots: Int32Array
-  /** By kind and number, 1 if it was told. */
-  private readonly told: readonly GrowingInts[]
+  /** Per table and id, 1 if it has been sent. */
+  private readonly sent: readonly GrowingInts[]
 
   constructor(system: TransitionSystem) {
     this.configurations = system.configurations
-    this.kinds = kindsOf(system)
-    this.slots = kindsOfSlots(system)
-    this.told = this.kinds.map(() => new GrowingInts())
+    this.tables = listTables(system)
+    this.slots = mapSlotsToTables(system)
+    this.sent = this.tables.map(() => new GrowingInts())
   }
 
-  /** What has not been told yet of the numbers in states, as frontiers have them, and of all timers. */
-  explain(frontiers: readonly Int32Array[]): Definitions {
-    const { configurations, kinds, slots, told } = this
-    for (const [kind, { size }] of kinds.entries()) told[kind]!.grow(size)
-    const news = kinds.map((): number[] => [])
+  /** Returns the unsent definitions of the ids in the given frontier records, and of all timers. */
+  exportDefinitions(frontiers: readonly Int32Array[]): Definitions {
+    const { configurations, tables, slots, sent } = this
+    for (const [table, { size }] of tables.entries()) sent[table]!.grow(size)
+    const newIds = tables.map((): number[] => [])
     for (const records of frontiers)
-      for (const [slot, kind] of slots.entries())
-        if (kind >= 0)
-          mention(records, frontierHeader + slot, frontierHeader + slots.length, told[kind]!, news[kind]!)
-    const made = news[configurationsKind]!
-    const states = new Int32Array(made.map((number) => configurations.localOf(number)))
-    mention(states, 0, 1, told[locals]!, news[locals]!)
-    for (const number of made)
-      mention(configurations.messagesOf(number), 0, 1, told[envelopes]!, news[envelopes]!)
-    const timers = Int32Array.from({ length: kinds.at(-1)!.size }, (_, timer) => timer)
-    mention(timers, 0, 1, told.at(-1)!, news.at(-1)!)
-    return news.map((numbers, kind) => ({
+      for (const [slot, table] of slots.entries())
+        if (table >= 0)
+          collectUnsent(
+            records,
+            frontierHeader + slot,
+            frontierHeader + slots.length,
+            sent[table]!,
+            newIds[table]!,
+          )
+    const newConfigurations = newIds[configurationsTable]!
+    const states = new Int32Array(newConfigurations.map((number) => configurations.getLocal(number)))
+    collectUnsent(states, 0, 1, sent[localsTable]!, newIds[localsTable]!)
+    for (const number of newConfigurations)
+      collectUnsent(configurations.getMessages(number), 0, 1, sent[envelopesTable]!, newIds[envelopesTable]!)
+    const timers = Int32Array.from({ length: tables.at(-1)!.size }, (_, timer) => timer)
+    collectUnsent(timers, 0, 1, sent.at(-1)!, newIds.at(-1)!)
+    return newIds.map((numbers, table) => ({
       numbers,
-      values: numbers.map((number) => kinds[kind]!.value(number)),
+      values: numbers.map((number) => tables[table]!.value(number)),
     }))
   }
 }
 
-/** Of numbers that stand at a distance from each other, adds those to `news` that were not told. */
-function mention(
+/** Adds the unsent ids among every `stride`th entry to `newIds`, and marks them as sent. */
+function collectUnsent(
   numbers: Int32Array,
   first: number,
-  distance: number,
-  { items: told }: GrowingInts,
-  news: number[],
+  stride: number,
+  { items: sent }: GrowingInts,
+  newIds: number[],
 ): void {
-  for (let at = first; at < numbers.length; at += distance) {
-    const number = numbers[at]!
-    if (told[number] === 1) continue
-    told[number] = 1
-    news.push(number)
+  for (let offset = first; offset < numbers.length; offset += stride) {
+    const number = numbers[offset]!
+    if (sent[number] === 1) continue
+    sent[number] = 1
+    newIds.push(number)
   }
 }
 
-/** Reads vectors whose numbers are those of another search. */
-export class Listener {
-  private readonly kinds: readonly Kind[]
+/** Translates another search's ids to local ones. */
+export class IdImporter {
+  private readonly tables: readonly IdTable[]
   private readonly slots: Int32Array
-  /** By kind and the other's number, the number here. */
-  private readonly here: Int32Array[]
+  /** Per table, maps the sender's ids to local ids. */
+  private readonly localIds: Int32Array[]
 
   constructor(system: TransitionSystem) {
-    this.kinds = kindsOf(system)
-    this.slots = kindsOfSlots(system)
-    this.here = this.kinds.map(() => new Int32Array(1024))
+    this.tables = listTables(system)
+    this.slots = mapSlotsToTables(system)
+    this.localIds = this.tables.map(() => new Int32Array(1024))
   }
 
-  learn(definitions: Definitions): void {
-    for (const [kind, { numbers, values }] of definitions.entries())
+  importDefinitions(definitions: Definitions): void {
+    for (const [table, { numbers, values }] of definitions.entries())
       for (const [index, number] of numbers.entries()) {
-        const here = this.here[kind]!
-        if (number >= here.length) {
-          this.here[kind] = new Int32Array(2 * number)
-          this.here[kind].set(here)
+        const localIds = this.localIds[table]!
+        if (number >= localIds.length) {
+          this.localIds[table] = new Int32Array(2 * number)
+          this.localIds[table].set(localIds)
         }
-        this.here[kind]![number] = this.kinds[kind]!.id(values[index], this)
+        this.localIds[table]![number] = this.tables[table]!.id(values[index], this)
       }
   }
 
-  /** The number here of a node's state. */
+  /** Translates a local state id. */
   local(number: number): number {
-    return this.here[locals]![number]!
+    return this.localIds[localsTable]![number]!
   }
 
-  /** The number here of a message. */
+  /** Translates a message id. */
   envelope(number: number): number {
-    return this.here[envelopes]![number]!
+    return this.localIds[envelopesTable]![number]!
   }
 
-  /** The number here of a timer. */
+  /** Translates a timer id. */
   timer(number: number): number {
-    return this.here.at(-1)![number]!
+    return this.localIds.at(-1)![number]!
   }
 
-  /** Puts states, as a frontier has them, into the numbers of this search, and leaves them to a frontier. */
-  read(records: Int32Array, into: Frontier): void {
-    const distance = frontierHeader + this.slots.length
-    for (const [slot, kind] of this.slots.entries())
-      if (kind >= 0) translate(records, frontierHeader + slot, distance, this.here[kind]!)
+  /** Translates frontier records in place, and hands them to a frontier. */
+  importRecords(records: Int32Array, into: Frontier): void {
+    const stride = frontierHeader + this.slots.length
+    for (const [slot, table] of this.slots.entries())
+      if (table >= 0) translate(records, frontierHeader + slot, stride, this.localIds[table]!)
     into.adopt(records)
   }
 }
 
-function translate(numbers: Int32Array, first: number, distance: number, here: Int32Array): void {
-  for (let at = first; at < numbers.length; at += distance) numbers[at] = here[numbers[at]!]!
+function translate(numbers: Int32Array, first: number, stride: number, localIds: Int32Array): void {
+  for (let offset = first; offset < numbers.length; offset += stride)
+    numbers[offset] = localIds[numbers[offset]!]!
 }

@@ -1,36 +1,36 @@
-import type { Whereabouts } from './findings.ts'
-import type { Visited } from './visited.ts'
+import type { FindingLocation } from './findings.ts'
+import type { VisitedSet } from './visited.ts'
 
-/** Where a shard is in its search: the state that is being expanded, and the one that a step leads to. */
-export class Position implements Whereabouts {
-  /** The number of the state being expanded; -1 at the beginning. */
+/** A shard's current location: the state being expanded, and the successor being examined. */
+export class SearchPosition implements FindingLocation {
+  /** The id of the state being expanded; -1 while initial states are generated. */
   parent = -1
-  /** The fingerprint of the state that a step leads to. */
+  /** The successor's fingerprint. */
   keyHigh = 0
   keyLow = 0
-  private readonly visited: Visited
+  private readonly visited: VisitedSet
 
-  constructor(visited: Visited) {
+  constructor(visited: VisitedSet) {
     this.visited = visited
   }
 
   get parentHigh(): number {
-    return this.parent < 0 ? 0 : this.visited.highOf(this.parent)
+    return this.parent < 0 ? 0 : this.visited.getHigh(this.parent)
   }
 
   get parentLow(): number {
-    return this.parent < 0 ? 0 : this.visited.lowOf(this.parent)
+    return this.parent < 0 ? 0 : this.visited.getLow(this.parent)
   }
 
-  /** Comes to a state of the next depth, from the one that is its parent so far. */
-  comeTo(number: number): void {
-    this.stayIn(number)
-    this.parent = this.visited.parentOf(number)
+  /** Points at a next-level state and its current parent. */
+  moveToSuccessor(id: number): void {
+    this.moveToState(id)
+    this.parent = this.visited.getParent(id)
   }
 
-  /** Stays in a visited state: nothing happens there. */
-  stayIn(number: number): void {
-    this.keyHigh = this.visited.highOf(number)
-    this.keyLow = this.visited.lowOf(number)
+  /** Points at a visited state, without changing `parent`. */
+  moveToState(id: number): void {
+    this.keyHigh = this.visited.getHigh(id)
+    this.keyLow = this.visited.getLow(id)
   }
 }

@@ -1,14 +1,22 @@
 import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
-import type { Command, Course, Reply } from './exchange.ts'
-import { capacityOf, endedAt, moveShare, type SharedMemory, type Table, tableFor, takenAt } from './table.ts'
-import type { Visited } from './visited.ts'
+import type { Coordination, ShardCommand, ShardReply } from './exchange.ts'
+import {
+  allocatedAt,
+  createTable,
+  endedAt,
+  getCapacity,
+  rehashShare,
+  type SharedMemory,
+  type VisitedTable,
+} from './table.ts'
+import type { VisitedSet } from './visited.ts'
 
-/** Fewer states are expanded sooner than they are handed over. */
-const leastGift = 128
+/** Smaller batches are faster to expand than to hand over. */
+const batchSizeMin = 128
 
-const nothing: Command = {
-  move: null,
-  turn: null,
+const idleCommand: ShardCommand = {
+  rehashInto: null,
+  level: null,
   give: null,
   take: null,
   expand: 0,
@@ -17,45 +25,47 @@ const nothing: Command = {
   audit: null,
 }
 
-/** Has all shards work a round at a time, and sees to it in between that each has states to expand, and room for more. */
-export class Rounds {
-  private readonly visited: Visited
-  private count = 1
-  /** What the shards said last. */
-  private replies: readonly Reply[] = []
+/** Runs the shards in rounds. Between rounds it balances their work and grows the shared table. */
+export class RoundScheduler {
+  private readonly visited: VisitedSet
+  private shardCount = 1
+  /** The shards' latest replies. */
+  private replies: readonly ShardReply[] = []
 
-  /** @param visited that of the first shard */
-  constructor(visited: Visited) {
+  /** @param visited the first shard's visited set */
+  constructor(visited: VisitedSet) {
     this.visited = visited
   }
 
-  /** From now on there are so many shards, with this table. */
-  share(count: number, memory: SharedMemory): Table {
+  /** Moves the visited states into a shared table for `count` shards. */
+  share(count: number, memory: SharedMemory): VisitedTable {
     const { visited } = this
-    const table = this.sharedTable(visited.taken, memory)
-    moveShare(visited.table, table, visited.taken, 0, 1)
+    const table = this.createSharedTable(visited.allocated, memory)
+    rehashShare(visited.table, table, visited.allocated, 0, 1)
     visited.share(table, memory)
-    this.count = count
+    this.shardCount = count
     return table
   }
 
-  /** A round in which each shard is told something. */
-  *tell(told: (shard: number) => Partial<Command>): Course<readonly Reply[]> {
-    this.replies = yield Array.from({ length: this.count }, (_, shard) => ({ ...nothing, ...told(shard) }))
+  /** Runs one round with a command for each shard. */
+  *broadcast(createCommand: (shard: number) => Partial<ShardCommand>): Coordination<readonly ShardReply[]> {
+    this.replies = yield Array.from({ length: this.shardCount }, (_, shard) => ({
+      ...idleCommand,
+      ...createCommand(shard),
+    }))
     return this.replies
   }
 
   /**
-   * Has each shard audit its part of the search. A state may have been expanded by one shard and met
-   * in another layout by a second, so they exchange layouts until none finds a new one.
-   *
+   * Has each shard audit its part of the search. One shard may have expanded a state that another
+   * saw in a different layout, so they exchange layouts until none finds a new one.
    * @param mayResume The search is unfinished. Its later steps may read the order of keys, so a
    *   checkpoint needs all orders, even if no step has read them so far.
    */
-  *audit(mayResume: boolean): Course<AuditResult> {
+  *audit(mayResume: boolean): Coordination<AuditResult> {
     const request: LayoutBatch = { locals: [], envelopes: [], needsOrders: mayResume }
     for (let batches: readonly LayoutBatch[] = []; ; ) {
-      const replies = yield* this.tell((shard) => ({
+      const replies = yield* this.broadcast((shard) => ({
         audit: [request, ...batches.filter((_, other) => other !== shard)],
       }))
       const audits = replies.map(({ audit }) => audit!)
@@ -65,49 +75,54 @@ export class Rounds {
         ({ locals, envelopes, memories = [], needsOrders }) =>
           locals.length + envelopes.length + memories.length === 0 && !needsOrders,
       )
-      if (unsound !== null || isSettled || this.count === 1)
+      if (unsound !== null || isSettled || this.shardCount === 1)
         return { unsound, gaps: audits.flatMap(({ gaps }) => gaps) }
     }
   }
 
-  /** A round that lasts until one of the shards has expanded so many states, or all that it has. */
-  *expand(turn: Command['turn'], expand: number): Course<readonly Reply[]> {
-    const { visited, count } = this
-    if (count === 1) return yield* this.tell(() => ({ turn, expand }))
-    if (this.replies.some(({ isCramped }) => isCramped)) {
-      const move = this.sharedTable(capacityOf(visited.table) + 1, visited.memory!)
-      yield* this.tell(() => ({ move }))
+  /** Runs a round that ends when any shard has expanded `expand` states or run out of them. */
+  *expand(level: ShardCommand['level'], expand: number): Coordination<readonly ShardReply[]> {
+    const { visited, shardCount } = this
+    if (shardCount === 1) return yield* this.broadcast(() => ({ level, expand }))
+    if (this.replies.some(({ isTableFull }) => isTableFull)) {
+      const rehashInto = this.createSharedTable(getCapacity(visited.table) + 1, visited.memory!)
+      yield* this.broadcast(() => ({ rehashInto }))
     }
-    const gifts = this.gifts(turn === null ? 'waiting' : 'next', Math.min(expand, leastGift))
-    const given =
-      gifts.length === 0 ? [] : yield* this.tell((shard) => ({ turn, give: gifts[shard] ?? null }))
-    const allowance = Math.floor((capacityOf(visited.table) - visited.taken) / count)
+    const transfers = this.planTransfers(level === null ? 'waiting' : 'next', Math.min(expand, batchSizeMin))
+    const giverReplies =
+      transfers.length === 0
+        ? []
+        : yield* this.broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
+    const allowance = Math.floor((getCapacity(visited.table) - visited.allocated) / shardCount)
     visited.table.signals![endedAt] = 0
-    return yield* this.tell((shard) => {
-      const take = given[gifts.findIndex((gift) => gift?.to === shard)]?.gift ?? null
-      return { turn: given.length === 0 ? turn : null, take, expand, allowance }
+    return yield* this.broadcast((shard) => {
+      const take = giverReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
+      return { level: giverReplies.length === 0 ? level : null, take, expand, allowance }
     })
   }
 
-  /** By giver: once a shard has run out of states, that with the most evens out with that with the fewest, and so on. */
-  private gifts(depth: 'waiting' | 'next', least: number): readonly Command['give'][] {
+  /**
+   * Plans transfers, indexed by sender. Once a shard is idle, the fullest shard evens out with the
+   * emptiest, and so on.
+   */
+  private planTransfers(depth: 'waiting' | 'next', sizeMin: number): readonly ShardCommand['give'][] {
     const waiting = (shard: number) => this.replies[shard]?.[depth] ?? 0
-    const shards = Array.from({ length: this.count }, (_, shard) => shard).sort(
+    const shards = Array.from({ length: this.shardCount }, (_, shard) => shard).sort(
       (a, b) => waiting(a) - waiting(b),
     )
-    const gifts: Command['give'][] = []
-    if (waiting(shards[0]!) > 0) return gifts
+    const transfers: ShardCommand['give'][] = []
+    if (waiting(shards[0]!) > 0) return transfers
     while (shards.length > 1) {
       const [to, from] = [shards.shift()!, shards.pop()!]
       const count = (waiting(from) - waiting(to)) >> 1
-      if (count >= least) gifts[from] = { to, count }
+      if (count >= sizeMin) transfers[from] = { to, count }
     }
-    return gifts
+    return transfers
   }
 
-  private sharedTable(capacity: number, memory: SharedMemory): Table {
-    const table = tableFor(capacity, memory)
-    table.signals![takenAt] = this.visited.taken
+  private createSharedTable(capacity: number, memory: SharedMemory): VisitedTable {
+    const table = createTable(capacity, memory)
+    table.signals![allocatedAt] = this.visited.allocated
     return table
   }
 }

@@ -4,57 +4,68 @@ import { Audit, type LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import { Frontier, type FrontierReader } from '../order/frontier.ts'
 import { SleepSets } from '../reduction/sleep-sets.ts'
-import { deadlock, JudgedSystem } from '../states/judged-system.ts'
-import { Lookahead, statesTogether } from '../states/lookahead.ts'
-import type { NextState, Successors } from '../states/next-state.ts'
-import { type Prospects, prospectLength, prospectPlaceAt } from '../states/prospects.ts'
+import { CheckedModel, deadlock } from '../states/judged-system.ts'
+import { Lookahead, statesPerBatch } from '../states/lookahead.ts'
+import type { NextState, SuccessorVisitor } from '../states/next-state.ts'
+import { type SuccessorBatch, successorStride, successorVectorAt } from '../states/prospects.ts'
 import type { Reductions, SearchReductions, TransitionSystem } from '../states/transition-system.ts'
-import type { Candidate, Command, Invitation, Known, Reply, Turn } from './exchange.ts'
-import { Findings } from './findings.ts'
-import { type Gift, Gifts } from './gifts.ts'
-import { Judging } from './judging.ts'
-import { Position } from './position.ts'
-import { restored, type ShardPart } from './shard-part.ts'
-import { endedAt, moveShare, type SharedMemory, type Table } from './table.ts'
-import { Visited } from './visited.ts'
-import { takeWaiting, tellWaiting } from './waiting.ts'
+import type {
+  CandidateFinding,
+  JoinRequest,
+  KnownFindings,
+  LevelStart,
+  ShardCommand,
+  ShardReply,
+} from './exchange.ts'
+import { LevelFindings } from './findings.ts'
+import { type WorkBatch, WorkSharing } from './gifts.ts'
+import { StateChecker } from './judging.ts'
+import { SearchPosition } from './position.ts'
+import { importSnapshots, type SearchSnapshot } from './shard-part.ts'
+import { endedAt, rehashShare, type SharedMemory, type VisitedTable } from './table.ts'
+import { VisitedSet } from './visited.ts'
+import { exportQueue, importQueues } from './waiting.ts'
 
 /**
- * One thread's part of a breadth-first search: it expands the states that it was the first to enter into the table. So
- * vectors, whose numbers mean something in one thread only, stay where they are, unless another shard has run out of work.
+ * One thread's share of a breadth-first search. It expands the states that it inserted into the
+ * shared table first. Vectors hold thread-local ids, so they stay on their thread unless another
+ * shard runs out of work.
  */
-export class Shard implements Successors {
-  readonly judged: JudgedSystem
+export class Shard implements SuccessorVisitor {
+  readonly model: CheckedModel
   readonly system: TransitionSystem
   readonly audit: Audit
-  readonly visited = new Visited()
-  /** Told of every state that is visited; the vector is only lent. */
+  readonly visited = new VisitedSet()
+  /** Called for every new state. The vector is reused after the call. */
   visit: ((vector: Int32Array) => void) | null = null
-  /** How many shards there are. */
-  count = 1
+  /** The number of shards. */
+  shardCount = 1
 
   private index = 0
-  private readonly sleep: SleepSets | null
-  /** The order of steps decides what sleeps, which states are among so many, and where a label is noted first. */
+  private readonly sleepSets: SleepSets | null
+  /**
+   * Whether step order matters. It determines sleep sets, and which states fit within a state
+   * bound.
+   */
   private readonly keepsOrder: boolean
   private readonly lookahead: Lookahead
-  /** Many states are expanded together, in an order that makes no difference. */
-  private readonly looksAhead: boolean
+  /** Whether states can be expanded in batches, in any order. */
+  private readonly canBatch: boolean
   private labels: readonly string[]
-  private readonly gifts: Gifts
-  private readonly findings = new Findings()
-  private readonly position: Position
-  private readonly judging: Judging
+  private readonly workSharing: WorkSharing
+  private readonly findings = new LevelFindings()
+  private readonly position: SearchPosition
+  private readonly checker: StateChecker
   private generated = 0
   private unchanged = 0
   private ends = 0
-  private readonly spare: Int32Array[] = []
-  private current = new Frontier(this.spare)
-  private next = new Frontier(this.spare)
+  private readonly spareChunks: Int32Array[] = []
+  private current = new Frontier(this.spareChunks)
+  private next = new Frontier(this.spareChunks)
   private reader: FrontierReader
   private waiting = 0
-  private successors = 0
-  private isCramped = false
+  private successorCount = 0
+  private isTableFull = false
 
   constructor(
     scenario: Scenario,
@@ -62,67 +73,68 @@ export class Shard implements Successors {
     operations: Readonly<Record<string, readonly unknown[]>>,
     reductions: SearchReductions = {},
   ) {
-    this.judged = new JudgedSystem(scenario, bounds, operations, reductions)
-    this.system = this.judged.system
-    this.audit = new Audit(this.judged)
-    this.labels = this.judged.labels
-    this.position = new Position(this.visited)
-    this.judging = new Judging(this.judged, this.findings, this.position)
-    // Within a condition, the other order of two steps may lead outside; in a synchronous system, messages hinder timers,
-    // and with a clock, timers hinder time; what is on its way over a connection may be lost by a step of its sender.
+    this.model = new CheckedModel(scenario, bounds, operations, reductions)
+    this.system = this.model.system
+    this.audit = new Audit(this.model)
+    this.labels = this.model.labels
+    this.position = new SearchPosition(this.visited)
+    this.checker = new StateChecker(this.model, this.findings, this.position)
+    // Sleep sets need independent steps. Under `within`, the other order of two steps may leave the
+    // constraint. In a synchronous system messages block timers, and with a clock timers block
+    // time. On a connection, a sender's step may lose in-flight data.
     const maySleep =
-      this.judged.within === null && !bounds.synchronous && (bounds.clock ?? bounds.breaks) === undefined
-    this.sleep = maySleep && reductions.sleep ? new SleepSets(this.system, this.judged.symmetry) : null
-    const { symmetry, within } = this.judged
+      this.model.within === null && !bounds.synchronous && (bounds.clock ?? bounds.breaks) === undefined
+    this.sleepSets = maySleep && reductions.sleep ? new SleepSets(this.system, this.model.symmetry) : null
+    const { symmetry, within } = this.model
     this.lookahead = new Lookahead(this.system)
-    this.keepsOrder = this.sleep !== null || bounds.states !== undefined
-    this.looksAhead = this.system.isForeseeable && !this.keepsOrder && symmetry === null && within === null
-    this.gifts = new Gifts(this.system)
-    this.reader = this.current.reader()
+    this.keepsOrder = this.sleepSets !== null || bounds.states !== undefined
+    this.canBatch = this.system.isPredictable && !this.keepsOrder && symmetry === null && within === null
+    this.workSharing = new WorkSharing(this.system)
+    this.reader = this.current.createReader()
   }
 
-  /** Finds the first states. */
+  /** Visits the initial states. */
   begin(): void {
-    this.system.initial(this)
+    this.system.visitInitial(this)
   }
 
-  /** Goes on where the search was when it was parted, with what was known by then. */
-  restore(parts: readonly ShardPart[], known: Known): void {
+  /** Resumes from a checkpoint. */
+  restore(parts: readonly SearchSnapshot[], known: KnownFindings): void {
     const { visited, current, next } = this
-    const { waiting, violations, reached } = restored(parts, visited)
-    this.learn(known)
+    const { waiting, violations, reached } = importSnapshots(parts, visited)
+    this.setKnown(known)
     this.findings.restore(violations, reached)
-    takeWaiting(waiting, this.system, { current, next }, visited, this.sleep)
+    importQueues(waiting, this.system, { current, next }, visited, this.sleepSets)
     this.waiting = current.size
   }
 
-  /** Takes part in a search that another has begun. */
-  join({ index, count, table, turn }: Invitation, memory: SharedMemory): void {
+  /** Joins a search that another shard has begun. */
+  join({ index, count, table, level }: JoinRequest, memory: SharedMemory): void {
     this.index = index
-    this.count = count
+    this.shardCount = count
     this.visited.share(table, memory)
-    this.turn(turn)
+    this.startLevel(level)
   }
 
   /**
-   * Whether others may join. Every step to a state has a say in what sleeps there, and where a label is noted first
-   * depends on the order of states.
+   * Whether other shards may join. A sleep set depends on every step into its state, and the first
+   * occurrence of a note depends on the order of expansion.
    */
   get isShareable(): boolean {
-    return this.sleep === null && this.labels.length === 0
+    return this.sleepSets === null && this.labels.length === 0
   }
 
-  obey({ move, turn, give, take, expand, allowance, part, audit }: Command): Reply {
-    if (move !== null) this.move(move)
-    if (turn !== null) this.turn(turn)
+  execute({ rehashInto, level, give, take, expand, allowance, part, audit }: ShardCommand): ShardReply {
+    if (rehashInto !== null) this.rehash(rehashInto)
+    if (level !== null) this.startLevel(level)
     if (take !== null) this.take(take)
     this.visited.allowance = allowance
-    this.isCramped = false
+    this.isTableFull = false
     if (expand > 0 && this.waiting > 0) this.expand(expand)
     return {
       audit: audit === null ? null : this.runAudit(audit),
-      gift: give === null ? null : this.give(give.count, give.to),
-      isCramped: this.isCramped,
+      batch: give === null ? null : this.give(give.count, give.to),
+      isTableFull: this.isTableFull,
       waiting: this.waiting,
       next: this.next.size,
       generated: this.generated,
@@ -134,38 +146,38 @@ export class Shard implements Successors {
       violations: [...this.findings.violations.values()],
       reached: [...this.findings.reached.values()],
       part: part
-        ? tellWaiting(this.system, this.reader.rest, this.next.records, this.visited, this.sleep)
+        ? exportQueue(this.system, this.reader.rest, this.next.records, this.visited, this.sleepSets)
         : null,
     }
   }
 
-  /** Which reductions are made. */
+  /** The reductions in use. */
   get reductions(): readonly (keyof Reductions)[] {
-    const { reductions } = this.judged
-    return this.sleep === null ? reductions : [...reductions, 'sleep']
+    const { reductions } = this.model
+    return this.sleepSets === null ? reductions : [...reductions, 'sleep']
   }
 
-  /** How much memory the shard takes beside the table, bytes, in part estimated. */
+  /** Memory use in bytes, partly estimated, without the visited table. */
   get bytes(): number {
-    const { judged, current, next, sleep } = this
-    const parts = [judged, current, next, sleep]
-    const spare = this.spare.reduce((sum, { byteLength }) => sum + byteLength, 0)
-    return parts.reduce((sum, part) => sum + (part?.bytes ?? 0), spare)
+    const { model, current, next, sleepSets } = this
+    const parts = [model, current, next, sleepSets]
+    const spareBytes = this.spareChunks.reduce((sum, { byteLength }) => sum + byteLength, 0)
+    return parts.reduce((sum, part) => sum + (part?.bytes ?? 0), spareBytes)
   }
 
-  /** The states on the way to what any shard has found in this depth, from the first on. */
-  wayTo({ property, parent, high, low }: Candidate): readonly Fingerprint[] {
-    const { judged, visited } = this
-    // A state may have got another parent since it was judged.
-    const isOfState = [...judged.always, ...judged.situations].some(({ name }) => name === property)
-    const number = isOfState ? visited.find(high, low) : -1
+  /** Returns the states from an initial state to a finding of any shard at this depth. */
+  traceTo({ property, parent, high, low }: CandidateFinding): readonly Fingerprint[] {
+    const { model, visited } = this
+    // The state's parent may have changed since it was checked.
+    const isStateProperty = [...model.invariants, ...model.reachTargets].some(({ name }) => name === property)
+    const id = isStateProperty ? visited.find(high, low) : -1
     const states: Fingerprint[] = property === deadlock ? [] : [{ high, low }]
     for (
-      let at = number < visited.levelStart ? parent : visited.parentOf(number);
+      let at = id < visited.levelStart ? parent : visited.getParent(id);
       at >= 0;
-      at = visited.parentOf(at)
+      at = visited.getParent(at)
     )
-      states.push({ high: visited.highOf(at), low: visited.lowOf(at) })
+      states.push({ high: visited.getHigh(at), low: visited.getLow(at) })
     return states.reverse()
   }
 
@@ -176,189 +188,195 @@ export class Shard implements Successors {
   }
 
   found(next: NextState): void {
-    const { judged, system, reader, position, visited } = this
-    judged.fingerprint(next)
-    const keyHigh = judged.high
-    const keyLow = judged.low
+    const { model, system, reader, position, visited } = this
+    model.fingerprint(next)
+    const keyHigh = model.high
+    const keyLow = model.low
     position.keyHigh = keyHigh
     position.keyLow = keyLow
     const { parent } = position
     if (parent < 0) visited.makeRoom(1)
     this.generated++
     if (next.high !== reader.high || next.low !== reader.low) {
-      this.successors++
-      if (parent >= 0) this.sleep?.take(system.action, next)
+      this.successorCount++
+      if (parent >= 0) this.sleepSets?.take(system.action, next)
     } else this.unchanged++
-    if (system.breaches.length > 0)
-      for (const { property, message, stack } of system.breaches)
-        this.findings.violated(property, position, message, stack)
+    if (system.violations.length > 0)
+      for (const { property, message, stack } of system.violations)
+        this.findings.recordViolation(property, position, message, stack)
     if (this.labels.length > 0) this.checkLabels(keyHigh, keyLow)
     const known = visited.find(keyHigh, keyLow)
-    if (known < 0) this.receive(next, parent < 0 ? -1 : system.action.node)
+    if (known < 0) this.addNewState(next, parent < 0 ? -1 : system.action.node)
     else if (known >= visited.levelStart) {
-      this.sleep?.foundAgain(known, this.renaming)
-      visited.meet(known, parent)
+      this.sleepSets?.foundAgain(known, this.renaming)
+      visited.updateParent(known, parent)
     }
   }
 
-  /** The search has come to a new state, by a change of a node. */
-  private receive(state: NextState, changed: number): void {
+  /** Checks and enqueues a new state. `changed` is the node that changed. */
+  private addNewState(state: NextState, changed: number): void {
     const { next, position } = this
     const { length } = state
-    const at = next.makeRoom(length)
+    const at = next.reserve(length)
     const { last } = next
     state.writeTo(last, at)
-    if (!this.judging.admits(last, changed, at)) return
-    const number = this.visited.add(position.keyHigh, position.keyLow, position.parent)
-    if (number < 0) return
-    next.keep(length, number, state.high, state.low)
-    this.sleep?.found(this.renaming)
+    if (!this.checker.checkState(last, changed, at)) return
+    const id = this.visited.add(position.keyHigh, position.keyLow, position.parent)
+    if (id < 0) return
+    next.commit(length, id, state.high, state.low)
+    this.sleepSets?.found(this.renaming)
     this.visit?.(last.subarray(at, at + length))
   }
 
-  /** What is its own name under `Symmetry` of the state that is looked at. */
+  /** The renaming that makes the current successor canonical; see `Symmetry.renaming`. */
   private get renaming(): number {
-    return this.judged.symmetry?.renaming ?? -1
+    return this.model.symmetry?.renaming ?? -1
   }
 
-  private runAudit(batches: readonly LayoutBatch[]): Reply['audit'] {
+  private runAudit(batches: readonly LayoutBatch[]): ShardReply['audit'] {
     for (const batch of batches) this.audit.importLayouts(batch)
     return { unsound: this.audit.run(), gaps: this.audit.gaps, layouts: this.audit.exportLayouts() }
   }
 
-  private move(table: Table): void {
+  private rehash(table: VisitedTable): void {
     const { visited } = this
-    moveShare(visited.table, table, visited.taken, this.index, this.count)
+    rehashShare(visited.table, table, visited.allocated, this.index, this.shardCount)
     visited.table = table
   }
 
-  private give(count: number, to: number): Gift {
+  private give(count: number, to: number): WorkBatch {
     this.waiting -= count
-    return this.gifts.wrap(this.reader.splitOff(count, this.system.length), this.index, to)
+    return this.workSharing.pack(this.reader.splitOff(count, this.system.length), this.index, to)
   }
 
-  private take(gift: Gift): void {
+  private take(batch: WorkBatch): void {
     const { size } = this.current
-    this.gifts.unwrap(gift, this.current)
+    this.workSharing.unpack(batch, this.current)
     this.waiting += this.current.size - size
   }
 
-  /** The states found become those to be expanded. */
-  private turn(turn: Turn): void {
-    this.learn(turn)
-    this.findings.turn()
+  private startLevel(startLevel: LevelStart): void {
+    this.setKnown(startLevel)
+    this.findings.startNextLevel()
     this.current = this.next
-    this.next = new Frontier(this.spare)
+    this.next = new Frontier(this.spareChunks)
     this.waiting = this.current.size
-    this.reader = this.current.reader()
-    this.visited.turn(turn.levelStart)
-    this.sleep?.turn(turn.levelStart)
+    this.reader = this.current.createReader()
+    this.visited.startLevel(startLevel.levelStart)
+    this.sleepSets?.startNextLevel(startLevel.levelStart)
   }
 
-  private learn(known: Known): void {
-    this.findings.learn(known)
-    this.labels = this.labels.filter((label) => !this.findings.isKnown(label))
+  private setKnown(known: KnownFindings): void {
+    this.findings.setKnown(known)
+    this.labels = this.labels.filter((label) => !this.findings.wasReached(label))
   }
 
-  /** Expands so many states, unless another shard ends the round before: nobody is to wait long for another. */
+  /**
+   * Expands up to `count` states. Stops early when another shard ends the round, so that none idles
+   * for long.
+   */
   private expand(count: number): void {
     const { system, visited } = this
-    const { vitals } = system.local.runner
+    const { progressCounters } = system.local.runner
     const { signals } = visited.table
-    const isTogether = this.looksAhead && this.labels.length === 0
+    const isBatched = this.canBatch && this.labels.length === 0
     for (let left = Math.min(count, this.waiting); left > 0; ) {
-      const most = isTogether ? Math.min(left, statesTogether) : 1
-      this.isCramped = !visited.makeRoom(most * system.mostSteps())
-      if (this.isCramped) break
-      const now = isTogether ? this.expandTogether(most) : this.expandNext()
-      left -= now
-      this.waiting -= now
-      if (vitals !== null) {
-        vitals[0]! += now
-        vitals[1] = -1
+      const countMax = isBatched ? Math.min(left, statesPerBatch) : 1
+      this.isTableFull = !visited.makeRoom(countMax * system.getStepsMax())
+      if (this.isTableFull) break
+      const expandedCount = isBatched ? this.expandBatch(countMax) : this.expandNext()
+      left -= expandedCount
+      this.waiting -= expandedCount
+      if (progressCounters !== null) {
+        progressCounters[0]! += expandedCount
+        progressCounters[1] = -1
       }
       if (signals !== null && signals[endedAt] === 1) break
     }
     if (signals !== null) signals[endedAt] = 1
   }
 
-  /** Expands the next state; how many that were. */
+  /** Expands the next state, and returns 1. */
   private expandNext(): number {
-    const { reader, sleep } = this
+    const { reader, sleepSets } = this
     reader.advance()
     this.enter()
-    sleep?.enter(reader.index, reader.chunk, reader.start)
+    sleepSets?.enter(reader.index, reader.chunk, reader.start)
     const { chunk, start, high, low } = reader
-    if (this.keepsOrder || this.labels.length > 0) this.system.expand(chunk, start, high, low, this, sleep)
+    if (this.keepsOrder || this.labels.length > 0)
+      this.system.expand(chunk, start, high, low, this, sleepSets)
     else this.system.expandByNode(chunk, start, high, low, this)
-    if (this.successors === 0 && (sleep === null || sleep.sleeping === 0)) this.end()
+    if (this.successorCount === 0 && (sleepSets === null || sleepSets.sleepingCount === 0))
+      this.handleTerminal()
     return 1
   }
 
-  /** Begins to expand the state that `reader` shows. */
+  /** Starts expanding the reader's current state. */
   private enter(): void {
     this.position.parent = this.reader.index
-    this.successors = 0
+    this.successorCount = 0
   }
 
-  /** Expands some of the next states together; how many that were. */
-  private expandTogether(most: number): number {
+  /** Expands a batch of states, and returns how many. */
+  private expandBatch(countMax: number): number {
     const { reader, lookahead, visited, system, next } = this
-    const count = reader.ahead(most)
-    const { chunk, following: first, distance } = reader
-    const { prospects } = lookahead
-    lookahead.look(chunk, first, distance, count)
-    this.generated += prospects.end / prospectLength + lookahead.idle
-    this.unchanged += lookahead.idle
-    visited.prefetch(prospects)
-    visited.addAll(prospects, chunk)
-    if (prospects.end > 0) {
-      next.addAll(prospects, chunk, system.length)
-      lookahead.take(next.last)
-      this.judging.judgeAll(prospects, next.last)
-      if (this.visit !== null) this.showAll(prospects, this.visit)
+    const count = reader.countContiguous(countMax)
+    const { chunk, nextStart: first, stride } = reader
+    const { batch } = lookahead
+    lookahead.predict(chunk, first, stride, count)
+    this.generated += batch.end / successorStride + lookahead.selfLoops
+    this.unchanged += lookahead.selfLoops
+    visited.prefetch(batch)
+    visited.addAll(batch, chunk)
+    if (batch.end > 0) {
+      next.addAll(batch, chunk, system.length)
+      lookahead.applySteps(next.last)
+      this.checker.checkBatch(batch, next.last)
+      if (this.visit !== null) this.visitBatch(batch, this.visit)
     }
-    this.finish(count)
+    this.finishBatch(count)
     reader.skip(count)
     return count
   }
 
-  /** Of so many states that were looked at together, takes the steps that were not foreseen, and finds the ends. */
-  private finish(count: number): void {
+  /**
+   * Takes the batch's steps whose results could not be predicted, and handles its terminal states.
+   */
+  private finishBatch(count: number): void {
     const { reader, system } = this
-    const { chunk, following: first, distance } = reader
-    const { moves, unforeseen } = this.lookahead
-    for (let at = 0; at < unforeseen.length; at += 2) {
-      const state = unforeseen.items[at + 1]!
-      reader.show(first + state * distance)
+    const { chunk, nextStart: first, stride } = reader
+    const { successorCounts, unpredicted } = this.lookahead
+    for (let at = 0; at < unpredicted.length; at += 2) {
+      const state = unpredicted.items[at + 1]!
+      reader.seek(first + state * stride)
       this.enter()
-      system.takeFrom(chunk, reader.start, reader.high, reader.low, unforeseen.items[at]!, this)
-      moves[state]! += this.successors
+      system.takeFrom(chunk, reader.start, reader.high, reader.low, unpredicted.items[at]!, this)
+      successorCounts[state]! += this.successorCount
     }
     for (let state = 0; state < count; state++) {
-      if (moves[state]! > 0) continue
-      reader.show(first + state * distance)
+      if (successorCounts[state]! > 0) continue
+      reader.seek(first + state * stride)
       this.enter()
-      this.end()
+      this.handleTerminal()
     }
   }
 
-  private showAll({ items, end }: Prospects, visit: (vector: Int32Array) => void): void {
+  private visitBatch({ items, end }: SuccessorBatch, visit: (vector: Int32Array) => void): void {
     const { last } = this.next
-    for (let at = 0; at < end; at += prospectLength) {
-      const place = items[at + prospectPlaceAt]!
-      visit(last.subarray(place, place + this.system.length))
+    for (let at = 0; at < end; at += successorStride) {
+      const offset = items[at + successorVectorAt]!
+      visit(last.subarray(offset, offset + this.system.length))
     }
   }
 
-  private end(): void {
+  private handleTerminal(): void {
     this.ends++
-    if (this.findings.isShown(deadlock)) return
+    if (this.findings.wasViolated(deadlock)) return
     const { chunk, start, length, index } = this.reader
-    const message = this.judged.deadlock(chunk, start, length)
+    const message = this.model.checkDeadlock(chunk, start, length)
     if (message === null) return
-    this.position.stayIn(index)
-    this.findings.violated(deadlock, this.position, message)
+    this.position.moveToState(index)
+    this.findings.recordViolation(deadlock, this.position, message)
   }
 
   private checkLabels(high: number, low: number): void {
@@ -366,7 +384,7 @@ export class Shard implements Successors {
       if (!this.findings.reached.has(label) && this.system.local.noted.has(label)) {
         this.position.keyHigh = high
         this.position.keyLow = low
-        this.findings.reach(label, this.position)
+        this.findings.recordReached(label, this.position)
       }
   }
 }

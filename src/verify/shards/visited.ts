@@ -1,128 +1,133 @@
-import { numberBefore } from '../order/frontier.ts'
+import { idBefore } from '../order/frontier.ts'
 import {
-  type Prospects,
-  prospectHighAt,
-  prospectLength,
-  prospectLowAt,
-  prospectNodeAt,
-  prospectNumberAt,
-  prospectPlaceAt,
-  prospectStepAt,
+  type SuccessorBatch,
+  successorHighAt,
+  successorIdAt,
+  successorLowAt,
+  successorNodeAt,
+  successorStepAt,
+  successorStride,
+  successorVectorAt,
 } from '../states/prospects.ts'
 import {
-  capacityOf,
+  allocatedAt,
+  createTable,
+  getCapacity,
   highAt,
   lowAt,
-  moveShare,
   parentAt,
   recordLength,
+  rehashShare,
   type SharedMemory,
-  type Table,
-  tableFor,
-  takenAt,
   unused,
+  type VisitedTable,
 } from './table.ts'
 
-/** How many numbers a thread takes at once at most. What it has not used by the end of a depth stays unused. */
-const longestBlock = 512
+/** The most ids that a thread allocates at once. Those left at the end of a level stay unused. */
+const blockLengthMax = 512
 
 /**
- * One thread's access to the table of visited states. Of the states that one is found from at one depth, its parent is
- * that with the least fingerprint, so that the way to it does not depend on who comes first.
+ * One thread's handle on the visited table. If several states of one depth lead to a state, its
+ * parent is the one with the least fingerprint, so that traces do not depend on timing.
  *
- * Threads share the table without locks. Each writes a record under a number
- * of its own, and then publishes the number by compare-and-swap on an empty slot. Reading takes no atomic operation,
- * which is a call in V8: a slot is written once, a record is reached only by way of its number, and whoever acts on an
- * outdated empty slot or parent fails to swap, and looks again.
+ * The table is lock-free. A thread writes a record under an id of its own, then publishes the id by
+ * compare-and-swap on an empty slot. Reads need no atomics, which are slow calls in V8: a slot is
+ * written once, a record is reached only through its slot, and a thread that acts on a stale slot
+ * or parent fails its swap and retries.
  */
-export class Visited {
-  table = tableFor(0, null)
-  /** Where the table is, once it is shared. */
+export class VisitedSet {
+  table = createTable(0, null)
+  /** Set once the table is shared. */
   memory: SharedMemory | null = null
-  /** How many states this thread has added. */
+  /** The number of states that this thread has added. */
   size = 0
-  /** The least number of the states of the next depth; those before keep their parents. */
+  /** The lowest id of the next level. Earlier states keep their parents. */
   levelStart = 0
-  /** How many more numbers it may take of a table that is shared. */
+  /** How many more ids this thread may allocate in a shared table. */
   allowance = 0
-  /** Keeps reads alive that are made only to fill the cache. */
+  /** Keeps the prefetch reads from being optimized away. */
   fetched = 0
-  /** The numbers that it has taken, and not used. */
-  private next = 0
+  /** The range of allocated ids that are not used yet. */
+  private nextId = 0
   private blockEnd = -1
-  private sizeAtTurn = 0
+  private sizeAtLevelStart = 0
 
-  /** All numbers in use are below it. */
-  get taken(): number {
-    return this.table.signals?.[takenAt] ?? this.next
+  /** All ids in use are below this. */
+  get allocated(): number {
+    return this.table.signals?.[allocatedAt] ?? this.nextId
   }
 
-  /** How much memory the table takes, bytes. */
+  /** Memory use of the table, in bytes. */
   get bytes(): number {
     return this.table.slots.byteLength + this.table.records.byteLength
   }
 
-  highOf(number: number): number {
-    return this.table.records[recordLength * number + highAt]!
+  getHigh(id: number): number {
+    return this.table.records[recordLength * id + highAt]!
   }
 
-  lowOf(number: number): number {
-    return this.table.records[recordLength * number + lowAt]!
+  getLow(id: number): number {
+    return this.table.records[recordLength * id + lowAt]!
   }
 
-  /** -1 of a beginning, and `unused` of a number that no state has. */
-  parentOf(number: number): number {
-    return this.table.records[recordLength * number + parentAt]! + unused
+  /** Returns -1 for an initial state, and `unused` for an id without a state. */
+  getParent(id: number): number {
+    return this.table.records[recordLength * id + parentAt]! + unused
   }
 
-  /** The next depth begins with this number. */
-  turn(levelStart: number): void {
+  /** Starts the next level at this id. */
+  startLevel(levelStart: number): void {
     this.levelStart = levelStart
-    this.sizeAtTurn = this.size
-    if (this.table.signals !== null) this.blockEnd = this.next
+    this.sizeAtLevelStart = this.size
+    if (this.table.signals !== null) this.blockEnd = this.nextId
   }
 
-  /** Goes on in a table that others use too. */
-  share(table: Table, memory: SharedMemory): void {
-    this.blockEnd = this.next
+  /** Switches to a shared table. */
+  share(table: VisitedTable, memory: SharedMemory): void {
+    this.blockEnd = this.nextId
     this.memory = memory
     this.table = table
   }
 
-  /** Whether so many states can be added. A table that is shared grows only between rounds. */
+  /**
+   * Makes room for `count` states, and returns whether that succeeded. A shared table grows only
+   * between rounds.
+   */
   makeRoom(count: number): boolean {
-    const { table, next } = this
-    if (table.signals !== null) return count + longestBlock <= this.allowance
-    if (next + count > capacityOf(table)) {
-      this.table = tableFor(next + count, null)
-      moveShare(table, this.table, next, 0, 1)
+    const { table, nextId } = this
+    if (table.signals !== null) return count + blockLengthMax <= this.allowance
+    if (nextId + count > getCapacity(table)) {
+      this.table = createTable(nextId + count, null)
+      rehashShare(table, this.table, nextId, 0, 1)
     }
     return true
   }
 
-  /** The number of a fingerprint, or -1. */
+  /** Returns the id of a fingerprint, or -1. */
   find(high: number, low: number): number {
     const { slots, records, mask } = this.table
     for (let probe = 0; ; probe++) {
       const entry = slots[(low & mask) ^ probe]!
       if (entry === 0) return -1
       if (((entry ^ high) & ~mask) !== 0) continue
-      const number = (entry & mask) - 1
-      const at = recordLength * number
-      if (records[at + highAt] === high && records[at + lowAt] === low) return number
+      const id = (entry & mask) - 1
+      const offset = recordLength * id
+      if (records[offset + highAt] === high && records[offset + lowAt] === low) return id
     }
   }
 
-  /** Adds a state that was not there just now, and tells its number; -1 when another thread was faster. */
+  /**
+   * Adds a state that `find` just missed, and returns its id; -1 if another thread added it first.
+   */
   add(high: number, low: number, parent: number): number {
     const { slots, records, mask, signals } = this.table
-    if (this.next === this.blockEnd) this.takeBlock()
-    const number = this.next
-    const at = recordLength * number
-    records[at + highAt] = high
-    records[at + lowAt] = low
-    records[at + parentAt] = parent - unused
-    const own = (high & ~mask) | (number + 1)
+    if (this.nextId === this.blockEnd) this.allocateBlock()
+    const id = this.nextId
+    const offset = recordLength * id
+    records[offset + highAt] = high
+    records[offset + lowAt] = low
+    records[offset + parentAt] = parent - unused
+    const own = (high & ~mask) | (id + 1)
     for (let probe = 0; ; probe++) {
       const slot = (low & mask) ^ probe
       let entry = slots[slot]!
@@ -131,21 +136,23 @@ export class Visited {
         else entry = this.memory!.compareExchange(slots, slot, 0, own)
         if (entry === 0) break
       }
-      if (signals !== null && ((entry ^ high) & ~mask) === 0 && this.yields(entry, number)) return -1
+      if (signals !== null && ((entry ^ high) & ~mask) === 0 && this.discardIfDuplicate(entry, id)) return -1
     }
     this.size++
-    return this.next++
+    return this.nextId++
   }
 
-  /** A state of the next depth was found again. */
-  meet(number: number, parent: number): void {
+  /**
+   * Called when a next-level state is reached again. Keeps the parent with the lesser fingerprint.
+   */
+  updateParent(id: number, parent: number): void {
     const { records, signals } = this.table
-    const at = recordLength * number + parentAt
+    const offset = recordLength * id + parentAt
     const own = recordLength * parent
-    for (let held = records[at]!; held !== parent - unused; ) {
-      const other = recordLength * (held + unused)
+    for (let stored = records[offset]!; stored !== parent - unused; ) {
+      const other = recordLength * (stored + unused)
       if (
-        !isLess(
+        !isFingerprintLess(
           records[own + highAt]!,
           records[own + lowAt]!,
           records[other + highAt]!,
@@ -153,71 +160,76 @@ export class Visited {
         )
       )
         return
-      if (signals === null) records[at] = parent - unused
-      else this.memory!.compareExchange(records, at, held, parent - unused)
-      held = records[at]!
+      if (signals === null) records[offset] = parent - unused
+      else this.memory!.compareExchange(records, offset, stored, parent - unused)
+      stored = records[offset]!
     }
   }
 
   /**
-   * Adds the states that prospects lead to from those whose vectors stand in `vectors` as in a frontier. The prospects of
-   * new states remain, each with its number.
+   * Adds a batch of successors, whose parents' frontier records are in `vectors`. Compacts the
+   * batch to the new states, and fills in their ids.
    */
-  addAll(prospects: Prospects, vectors: Int32Array): void {
-    const { items, end } = prospects
+  addAll(batch: SuccessorBatch, vectors: Int32Array): void {
+    const { items, end } = batch
     const { levelStart } = this
     let to = 0
-    for (let at = 0; at < end; at += prospectLength) {
-      const high = items[at + prospectHighAt]!
-      const low = items[at + prospectLowAt]!
+    for (let offset = 0; offset < end; offset += successorStride) {
+      const high = items[offset + successorHighAt]!
+      const low = items[offset + successorLowAt]!
       const known = this.find(high, low)
       if (known < levelStart && known >= 0) continue
-      const place = items[at + prospectPlaceAt]!
-      const parent = vectors[place - numberBefore]!
+      const vectorOffset = items[offset + successorVectorAt]!
+      const parent = vectors[vectorOffset - idBefore]!
       if (known >= 0) {
-        this.meet(known, parent)
+        this.updateParent(known, parent)
         continue
       }
-      const number = this.add(high, low, parent)
-      if (number < 0) continue
-      items[to + prospectStepAt] = items[at + prospectStepAt]!
-      items[to + prospectNodeAt] = items[at + prospectNodeAt]!
-      items[to + prospectHighAt] = high
-      items[to + prospectLowAt] = low
-      items[to + prospectNumberAt] = number
-      items[to + prospectPlaceAt] = place
-      to += prospectLength
+      const id = this.add(high, low, parent)
+      if (id < 0) continue
+      items[to + successorStepAt] = items[offset + successorStepAt]!
+      items[to + successorNodeAt] = items[offset + successorNodeAt]!
+      items[to + successorHighAt] = high
+      items[to + successorLowAt] = low
+      items[to + successorIdAt] = id
+      items[to + successorVectorAt] = vectorOffset
+      to += successorStride
     }
-    prospects.end = to
+    batch.end = to
   }
 
-  /** Brings the slots of prospects into the cache: in a loop without branches, the processor waits for many at once. */
-  prefetch({ items, end }: Prospects): void {
+  /**
+   * Prefetches the batch's slots. A branch-free loop lets the processor overlap the cache misses.
+   */
+  prefetch({ items, end }: SuccessorBatch): void {
     const { slots, mask } = this.table
     let fetched = 0
-    for (let at = prospectLowAt; at < end; at += prospectLength) fetched |= slots[items[at]! & mask]!
+    for (let offset = successorLowAt; offset < end; offset += successorStride)
+      fetched |= slots[items[offset]! & mask]!
     this.fetched = fetched & 1
   }
 
-  /** Takes back a record that is not published yet, if the entry of a slot is of the same state. */
-  private yields(entry: number, number: number): boolean {
+  /**
+   * If `entry` refers to the same state as the unpublished record `id`, discards that record and
+   * returns true.
+   */
+  private discardIfDuplicate(entry: number, id: number): boolean {
     const other = (entry & this.table.mask) - 1
-    if (this.highOf(other) !== this.highOf(number) || this.lowOf(other) !== this.lowOf(number)) return false
-    this.meet(other, this.parentOf(number))
-    this.table.records[recordLength * number + parentAt] = 0
+    if (this.getHigh(other) !== this.getHigh(id) || this.getLow(other) !== this.getLow(id)) return false
+    this.updateParent(other, this.getParent(id))
+    this.table.records[recordLength * id + parentAt] = 0
     return true
   }
 
-  private takeBlock(): void {
-    // Few where a depth has few states, so that an eighth at most stays unused.
-    const length = Math.min(longestBlock, 1 + ((this.size - this.sizeAtTurn) >> 3))
-    this.next = this.memory!.add(this.table.signals!, takenAt, length)
-    this.blockEnd = this.next + length
+  private allocateBlock(): void {
+    // Keep blocks small on small levels, so that at most an eighth of the ids stay unused.
+    const length = Math.min(blockLengthMax, 1 + ((this.size - this.sizeAtLevelStart) >> 3))
+    this.nextId = this.memory!.add(this.table.signals!, allocatedAt, length)
+    this.blockEnd = this.nextId + length
     this.allowance -= length
   }
 }
 
-/** Whether a fingerprint is less than another. */
-export function isLess(high: number, low: number, otherHigh: number, otherLow: number): boolean {
+export function isFingerprintLess(high: number, low: number, otherHigh: number, otherLow: number): boolean {
   return high < otherHigh || (high === otherHigh && low < otherLow)
 }

@@ -1,65 +1,66 @@
 import { type Frontier, frontierHeader } from '../order/frontier.ts'
-import { asleepHeader, type SleepSets } from '../reduction/sleep-sets.ts'
+import { type SleepSets, sleepSetHeader } from '../reduction/sleep-sets.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
-import { type Definitions, Glossary, Listener } from './portable-states.ts'
-import type { Visited } from './visited.ts'
+import { type Definitions, IdExporter, IdImporter } from './portable-states.ts'
+import type { VisitedSet } from './visited.ts'
 
-/** States that wait, as plain data: as a frontier has them, state after state. */
-export interface Waiting {
-  /** What the numbers in the vectors stand for. */
+/** A shard's queued states as plain data, in `Frontier`'s record format. */
+export interface QueueSnapshot {
+  /** The values of the ids in the vectors. */
   readonly definitions: Definitions
-  /** Those of the depth that is being expanded, in their order, and those of the next. */
+  /** The remaining states of the current level, in order, and those of the next level. */
   readonly current: Int32Array
   readonly next: Int32Array
-  /** What sleeps in those: state after state, how many steps, the state's number, and the steps. */
+  /** Their sleep sets. Each record has the number of steps, the state's id, and the steps. */
   readonly currentAsleep: Int32Array
   readonly nextAsleep: Int32Array
 }
 
-/** The states that wait in a search, those of this depth and those of the next, as another can read them. */
-export function tellWaiting(
+/** Serializes the queued states of both levels. */
+export function exportQueue(
   system: TransitionSystem,
   current: Int32Array,
   next: Int32Array,
-  { levelStart }: Visited,
-  sleep: SleepSets | null,
-): Waiting {
-  const oldest = leastNumber(current, frontierHeader, levelStart)
+  { levelStart }: VisitedSet,
+  sleepSets: SleepSets | null,
+): QueueSnapshot {
+  const oldest = findLeastId(current, frontierHeader, levelStart)
   return {
-    definitions: new Glossary(system).explain([current, next]),
+    definitions: new IdExporter(system).exportDefinitions([current, next]),
     current,
     next,
-    currentAsleep: sleep?.records(false, oldest) ?? new Int32Array(0),
-    nextAsleep: sleep?.records(true, levelStart) ?? new Int32Array(0),
+    currentAsleep: sleepSets?.serialize(false, oldest) ?? new Int32Array(0),
+    nextAsleep: sleepSets?.serialize(true, levelStart) ?? new Int32Array(0),
   }
 }
 
-/** Takes the states that waited in other searches, whose numbers `visited` has, and what sleeps there. */
-export function takeWaiting(
-  told: readonly Waiting[],
+/** Loads queued states and their sleep sets. The states must already be in the visited set. */
+export function importQueues(
+  snapshots: readonly QueueSnapshot[],
   system: TransitionSystem,
   frontiers: { readonly current: Frontier; readonly next: Frontier },
-  { levelStart, taken }: Visited,
-  sleep: SleepSets | null,
+  { levelStart, allocated }: VisitedSet,
+  sleepSets: SleepSets | null,
 ): void {
-  const oldest = told.reduce(
-    (least, { currentAsleep }) => leastNumber(currentAsleep, asleepHeader, least),
+  const oldest = snapshots.reduce(
+    (least, { currentAsleep }) => findLeastId(currentAsleep, sleepSetHeader, least),
     levelStart,
   )
-  sleep?.begin(false, oldest, levelStart - oldest)
-  sleep?.begin(true, levelStart, taken - levelStart)
-  for (const { definitions, current, next, currentAsleep, nextAsleep } of told) {
-    const listener = new Listener(system)
-    listener.learn(definitions)
-    listener.read(current, frontiers.current)
-    listener.read(next, frontiers.next)
-    sleep?.restore(false, currentAsleep, listener)
-    sleep?.restore(true, nextAsleep, listener)
+  sleepSets?.resetLevel(false, oldest, levelStart - oldest)
+  sleepSets?.resetLevel(true, levelStart, allocated - levelStart)
+  for (const { definitions, current, next, currentAsleep, nextAsleep } of snapshots) {
+    const importer = new IdImporter(system)
+    importer.importDefinitions(definitions)
+    importer.importRecords(current, frontiers.current)
+    importer.importRecords(next, frontiers.next)
+    sleepSets?.restore(false, currentAsleep, importer)
+    sleepSets?.restore(true, nextAsleep, importer)
   }
 }
 
-/** The least number of a state in records, if it is less than another. */
-function leastNumber(records: Int32Array, header: number, least: number): number {
-  for (let at = 0; at < records.length; at += header + records[at]!) least = Math.min(least, records[at + 1]!)
+/** Returns the least of `least` and the state ids in the records. */
+function findLeastId(records: Int32Array, header: number, least: number): number {
+  for (let offset = 0; offset < records.length; offset += header + records[offset]!)
+    least = Math.min(least, records[offset + 1]!)
   return least
 }

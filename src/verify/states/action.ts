@@ -1,4 +1,4 @@
-/** What one step does. */
+/** The types of step. */
 export const actions = {
   deliver: 0,
   duplicate: 1,
@@ -11,24 +11,29 @@ export const actions = {
   break: 8,
 } as const
 
-/** Whether steps of a type are about a message under way. */
-export function isOfMessage(type: number): boolean {
+/** Whether steps of this type act on a message in flight. */
+export function isMessageStep(type: number): boolean {
   return type <= actions.drop
 }
 
-/** Whether steps of a type are told apart by a timer, or by what a search keeps as one. */
-export function isOfTimer(type: number): boolean {
+/**
+ * Whether steps of this type are identified by a timer id. Disk steps and breaks are pseudo-timers.
+ */
+export function isTimerStep(type: number): boolean {
   return type === actions.timeout || type >= actions.disk
 }
 
-/** One step: of messages `detail` is the envelope, of timeouts, disks and breaks the timer; a tick is of all nodes, and `node` -1. */
+/**
+ * One step. `detail` is an envelope id for message steps, and a timer id for timeouts, disk steps
+ * and breaks. A tick has `node` -1.
+ */
 export interface Action {
   type: number
   node: number
   detail: number
 }
 
-/** Who knows of steps that need not be taken from the state being expanded. */
-export interface Asleep {
+/** The steps that need not be taken from the state being expanded. */
+export interface SleepSet {
   has(type: number, node: number, detail: number): boolean
 }

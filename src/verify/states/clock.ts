@@ -2,30 +2,38 @@ import { UsageError } from '../../kernel/errors.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { VerifyClock } from '../../simulation/verify-bounds.ts'
 import type { LocalState } from './local-state.ts'
-import { readTimer, setTimer, type Wait } from './set-timer.ts'
+import { type DurationRange, decodeTimer, encodeTimer } from './set-timer.ts'
 
 /**
- * The part of a time that begins and ends with whole ticks.
- * @throws UsageError when there is none, naming the timer and the kind of its node.
+ * Narrows a timer's range to whole ticks.
+ * @throws UsageError, naming the timer and node kind, if the range contains none.
  */
-export function inTicks([least, most]: Wait, { tick }: VerifyClock, name: string, kind: string): Wait {
-  const wait = [Math.ceil(least / tick) * tick, Math.floor(most / tick) * tick] as const
+export function roundToTicks(
+  [min, max]: DurationRange,
+  { tick }: VerifyClock,
+  name: string,
+  kind: string,
+): DurationRange {
+  const wait = [Math.ceil(min / tick) * tick, Math.floor(max / tick) * tick] as const
   if (wait[0] <= wait[1]) return wait
   throw new UsageError(
-    `Expected the timers of '${kind}' to run for whole ticks of ${formatTime(tick)} when they are verified with a clock, but that of '${name}' is set for ${formatTime(least)}${least === most ? '' : ` to ${formatTime(most)}`}; choose a tick that divides it.`,
+    `Expected the timers of '${kind}' to run for whole ticks of ${formatTime(tick)} when they are verified with a clock, but that of '${name}' is set for ${formatTime(min)}${min === max ? '' : ` to ${formatTime(max)}`}; choose a tick that divides it.`,
   )
 }
 
-/** The same node a tick later. */
-export function aTickLater(before: LocalState, { tick }: VerifyClock): LocalState {
+/** Returns the node's state one tick later. */
+export function advanceOneTick(before: LocalState, { tick }: VerifyClock): LocalState {
   const timers = before.timers.map((timer) => {
-    const [label, [least, most]] = readTimer(timer)
-    return setTimer(label, [Math.max(0, least - tick), most - tick])
+    const [label, [min, max]] = decodeTimer(timer)
+    return encodeTimer(label, [Math.max(0, min - tick), max - tick])
   })
   return { ...before, timers, now: before.now! + tick }
 }
 
-/** Whether a tick can pass at a node: the clock has not stopped, and no timer must fire before. */
-export function mayPass({ now = 0, timers }: LocalState, { tick, until }: VerifyClock): boolean {
-  return now + tick <= until && timers.every((timer) => readTimer(timer)[1][1] >= tick)
+/**
+ * Whether a tick can pass at a node: the clock has not reached its end, and no timer must fire
+ * first.
+ */
+export function canTick({ now = 0, timers }: LocalState, { tick, until }: VerifyClock): boolean {
+  return now + tick <= until && timers.every((timer) => decodeTimer(timer)[1][1] >= tick)
 }

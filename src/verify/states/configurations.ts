@@ -1,21 +1,21 @@
 import { GrowingInts } from '../order/growing-ints.ts'
-import type { Lanes } from '../reduction/canonical.ts'
+import type { Hash64 } from '../reduction/canonical.ts'
 import type { LocalStates } from './local-states.ts'
 import { PairTable } from './pair-table.ts'
 import { type Hashes, lowerHalf, queuedHigh } from './state-hash.ts'
 
-/** How messages wait. */
-export interface Waiting {
-  /** Those of a link stand behind each other in their order. */
+/** How pending messages are stored. */
+export interface QueueRules {
+  /** Each link is a FIFO queue. */
   readonly isOrdered: boolean
-  /** There is one of each at most. */
+  /** There is at most one copy of each message. */
   readonly isSet: boolean
-  /** Some go over connections, each of which is a link of its own that keeps their order. */
+  /** Some messages travel over connections, each of which is a FIFO link of its own. */
   readonly hasConnections?: boolean
 }
 
-/** The length of a row, and what stands where in it. */
-const row = 7
+/** The length of a row, followed by the offsets of its fields. */
+const rowLength = 7
 const localAt = 0
 const localHighAt = 1
 const localLowAt = 2
@@ -27,115 +27,117 @@ const messagesEnd = 6
 /** Two copies are enough for the races between them. */
 const loopbackCopiesMax = 2
 
-/** Nobody is removed, nothing is done. */
+/** No message, transition, step or node. */
 export const none = -1
 
 /**
- * The configurations of single nodes, by number: a node's state together with the messages that wait for it, in a
- * canonical order. A state of the whole is little more than a number for each node; its hash is the sum of theirs, as
- * that of a configuration is the sum of its node's state's and its messages' hashes.
+ * Interns node configurations. A configuration is a node's local state plus its pending messages,
+ * in canonical order. A global state is little more than one configuration id per node. Hashes are
+ * additive: a state's is the sum of its configurations', and a configuration's is the sum of its
+ * local state's and its messages'.
  */
 export class Configurations {
   /** Whether a message from a node to itself was left out, because enough copies were queued. */
   hasSkippedLoopback = false
-  /** The states of nodes and the messages that they are made of. */
+  /** The interned local states and messages. */
   readonly local: LocalStates
-  private readonly waiting: Waiting
+  private readonly rules: QueueRules
   private readonly rows = new GrowingInts()
-  /** The messages of all, one after another. */
+  /** The message lists of all configurations, concatenated. */
   private readonly pool = new GrowingInts()
-  /** By message that has arrived: which configuration became which. */
+  /** Caches `arrive`: (configuration, message) → configuration. */
   private readonly arrivals = new PairTable()
-  /** A hash table with open addressing, of numbers counted from 1. */
+  /** An open-addressing hash table of id + 1. */
   private slots = new Int32Array(16)
   private count = 0
-  /** The messages of the configuration that is made. */
-  private messages = new Int32Array(0)
-  private made = 0
+  /** Scratch space for the messages of the configuration being built. */
+  private scratch = new Int32Array(0)
+  private scratchLength = 0
 
-  /** A message changes the hash of a configuration by as much whatever else waits there. */
+  /** Whether a message's contribution to the hash is independent of the other pending messages. */
   readonly isAdditive: boolean
 
-  constructor(local: LocalStates, waiting: Waiting) {
+  constructor(local: LocalStates, rules: QueueRules) {
     this.local = local
-    this.waiting = waiting
-    this.isAdditive = !waiting.isOrdered && !waiting.isSet && !waiting.hasConnections
+    this.rules = rules
+    this.isAdditive = !rules.isOrdered && !rules.isSet && !rules.hasConnections
   }
 
   get size(): number {
     return this.count
   }
 
-  /** How much memory they take, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
     return this.rows.bytes + this.pool.bytes + this.arrivals.bytes + this.slots.byteLength
   }
 
-  /** The node's state. */
-  localOf(configuration: number): number {
-    return this.rows.items[row * configuration + localAt]!
+  /** Returns the id of the local state. */
+  getLocal(configuration: number): number {
+    return this.rows.items[rowLength * configuration + localAt]!
   }
 
-  /** Leaves in `sum` the sum of the hashes of some nodes' states. */
+  /** Sets `sum` to the sum of the hashes of the given nodes' local states. */
   sumLocals(vector: Int32Array, start: number, nodes: Int32Array, sum: { high: number; low: number }): void {
     const { items } = this.rows
     let high = 0
     let low = 0
     const { length } = nodes
     for (let index = 0; index < length; index++) {
-      const at = row * vector[start + nodes[index]!]!
-      high = (high + items[at + localHighAt]!) | 0
-      low = (low + items[at + localLowAt]!) | 0
+      const offset = rowLength * vector[start + nodes[index]!]!
+      high = (high + items[offset + localHighAt]!) | 0
+      low = (low + items[offset + localLowAt]!) | 0
     }
     sum.high = high
     sum.low = low
   }
 
-  /** The halves of its hash. */
+  /** Returns the high half of a configuration's hash. */
   high(configuration: number): number {
-    return this.rows.items[row * configuration + highAt]!
+    return this.rows.items[rowLength * configuration + highAt]!
   }
 
   low(configuration: number): number {
-    return this.rows.items[row * configuration + lowAt]!
+    return this.rows.items[rowLength * configuration + lowAt]!
   }
 
-  /** How many messages wait. */
   messageCount(configuration: number): number {
     const { items } = this.rows
-    return items[row * configuration + messagesEnd]! - items[row * configuration + messagesFrom]!
+    return items[rowLength * configuration + messagesEnd]! - items[rowLength * configuration + messagesFrom]!
   }
 
-  /** The messages that wait, in the order in which they are delivered or, where that is free, in that of their hashes. */
-  messagesOf(configuration: number): Int32Array {
+  /** Returns the pending messages, in delivery order or, if that is free, in hash order. */
+  getMessages(configuration: number): Int32Array {
     const { items } = this.rows
     return this.pool.items.subarray(
-      items[row * configuration + messagesFrom]!,
-      items[row * configuration + messagesEnd]!,
+      items[rowLength * configuration + messagesFrom]!,
+      items[rowLength * configuration + messagesEnd]!,
     )
   }
 
-  /** The number of a node's state with these messages, in any order but for those of one link where it matters. */
-  of(local: number, messages: Iterable<number> = []): number {
-    this.made = 0
+  /**
+   * Interns a local state with these pending messages. Their order matters only within a FIFO link.
+   */
+  internWith(local: number, messages: Iterable<number> = []): number {
+    this.scratchLength = 0
     for (const envelope of messages) this.insert(envelope)
     return this.intern(local)
   }
 
-  /** A message arrives, and waits. */
+  /** Returns the configuration with one more pending message. */
   arrive(configuration: number, envelope: number): number {
     const known = this.arrivals.get(configuration, envelope)
     if (known >= 0) return known
-    this.take(configuration, none)
+    this.loadScratch(configuration, none)
     this.insert(envelope)
-    const after = this.intern(this.localOf(configuration))
+    const after = this.intern(this.getLocal(configuration))
     this.arrivals.add(configuration, envelope, after)
     return after
   }
 
   /**
-   * The messages of a node's transition reach the others, whose configurations stand in `vector` from `start` on; by how
-   * much that changes the fingerprint is added to `sum`, unless it is counted already.
+   * Adds a transition's messages to the other nodes' configurations, which are in `vector` at
+   * `start`. Adds the fingerprint change to `sum`, unless that is `null`.
    */
   send(
     node: number,
@@ -147,8 +149,8 @@ export class Configurations {
     const { transitions } = this.local
     const { receivers } = this.local.envelopes
     const end = transitions.sendsEnd(transition)
-    for (let at = transitions.sendsFrom(transition); at < end; at++) {
-      const envelope = transitions.sends.items[at]!
+    for (let offset = transitions.sendsFrom(transition); offset < end; offset++) {
+      const envelope = transitions.sends.items[offset]!
       const to = receivers.items[envelope]!
       if (to === node) continue
       const before = vector[start + to]!
@@ -160,20 +162,24 @@ export class Configurations {
     }
   }
 
-  /** Its node makes a transition, or `none`, and a message, or `none`, waits no more; what it sends itself does. */
+  /**
+   * Returns the configuration after removing a message and making a transition, either of which may
+   * be `none`. Messages that the node sends to itself are added.
+   */
   after(configuration: number, removed: number, transition: number): number {
     const { transitions, locals } = this.local
     const { receivers } = this.local.envelopes
-    this.take(configuration, removed)
-    if (transition === none) return this.intern(this.localOf(configuration))
+    this.loadScratch(configuration, removed)
+    if (transition === none) return this.intern(this.getLocal(configuration))
     const next = transitions.next(transition)
     const { node } = locals.values[next]!
     const end = transitions.sendsEnd(transition)
-    for (let at = transitions.sendsFrom(transition); at < end; at++) {
-      const envelope = transitions.sends.items[at]!
+    for (let offset = transitions.sendsFrom(transition); offset < end; offset++) {
+      const envelope = transitions.sends.items[offset]!
       if (receivers.items[envelope] !== node) continue
-      // A set redelivers messages without end, which must not grow the loopback queue without end.
-      const mayRepeat = this.waiting.isSet && next === this.localOf(configuration)
+      // A set network redelivers messages forever, which must not grow the loopback queue without
+      // bound.
+      const mayRepeat = this.rules.isSet && next === this.getLocal(configuration)
       const copies = mayRepeat ? this.countCopies(configuration, envelope) - Number(removed === envelope) : 0
       if (copies < loopbackCopiesMax) this.insert(envelope)
       else this.hasSkippedLoopback = true
@@ -182,143 +188,161 @@ export class Configurations {
   }
 
   private countCopies(configuration: number, envelope: number): number {
-    return this.messagesOf(configuration).filter((other) => other === envelope).length
+    return this.getMessages(configuration).filter((other) => other === envelope).length
   }
 
-  /** Whether two messages go together: copies of one, or where there is order those of one link. */
-  areAlike(envelope: number, other: number): boolean {
+  /** Whether two messages are copies of each other, or are in the same FIFO link. */
+  areSameGroup(envelope: number, other: number): boolean {
     const { links } = this.local.envelopes
     return envelope === other || (this.isQueued(envelope) && links.items[envelope] === links.items[other])
   }
 
-  /** What messages are ordered by, as far as one number tells. */
-  key(envelope: number): number {
+  /** Returns a message's primary sort key. */
+  sortKey(envelope: number): number {
     const { envelopes } = this.local
     const { links } = this.local.envelopes
     return this.isQueued(envelope) ? links.items[envelope]! : envelopes.high.items[envelope]!
   }
 
-  /** Above 0 where a message comes after another, below 0 where it comes before; 0 for those that are alike. */
+  /**
+   * Compares messages in canonical order. Returns 0 for those in the same group (see
+   * `areSameGroup`).
+   */
   compare(envelope: number, other: number): number {
-    const difference = this.key(envelope) - this.key(other)
+    const difference = this.sortKey(envelope) - this.sortKey(other)
     if (difference !== 0 || this.isQueued(envelope)) return difference
-    // In the order of their hashes, as their numbers depend on what was looked at first.
+    // Order by hash, because ids depend on the order of exploration.
     const { items } = this.local.envelopes.low
     return items[envelope]! - items[other]!
   }
 
-  /** The hash of a configuration whose parts have these hashes. */
-  hashOf(configuration: number, locals: Hashes, envelopes: Hashes): Lanes {
-    const messages = this.messagesOf(configuration)
-    return this.hash(this.localOf(configuration), locals, envelopes, messages, messages.length)
+  /** Computes a configuration's hash from the given hashes of its parts. */
+  computeHash(configuration: number, locals: Hashes, envelopes: Hashes): Hash64 {
+    const messages = this.getMessages(configuration)
+    return this.hash(this.getLocal(configuration), locals, envelopes, messages, messages.length)
   }
 
   private isQueued(envelope: number): boolean {
     return (
-      this.waiting.isOrdered ||
-      this.local.envelopes.isStreamed(envelope) ||
+      this.rules.isOrdered ||
+      this.local.envelopes.isOnConnection(envelope) ||
       this.local.envelopes.isLoopback(envelope)
     )
   }
 
-  /** Begins with what waits in a configuration, but for the first message of a number. */
-  private take(configuration: number, removed: number): void {
+  /**
+   * Loads a configuration's messages into the scratch space, without the first copy of `removed`.
+   */
+  private loadScratch(configuration: number, removed: number): void {
     const { items } = this.rows
-    const end = items[row * configuration + messagesEnd]!
+    const end = items[rowLength * configuration + messagesEnd]!
     this.makeRoom(this.messageCount(configuration))
-    this.made = 0
-    let isThere = removed !== none
-    for (let at = items[row * configuration + messagesFrom]!; at < end; at++) {
-      const envelope = this.pool.items[at]!
-      if (isThere && envelope === removed) isThere = false
-      else this.messages[this.made++] = envelope
+    this.scratchLength = 0
+    let mustRemove = removed !== none
+    for (let offset = items[rowLength * configuration + messagesFrom]!; offset < end; offset++) {
+      const envelope = this.pool.items[offset]!
+      if (mustRemove && envelope === removed) mustRemove = false
+      else this.scratch[this.scratchLength++] = envelope
     }
   }
 
   private insert(envelope: number): void {
-    this.makeRoom(this.made + 1)
-    const { messages } = this
-    let at = this.made
-    while (at > 0 && this.compare(messages[at - 1]!, envelope) > 0) at--
+    this.makeRoom(this.scratchLength + 1)
+    const { scratch } = this
+    let offset = this.scratchLength
+    while (offset > 0 && this.compare(scratch[offset - 1]!, envelope) > 0) offset--
     if (
-      this.waiting.isSet &&
-      at > 0 &&
-      messages[at - 1] === envelope &&
+      this.rules.isSet &&
+      offset > 0 &&
+      scratch[offset - 1] === envelope &&
       !this.local.envelopes.isLoopback(envelope)
     )
       return
-    messages.copyWithin(at + 1, at, this.made++)
-    messages[at] = envelope
+    scratch.copyWithin(offset + 1, offset, this.scratchLength++)
+    scratch[offset] = envelope
   }
 
   private makeRoom(length: number): void {
-    if (length <= this.messages.length) return
-    const { messages } = this
-    this.messages = new Int32Array(2 * length)
-    this.messages.set(messages)
+    if (length <= this.scratch.length) return
+    const { scratch } = this
+    this.scratch = new Int32Array(2 * length)
+    this.scratch.set(scratch)
   }
 
-  /** The number of a node's state with the messages that were put together. */
+  /** Interns a local state with the messages in the scratch space. */
   private intern(local: number): number {
-    if (this.waiting.hasConnections) {
-      const left = this.local.withoutLost(local, this.messages.subarray(0, this.made))
-      this.messages.set(left)
-      this.made = left.length
+    if (this.rules.hasConnections) {
+      const remaining = this.local.removeLost(local, this.scratch.subarray(0, this.scratchLength))
+      this.scratch.set(remaining)
+      this.scratchLength = remaining.length
     }
-    const { high, low } = this.hash(local, this.local.locals, this.local.envelopes, this.messages, this.made)
+    const { high, low } = this.hash(
+      local,
+      this.local.locals,
+      this.local.envelopes,
+      this.scratch,
+      this.scratchLength,
+    )
     const mask = this.slots.length - 1
     for (let slot = low & mask; ; slot = (slot + 1) & mask) {
       const known = this.slots[slot]! - 1
-      if (known >= 0 && this.isMade(known, local)) return known
+      if (known >= 0 && this.matchesScratch(known, local)) return known
       if (known >= 0) continue
       this.slots[slot] = this.count + 1
       return this.add(local, high, low)
     }
   }
 
-  private hash(local: number, locals: Hashes, envelopes: Hashes, messages: Int32Array, count: number): Lanes {
+  private hash(
+    local: number,
+    locals: Hashes,
+    envelopes: Hashes,
+    messages: Int32Array,
+    count: number,
+  ): Hash64 {
     let high = locals.high.items[local]!
     let low = locals.low.items[local]!
-    let place = 0
+    let position = 0
     for (let index = 0; index < count; index++) {
       const envelope = messages[index]!
       const ownHigh = envelopes.high.items[envelope]!
       const ownLow = envelopes.low.items[envelope]!
-      place = index > 0 && this.areAlike(messages[index - 1]!, envelope) ? place + 1 : 0
-      // In a queue, a message counts with its position. The head of a loopback queue does not, as
+      position = index > 0 && this.areSameGroup(messages[index - 1]!, envelope) ? position + 1 : 0
+      // A queued message is hashed with its position. The head of a loopback queue is not, because
       // stored checkpoints hold its plain hash.
-      const queued = queuedHigh(ownHigh, place)
+      const queued = queuedHigh(ownHigh, position)
       const isQueued =
-        this.waiting.isOrdered ||
-        this.local.envelopes.isStreamed(envelope) ||
-        (place > 0 && this.isQueued(envelope))
+        this.rules.isOrdered ||
+        this.local.envelopes.isOnConnection(envelope) ||
+        (position > 0 && this.isQueued(envelope))
       high += isQueued ? queued : ownHigh
       low += isQueued ? lowerHalf(ownLow ^ queued) : ownLow
     }
     return { high: high | 0, low: low | 0 }
   }
 
-  private isMade(configuration: number, local: number): boolean {
-    if (this.localOf(configuration) !== local || this.messageCount(configuration) !== this.made) return false
-    const from = this.rows.items[row * configuration + messagesFrom]!
-    for (let index = 0; index < this.made; index++)
-      if (this.pool.items[from + index] !== this.messages[index]) return false
+  private matchesScratch(configuration: number, local: number): boolean {
+    if (this.getLocal(configuration) !== local || this.messageCount(configuration) !== this.scratchLength)
+      return false
+    const from = this.rows.items[rowLength * configuration + messagesFrom]!
+    for (let index = 0; index < this.scratchLength; index++)
+      if (this.pool.items[from + index] !== this.scratch[index]) return false
     return true
   }
 
   private add(local: number, high: number, low: number): number {
     const { rows, pool } = this
-    const at = rows.length
-    rows.length += row
+    const offset = rows.length
+    rows.length += rowLength
     rows.grow(rows.length)
-    rows.items[at + localAt] = local
-    rows.items[at + localHighAt] = this.local.locals.high.items[local]!
-    rows.items[at + localLowAt] = this.local.locals.low.items[local]!
-    rows.items[at + highAt] = high
-    rows.items[at + lowAt] = low
-    rows.items[at + messagesFrom] = pool.length
-    for (let index = 0; index < this.made; index++) pool.push(this.messages[index]!)
-    rows.items[at + messagesEnd] = pool.length
+    rows.items[offset + localAt] = local
+    rows.items[offset + localHighAt] = this.local.locals.high.items[local]!
+    rows.items[offset + localLowAt] = this.local.locals.low.items[local]!
+    rows.items[offset + highAt] = high
+    rows.items[offset + lowAt] = low
+    rows.items[offset + messagesFrom] = pool.length
+    for (let index = 0; index < this.scratchLength; index++) pool.push(this.scratch[index]!)
+    rows.items[offset + messagesEnd] = pool.length
     this.count++
     if (2 * this.count > this.slots.length) this.grow()
     return this.count - 1

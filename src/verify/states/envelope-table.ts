@@ -4,12 +4,12 @@ import { describeLayout, Layouts } from '../audit/layouts.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { Interned } from './interned.ts'
 import type { Envelope, LocalRules } from './local-state.ts'
-import { queueOf } from './segments.ts'
+import { getQueueId } from './segments.ts'
 import type { SharingAnalysis } from './sharing.ts'
 
 /** Numbers the distinct messages, and stores the routing of each in columns indexed by that number. */
 export class EnvelopeTable extends Interned<Envelope> {
-  /** By message, who receives it, and the number of the link that it goes over. */
+  /** Per message: its receiver, and the id of its link. */
   readonly receivers = new GrowingInts()
   readonly links = new GrowingInts()
   private readonly loopbacks = new GrowingInts()
@@ -27,9 +27,9 @@ export class EnvelopeTable extends Interned<Envelope> {
     this.sharing = sharing
   }
 
-  /** The number of a message. @param isReal See `LocalStateTable.intern`. */
+  /** Interns a message. @param isReal See `LocalStateTable.intern`. */
   intern(envelope: Envelope, isReal = true): number {
-    const id = this.id(this.toText(envelope), () => envelope)
+    const id = this.getOrAdd(this.toText(envelope), () => envelope)
     if ((isReal || id === this.receivers.length) && this.layouts.add(id, envelope))
       this.sharing.addResult(envelope.message)
     if (id === this.receivers.length) {
@@ -37,18 +37,18 @@ export class EnvelopeTable extends Interned<Envelope> {
       this.loopbacks.push(envelope.from === envelope.to ? 1 : 0)
       const { length } = this.nodeIds
       this.links.push(
-        (queueOf(envelope, this.nodeIds[envelope.from]!) * length + envelope.from) * length + envelope.to,
+        (getQueueId(envelope, this.nodeIds[envelope.from]!) * length + envelope.from) * length + envelope.to,
       )
     }
     return id
   }
 
-  /** The text by which messages are told apart. */
+  /** Returns the interning key of a message. */
   toText(envelope: Envelope): string {
     const { from, to, message, over, brings } = envelope
     if (message !== this.lastMessage?.message) {
-      const where = () => `the message '${message.type}' of ${this.nodeIds[from]}`
-      this.lastMessage = { message, text: stateFingerprint(message, where) }
+      const describeSource = () => `the message '${message.type}' of ${this.nodeIds[from]}`
+      this.lastMessage = { message, text: stateFingerprint(message, describeSource) }
     }
     const { text } = this.lastMessage
     const layout = this.rules.keepsLayouts ? describeLayout(message, envelope) : ''
@@ -56,7 +56,7 @@ export class EnvelopeTable extends Interned<Envelope> {
   }
 
   /** Whether a message goes over a connection. */
-  isStreamed(envelope: number): boolean {
+  isOnConnection(envelope: number): boolean {
     return this.links.items[envelope]! >= this.nodeIds.length * this.nodeIds.length
   }
 
@@ -65,11 +65,11 @@ export class EnvelopeTable extends Interned<Envelope> {
     return this.loopbacks.items[envelope] === 1
   }
 
-  /** The messages of one step, sorted as far as the order of sending has no effect on delivery. */
-  inDeliveryOrder(sent: readonly number[]): number[] {
+  /** Sorts the messages of one step canonically, preserving the order within FIFO links. */
+  sortForDelivery(sent: readonly number[]): number[] {
     const links = this.links.items
     const isQueued = (envelope: number) =>
-      this.rules.isOrdered || this.isStreamed(envelope) || this.isLoopback(envelope)
+      this.rules.isOrdered || this.isOnConnection(envelope) || this.isLoopback(envelope)
     return [...sent].sort((a, b) => links[a]! - links[b]! || (isQueued(a) ? 0 : a - b))
   }
 

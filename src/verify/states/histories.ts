@@ -3,14 +3,14 @@ import { type Property, undecided } from '../../checkers/property.ts'
 import { stateFingerprint } from '../../data/fingerprint.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { Interned } from './interned.ts'
-import type { Breach } from './local-state.ts'
+import type { StepViolation } from './local-state.ts'
 import type { LocalStates } from './local-states.ts'
 import { PairTable } from './pair-table.ts'
 
-/** An operation, and what had returned when it was invoked: that is all of its time. */
+/** An operation, with its real-time predecessors in place of timestamps. */
 interface Entry {
   readonly input: unknown
-  /** For each client, the place behind its last operation that had returned. */
+  /** For each client, the index after its last operation that had returned at this invocation. */
   readonly after: readonly number[]
   readonly outcome: Outcome
   readonly output?: unknown
@@ -20,43 +20,42 @@ interface Entry {
 export type ClientHistories = readonly (readonly Entry[])[]
 
 /**
- * What clients have seen, by number. Two orders of events in which the same operations follow on the same others are
- * one history: of time, that is all that linearizability looks at (Herlihy & Wing 1990).
+ * Interns client histories. Event orders with the same real-time precedence between operations are
+ * one history, because linearizability depends on nothing else (Herlihy & Wing 1990).
  */
 export class Histories {
   readonly values = new Interned<ClientHistories>()
   readonly initial: number
   private readonly local: LocalStates
-  private readonly judges: readonly Property[]
-  private readonly known = new PairTable()
-  private readonly breaches: (readonly Breach[])[] = []
+  private readonly properties: readonly Property[]
+  private readonly transitionCache = new PairTable()
+  private readonly violations: (readonly StepViolation[])[] = []
 
-  constructor(local: LocalStates, judges: readonly Property[]) {
+  constructor(local: LocalStates, properties: readonly Property[]) {
     this.local = local
-    this.judges = judges
+    this.properties = properties
     this.initial = this.id(local.ids.map(() => []))
   }
 
-  /** How much memory all this takes, bytes, in part estimated. */
+  /** Memory use in bytes, partly estimated. */
   get bytes(): number {
-    return this.values.bytes + this.known.bytes + this.breaches.length * 8
+    return this.values.bytes + this.transitionCache.bytes + this.violations.length * 8
   }
 
-  /** The history after a node took steps in its operations. */
+  /** Returns the history after a node's invocations and returns of one step. */
   next(history: number, node: number, steps: number): number {
-    const known = this.known.get(history, steps)
-    if (known >= 0) return known
-    const next = this.extended(history, node, steps)
-    this.known.add(history, steps, next)
+    const cached = this.transitionCache.get(history, steps)
+    if (cached >= 0) return cached
+    const next = this.extend(history, node, steps)
+    this.transitionCache.add(history, steps, next)
     return next
   }
 
-  /** How it violates properties, if it does. */
-  breachesOf(history: number): readonly Breach[] {
-    return this.breaches[history]!
+  getViolations(history: number): readonly StepViolation[] {
+    return this.violations[history]!
   }
 
-  private extended(history: number, node: number, steps: number): number {
+  private extend(history: number, node: number, steps: number): number {
     const clients = this.values.values[history]!.map((entries) => [...entries])
     const own = clients[node]!
     for (const step of this.local.histories.values[steps]!)
@@ -73,7 +72,7 @@ export class Histories {
           )
         if (step.operation !== own.length - 1)
           throw new UsageError(
-            `Expected each client to have one operation under way when it is verified, but operation ${step.operation} of ${this.local.ids[node]} returned after another was invoked.`,
+            `Expected each client to have at most one operation in flight when it is verified, but operation ${step.operation} of ${this.local.ids[node]} returned after another was invoked.`,
           )
         const { outcome, output } = step
         own[step.operation] = { ...entry, outcome, ...(output !== undefined && { output }) }
@@ -81,13 +80,16 @@ export class Histories {
     return this.id(clients)
   }
 
-  /** The number of what clients have seen; it is judged when it gets one. */
+  /** Interns a history, and checks it if it is new. */
   id(clients: ClientHistories): number {
-    const id = this.values.id(`history ${stateFingerprint(clients, () => 'an operation')}`, () => clients)
-    if (id === this.breaches.length)
-      this.breaches.push(
-        this.judges.flatMap(({ name, rule }) => {
-          const message = rule?.type === 'history' ? rule.judge(inOrder(clients, this.local.ids)) : null
+    const id = this.values.getOrAdd(
+      `history ${stateFingerprint(clients, () => 'an operation')}`,
+      () => clients,
+    )
+    if (id === this.violations.length)
+      this.violations.push(
+        this.properties.flatMap(({ name, rule }) => {
+          const message = rule?.type === 'history' ? rule.judge(toHistory(clients, this.local.ids)) : null
           if (message === undecided)
             throw new UsageError(
               `Expected '${name}' to be decided within its budget, but a history needs more; give it a larger one.`,
@@ -99,17 +101,19 @@ export class Histories {
   }
 }
 
-/** One order of invocations and returns in which just these operations follow on those others. */
-function inOrder(clients: ClientHistories, ids: readonly string[]): Operation[] {
+/** Builds a total order of invocations and returns that has exactly the recorded precedence. */
+function toHistory(clients: ClientHistories, ids: readonly string[]): Operation[] {
   const operations: Operation[][] = clients.map(() => [])
-  /** For each client, the place behind its last operation that has returned. */
+  /** For each client, the index after its last operation that has returned. */
   const returned = clients.map(() => 0)
   let position = 0
   const mayInvoke = (client: number) => {
     const entry = clients[client]![operations[client]!.length]
-    return entry?.after.every((place, other) => returned[other]! >= place) ?? false
+    return entry?.after.every((index, other) => returned[other]! >= index) ?? false
   }
-  /** Nobody is still to be invoked before the last operation of the client has returned. */
+  /**
+   * Whether the client's last operation can return: no remaining invocation must come before that.
+   */
   const mayReturn = (client: number) => {
     const last = operations[client]!.length - 1
     const entry = clients[client]![last]
@@ -126,9 +130,9 @@ function inOrder(clients: ClientHistories, ids: readonly string[]): Operation[] 
     if (invoking >= 0) {
       const own = operations[invoking]!
       const { input, outcome, output } = clients[invoking]![own.length]!
-      const lives = own.filter((operation) => operation.outcome === 'indeterminate').length
+      const incarnation = own.filter((operation) => operation.outcome === 'indeterminate').length
       own.push({
-        process: lives === 0 ? ids[invoking]! : `${ids[invoking]}#${lives}`,
+        process: incarnation === 0 ? ids[invoking]! : `${ids[invoking]}#${incarnation}`,
         input,
         outcome,
         ...(output !== undefined && { output }),

@@ -1,39 +1,41 @@
 import { GrowingInts } from '../order/growing-ints.ts'
-import { lanesOf } from '../reduction/canonical.ts'
+import { hashText64 } from '../reduction/canonical.ts'
 
-/** What a text and its value take: measured where they are states with lists of words, and of records. */
-const bytesOfCharacter = 2
-const bytesOfEntry = 750
+/** Size estimates for a key and its value, measured on states with lists of strings and records. */
+const bytesPerCharacter = 2
+const bytesPerEntry = 750
 
-/** Values by number: those with one text have one number, counted from 0, and a 64-bit hash of the text. */
+/**
+ * Interns values by a string key. Each gets an id, counted from 0, and a 64-bit hash of its key.
+ */
 export class Interned<Value> {
   readonly values: Value[] = []
   readonly high = new GrowingInts()
   readonly low = new GrowingInts()
   private readonly ids = new Map<string, number>()
 
-  /** How long all texts are together. */
-  private length = 0
+  /** The total length of all keys. */
+  private keyLength = 0
 
-  /** How much memory it takes, bytes: of texts and values estimated, as they are the engine's. */
+  /** Memory use in bytes. The size of keys and values on the JavaScript heap is estimated. */
   get bytes(): number {
-    return this.length * bytesOfCharacter + this.size * bytesOfEntry + this.high.bytes + this.low.bytes
+    return this.keyLength * bytesPerCharacter + this.size * bytesPerEntry + this.high.bytes + this.low.bytes
   }
 
   get size(): number {
     return this.values.length
   }
 
-  id(text: string, value: () => Value): number {
+  getOrAdd(text: string, value: () => Value): number {
     const known = this.ids.get(text)
     if (known !== undefined) return known
     const id = this.values.length
     this.values.push(value())
-    const { high, low } = lanesOf(text)
+    const { high, low } = hashText64(text)
     this.high.push(high)
     this.low.push(low)
     this.ids.set(text, id)
-    this.length += text.length
+    this.keyLength += text.length
     return id
   }
 }

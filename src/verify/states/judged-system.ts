@@ -5,28 +5,29 @@ import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
 import type { CallLog } from '../audit/calls.ts'
 import { Symmetry } from '../reduction/symmetry.ts'
 import type { NextState } from './next-state.ts'
-import { type Goal, goals, StateProperty, stateProperties } from './state-properties.ts'
+import { compileGoals, compileStateProperties, type Goal, StateProperty } from './state-properties.ts'
 import { type Reductions, type SearchReductions, TransitionSystem } from './transition-system.ts'
 
-/** What is violated where nothing more can happen, though not everything may end there. */
+/** The name of the property that a terminal state violates if it does not satisfy `mayEnd`. */
 export const deadlock = 'deadlock'
 
-/** The states of a scenario and the steps between them, with all that they are judged by. */
-export class JudgedSystem {
+/** A scenario's transition system, together with the properties and constraints checked on it. */
+export class CheckedModel {
   readonly system: TransitionSystem
-  readonly always: readonly StateProperty[]
-  readonly situations: readonly StateProperty[]
-  /** What must come to hold some time. */
+  readonly invariants: readonly StateProperty[]
+  /** The `sometimes` properties with a predicate. */
+  readonly reachTargets: readonly StateProperty[]
+  /** The liveness properties. */
   readonly goals: readonly Goal[]
-  /** The situations that handlers note. */
+  /** The `sometimes` properties that are note labels. */
   readonly labels: readonly string[]
   readonly within: StateProperty | null
   readonly mayEnd: StateProperty | null
-  /** The fingerprint of a state, as all that it can be renamed to share it. */
+  /** The result of the last `fingerprint` call. */
   high = 0
   low = 0
   readonly symmetry: Symmetry | null
-  /** Which reductions are made of states and their steps. */
+  /** The reductions in use. */
   readonly reductions: readonly (keyof Reductions)[]
 
   constructor(
@@ -35,8 +36,8 @@ export class JudgedSystem {
     operations: Readonly<Record<string, readonly unknown[]>>,
     reductions: SearchReductions,
   ) {
-    const judged: readonly Property[] = [...scenario.holds, ...scenario.violates]
-    this.system = new TransitionSystem(scenario, bounds, operations, judged, reductions)
+    const checked: readonly Property[] = [...scenario.holds, ...scenario.violates]
+    this.system = new TransitionSystem(scenario, bounds, operations, checked, reductions)
     const { symmetry } = bounds
     // Renaming nodes changes the order of keys, so symmetry needs layouts to be merged.
     const mayRename = reductions.symmetry !== false && reductions.layout !== false
@@ -44,20 +45,20 @@ export class JudgedSystem {
     this.symmetry = isSymmetric ? new Symmetry(symmetry, bounds, this.system) : null
     this.reductions = [...(isSymmetric ? ['symmetry' as const] : []), ...this.system.reductions]
     const { configurations } = this.system
-    this.always = stateProperties(judged, configurations)
+    this.invariants = compileStateProperties(checked, configurations)
     // A run checks invariants after each boot, when later nodes have not started yet.
     this.system.onBoot = (node, vector) => {
-      for (const property of this.always) {
-        const message = property.violation(vector, node)
-        if (message !== null) this.system.breaches.push({ property: property.name, message, node })
+      for (const property of this.invariants) {
+        const message = property.check(vector, node)
+        if (message !== null) this.system.violations.push({ property: property.name, message, node })
       }
     }
-    this.goals = goals(judged, configurations)
+    this.goals = compileGoals(checked, configurations)
     if (this.goals.length > 0 && this.symmetry !== null)
       throw new UsageError(
-        `Expected no symmetry where something must come to hold some time ('${this.goals[0]!.property.name}'), as it takes the steps of one node for those of another, of which each must be done justice; leave symmetry out.`,
+        `Expected no symmetry with a liveness property ('${this.goals[0]!.property.name}'), because fairness applies to each node separately; leave symmetry out.`,
       )
-    this.situations = stateProperties(scenario.reaches, configurations)
+    this.reachTargets = compileStateProperties(scenario.reaches, configurations)
     this.labels = scenario.reaches.flatMap(({ name, rule }) => (rule?.type === 'note' ? [name] : []))
     const condition = (name: string, holds: VerifyBounds['within']) =>
       holds === undefined
@@ -76,28 +77,30 @@ export class JudgedSystem {
 
   /** The properties and conditions whose results the search reuses. */
   get callLogs(): readonly CallLog[] {
-    const { system, always, situations, goals: wanted, within, mayEnd } = this
+    const { system, invariants, reachTargets, goals: livenessGoals, within, mayEnd } = this
     const conditions = [within, mayEnd].filter((condition) => condition !== null)
     const properties = [
-      ...always,
+      ...invariants,
       ...system.memories,
-      ...situations,
-      ...wanted.map(({ property }) => property),
+      ...reachTargets,
+      ...livenessGoals.map(({ property }) => property),
     ]
     return [...properties, ...conditions, system.local.guards]
   }
 
-  /** How much memory it takes, bytes: what has a number, what handlers made of it, what properties said of it. */
+  /**
+   * Memory use of the interned values, memoized transitions and cached property results, in bytes.
+   */
   get bytes(): number {
-    const { system, always, situations, goals: wanted, within, mayEnd, symmetry } = this
+    const { system, invariants, reachTargets, goals: livenessGoals, within, mayEnd, symmetry } = this
     const { memories, histories } = system
     const parts = [
       system,
       ...memories,
       histories,
-      ...always,
-      ...situations,
-      ...wanted.map(({ property }) => property),
+      ...invariants,
+      ...reachTargets,
+      ...livenessGoals.map(({ property }) => property),
       within,
       mayEnd,
       symmetry,
@@ -105,7 +108,7 @@ export class JudgedSystem {
     return parts.reduce((sum, part) => sum + (part?.bytes ?? 0), 0)
   }
 
-  /** Leaves in `high` and `low` the fingerprint of a state. */
+  /** Sets `high` and `low` to a state's fingerprint, which is canonical under symmetry. */
   fingerprint(next: NextState): void {
     this.high = next.high
     this.low = next.low
@@ -115,10 +118,10 @@ export class JudgedSystem {
     this.low = this.symmetry.low
   }
 
-  /** Why nothing more may happen in a state where nothing can; `null` if everything may end there. */
-  deadlock(chunk: Int32Array, start: number, length: number): string | null {
+  /** Returns the violation message for a terminal state, or `null` if it is a valid end state. */
+  checkDeadlock(chunk: Int32Array, start: number, length: number): string | null {
     if (this.mayEnd === null) return null
-    if (this.mayEnd.violation(chunk.subarray(start, start + length), -1) === null) return null
-    return 'nothing more can happen, and this is no state in which everything may end'
+    if (this.mayEnd.check(chunk.subarray(start, start + length), -1) === null) return null
+    return 'no step is enabled, and the state does not satisfy mayEnd'
   }
 }

@@ -1,27 +1,27 @@
 import type { NodeView } from '../../checkers/property.ts'
 import { stateFingerprint } from '../../data/fingerprint.ts'
-import { mapped } from '../../kernel/mapped.ts'
+import { mapPacked } from '../../kernel/mapped.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { describeLayout, Layouts } from '../audit/layouts.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { actions } from './action.ts'
-import { mayPass } from './clock.ts'
-import { isOfDisk } from './files.ts'
+import { canTick } from './clock.ts'
+import { isDiskTimer } from './files.ts'
 import { Interned } from './interned.ts'
 import type { LocalRules, LocalState } from './local-state.ts'
 import { breakTimer } from './searched-connections.ts'
-import { readTimer } from './set-timer.ts'
+import { decodeTimer } from './set-timer.ts'
 import type { SharingAnalysis } from './sharing.ts'
 
 /** Numbers the labels of timers. */
 export class TimerTable extends Interned<string> {
-  /** By timer, what it is when it fires, as in actions: a timeout, or something that a disk does. */
+  /** Per timer, its type in `actions`: a timeout or a disk step. */
   readonly types: number[] = []
 
   intern(label: string): number {
-    const id = this.id(label, () => label)
-    if (id === this.types.length) this.types.push(isOfDisk(label) ? actions.disk : actions.timeout)
+    const id = this.getOrAdd(label, () => label)
+    if (id === this.types.length) this.types.push(isDiskTimer(label) ? actions.disk : actions.timeout)
     return id
   }
 }
@@ -30,12 +30,12 @@ export class TimerTable extends Interned<string> {
 export class LocalStateTable extends Interned<LocalState> {
   /** By local state, 1 if the node is up, else 0. */
   readonly isUp = new GrowingInts()
-  /** By local state, the numbers of the timers that are set. */
-  readonly timersOf: (readonly number[])[] = []
-  /** By local state, for how long each of them is set at least, µs; 0 where any timer may fire at any moment. */
-  readonly waitsOf: (readonly Micros[])[] = []
-  /** By local state, 1 if time can pass there. */
-  readonly mayPass = new GrowingInts()
+  /** Per local state, the ids of the timers that are set. */
+  readonly timersByState: (readonly number[])[] = []
+  /** Per local state, the minimum duration of each timer in µs; 0 if durations are not modelled. */
+  readonly durationsByState: (readonly Micros[])[] = []
+  /** Per local state, 1 if a tick can pass. */
+  readonly isTickEnabled = new GrowingInts()
   readonly layouts = new Layouts<LocalState>(({ state }) => state)
   private readonly nodeIds: readonly NodeId[]
   private readonly rules: LocalRules
@@ -51,25 +51,25 @@ export class LocalStateTable extends Interned<LocalState> {
   }
 
   /**
-   * The number of a local state.
+   * Interns a local state.
    * @param isReal False for a renamed state, whose layout need not occur in any execution.
    */
   intern(local: LocalState, isReal = true): number {
-    const id = this.id(this.toText(local), () => ({ ...local, timers: [...local.timers].sort() }))
-    if ((isReal || id === this.timersOf.length) && this.layouts.add(id, local))
+    const id = this.getOrAdd(this.toText(local), () => ({ ...local, timers: [...local.timers].sort() }))
+    if ((isReal || id === this.timersByState.length) && this.layouts.add(id, local))
       this.sharing.addResult(local.state)
-    if (id === this.timersOf.length) {
+    if (id === this.timersByState.length) {
       const { clock } = this.rules
-      const timers = mapped(this.values[id]!.timers, readTimer)
+      const timers = mapPacked(this.values[id]!.timers, decodeTimer)
       this.isUp.push(local.up ? 1 : 0)
-      this.timersOf.push(mapped(timers, ([label]) => this.timers.intern(label)))
-      this.waitsOf.push(mapped(timers, ([, [least]]) => least))
-      this.mayPass.push(clock !== undefined && mayPass(local, clock) ? 1 : 0)
+      this.timersByState.push(mapPacked(timers, ([label]) => this.timers.intern(label)))
+      this.durationsByState.push(mapPacked(timers, ([, [min]]) => min))
+      this.isTickEnabled.push(clock !== undefined && canTick(local, clock) ? 1 : 0)
     }
     return id
   }
 
-  /** The text by which local states are told apart. */
+  /** Returns the interning key of a local state. */
   toText(local: LocalState): string {
     const { node, up, state, timers, invoked, now, files, ends } = local
     const text = stateFingerprint(state, () => `the state of ${this.nodeIds[node]}`)
@@ -83,19 +83,19 @@ export class LocalStateTable extends Interned<LocalState> {
     return `${time}${node} ${up} ${invoked} ${labels} ${text}${disk}${connections}${layout}`
   }
 
-  /** For how long a timer is set that is set in a local state, µs. */
-  waitOf(local: number, timer: number): Micros {
-    return this.waitsOf[local]![this.timersOf[local]!.indexOf(timer)]!
+  /** Returns the duration of a timer that is set in a local state, in µs. */
+  getDuration(local: number, timer: number): Micros {
+    return this.durationsByState[local]![this.timersByState[local]!.indexOf(timer)]!
   }
 
-  /** What a property sees of a node in this state. */
-  viewOf(local: number): NodeView {
+  /** Returns a local state as properties see it. */
+  toView(local: number): NodeView {
     const { node, up, state } = this.values[local]!
     return { id: this.nodeIds[node]!, index: node, up, state }
   }
 
-  /** The connections that can break at a node, as timers. */
-  breaksOf(local: number): number[] {
+  /** Returns the pseudo-timers of the connections that can break at a node. */
+  listBreakTimers(local: number): number[] {
     const open = Object.keys(this.values[local]!.ends?.open ?? {})
     return open.sort().map((connection) => this.timers.intern(`${breakTimer}\n${connection}`))
   }

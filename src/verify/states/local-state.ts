@@ -2,36 +2,36 @@ import type { Micros } from '../../kernel/time.ts'
 import type { Location } from '../../network/topology.ts'
 import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
 import type { Files } from './files.ts'
-import type { Carried, Ends } from './segments.ts'
+import type { Endpoints, Packet } from './segments.ts'
 import type { Sharing } from './sharing.ts'
 
-/** One node at one moment. */
+/** The state of one node. */
 export interface LocalState extends Sharing {
   readonly node: number
   readonly up: boolean
   readonly state: object
-  /** The timers that are set, in the order of their names (see `setTimer`). */
+  /** The timers that are set, sorted by name (see `encodeTimer`). */
   readonly timers: readonly string[]
-  /** How many operations it has invoked. */
+  /** The number of operations that it has invoked. */
   readonly invoked: number
-  /** What its clock shows, µs; left out where no time passes. */
+  /** Its clock in µs; absent if time is not modelled. */
   readonly now?: Micros
-  /** Its files; left out where it has none. */
+  /** Its files; absent if it has none. */
   readonly files?: Files
-  /** Its connections; left out where none are searched. */
-  readonly ends?: Ends
+  /** Its connection endpoints; absent if connections are not modelled. */
+  readonly ends?: Endpoints
 }
 
 /** Some fields of a node's state. */
 export type Fields = Readonly<Record<string, unknown>>
 
-/** A message on its way. */
-export interface Envelope extends Carried, Sharing {
+/** A message in flight. */
+export interface Envelope extends Packet, Sharing {
   readonly from: number
   readonly to: number
 }
 
-/** What happens to a node, besides deliveries and timeouts. */
+/** Encoded inputs of a node. Deliveries are even, timeouts odd, and the others negative. */
 export const crashInput = -1
 
 export const bootInput = -2
@@ -44,20 +44,20 @@ export const isDelivery = (input: number) => input >= 0 && input % 2 === 0
 
 export const timeoutInput = (timer: number) => 2 * timer + 1
 
-/** A property that a step violated, and how. */
-export interface Breach {
+/** A property violation caused by a step. */
+export interface StepViolation {
   readonly property: string
   readonly message: string
   readonly stack?: string
 }
 
-/** What of nodes and messages makes a difference. */
+/** Determines which aspects of nodes and messages are modelled. */
 export interface LocalRules {
-  /** Messages that their receivers have no handler for are left out. */
-  readonly leavesOutUnheard: boolean
-  /** For how long timers are set. */
-  readonly keepsWaits?: boolean
-  /** Messages are a set: one that is sent twice is sent once. */
+  /** Drop messages for which the receiver has no handler. */
+  readonly dropsUnhandled: boolean
+  /** Keep the durations of timers. */
+  readonly keepsDurations?: boolean
+  /** The network is a set: sending a message twice is the same as sending it once. */
   readonly isSet?: boolean
   /** The messages of each link arrive in the order in which they were sent. */
   readonly isOrdered?: boolean
@@ -65,7 +65,7 @@ export interface LocalRules {
   readonly mayDuplicate?: boolean
   /** States and messages that differ only in their layout are kept apart (see `layouts.ts`). */
   readonly keepsLayouts?: boolean
-  /** By the names of nodes, what they are ready to receive. */
+  /** The receive guards, by node name. */
   readonly receives?: VerifyBounds['receives']
   /** How time passes. */
   readonly clock?: VerifyBounds['clock']
@@ -73,6 +73,6 @@ export interface LocalRules {
   readonly hasDisks?: boolean
   /** Nodes may connect. */
   readonly hasConnections?: boolean
-  /** Where the nodes stand. */
+  /** The location of each node. */
   readonly locations?: readonly Location[]
 }

@@ -1,7 +1,7 @@
 import type { Property } from '../../checkers/property.ts'
 import { stateFingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
-import { mapped } from '../../kernel/mapped.ts'
+import { mapPacked } from '../../kernel/mapped.ts'
 import type { NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { ignore } from '../../node/ignore.ts'
@@ -9,12 +9,12 @@ import { GrowingInts } from '../order/growing-ints.ts'
 import { EnvelopeTable } from './envelope-table.ts'
 import { Interned } from './interned.ts'
 import {
-  type Breach,
   bootInput,
   crashInput,
   type Fields,
   isDelivery,
   type LocalRules,
+  type StepViolation,
   tickInput,
 } from './local-state.ts'
 import { LocalStateTable, TimerTable } from './local-state-table.ts'
@@ -25,40 +25,40 @@ import type { HistoryStep } from './recording-context.ts'
 import { isFailure, isLost } from './segments.ts'
 import { Transitions } from './transitions.ts'
 
-/** What a node makes of an input, with everything but its next state told apart. */
-interface Consequences {
-  /** All messages that were sent, heard or not. */
+/** The effects of a transition, other than the next state. */
+interface TransitionEffects {
+  /** All messages sent, including those that the receiver would ignore. */
   readonly sent: readonly number[]
-  /** The timers that were set, in their order. */
+  /** The timers that were set, in order. */
   readonly settings: readonly string[]
-  readonly breaches: readonly Breach[]
+  readonly violations: readonly StepViolation[]
   readonly isUnobserved: boolean
 }
 
-/** A record and its lists, most of which are short or shared. */
-const bytesOfConsequences = 200
+/** The estimated size of a record with its lists, most of which are short or shared. */
+const bytesPerEffects = 200
 
-const nothing: Consequences = { sent: [], settings: [], breaches: [], isUnobserved: false }
+const emptyEffects: TransitionEffects = { sent: [], settings: [], violations: [], isUnobserved: false }
 
 /**
- * The states of single nodes, the messages between them and what each makes of each, all by number: a handler runs
- * once for every pair of a node's state and an input, however many states of the whole that pair occurs in.
+ * Interns node states, messages and timers, and memoizes local transitions. A handler runs once per
+ * pair of local state and input, however many global states contain that pair.
  */
 export class LocalStates {
   readonly ids: readonly NodeId[]
   readonly locals: LocalStateTable
   readonly envelopes: EnvelopeTable
   readonly timers = new TimerTable()
-  /** What clients did in one step, by text; 0 stands for nothing. */
+  /** The invocations and returns of one step. Id 0 is the empty list. */
   readonly histories = new Interned<readonly HistoryStep[]>()
-  /** Told of every transition that is found. */
+  /** Called for every new transition. */
   onTransition: ((transition: number, before: number, input: number) => void) | null = null
   /** The labels that some handler has noted. */
   readonly noted = new Set<string>()
 
   readonly transitions = new Transitions()
   /** By transition. */
-  readonly consequences: Consequences[] = []
+  readonly transitionEffects: TransitionEffects[] = []
 
   /** By transition, the local state and the input that it was taken from. */
   readonly sources = new GrowingInts()
@@ -68,7 +68,7 @@ export class LocalStates {
   readonly rules: LocalRules
 
   private readonly specs: readonly NodeSpec[]
-  private readonly known = new PairTable()
+  private readonly transitionIds = new PairTable()
   /** By node, its initial state without replaced fields. */
   private readonly initial: number[] = []
 
@@ -81,128 +81,131 @@ export class LocalStates {
     this.rules = rules
     this.ids = Object.keys(nodes)
     this.specs = Object.values(nodes)
-    this.histories.id('', () => [])
+    this.histories.getOrAdd('', () => [])
     this.runner = new NodeRunner(nodes, operations, properties, rules)
     this.locals = new LocalStateTable(this.ids, rules, this.runner.sharing, this.timers)
     this.envelopes = new EnvelopeTable(this.ids, rules, this.runner.sharing)
     this.guards = new ReceiveGuards(this.ids, rules.receives, this.locals, this.envelopes)
   }
 
-  /** How much memory all this takes, bytes, in part estimated. */
+  /** Memory use in bytes, partly estimated. */
   get bytes(): number {
-    const { locals, envelopes, timers, histories, transitions, known } = this
+    const { locals, envelopes, timers, histories, transitions, transitionIds } = this
     const columns = [locals.isUp, envelopes.receivers, envelopes.links, this.sources, this.inputs]
-    const parts = [locals, envelopes, timers, histories, transitions, known, ...columns]
+    const parts = [locals, envelopes, timers, histories, transitions, transitionIds, ...columns]
     const all = parts.reduce((sum, { bytes }) => sum + bytes, 0)
-    return all + transitions.sends.length * 8 + this.consequences.length * bytesOfConsequences
+    return all + transitions.sends.length * 8 + this.transitionEffects.length * bytesPerEffects
   }
 
-  specOf(node: number): NodeSpec {
+  getSpec(node: number): NodeSpec {
     return this.specs[node]!
   }
 
-  /** A node that has never run, in its first state but for some fields. */
-  unborn(node: number, fields?: Fields): number {
+  /** Returns the local state of a node before its first boot, with some fields overridden. */
+  getInitialState(node: number, fields?: Fields): number {
     if (fields !== undefined) return this.locals.intern(this.runner.createInitial(node, fields))
     this.initial[node] ??= this.locals.intern(this.runner.createInitial(node, {}))
     return this.initial[node]
   }
 
-  /** Shows another thread that the search goes on, outside any handler. */
-  beat(): void {
-    const { vitals } = this.runner
-    if (vitals === null) return
-    vitals[0]!++
-    vitals[1] = -1
+  /** Signals progress to the watchdog, outside any handler. */
+  heartbeat(): void {
+    const { progressCounters } = this.runner
+    if (progressCounters === null) return
+    progressCounters[0]!++
+    progressCounters[1] = -1
   }
 
-  /** The number of the transition from a local state by an input. */
+  /** Returns the id of the transition from a local state on an input. */
   transition(local: number, input: number): number {
-    const known = this.known.get(local, input)
-    return known >= 0 ? known : this.find(local, input)
+    const known = this.transitionIds.get(local, input)
+    return known >= 0 ? known : this.computeTransition(local, input)
   }
 
   /** Whether a message can arrive at a node in a local state. */
   isReadyFor(local: number, envelope: number): boolean {
     const { up, ends } = this.locals.values[local]!
-    const carried = this.envelopes.values[envelope]!
-    if (isFailure(carried)) return ends?.open[carried.over!] !== undefined
-    if (!up || (carried.brings ?? 'message') !== 'message') return true
-    return this.guards.admit(local, envelope)
+    const packet = this.envelopes.values[envelope]!
+    if (isFailure(packet)) return ends?.open[packet.over!] !== undefined
+    if (!up || (packet.brings ?? 'message') !== 'message') return true
+    return this.guards.admits(local, envelope)
   }
 
-  /** Of the messages that wait for a node, those that have not ended with their connections. */
-  withoutLost(local: number, messages: Int32Array): number[] {
+  /** Filters out the pending messages that were lost with their connections. */
+  removeLost(local: number, messages: Int32Array): number[] {
     const { node, ends } = this.locals.values[local]!
     const all = [...messages]
     const waiting = all.map((envelope) => this.envelopes.values[envelope]!)
     return all.filter((_, index) => !isLost(waiting, index, this.ids[node]!, ends))
   }
 
-  /** Whether a transition from a local state changes, sends and shows nothing. */
+  /** Whether a transition changes nothing, sends nothing and violates nothing. */
   isIdle(local: number, transition: number): boolean {
     const { transitions } = this
     return (
       transitions.next(transition) === local &&
       transitions.sendsFrom(transition) === transitions.sendsEnd(transition) &&
       transitions.history(transition) === 0 &&
-      this.consequences[transition]!.breaches.length === 0
+      this.transitionEffects[transition]!.violations.length === 0
     )
   }
 
-  /** An input as a value. */
-  stimulusOf(input: number): Stimulus {
+  /** Decodes an input. */
+  decodeInput(input: number): Stimulus {
     if (input < 0) return { type: input === crashInput ? 'crash' : input === bootInput ? 'boot' : 'tick' }
     if (isDelivery(input)) return { type: 'deliver', envelope: this.envelopes.values[input / 2]! }
     return { type: 'timer', label: this.timers.values[(input - 1) / 2]! }
   }
 
-  /** An input in each layout, or each shape, of its message. */
-  stimuliOf(input: number, variants: 'layouts' | 'shapes'): Stimulus[] {
-    if (!isDelivery(input)) return [this.stimulusOf(input)]
+  /** Decodes an input once for each layout, or each shape, of its message. */
+  listInputVariants(input: number, variants: 'layouts' | 'shapes'): Stimulus[] {
+    if (!isDelivery(input)) return [this.decodeInput(input)]
     const envelopeLayouts = this.envelopes.layouts
     const id = input / 2
-    const envelopes = variants === 'shapes' ? envelopeLayouts.shapesOf(id) : envelopeLayouts.of(id)
+    const envelopes = variants === 'shapes' ? envelopeLayouts.getShapes(id) : envelopeLayouts.get(id)
     return envelopes.map((envelope) => ({ type: 'deliver', envelope }))
   }
 
-  private find(local: number, input: number): number {
+  private computeTransition(local: number, input: number): number {
     const before = this.locals.values[local]!
-    const outcome = this.runner.run(before, this.stimulusOf(input))
+    const outcome = this.runner.run(before, this.decodeInput(input))
     // The handler may have changed a message that it keeps outside its state.
     this.envelopes.clearTextCache()
-    const { effects, breaches, isUnobserved = false } = outcome
+    const { effects, violations, isUnobserved = false } = outcome
     const next = this.locals.intern(outcome.next)
-    const sent = mapped(outcome.sent, (envelope) => this.envelopes.intern(envelope))
-    const sends = sent.filter((envelope, index) => this.isHeard(envelope) && this.isCounted(sent, index))
+    const sent = mapPacked(outcome.sent, (envelope) => this.envelopes.intern(envelope))
+    const sends = sent.filter((envelope, index) => this.isHandled(envelope) && this.isCounted(sent, index))
     const id = this.transitions.size
-    this.known.add(local, input, id)
+    this.transitionIds.add(local, input, id)
     this.transitions.add({ next, sends, history: this.historyId(before.node, effects.history) })
     this.sources.push(local)
     this.inputs.push(input)
     const { notes, settings } = effects
     for (const label of notes) this.noted.add(label)
-    const isPlain = breaches.length + sent.length + settings.length === 0 && !isUnobserved
-    this.consequences.push(isPlain ? nothing : { sent, settings, breaches, isUnobserved })
+    const hasNoEffects = violations.length + sent.length + settings.length === 0 && !isUnobserved
+    this.transitionEffects.push(hasNoEffects ? emptyEffects : { sent, settings, violations, isUnobserved })
     this.onTransition?.(id, local, input)
     return id
   }
 
-  /** A message that its receiver has no handler for, or ignores, changes nothing, whenever it arrives. */
-  private isHeard(envelope: number): boolean {
-    if (!this.rules.leavesOutUnheard || this.envelopes.isStreamed(envelope)) return true
+  /**
+   * False for a message that can be dropped, because its receiver has no handler for it or ignores
+   * it.
+   */
+  private isHandled(envelope: number): boolean {
+    if (!this.rules.dropsUnhandled || this.envelopes.isOnConnection(envelope)) return true
     const { to, message } = this.envelopes.values[envelope]!
     return (this.specs[to]!.definition.on.get(message.type) ?? ignore) !== ignore
   }
 
-  /** Where messages are a set, one that is sent twice is sent once. */
+  /** False for a repeated message in a set network. */
   private isCounted(sent: readonly number[], index: number): boolean {
     return (
       !this.rules.isSet || sent.indexOf(sent[index]!) === index || this.envelopes.isLoopback(sent[index]!)
     )
   }
 
-  /** What happened to a node, for people. */
+  /** Describes an input for an error message. */
   describeInput(input: number): string {
     if (input === crashInput) return 'a crash'
     if (input === bootInput) return 'its boot'
@@ -212,10 +215,10 @@ export class LocalStates {
     return `${formatValue(message)} from ${this.ids[from]}`
   }
 
-  /** The number of what a client did in one step. */
+  /** Interns the invocations and returns of one step. */
   historyId(node: number, steps: readonly HistoryStep[]): number {
     if (steps.length === 0) return 0
     const text = stateFingerprint(steps, () => `an operation of ${this.ids[node]}`)
-    return this.histories.id(`${node} ${text}`, () => steps)
+    return this.histories.getOrAdd(`${node} ${text}`, () => steps)
   }
 }

@@ -13,174 +13,179 @@ import {
   stepLength,
 } from './node-steps.ts'
 import {
-  Prospects,
-  prospectHighAt,
-  prospectLength,
-  prospectLowAt,
-  prospectNodeAt,
-  prospectPlaceAt,
-  prospectStepAt,
+  SuccessorBatch,
+  successorHighAt,
+  successorLowAt,
+  successorNodeAt,
+  successorStepAt,
+  successorStride,
+  successorVectorAt,
 } from './prospects.ts'
-import { counterRise } from './state-hash.ts'
+import { incrementDelta } from './state-hash.ts'
 import type { TransitionSystem } from './transition-system.ts'
 
-/** How many integers a step that is put aside takes: itself, its node, and the state that it is taken from. */
-const asideLength = 3
+/** The integers per deferred step: the step, its node, and the index of its source state. */
+const deferredStride = 3
 
-/** From how many states steps are looked at together. */
-export const statesTogether = 64
+/** The number of states per batch. */
+export const statesPerBatch = 64
 
 /**
- * What can happen in many states at once, as far as it can be told without taking a step what fingerprint it leads to:
- * most of what is found is known already, and a loop over rows of integers that calls nothing takes a fraction of what
- * steps take one by one. Not for systems where it can't be told of any step (`isForeseeable`).
+ * Predicts the fingerprints of the successors of a batch of states, without building their vectors.
+ * Most successors have been visited already, and a call-free loop over integer rows costs a
+ * fraction of taking the steps one by one. It requires `TransitionSystem.isPredictable`.
  */
 export class Lookahead {
-  readonly prospects = new Prospects()
-  /** By index of the state, how many prospects it has. */
-  readonly moves = new Int32Array(statesTogether)
-  /** Steps that have to be taken, each with the index of the state that it is taken from. */
-  readonly unforeseen = new GrowingInts(64)
-  /** How many steps are known to change nothing; they are no prospects. */
-  idle = 0
+  readonly batch = new SuccessorBatch()
+  /** The number of predicted successors of each state in the batch. */
+  readonly successorCounts = new Int32Array(statesPerBatch)
+  /** Steps that must be taken individually, each with the index of its source state. */
+  readonly unpredicted = new GrowingInts(64)
+  /** The number of self-loops, which are not in the batch. */
+  selfLoops = 0
 
   private readonly system: TransitionSystem
-  /** By how much a step that was put aside changes the fingerprint. */
+  /** The fingerprint change of the deferred step being processed. */
   private high = 0
   private low = 0
-  /** Steps of which the row does not tell everything. */
-  private readonly aside = new GrowingInts(64)
-  /** The effects that they have. */
-  private readonly heeded: number
+  /** Steps whose rows alone do not determine the fingerprint. */
+  private readonly deferred = new GrowingInts(64)
+  /** The effect flags that cause a step to be deferred. */
+  private readonly deferMask: number
 
   constructor(system: TransitionSystem) {
     this.system = system
-    const { isUnknown, isUnforeseen, spends, sends } = effects
-    this.heeded = isUnknown | isUnforeseen | spends | (system.configurations.isAdditive ? 0 : sends)
+    const { isUnresolved, isUnpredictable, spendsBudget, sends } = effects
+    this.deferMask =
+      isUnresolved | isUnpredictable | spendsBudget | (system.configurations.isAdditive ? 0 : sends)
   }
 
   /**
-   * Looks at some states, whose vectors stand in `chunk`, the first from `first` on and each so many integers after the
-   * one before it, with its fingerprint before it.
+   * Predicts the successors of `count` frontier records in `chunk`. Their vectors start at `first`,
+   * `stride` integers apart.
    */
-  look(chunk: Int32Array, first: number, distance: number, count: number): void {
-    const { system, prospects, aside, moves, heeded } = this
+  predict(chunk: Int32Array, first: number, stride: number, count: number): void {
+    const { system, batch, deferred, successorCounts, deferMask } = this
     const { steps, budgets } = system
     steps.refresh()
-    const nodes = system.local.ids.length
-    prospects.clear(count * nodes * steps.most)
-    aside.grow(asideLength * count * nodes * steps.most)
-    const { items } = prospects
-    const asides = aside.items
+    const nodeCount = system.local.ids.length
+    batch.clear(count * nodeCount * steps.stepsMax)
+    deferred.grow(deferredStride * count * nodeCount * steps.stepsMax)
+    const { items } = batch
+    const deferredItems = deferred.items
     const spans = steps.spans.items
     const rows = steps.rows.items
-    const countsIdle = !system.consumes
+    const countsSelfLoops = !system.consumes
     let to = 0
-    let idle = 0
-    let toAside = 0
+    let selfLoops = 0
+    let deferredEnd = 0
     for (let state = 0; state < count; state++) {
-      const place = first + state * distance
-      const high = chunk[place - highBefore]!
-      const low = chunk[place - lowBefore]!
+      const offset = first + state * stride
+      const high = chunk[offset - highBefore]!
+      const low = chunk[offset - lowBefore]!
       const from = to
-      for (let node = 0; node < nodes; node++) {
-        const span = spanLength * chunk[place + node]!
+      for (let node = 0; node < nodeCount; node++) {
+        const span = spanLength * chunk[offset + node]!
         const end = spans[span + endAt]!
-        if (countsIdle) idle += spans[span + idleAt]!
+        if (countsSelfLoops) selfLoops += spans[span + idleAt]!
         for (let step = spans[span + beginAt]!; step < end; step += stepLength) {
-          if ((rows[step + effectsAt]! & heeded) !== 0) {
-            if (!budgets.allow(steps.typeOf(step), node, chunk, place)) continue
-            asides[toAside] = step
-            asides[toAside + 1] = node
-            asides[toAside + 2] = state
-            toAside += asideLength
+          if ((rows[step + effectsAt]! & deferMask) !== 0) {
+            if (!budgets.allows(steps.getType(step), node, chunk, offset)) continue
+            deferredItems[deferredEnd] = step
+            deferredItems[deferredEnd + 1] = node
+            deferredItems[deferredEnd + 2] = state
+            deferredEnd += deferredStride
             continue
           }
           const changeHigh = rows[step + highAt]!
           const changeLow = rows[step + lowAt]!
           if ((changeHigh | changeLow) === 0) {
-            idle++
+            selfLoops++
             continue
           }
-          items[to + prospectStepAt] = step
-          items[to + prospectNodeAt] = node
-          items[to + prospectHighAt] = high + changeHigh
-          items[to + prospectLowAt] = low + changeLow
-          items[to + prospectPlaceAt] = place
-          to += prospectLength
+          items[to + successorStepAt] = step
+          items[to + successorNodeAt] = node
+          items[to + successorHighAt] = high + changeHigh
+          items[to + successorLowAt] = low + changeLow
+          items[to + successorVectorAt] = offset
+          to += successorStride
         }
       }
-      moves[state] = (to - from) / prospectLength
+      successorCounts[state] = (to - from) / successorStride
     }
-    prospects.end = to
-    aside.length = toAside
-    this.idle = idle
-    this.unforeseen.length = 0
-    if (toAside > 0) this.lookCloser(chunk, first, distance)
+    batch.end = to
+    deferred.length = deferredEnd
+    this.selfLoops = selfLoops
+    this.unpredicted.length = 0
+    if (deferredEnd > 0) this.predictDeferred(chunk, first, stride)
   }
 
-  /** Sees what becomes of the steps that were put aside. */
-  private lookCloser(chunk: Int32Array, first: number, distance: number): void {
-    const { system, prospects, unforeseen, moves } = this
+  /** The slow path for the deferred steps. */
+  private predictDeferred(chunk: Int32Array, first: number, stride: number): void {
+    const { system, batch, unpredicted, successorCounts } = this
     const { steps, budgets, configurations } = system
-    const { items } = prospects
-    const { items: asides, length } = this.aside
+    const { items } = batch
+    const { items: deferredItems, length } = this.deferred
     const rows = steps.rows.items
-    for (let at = 0; at < length; at += asideLength) {
-      const step = asides[at]!
-      const node = asides[at + 1]!
-      const state = asides[at + 2]!
-      const place = first + state * distance
-      const type = steps.typeOf(step)
-      if ((rows[step + effectsAt]! & effects.isUnknown) !== 0 && !steps.resolve(step, chunk[place + node]!)) {
-        if (!system.consumes) this.idle++
+    for (let cursor = 0; cursor < length; cursor += deferredStride) {
+      const step = deferredItems[cursor]!
+      const node = deferredItems[cursor + 1]!
+      const state = deferredItems[cursor + 2]!
+      const offset = first + state * stride
+      const type = steps.getType(step)
+      if (
+        (rows[step + effectsAt]! & effects.isUnresolved) !== 0 &&
+        !steps.resolve(step, chunk[offset + node]!)
+      ) {
+        if (!system.consumes) this.selfLoops++
         continue
       }
-      const does = rows[step + effectsAt]!
-      if ((does & effects.isUnforeseen) !== 0) {
-        unforeseen.push(step)
-        unforeseen.push(state)
+      const flags = rows[step + effectsAt]!
+      if ((flags & effects.isUnpredictable) !== 0) {
+        unpredicted.push(step)
+        unpredicted.push(state)
         continue
       }
       this.high = rows[step + highAt]!
       this.low = rows[step + lowAt]!
-      if ((does & effects.spends) !== 0) this.countSpending(budgets.counterOf(type, node), chunk, place)
-      if ((does & effects.sends) !== 0 && !configurations.isAdditive)
-        this.countSending(step, node, chunk, place)
+      if ((flags & effects.spendsBudget) !== 0)
+        this.addCounterDelta(budgets.getCounterSlot(type, node), chunk, offset)
+      if ((flags & effects.sends) !== 0 && !configurations.isAdditive)
+        this.addSendDelta(step, node, chunk, offset)
       if ((this.high | this.low) === 0) {
-        this.idle++
+        this.selfLoops++
         continue
       }
-      const { end } = prospects
-      items[end + prospectStepAt] = step
-      items[end + prospectNodeAt] = node
-      items[end + prospectHighAt] = chunk[place - highBefore]! + this.high
-      items[end + prospectLowAt] = chunk[place - lowBefore]! + this.low
-      items[end + prospectPlaceAt] = place
-      prospects.end = end + prospectLength
-      moves[state]!++
+      const { end } = batch
+      items[end + successorStepAt] = step
+      items[end + successorNodeAt] = node
+      items[end + successorHighAt] = chunk[offset - highBefore]! + this.high
+      items[end + successorLowAt] = chunk[offset - lowBefore]! + this.low
+      items[end + successorVectorAt] = offset
+      batch.end = end + successorStride
+      successorCounts[state]!++
     }
   }
 
-  private countSpending(slot: number, chunk: Int32Array, place: number): void {
-    const { high, low } = counterRise(slot, chunk[place + slot]!)
+  private addCounterDelta(slot: number, chunk: Int32Array, offset: number): void {
+    const { high, low } = incrementDelta(slot, chunk[offset + slot]!)
     this.high = (this.high + high) | 0
     this.low = (this.low + low) | 0
   }
 
-  private countSending(step: number, node: number, chunk: Int32Array, place: number): void {
+  private addSendDelta(step: number, node: number, chunk: Int32Array, offset: number): void {
     const { steps, configurations } = this.system
     const { transitions } = configurations.local
     const { receivers } = configurations.local.envelopes
-    const transition = steps.transitionOf(step)
+    const transition = steps.getTransition(step)
     const end = transitions.sendsEnd(transition)
     const sends = transitions.sends.items
     let { high, low } = this
-    for (let at = transitions.sendsFrom(transition); at < end; at++) {
-      const to = receivers.items[sends[at]!]!
+    for (let cursor = transitions.sendsFrom(transition); cursor < end; cursor++) {
+      const to = receivers.items[sends[cursor]!]!
       if (to === node) continue
-      const before = chunk[place + to]!
-      const after = configurations.arrive(before, sends[at]!)
+      const before = chunk[offset + to]!
+      const after = configurations.arrive(before, sends[cursor]!)
       if (after === before) continue
       high = (high + configurations.high(after) - configurations.high(before)) | 0
       low = (low + configurations.low(after) - configurations.low(before)) | 0
@@ -189,25 +194,26 @@ export class Lookahead {
     this.low = low
   }
 
-  /** Takes the steps of all prospects, where a copy of the vector that it is taken from stands at the place of each. */
-  take(vectors: Int32Array): void {
-    const { items, end } = this.prospects
+  /** Applies each successor's step to the copy of its parent's vector in `vectors`. */
+  applySteps(vectors: Int32Array): void {
+    const { items, end } = this.batch
     const { steps } = this.system
     const rows = steps.rows.items
-    for (let at = 0; at < end; at += prospectLength) {
-      const step = items[at + prospectStepAt]!
-      const node = items[at + prospectNodeAt]!
-      const place = items[at + prospectPlaceAt]!
-      vectors[place + node] = rows[step + nextAt]!
-      const does = rows[step + effectsAt]!
-      if (does !== 0) this.finish(step, node, does, vectors, place)
+    for (let cursor = 0; cursor < end; cursor += successorStride) {
+      const step = items[cursor + successorStepAt]!
+      const node = items[cursor + successorNodeAt]!
+      const offset = items[cursor + successorVectorAt]!
+      vectors[offset + node] = rows[step + nextAt]!
+      const flags = rows[step + effectsAt]!
+      if (flags !== 0) this.applyEffects(step, node, flags, vectors, offset)
     }
   }
 
-  private finish(step: number, node: number, does: number, vectors: Int32Array, place: number): void {
+  private applyEffects(step: number, node: number, flags: number, vectors: Int32Array, offset: number): void {
     const { steps, budgets, configurations } = this.system
-    if ((does & effects.spends) !== 0) vectors[place + budgets.counterOf(steps.typeOf(step), node)]!++
-    if ((does & effects.sends) !== 0)
-      configurations.send(node, steps.transitionOf(step), vectors, place, null)
+    if ((flags & effects.spendsBudget) !== 0)
+      vectors[offset + budgets.getCounterSlot(steps.getType(step), node)]!++
+    if ((flags & effects.sends) !== 0)
+      configurations.send(node, steps.getTransition(step), vectors, offset, null)
   }
 }

@@ -1,10 +1,16 @@
-import { type Answer, type NodeView, type Property, type Rule, violation } from '../../checkers/property.ts'
+import {
+  type Answer,
+  type NodeView,
+  type Property,
+  type Rule,
+  toViolationMessage,
+} from '../../checkers/property.ts'
 import { clone } from '../../data/clone.ts'
 import { equal, identical } from '../../data/equal.ts'
 import { stateFingerprint } from '../../data/fingerprint.ts'
 import type { Call, CallLog } from '../audit/calls.ts'
 import { describeLayout, Layouts } from '../audit/layouts.ts'
-import { Fingerprints } from '../order/fingerprints.ts'
+import { FingerprintSet } from '../order/fingerprints.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from './configurations.ts'
 import { Interned } from './interned.ts'
@@ -13,38 +19,42 @@ import type { LocalStates } from './local-states.ts'
 import { PairTable } from './pair-table.ts'
 import type { Sharing } from './sharing.ts'
 import { StateViews } from './state-views.ts'
-import { asked } from './user-callback.ts'
+import { callPredicate } from './user-callback.ts'
 
-/** Stands for what a property says only after a look at other nodes. */
+/** Cache entry for an observation whose result depends on other nodes. */
 const dependsOnOthers = -2
 
 const scratchMax = 256
 
-/** What a property remembers, by number, and how that changes. */
-export class Memories implements CallLog {
+/**
+ * Interns the values of one property's memory (its history variable), and memoizes their updates.
+ */
+export class PropertyMemory implements CallLog {
   readonly name: string
   readonly values = new Interned<object>()
   readonly layouts = new Layouts<Sharing & { readonly memory: object }>(({ memory }) => memory)
   readonly initial: number
-  /** How what it saw last violates the property; `null` if it does not. */
+  /** The violation message of the last `next` call, or `null`. */
   message: string | null = null
-  /** What it said last depends on other nodes, or is a violation. */
+  /** Whether the last `next` call read other nodes or found a violation. */
   isEntangled = false
 
   private readonly views: StateViews
   private readonly observe: (memory: object, state: unknown, node: NodeView) => Answer | null
-  private readonly interested: readonly boolean[]
+  private readonly observesNode: readonly boolean[]
   /** From a memory and a local state to a result, or to `dependsOnOthers`. */
-  private readonly known = new PairTable()
+  private readonly resultCache = new PairTable()
   /** The results of observations that read other nodes, by a hash of the memory and all nodes. */
-  private readonly contexts = new Fingerprints()
+  private readonly contexts = new FingerprintSet()
   private readonly contextResults = new GrowingInts()
-  /** For each observation: the memory, a count, and so many local states, the observed one first. */
+  /**
+   * For each observation: the memory, a count, and that many local states, the observed one first.
+   */
   private readonly log = new GrowingInts()
   private readonly configurations: Configurations
   private readonly allNodes: Int32Array
   private readonly sum = { high: 0, low: 0 }
-  /** A result is the next memory or, below -2, an entry of these. */
+  /** A result of 0 or more is the next memory; a result r below -2 is entry -3 - r of this list. */
   private readonly violations: { readonly next: number; readonly message: string }[] = []
   private readonly local: LocalStates
   /** Mutable copies of recently used memories: most observations change nothing. */
@@ -58,32 +68,32 @@ export class Memories implements CallLog {
     this.allNodes = Int32Array.from(local.ids.keys())
     this.views = new StateViews(configurations)
     this.observe = rule.observer(this.views.nodes)
-    this.interested = local.ids.map((_, node) => property.kinds.includes(local.specOf(node).kind))
-    this.initial = this.id(rule.memory())
+    this.observesNode = local.ids.map((_, node) => property.kinds.includes(local.getSpec(node).kind))
+    this.initial = this.internByKey(rule.memory())
   }
 
-  /** How much memory all this takes, bytes, in part estimated. */
+  /** Memory use in bytes, partly estimated. */
   get bytes(): number {
-    const { values, known, contexts, contextResults, log } = this
-    return values.bytes + known.bytes + contexts.bytes + contextResults.bytes + log.bytes
+    const { values, resultCache, contexts, contextResults, log } = this
+    return values.bytes + resultCache.bytes + contexts.bytes + contextResults.bytes + log.bytes
   }
 
-  /** Whether it wants to see changes of the node. */
+  /** Whether the property observes this node. */
   reads(node: number): boolean {
-    return this.interested[node]!
+    return this.observesNode[node]!
   }
 
   /**
-   * The memory after a node has come into a local state, with `message` telling of a violation; at the others it looks in
-   * the vector, if at all.
+   * Returns the memory after a node enters a local state, and sets `message`. The vector is read
+   * only if the result is not cached.
    */
-  next(memory: number, local: number, seen: { readonly vector: Int32Array }): number {
+  next(memory: number, local: number, current: { readonly vector: Int32Array }): number {
     this.message = null
     this.isEntangled = false
-    const known = this.known.get(memory, local)
+    const known = this.resultCache.get(memory, local)
     if (known >= 0) return known
-    const result = known < dependsOnOthers ? known : this.findResult(memory, local, seen.vector, known)
-    this.isEntangled = result < 0 || this.known.get(memory, local) === dependsOnOthers
+    const result = known < dependsOnOthers ? known : this.findResult(memory, local, current.vector, known)
+    this.isEntangled = result < 0 || this.resultCache.get(memory, local) === dependsOnOthers
     if (result >= 0) return result
     const { next, message } = this.violations[-3 - result]!
     this.message = message
@@ -92,16 +102,19 @@ export class Memories implements CallLog {
 
   *calls(): Iterable<Call> {
     const { log, views } = this
-    for (let at = 0; at < log.length; at += 2 + log.items[at + 1]!) {
-      const memory = this.values.values[log.items[at]!]!
+    for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!) {
+      const memory = this.values.values[log.items[offset]!]!
       const repeat: Call['repeat'] = (states: readonly LocalState[], rename) => {
         const after = clone(rename(memory))
-        views.showStates(states)
+        views.loadStates(states)
         const isViolated = this.observeNode(after, states[0]!.node) !== null
-        // The states of other nodes are not given, unless it has read them before.
-        return { isViolated, after, readsOthers: states.length === 1 && views.hasLookedAround }
+        // Other nodes' states are supplied only if the original observation read them.
+        return { isViolated, after, readsOthers: states.length === 1 && views.hasReadOthers }
       }
-      yield { locals: Array.from(log.items.subarray(at + 2, at + 2 + log.items[at + 1]!)), repeat }
+      yield {
+        locals: Array.from(log.items.subarray(offset + 2, offset + 2 + log.items[offset + 1]!)),
+        repeat,
+      }
     }
   }
 
@@ -110,28 +123,29 @@ export class Memories implements CallLog {
     const { log, layouts } = this
     for (let known = -1; known < layouts.all.length; ) {
       known = layouts.all.length
-      for (let at = 0; at < log.length; at += 2 + log.items[at + 1]!) if (!this.agreesAt(at)) return false
+      for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!)
+        if (!this.agreesAt(offset)) return false
     }
     return true
   }
 
   /** Repeats the observation at an index of the log, and records the layouts that it leaves. */
-  private agreesAt(at: number): boolean {
+  private agreesAt(offset: number): boolean {
     const { log, views, local } = this
-    const memories = this.layouts.of(log.items[at]!)
+    const memories = this.layouts.get(log.items[offset]!)
     // The memory may take on the layout of the state that it observes.
-    const observed = local.locals.layouts.structuresOf(log.items[at + 2]!)
+    const observed = local.locals.layouts.getStructures(log.items[offset + 2]!)
     if (memories.length === 1 && observed.length === 1) return true
-    local.beat()
-    const others = log.items.subarray(at + 3, at + 2 + log.items[at + 1]!)
-    views.showStates(Array.from(others, (id) => local.locals.values[id]!))
+    local.heartbeat()
+    const others = log.items.subarray(offset + 3, offset + 2 + log.items[offset + 1]!)
+    views.loadStates(Array.from(others, (id) => local.locals.values[id]!))
     const [first, ...rest] = memories.flatMap(({ memory }) =>
       observed.map((state) => {
-        views.showStates([state])
+        views.loadStates([state])
         const after = clone(memory)
         const isViolated = this.observeNode(after, state.node) !== null
-        const readsOthers = others.length === 0 && views.hasLookedAround
-        return { isViolated, readsOthers, next: this.id(after) }
+        const readsOthers = others.length === 0 && views.hasReadOthers
+        return { isViolated, readsOthers, next: this.internByKey(after) }
       }),
     )
     return rest.every((result) => equal(result, first))
@@ -146,43 +160,46 @@ export class Memories implements CallLog {
     const context = known === dependsOnOthers ? contexts.find(high, low) : -1
     if (context >= 0) return this.contextResults.items[context]!
 
-    views.show(vector)
+    views.load(vector)
     const after = this.scratch.get(memory) ?? clone(this.values.values[memory]!)
     this.scratch.delete(memory)
     const message = this.observeNode(after, node)
     const isUnchanged = identical(after, this.values.values[memory])
     if (isUnchanged) this.keepScratch(memory, after)
-    const next = isUnchanged ? memory : this.id(after)
+    const next = isUnchanged ? memory : this.internByKey(after)
     const result = message === null ? next : -3 - (this.violations.push({ next, message }) - 1)
 
-    const { hasLookedAround } = views
-    if (known !== dependsOnOthers) this.known.add(memory, local, hasLookedAround ? dependsOnOthers : result)
+    const { hasReadOthers } = views
+    if (known !== dependsOnOthers)
+      this.resultCache.add(memory, local, hasReadOthers ? dependsOnOthers : result)
     log.push(memory)
-    log.push(hasLookedAround ? this.allNodes.length : 1)
+    log.push(hasReadOthers ? this.allNodes.length : 1)
     log.push(local)
-    if (!hasLookedAround) return result
+    if (!hasReadOthers) return result
     for (const other of this.allNodes)
-      if (other !== node) log.push(this.configurations.localOf(vector[other]!))
+      if (other !== node) log.push(this.configurations.getLocal(vector[other]!))
     if (contexts.add(high, low)) this.contextResults.push(result)
     return result
   }
 
-  /** Lets the property observe a node of the state that is shown; how that violates it, if at all. */
+  /**
+   * Runs the observer on one node of the current view. Returns the violation message, or `null`.
+   */
   private observeNode(memory: object, node: number): string | null {
     const { views } = this
-    views.shown = node
-    views.hasLookedAround = false
-    const shown = views.nodes[node]!
-    const answer = asked(this.name, () => this.observe(memory, shown.state, shown))
-    return answer === null ? null : violation(answer)
+    views.observedNode = node
+    views.hasReadOthers = false
+    const view = views.nodes[node]!
+    const result = callPredicate(this.name, () => this.observe(memory, view.state, view))
+    return result === null ? null : toViolationMessage(result)
   }
 
   /**
-   * The memory after a node has come into a local state, as far as `next` was asked: `null` when it was not, and -1 when
-   * that depends on other nodes or violates the property.
+   * Returns the cached result of `next`: `null` if there is none, and -1 if it depends on other
+   * nodes or is a violation.
    */
-  alone(memory: number, local: number): number | null {
-    const known = this.known.get(memory, local)
+  getCached(memory: number, local: number): number | null {
+    const known = this.resultCache.get(memory, local)
     return known >= 0 ? known : known === -1 ? null : -1
   }
 
@@ -191,17 +208,17 @@ export class Memories implements CallLog {
     this.scratch.set(memory, copy)
   }
 
-  /** The text by which memories are told apart. */
-  textOf(memory: object): string {
+  /** Returns the interning key of a memory. */
+  toKey(memory: object): string {
     const text = stateFingerprint(memory, () => `what the property '${this.name}' remembers`)
     return `${this.name} ${text}${this.local.rules.keepsLayouts ? describeLayout(memory) : ''}`
   }
 
-  /** The number of a memory, which must not be mutated afterwards. */
-  id(memory: object): number {
+  /** Interns a memory, which must not be mutated afterwards. */
+  internByKey(memory: object): number {
     const { values } = this
     const count = values.values.length
-    const id = values.id(this.textOf(memory), () => clone(memory))
+    const id = values.getOrAdd(this.toKey(memory), () => clone(memory))
     this.layouts.add(id, { memory: id === count ? values.values[id]! : memory })
     return id
   }

@@ -1,48 +1,48 @@
-import { type Property, violation } from '../../checkers/property.ts'
+import { type Property, toViolationMessage } from '../../checkers/property.ts'
 import { clone, cloneGraph } from '../../data/clone.ts'
 import { identical } from '../../data/equal.ts'
 import { findUnsupported, validate } from '../../data/validate.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { mapped } from '../../kernel/mapped.ts'
+import { mapPacked } from '../../kernel/mapped.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
-import { type Disconnected, peerOf } from '../../node/connection.ts'
+import { type Disconnected, getPeer } from '../../node/connection.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { createState, describeCrash, type NodeInput, recoverState, step } from '../../node/step.ts'
-import { survivors } from '../../node/survivors.ts'
-import { withoutAmbient } from '../../simulation/ambient-guard.ts'
+import { getPersistentState } from '../../node/survivors.ts'
+import { withDeterminismGuard } from '../../simulation/ambient-guard.ts'
 import { noCrash } from '../../simulation/judge.ts'
-import { aTickLater, inTicks } from './clock.ts'
+import { advanceOneTick, roundToTicks } from './clock.ts'
 import {
-  endSync,
+  completeFsync,
+  dropUnsynced,
   type Files,
-  filesLeft,
-  isOfDisk,
-  SearchedDisk,
-  waitingFor,
+  isDiskTimer,
+  listDiskTimers,
+  ModelDisk,
   writeBack,
-  writtenBack,
+  writeBackTimer,
 } from './files.ts'
-import type { Breach, Envelope, Fields, LocalRules, LocalState } from './local-state.ts'
-import { type Effects, noEffects, RecordingContext } from './recording-context.ts'
-import { breakTimer, type Outgoing, SearchedConnections } from './searched-connections.ts'
-import { readTimer, setTimer, type Wait } from './set-timer.ts'
+import type { Envelope, Fields, LocalRules, LocalState, StepViolation } from './local-state.ts'
+import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
+import { breakTimer, ModelConnections, type Outgoing } from './searched-connections.ts'
+import { type DurationRange, decodeTimer, encodeTimer } from './set-timer.ts'
 import { type Sharing, SharingAnalysis } from './sharing.ts'
 
-/** What happens to a node in a step of the search. */
+/** The input to a node in one step. */
 export type Stimulus =
   | { readonly type: 'boot' | 'crash' | 'tick' }
   | { readonly type: 'deliver'; readonly envelope: Envelope }
-  /** A timeout, or what the search keeps as a timer: a disk's progress, a connection's break. */
+  /** A timeout, or a pseudo-timer for a disk event or a connection break. */
   | { readonly type: 'timer'; readonly label: string }
 
 /** The result of a step, as values. */
-export interface Outcome {
+export interface StepOutcome {
   readonly next: LocalState
   readonly sent: readonly Envelope[]
   readonly effects: Effects
-  readonly breaches: readonly Breach[]
-  /** No code of the node ran, so properties are not shown it, as in a run. */
+  readonly violations: readonly StepViolation[]
+  /** No node code ran, so, as in a simulation, properties do not observe the step. */
   readonly isUnobserved?: true
 }
 
@@ -55,10 +55,10 @@ interface Copies {
 /** Computes one step of one node. It changes neither the state nor the message that it is given. */
 export class NodeRunner {
   readonly sharing = new SharingAnalysis()
-  /** How often a handler ran. */
+  /** The number of handler executions. */
   runs = 0
-  /** Where another thread can see which node runs: `[progress counter, node]`. */
-  vitals: Int32Array | null = null
+  /** Shared with a watchdog thread: `[progress counter, running node]`. */
+  progressCounters: Int32Array | null = null
 
   private readonly ids: readonly NodeId[]
   private readonly specs: readonly NodeSpec[]
@@ -79,7 +79,7 @@ export class NodeRunner {
     this.contexts = this.ids.map(
       (id) => new RecordingContext(id, nodes, operations[id] ?? [], rules.locations),
     )
-    withoutAmbient(() => {
+    withDeterminismGuard(() => {
       for (const [node, ctx] of this.contexts.entries()) {
         this.sharing.addExternal([ctx.options, ctx.operations, ctx.nodes, ctx.peers])
         const state = createState(this.specs[node]!, ctx.self)
@@ -92,11 +92,11 @@ export class NodeRunner {
   /** A node that has never run, with some fields of its initial state replaced. */
   createInitial(node: number, fields: Fields): LocalState {
     const spec = this.specs[node]!
-    const state = withoutAmbient(() => createState(spec, this.ids[node]!))
+    const state = withDeterminismGuard(() => createState(spec, this.ids[node]!))
     for (const field of Object.keys(fields))
       if (!(field in state))
         throw new UsageError(
-          `Expected the initial states of ${this.ids[node]} to be told by fields that '${spec.kind}' has (${Object.keys(state).join(', ')}), got '${field}'.${didYouMean(field, Object.keys(state))}`,
+          `Expected the initial states of ${this.ids[node]} to use only fields that '${spec.kind}' has (${Object.keys(state).join(', ')}), got '${field}'.${didYouMean(field, Object.keys(state))}`,
         )
     Object.assign(state, clone(fields))
     const [sharing] = this.sharing.analyze([state], [])
@@ -108,17 +108,18 @@ export class NodeRunner {
    * @param merged Objects that the handler gets in place of some shared ones, uncopied.
    * @throws UsageError if the handler does what a search cannot follow.
    */
-  run(before: LocalState, stimulus: Stimulus, merged?: ReadonlyMap<object, object>): Outcome {
-    const effects = noEffects(mapped(before.timers, readTimer), before.invoked)
+  run(before: LocalState, stimulus: Stimulus, merged?: ReadonlyMap<object, object>): StepOutcome {
+    const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
     const envelope = stimulus.type === 'deliver' ? stimulus.envelope : undefined
     if (!this.runsCode(before, stimulus)) return this.runUnobserved(before, stimulus, effects)
-    // Copied apart: a state and a message may have objects in common that are two in this step.
+    // Copy them separately: an object that the state and the message both contain is two objects in
+    // this step.
     const shared: object[] = []
     const state = copyWithShared(before.state, before, shared, merged) as Copies['state']
     const message = envelope && copyWithShared(envelope.message, envelope, shared, merged)
-    const { next, breaches } = this.execute(before, stimulus, { state, message }, effects)
+    const { next, violations } = this.execute(before, stimulus, { state, message }, effects)
     this.checkShared(before, envelope, shared)
-    return this.complete(before, next, effects, shared, breaches)
+    return this.complete(before, next, effects, shared, violations)
   }
 
   /**
@@ -128,12 +129,12 @@ export class NodeRunner {
    */
   runInstrumented(before: LocalState, stimulus: Stimulus, copy: <Value>(value: Value) => Value): boolean {
     if (!this.runsCode(before, stimulus)) return true
-    const effects = noEffects(mapped(before.timers, readTimer), before.invoked)
+    const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
     const state = copy(before.state) as Copies['state']
     const message = stimulus.type === 'deliver' ? copy(stimulus.envelope.message) : undefined
-    const { next, breaches } = this.execute(before, stimulus, { state, message }, effects)
+    const { next, violations } = this.execute(before, stimulus, { state, message }, effects)
     if (this.stepProperties.length > 0) this.checkStep({ ...before, state: copy(before.state) }, next)
-    return breaches.length === 0
+    return violations.length === 0
   }
 
   /** Neither handlers nor properties see time pass, a connection arrive, or an unhandled message. */
@@ -143,11 +144,11 @@ export class NodeRunner {
     return brings !== 'connect' && (over !== undefined || this.specs[node]!.definition.on.has(message.type))
   }
 
-  private runUnobserved(before: LocalState, stimulus: Stimulus, effects: Effects): Outcome {
+  private runUnobserved(before: LocalState, stimulus: Stimulus, effects: Effects): StepOutcome {
     if (stimulus.type === 'deliver' && stimulus.envelope.brings === 'connect')
       return this.accept(before, stimulus.envelope, effects)
-    const next = stimulus.type === 'tick' ? aTickLater(before, this.rules.clock!) : before
-    return { next, sent: [], effects, breaches: [], isUnobserved: true }
+    const next = stimulus.type === 'tick' ? advanceOneTick(before, this.rules.clock!) : before
+    return { next, sent: [], effects, violations: [], isUnobserved: true }
   }
 
   private execute(
@@ -155,20 +156,20 @@ export class NodeRunner {
     stimulus: Stimulus,
     copies: Copies,
     effects: Effects,
-  ): Pick<Outcome, 'next' | 'breaches'> {
-    return withoutAmbient(() =>
+  ): Pick<StepOutcome, 'next' | 'violations'> {
+    return withDeterminismGuard(() =>
       stimulus.type === 'crash'
-        ? { next: this.crash({ ...before, state: copies.state }, effects), breaches: [] }
+        ? { next: this.crash({ ...before, state: copies.state }, effects), violations: [] }
         : this.handle(before, stimulus, copies, effects),
     )
   }
 
-  private accept(before: LocalState, { over, message }: Envelope, effects: Effects): Outcome {
+  private accept(before: LocalState, { over, message }: Envelope, effects: Effects): StepOutcome {
     const connections = this.openConnections(before, effects.sent)!
     if (before.up) connections.accept(over!, message)
     else connections.fail(over!, 'break')
-    const sent = mapped(effects.sent, (outgoing) => this.address(before.node, outgoing))
-    return { next: { ...before, ends: connections.ends }, sent, effects, breaches: [], isUnobserved: true }
+    const sent = mapPacked(effects.sent, (outgoing) => this.toEnvelope(before.node, outgoing))
+    return { next: { ...before, ends: connections.ends }, sent, effects, violations: [], isUnobserved: true }
   }
 
   private handle(
@@ -176,38 +177,40 @@ export class NodeRunner {
     stimulus: Stimulus,
     { state, message }: Copies,
     effects: Effects,
-  ): Pick<Outcome, 'next' | 'breaches'> {
+  ): Pick<StepOutcome, 'next' | 'violations'> {
     const { node } = before
     const { kind, definition } = this.specs[node]!
     const ctx = this.contexts[node]!
     const files = clone(before.files ?? {})
     ctx.enter(effects, before.now ?? null, this.openConnections(before, effects.sent))
-    if (this.rules.hasDisks) ctx.files = new SearchedDisk(files, (label) => effects.settings.push(label))
+    if (this.rules.hasDisks) ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
     const input = this.prepareInput(stimulus, message, ctx, files)
     this.runs++
-    if (this.vitals !== null) {
-      this.vitals[0]!++
-      this.vitals[1] = node
+    if (this.progressCounters !== null) {
+      this.progressCounters[0]!++
+      this.progressCounters[1] = node
     }
-    const breaches: Breach[] = []
+    const violations: StepViolation[] = []
     try {
       if (input !== null) step(definition, state, input, ctx)
     } catch (error) {
-      breaches.push({ property: noCrash.name, ...describeCrash(ctx.self, kind, error) })
+      violations.push({ property: noCrash.name, ...describeCrash(ctx.self, kind, error) })
     }
     // The handler may have caught it.
     if (ctx.refusal !== null) throw ctx.refusal
     const ends = ctx.connections && { ends: ctx.connections.ends }
     const after = { ...before, up: true, state, invoked: effects.invoked, ...withFiles(files), ...ends }
-    // What a handler did before it threw has happened; then the node crashes.
-    if (breaches.length > 0) return { next: this.crash(after, effects), breaches }
-    const timers = waitingFor(files)
+    // Effects from before the exception stand; then the node crashes.
+    if (violations.length > 0) return { next: this.crash(after, effects), violations }
+    const timers = listDiskTimers(files)
     for (const [label, wait] of effects.timers)
-      if (!isOfDisk(label)) timers.push(this.setTimer(kind, label, wait))
-    return { next: { ...after, timers }, breaches }
+      if (!isDiskTimer(label)) timers.push(this.encodeTimerFor(kind, label, wait))
+    return { next: { ...after, timers }, violations }
   }
 
-  /** Lets the network, the timers and the disk do their part; `null` if no handler is to run. */
+  /**
+   * Updates connections, timers and files for an input. Returns `null` if no handler should run.
+   */
   private prepareInput(
     stimulus: Stimulus,
     copy: AnyMessage | undefined,
@@ -229,36 +232,41 @@ export class NodeRunner {
     const { label } = stimulus
     const [name, key = ''] = label.split('\n') as [string, string?]
     if (name === breakTimer)
-      return receive(peerOf(key, ctx.self), ctx.connections!.end(key, 'timed out'), key)
+      return receive(getPeer(key, ctx.self), ctx.connections!.end(key, 'timed out'), key)
     ctx.effects.timers.delete(label)
-    if (!isOfDisk(label)) return { type: 'timeout', name, key }
-    if (name !== writtenBack)
-      return { type: 'synced', completion: endSync(files[key]!), synced: { file: key, ok: true } }
+    if (!isDiskTimer(label)) return { type: 'timeout', name, key }
+    if (name !== writeBackTimer)
+      return { type: 'synced', completion: completeFsync(files[key]!), synced: { file: key, ok: true } }
     writeBack(files[key]!)
     return null
   }
 
-  /** Volatile state, timers and connections are lost; the rest is what a restart begins with. */
+  /** Drops volatile state, timers and connections, leaving the state that a restart begins with. */
   private crash(before: LocalState, effects: Effects): LocalState {
     const { files = {}, ...rest } = before
     const spec = this.specs[before.node]!
-    const state = recoverState(spec, this.ids[before.node]!, survivors(spec, before.state as Copies['state']))
+    const state = recoverState(
+      spec,
+      this.ids[before.node]!,
+      getPersistentState(spec, before.state as Copies['state']),
+    )
     const connections = this.openConnections(before, effects.sent)
     connections?.crash()
     const ends = connections && { ends: connections.ends }
-    return { ...rest, up: false, state, timers: [], ...withFiles(filesLeft(files)), ...ends }
+    return { ...rest, up: false, state, timers: [], ...withFiles(dropUnsynced(files)), ...ends }
   }
 
-  /** Adds who shares what, and the violations of step properties. */
+  /** Adds the sharing analysis and the violations of step properties. */
   private complete(
     before: LocalState,
     after: LocalState,
     effects: Effects,
     inherited: readonly object[],
-    breaches: readonly Breach[],
-  ): Outcome {
-    const messages = mapped(effects.sent, ({ message }) => message)
-    // The deliveries of a duplicate share it, as its recipients do a broadcast.
+    violations: readonly StepViolation[],
+  ): StepOutcome {
+    const messages = mapPacked(effects.sent, ({ message }) => message)
+    // A duplicated message is shared between its deliveries, like a broadcast between its
+    // recipients.
     const duplicates = this.rules.mayDuplicate
       ? effects.sent.flatMap(({ to, over, message }) =>
           over === undefined && to !== this.ids[before.node] ? [message] : [],
@@ -267,14 +275,14 @@ export class NodeRunner {
     const sharing = this.sharing.analyze([after.state, ...messages, ...duplicates], inherited)
     const { shared } = sharing[0]!
     const next = shared === after.shared ? after : { ...after, shared }
-    const sent = mapped(effects.sent, (outgoing, index) =>
-      this.address(before.node, outgoing, sharing[index + 1]),
+    const sent = mapPacked(effects.sent, (outgoing, index) =>
+      this.toEnvelope(before.node, outgoing, sharing[index + 1]),
     )
-    if (this.stepProperties.length === 0) return { next, sent, effects, breaches }
-    return { next, sent, effects, breaches: [...breaches, ...this.checkStep(before, next)] }
+    if (this.stepProperties.length === 0) return { next, sent, effects, violations }
+    return { next, sent, effects, violations: [...violations, ...this.checkStep(before, next)] }
   }
 
-  private address(from: number, { to, message, over, brings }: Outgoing, sharing?: Sharing): Envelope {
+  private toEnvelope(from: number, { to, message, over, brings }: Outgoing, sharing?: Sharing): Envelope {
     // Field by field: a rest pattern or a spread takes many times as long.
     const envelope = { from, to: this.ids.indexOf(to), message, shared: sharing?.shared }
     return over === undefined ? envelope : { ...envelope, over, ...(brings && { brings }) }
@@ -296,26 +304,26 @@ export class NodeRunner {
     )
   }
 
-  private checkStep(before: LocalState, after: LocalState): Breach[] {
+  private checkStep(before: LocalState, after: LocalState): StepViolation[] {
     const { kind } = this.specs[after.node]!
     return this.stepProperties.flatMap(({ name, kinds, rule }) => {
       if (rule?.type !== 'step' || !kinds.includes(kind)) return []
       const view = { id: this.ids[after.node]!, index: after.node, up: after.up, state: after.state }
-      const message = violation(rule.holds(rule.view(before.state), rule.view(after.state), view))
+      const message = toViolationMessage(rule.holds(rule.view(before.state), rule.view(after.state), view))
       return message === null ? [] : [{ property: name, message }]
     })
   }
 
-  private openConnections({ node, ends }: LocalState, sent: Outgoing[]): SearchedConnections | null {
-    return this.rules.hasConnections ? new SearchedConnections(this.ids[node]!, ends, sent) : null
+  private openConnections({ node, ends }: LocalState, sent: Outgoing[]): ModelConnections | null {
+    return this.rules.hasConnections ? new ModelConnections(this.ids[node]!, ends, sent) : null
   }
 
-  private setTimer(kind: string, label: string, wait: Wait): string {
-    const { keepsWaits, clock } = this.rules
-    if (clock === undefined && !keepsWaits) return setTimer(label, null)
+  private encodeTimerFor(kind: string, label: string, wait: DurationRange): string {
+    const { keepsDurations, clock } = this.rules
+    if (clock === undefined && !keepsDurations) return encodeTimer(label, null)
     const [name] = label.split('\n')
-    if (clock !== undefined) return setTimer(label, inTicks(wait, clock, name!, kind))
-    if (wait[0] === wait[1]) return setTimer(label, wait)
+    if (clock !== undefined) return encodeTimer(label, roundToTicks(wait, clock, name!, kind))
+    if (wait[0] === wait[1]) return encodeTimer(label, wait)
     throw new UsageError(
       `Expected the timers of '${kind}' to be set for a fixed time when they are verified as synchronous, as the shorter fires before the longer, but that of '${name}' is drawn; give it one time.`,
     )
@@ -336,7 +344,7 @@ function copyWithShared<Value extends object>(
   return all[0] as Value
 }
 
-/** A local state without files has no such field. */
+/** Omits the `files` field if there are no files. */
 function withFiles(files: Files): { readonly files?: Files } {
   return Object.keys(files).length === 0 ? {} : { files }
 }

@@ -1,91 +1,93 @@
 import { GrowingInts } from '../order/growing-ints.ts'
-import { actions, isOfMessage } from './action.ts'
+import { actions, isMessageStep } from './action.ts'
 import type { Budgets } from './budgets.ts'
 import { type Configurations, none } from './configurations.ts'
 import { bootInput, crashInput, deliverInput, timeoutInput } from './local-state.ts'
 import type { LocalStates } from './local-states.ts'
 
 /**
- * How many integers a step takes in `rows` and as many in `details`. In `rows` stands what a search looks at all the
- * time:
+ * The integers per step, in both `rows` and `details`. `rows` holds the hot fields, at the offsets
+ * below.
  */
 export const stepLength = 4
-/** what else it does than change its node's configuration, */
+/** The step's `effects` flags. */
 export const effectsAt = 0
-/** by how much that, and what is sent where that is known, changes the halves of a fingerprint, */
+/**
+ * The fingerprint delta of the node's configuration and, if they are additive, the sent messages.
+ */
 export const highAt = 1
 export const lowAt = 2
-/** the node's next configuration. */
+/** The node's next configuration. */
 export const nextAt = 3
 
-/** What stands where in `details`. */
+/** Field offsets in `details`. */
 export const detailAt = {
-  /** What is done, as in actions; its node, and the message or the timer, -1 of others. */
+  /** The fields of `Action`. */
   type: 0,
   node: 1,
   detail: 2,
-  /** The transition of the node's state; -1 when it makes none. */
+  /** The local transition, or -1. */
   transition: 3,
 } as const
 
-/** How many integers a configuration takes: */
+/** The integers per configuration in `spans`. */
 export const spanLength = 4
-/** where its steps begin, where those of itself do, and where they end, */
+/** The start of its message steps, the start of its other steps, and the end of both. */
 export const beginAt = 0
 export const ownAt = 1
 export const endAt = 2
-/** and how many messages were found to change nothing, and have no step any more. */
+/** The number of deliveries removed as no-ops. */
 export const idleAt = 3
 
-/** In the place of the next configuration of what turned out to be no step. */
+/** The next configuration of a step that turned out to be a no-op. */
 const noStep = -2
 
-/** What a step does besides changing its node's configuration, as bits. */
+/** Flags for what a step does besides changing its node's configuration. */
 export const effects = {
-  /** Others are sent messages. */
+  /** It sends messages to other nodes. */
   sends: 1,
-  /** It uses up a budget. */
-  spends: 2,
-  /** A client's operation, or what the step itself violates, is judged. */
-  isJudged: 4,
-  /** Nothing at all: it is left out unless some property remembers it. */
+  /** It counts against a bound. */
+  spendsBudget: 2,
+  /** It extends the client history or violates a property. */
+  isChecked: 4,
+  /** It changes nothing, and is skipped unless it changes a property memory. */
   isIdle: 8,
-  /** What it makes of a fingerprint is only known when it is taken. */
-  isUnforeseen: 16,
-  /** Nobody has asked yet. */
-  isUnknown: 32,
+  /** Its fingerprint is known only once it is taken. */
+  isUnpredictable: 16,
+  /** It has not been resolved yet. */
+  isUnresolved: 32,
 } as const
 
-/** Which steps there are. */
+/** Determines which steps exist. */
 export interface StepRules {
-  /** A message is gone when it has been delivered. */
+  /** Delivery removes a message from the network. */
   readonly consumes: boolean
-  /** A message that changes nothing, or that nobody is up to receive, stays under way. */
+  /** A message stays in flight if it would change nothing or its receiver is down. */
   readonly leavesOutIdle: boolean
-  /** Timers may fire before the time that they are set for. */
+  /** Timers may fire before their duration has elapsed. */
   readonly firesEarly: boolean
-  /** A delivery that certainly changes nothing, nor shows a violation, is no step. */
+  /** A delivery that changes and violates nothing is not a step. */
   readonly skipsIdle: boolean
 }
 
 /**
- * What can happen to a node in each of its configurations: steps with one of its messages, in their order, then those of
- * itself, whether or not there is still a budget for them. They are known by where they stand in `rows`. A handler runs
- * when its step is taken for the first time.
+ * The steps of a node in each of its configurations, regardless of remaining budgets: first the
+ * message steps, in message order, then timeouts and faults. A step's id is its offset in `rows`.
+ * Steps are resolved lazily, so a handler runs when its step is first taken.
  */
 export class NodeSteps {
   private readonly local: LocalStates
   private readonly configurations: Configurations
   private readonly budgets: Budgets
   private readonly rules: StepRules
-  /** By step, see above. */
+  /** Per step; see `stepLength`. */
   readonly rows = new GrowingInts()
   readonly details = new GrowingInts()
-  /** By configuration. */
+  /** Per configuration; see `spanLength`. */
   readonly spans = new GrowingInts()
-  /** How many steps a configuration has at most. */
-  most = 0
-  /** Configurations with steps that turned out to be none. */
+  /** The greatest number of steps of any configuration. */
+  stepsMax = 0
+  /** Configurations with no-op steps that `refresh` has to remove. */
   private readonly outdated = new GrowingInts(64)
 
   constructor(local: LocalStates, configurations: Configurations, budgets: Budgets, rules: StepRules) {
@@ -95,39 +97,40 @@ export class NodeSteps {
     this.rules = rules
   }
 
-  /** How much memory they take, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
     return this.rows.bytes + this.details.bytes + this.spans.bytes
   }
 
-  /** What a step does, as in actions. */
-  typeOf(step: number): number {
+  /** Returns a step's type in `actions`. */
+  getType(step: number): number {
     return this.details.items[step + detailAt.type]!
   }
 
-  nodeOf(step: number): number {
+  getNode(step: number): number {
     return this.details.items[step + detailAt.node]!
   }
 
-  /** Its message or its timer; -1 of others. */
-  detailOf(step: number): number {
+  /** Returns a step's message or timer id, or -1. */
+  getDetail(step: number): number {
     return this.details.items[step + detailAt.detail]!
   }
 
-  /** The transition of the node's state; -1 when it makes none. */
-  transitionOf(step: number): number {
+  /** Returns a step's local transition, or -1. */
+  getTransition(step: number): number {
     return this.details.items[step + detailAt.transition]!
   }
 
   /**
-   * Sees to it that all configurations have steps, and that those are forgotten that turned out to be none. Until the
-   * next time, steps stay where they are, and it is not known what happens in configurations that are new.
+   * Lists the steps of new configurations and removes no-op steps. Step ids are stable until the
+   * next call.
    */
   refresh(): void {
     const { outdated, configurations } = this
-    for (let index = 0; index < outdated.length; index++) this.forget(outdated.items[index]!)
+    for (let index = 0; index < outdated.length; index++) this.compact(outdated.items[index]!)
     outdated.length = 0
-    while (this.spans.length < spanLength * configurations.size) this.find(this.spans.length / spanLength)
+    while (this.spans.length < spanLength * configurations.size)
+      this.listSteps(this.spans.length / spanLength)
   }
 
   /** Whether a message can be delivered. */
@@ -135,49 +138,51 @@ export class NodeSteps {
     const { items } = this.spans
     const span = spanLength * configuration
     for (let step = items[span + beginAt]!; step < items[span + ownAt]!; step += stepLength)
-      if (this.typeOf(step) === actions.deliver) return true
+      if (this.getType(step) === actions.deliver) return true
     return false
   }
 
-  /** Finds where a step leads from its configuration; false when it turns out to be no step. */
+  /** Computes a step's result. Returns false if it is a no-op. */
   resolve(step: number, configuration: number): boolean {
     const { configurations, local } = this
     const { transitions } = local
     const { items } = this.rows
     if (items[step + nextAt] === noStep) return false
-    const type = this.typeOf(step)
-    const detail = this.detailOf(step)
-    const before = configurations.localOf(configuration)
-    const transition = transitionOf(local, before, type, detail)
+    const type = this.getType(step)
+    const detail = this.getDetail(step)
+    const before = configurations.getLocal(configuration)
+    const transition = findTransition(local, before, type, detail)
     // A loopback message is always consumed, which makes room for the next one.
-    const isLoopback = isOfMessage(type) && local.envelopes.isLoopback(detail)
-    const isIdle = isOfMessage(type) && !isLoopback && transition !== none && local.isIdle(before, transition)
+    const isLoopback = isMessageStep(type) && local.envelopes.isLoopback(detail)
+    const isIdle =
+      isMessageStep(type) && !isLoopback && transition !== none && local.isIdle(before, transition)
     if (isIdle && this.rules.skipsIdle) {
       if (type === actions.deliver) this.spans.items[spanLength * configuration + idleAt]!++
       this.outdated.push(configuration)
       items[step + nextAt] = noStep
       return false
     }
-    const isGone = type === actions.drop || (type === actions.deliver && (this.rules.consumes || isLoopback))
-    const next = configurations.after(configuration, isGone ? detail : none, transition)
+    const isConsumed =
+      type === actions.drop || (type === actions.deliver && (this.rules.consumes || isLoopback))
+    const next = configurations.after(configuration, isConsumed ? detail : none, transition)
     this.details.items[step + detailAt.transition] = transition
     items[step + nextAt] = next
     items[step + highAt] = configurations.high(next) - configurations.high(configuration)
     items[step + lowAt] = configurations.low(next) - configurations.low(configuration)
-    const spends = this.budgets.counterOf(type, this.nodeOf(step)) >= 0 ? effects.spends : 0
-    const isJudged =
+    const spendsBudget = this.budgets.getCounterSlot(type, this.getNode(step)) >= 0 ? effects.spendsBudget : 0
+    const isChecked =
       transition !== none &&
-      (transitions.history(transition) !== 0 || local.consequences[transition]!.breaches.length > 0)
+      (transitions.history(transition) !== 0 || local.transitionEffects[transition]!.violations.length > 0)
     items[step + effectsAt] =
-      spends |
-      (transition === none ? 0 : this.countSends(step, transition)) |
-      (isJudged ? effects.isJudged | effects.isUnforeseen : 0) |
+      spendsBudget |
+      (transition === none ? 0 : this.addSends(step, transition)) |
+      (isChecked ? effects.isChecked | effects.isUnpredictable : 0) |
       (isIdle && this.rules.leavesOutIdle ? effects.isIdle : 0)
     return true
   }
 
-  /** Forgets the steps that turned out to be none: those behind them move up. */
-  private forget(configuration: number): void {
+  /** Removes a configuration's no-op steps. */
+  private compact(configuration: number): void {
     const spans = this.spans.items
     const rows = this.rows.items
     const span = spanLength * configuration
@@ -195,38 +200,41 @@ export class NodeSteps {
     spans[span + endAt] = to
   }
 
-  private find(configuration: number): void {
+  private listSteps(configuration: number): void {
     const { spans, rows, local, configurations, budgets, rules } = this
-    const at = spanLength * configuration
+    const offset = spanLength * configuration
     spans.length += spanLength
     spans.grow(spans.length)
-    const before = configurations.localOf(configuration)
+    const before = configurations.getLocal(configuration)
     const { node, up } = local.locals.values[before]!
-    spans.items[at + beginAt] = rows.length
-    spans.items[at + idleAt] = 0
-    const messages = configurations.messagesOf(configuration)
+    spans.items[offset + beginAt] = rows.length
+    spans.items[offset + idleAt] = 0
+    const messages = configurations.getMessages(configuration)
     for (let index = 0; index < messages.length; index++) {
       const envelope = messages[index]!
-      if (index > 0 && configurations.areAlike(messages[index - 1]!, envelope)) continue
+      if (index > 0 && configurations.areSameGroup(messages[index - 1]!, envelope)) continue
       const isReady = local.isReadyFor(before, envelope)
       const isLoopback = local.envelopes.isLoopback(envelope)
       if (isReady && (up || isLoopback || (rules.consumes && !rules.leavesOutIdle)))
         this.add(actions.deliver, node, envelope)
-      if (isLoopback || local.envelopes.isStreamed(envelope)) continue
+      if (isLoopback || local.envelopes.isOnConnection(envelope)) continue
       if (isReady && up && budgets.duplicatesAt >= 0) this.add(actions.duplicate, node, envelope)
       if (budgets.dropsAt >= 0) this.add(actions.drop, node, envelope)
     }
-    spans.items[at + ownAt] = rows.length
+    spans.items[offset + ownAt] = rows.length
     if (up) {
-      for (const [index, timer] of local.locals.timersOf[before]!.entries())
-        if ((rules.firesEarly || local.locals.waitsOf[before]![index]! === 0) && budgets.mayFire(timer))
+      for (const [index, timer] of local.locals.timersByState[before]!.entries())
+        if (
+          (rules.firesEarly || local.locals.durationsByState[before]![index]! === 0) &&
+          budgets.mayFire(timer)
+        )
           this.add(local.timers.types[timer]!, node, timer)
       if (budgets.breaksAt >= 0)
-        for (const timer of local.locals.breaksOf(before)) this.add(actions.break, node, timer)
+        for (const timer of local.locals.listBreakTimers(before)) this.add(actions.break, node, timer)
       if (budgets.crashesAt >= 0 && budgets.crashable[node]!) this.add(actions.crash, node, none)
     } else this.add(actions.restart, node, none)
-    spans.items[at + endAt] = rows.length
-    this.most = Math.max(this.most, (rows.length - spans.items[at + beginAt]!) / stepLength)
+    spans.items[offset + endAt] = rows.length
+    this.stepsMax = Math.max(this.stepsMax, (rows.length - spans.items[offset + beginAt]!) / stepLength)
   }
 
   private add(type: number, node: number, detail: number): void {
@@ -235,41 +243,44 @@ export class NodeSteps {
     rows.length += stepLength
     rows.grow(rows.length)
     details.grow(rows.length)
-    rows.items[step + effectsAt] = effects.isUnknown
+    rows.items[step + effectsAt] = effects.isUnresolved
     details.items[step + detailAt.type] = type
     details.items[step + detailAt.node] = node
     details.items[step + detailAt.detail] = detail
   }
 
-  /** Counts what others are sent as far as that does not depend on them; how they are sent it, as effects. */
-  private countSends(step: number, transition: number): number {
+  /**
+   * Adds the hashes of additive messages to the step's delta, and returns the effect flags for
+   * sending.
+   */
+  private addSends(step: number, transition: number): number {
     const { transitions, envelopes } = this.local
     const { receivers } = this.local.envelopes
     const { items } = this.rows
     const from = transitions.sendsFrom(transition)
     const end = transitions.sendsEnd(transition)
     const sends = transitions.sends.items
-    let how = 0
-    for (let at = from; at < end; at++) {
-      const envelope = sends[at]!
+    let flags = 0
+    for (let offset = from; offset < end; offset++) {
+      const envelope = sends[offset]!
       const receiver = receivers.items[envelope]!
-      if (receiver === this.nodeOf(step)) continue
-      how |= effects.sends
+      if (receiver === this.getNode(step)) continue
+      flags |= effects.sends
       if (!this.configurations.isAdditive) {
-        // What the second of two messages for one node changes depends on the first.
-        for (let before = from; before < at; before++)
-          if (receivers.items[sends[before]!] === receiver) how |= effects.isUnforeseen
+        // The delta of a second message to the same node depends on the first.
+        for (let before = from; before < offset; before++)
+          if (receivers.items[sends[before]!] === receiver) flags |= effects.isUnpredictable
         continue
       }
       items[step + highAt]! += envelopes.high.items[envelope]!
       items[step + lowAt]! += envelopes.low.items[envelope]!
     }
-    return how
+    return flags
   }
 }
 
-/** The transition of a node's state at a step of its own or with a message; -1 when it makes none. */
-export function transitionOf(local: LocalStates, before: number, type: number, detail: number): number {
+/** Returns the local transition for a step, or -1 if it makes none. */
+export function findTransition(local: LocalStates, before: number, type: number, detail: number): number {
   switch (type) {
     case actions.timeout:
     case actions.disk:
@@ -282,8 +293,8 @@ export function transitionOf(local: LocalStates, before: number, type: number, d
     case actions.drop:
       return none
     default:
-      // What arrives at a node that is down is lost; who connects to it finds out.
-      return local.locals.isUp.items[before] === 1 || local.envelopes.isStreamed(detail)
+      // A message to a crashed node is lost, but a peer that connects to it is notified.
+      return local.locals.isUp.items[before] === 1 || local.envelopes.isOnConnection(detail)
         ? local.transition(before, deliverInput(detail))
         : none
   }

@@ -1,29 +1,30 @@
 import { mix } from '../../kernel/mix.ts'
 
-/** From a pair of integers (the first 0 or more) to an integer: a hash table with open addressing. */
+/** An open-addressing hash map from a pair of integers, the first non-negative, to an integer. */
 export class PairTable {
-  // Small, so that it grows before V8 compiles it: code that has never seen that is thrown away when it does.
+  // Start small, so that `grow` runs before V8 optimizes this code. A first call afterwards would
+  // deoptimize it.
   private slots = new Int32Array(3 * 16)
   private mask = 15
   private size = 0
 
-  /** How much memory it takes, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
     return this.slots.byteLength
   }
 
-  /** What is known of the pair, or -1. */
+  /** Returns the pair's value, or -1. */
   get(a: number, b: number): number {
     const { slots, mask } = this
     for (let slot = hash(a, b) & mask; ; slot = (slot + 1) & mask) {
-      const at = 3 * slot
-      const key = slots[at]!
+      const offset = 3 * slot
+      const key = slots[offset]!
       if (key === 0) return -1
-      if (key === a + 1 && slots[at + 1] === b) return slots[at + 2]!
+      if (key === a + 1 && slots[offset + 1] === b) return slots[offset + 2]!
     }
   }
 
-  /** Of a pair that is not known yet. */
+  /** Adds a pair, which must be absent. */
   add(a: number, b: number, value: number): void {
     if (++this.size * 2 > this.mask) this.grow()
     this.put(a, b, value)
@@ -42,8 +43,8 @@ export class PairTable {
     const before = this.slots
     this.mask = 2 * this.mask + 1
     this.slots = new Int32Array(3 * (this.mask + 1))
-    for (let at = 0; at < before.length; at += 3)
-      if (before[at] !== 0) this.put(before[at]! - 1, before[at + 1]!, before[at + 2]!)
+    for (let offset = 0; offset < before.length; offset += 3)
+      if (before[offset] !== 0) this.put(before[offset]! - 1, before[offset + 1]!, before[offset + 2]!)
   }
 }
 

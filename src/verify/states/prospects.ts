@@ -1,27 +1,27 @@
-/** How many integers a prospect takes, and what stands where among them: */
-export const prospectLength = 6
-/** the step, as in `NodeSteps`, */
-export const prospectStepAt = 0
-/** and its node, */
-export const prospectNodeAt = 1
-/** the halves of the fingerprint that it leads to, */
-export const prospectHighAt = 2
-export const prospectLowAt = 3
-/** the number of the state there, */
-export const prospectNumberAt = 4
-/** and where the vector of the state begins that it is taken from or, when it has been taken, leads to. */
-export const prospectPlaceAt = 5
+/** The integers per successor, followed by the offsets of its fields. */
+export const successorStride = 6
+/** The step's offset in `NodeSteps`. */
+export const successorStepAt = 0
+/** The node that takes the step. */
+export const successorNodeAt = 1
+/** The successor's fingerprint. */
+export const successorHighAt = 2
+export const successorLowAt = 3
+/** The successor's id in the visited set. */
+export const successorIdAt = 4
+/** The offset of the parent's vector or, once the successor is enqueued, of its own. */
+export const successorVectorAt = 5
 
-/** Steps from some states, of which it is known beforehand what fingerprints they lead to: rows of integers. */
-export class Prospects {
+/** Successors whose fingerprints were predicted by `Lookahead`, as rows of integers. */
+export class SuccessorBatch {
   items = new Int32Array(0)
-  /** Where the last one ends. */
+  /** The end of the last row. */
   end = 0
 
-  /** Makes room for so many; what was there is gone. */
+  /** Empties the batch and makes room for `count` successors. */
   clear(count: number): void {
     this.end = 0
-    if (prospectLength * count <= this.items.length) return
-    this.items = new Int32Array(2 * prospectLength * count)
+    if (successorStride * count <= this.items.length) return
+    this.items = new Int32Array(2 * successorStride * count)
   }
 }

@@ -4,7 +4,7 @@ import type { EnvelopeTable } from './envelope-table.ts'
 import type { LocalRules, LocalState } from './local-state.ts'
 import type { LocalStateTable } from './local-state-table.ts'
 import { PairTable } from './pair-table.ts'
-import { asked } from './user-callback.ts'
+import { callPredicate } from './user-callback.ts'
 
 /** The guards of `verify.receives`, each evaluated once for a local state and a message. */
 export class ReceiveGuards implements CallLog {
@@ -13,7 +13,7 @@ export class ReceiveGuards implements CallLog {
   private readonly receives: LocalRules['receives']
   private readonly locals: LocalStateTable
   private readonly envelopes: EnvelopeTable
-  private readonly known = new PairTable()
+  private readonly resultCache = new PairTable()
   private readonly log: (readonly [local: number, envelope: number])[] = []
 
   constructor(
@@ -29,13 +29,13 @@ export class ReceiveGuards implements CallLog {
   }
 
   /** Whether a node is ready for a message. */
-  admit(local: number, envelope: number): boolean {
+  admits(local: number, envelope: number): boolean {
     if (this.receives === undefined) return true
-    const known = this.known.get(local, envelope)
+    const known = this.resultCache.get(local, envelope)
     if (known >= 0) return known === 1
     const { locals, envelopes } = this
     const isReady = this.evaluate(locals.values[local]!, envelopes.values[envelope]!.message)
-    this.known.add(local, envelope, isReady ? 1 : 0)
+    this.resultCache.add(local, envelope, isReady ? 1 : 0)
     this.log.push([local, envelope])
     return isReady
   }
@@ -50,16 +50,16 @@ export class ReceiveGuards implements CallLog {
   /** Whether each guard has the same result for every layout of its message. */
   agreesOnLayouts(): boolean {
     return this.log.every(([local, envelope]) => {
-      const envelopes = this.envelopes.layouts.structuresOf(envelope)
+      const envelopes = this.envelopes.layouts.getStructures(envelope)
       const agreesIn = (state: LocalState) =>
-        envelopes.every(({ message }) => this.evaluate(state, message) === this.admit(local, envelope))
-      return envelopes.length === 1 || this.locals.layouts.structuresOf(local).every(agreesIn)
+        envelopes.every(({ message }) => this.evaluate(state, message) === this.admits(local, envelope))
+      return envelopes.length === 1 || this.locals.layouts.getStructures(local).every(agreesIn)
     })
   }
 
   private evaluate({ node, state }: LocalState, message: AnyMessage): boolean {
     const id = this.ids[node]!
     const guard = this.receives?.[id]
-    return guard === undefined || Boolean(asked(`receives.${id}`, () => guard(state, message)))
+    return guard === undefined || Boolean(callPredicate(`receives.${id}`, () => guard(state, message)))
   }
 }

@@ -15,12 +15,12 @@ import type { Arrivals } from '../../node/arrivals.ts'
 import { disconnected, isConnection } from '../../node/connection.ts'
 import type { AnyMessage, Caller, Connection, Context, Delay, Disk, NodeId } from '../../node/context.ts'
 import type { NodeSpec } from '../../node/definition.ts'
-import type { Kindred } from '../../node/parts/part-context.ts'
+import type { SameKindCheck } from '../../node/parts/part-context.ts'
 import type { Load } from '../../node/work.ts'
-import type { Outgoing, SearchedConnections } from './searched-connections.ts'
-import type { Wait } from './set-timer.ts'
+import type { ModelConnections, Outgoing } from './searched-connections.ts'
+import type { DurationRange } from './set-timer.ts'
 
-/** A step of a client's operation; operations are counted for each node from 0. */
+/** An invocation or a return of a client operation. Operations are numbered from 0 per node. */
 export type HistoryStep =
   | { readonly type: 'invoke'; readonly operation: number; readonly input: unknown }
   | {
@@ -30,21 +30,24 @@ export type HistoryStep =
       readonly output?: unknown
     }
 
-/** What a handler did, besides changing its state. */
+/** The effects of a handler, other than changes to its state. */
 export interface Effects {
   readonly sent: Outgoing[]
   readonly notes: string[]
   readonly history: HistoryStep[]
-  /** The timers that are set, each a name and, behind a line break, its key if it has one; and for how long. */
-  readonly timers: Map<string, Wait>
-  /** How many operations the node has invoked in all. */
+  /**
+   * The durations of the timers that are set. A label is a name, then a newline and a key if there
+   * is one.
+   */
+  readonly timers: Map<string, DurationRange>
+  /** The total number of operations that the node has invoked. */
   invoked: number
-  /** The timers that were set, in their order; for telling later which setting of a timer fired. */
+  /** The timers set by this handler, in order. A replay uses it to identify which setting fired. */
   readonly settings: string[]
 }
 
-/** A context that does nothing but write down what a handler asks for. */
-export class RecordingContext implements Context, Kindred {
+/** The `Context` that handlers get under model checking. It only records their effects. */
+export class RecordingContext implements Context, SameKindCheck {
   readonly self: NodeId
   readonly nodes: readonly NodeId[]
   readonly peers: readonly NodeId[]
@@ -53,14 +56,14 @@ export class RecordingContext implements Context, Kindred {
   from: NodeId
   connection: Connection = ''
   effects: Effects
-  /** Why the handler can't be searched; it may have swallowed the error. */
+  /** The error for an unsupported feature, kept here because the handler may swallow it. */
   refusal: UsageError | null = null
-  /** What the node's clock shows, µs; `null` where no time passes. */
+  /** The node's clock in µs; `null` if time is not modelled. */
   time: Micros | null = null
-  /** The node's disk; `null` where none is searched. */
+  /** The node's disk; `null` if disks are not modelled. */
   files: Disk | null = null
-  /** Its connections; `null` where none are searched. */
-  connections: SearchedConnections | null = null
+  /** The node's connections; `null` if they are not modelled. */
+  connections: ModelConnections | null = null
   private readonly spec: NodeSpec
   private readonly specs: readonly NodeSpec[]
   private readonly locations: readonly Location[]
@@ -80,11 +83,11 @@ export class RecordingContext implements Context, Kindred {
     this.options = this.spec.options
     this.operations = operations
     this.locations = locations
-    this.effects = noEffects([], 0)
+    this.effects = createEffects([], 0)
   }
 
-  /** Begins a step, as one that the node causes itself. */
-  enter(effects: Effects, time: Micros | null, connections: SearchedConnections | null): void {
+  /** Resets the context for a new step, with the node itself as the sender. */
+  enter(effects: Effects, time: Micros | null, connections: ModelConnections | null): void {
     this.effects = effects
     this.time = time
     this.connections = connections
@@ -93,22 +96,22 @@ export class RecordingContext implements Context, Kindred {
     this.refusal = null
   }
 
-  isKindred(node: NodeId): boolean {
+  isSameKind(node: NodeId): boolean {
     return node === this.self || this.peers.includes(node)
   }
 
   get now(): Micros {
-    return this.timeAs('ctx.now')
+    return this.requireTime('ctx.now')
   }
 
   get steadyNow(): Micros {
-    return this.timeAs('ctx.steadyNow')
+    return this.requireTime('ctx.steadyNow')
   }
 
-  private timeAs(asked: string): Micros {
+  private requireTime(feature: string): Micros {
     if (this.time !== null) return this.time
     throw this.refuse(
-      asked,
+      feature,
       'no time passes: any timer may fire at any moment. Decide by timers alone, or let time pass with verify: { clock: { tick: ms(50), until: ms(500) } }',
     )
   }
@@ -116,7 +119,7 @@ export class RecordingContext implements Context, Kindred {
   get random(): Random {
     throw this.refuse(
       'ctx.random',
-      'chance is not searched. For a random delay write ctx.after([min, max], …); let other choices be drawn by operations, or be different nodes',
+      'the model checker does not explore random choices. For a random delay write ctx.after([min, max], …); let other choices be drawn by operations, or be different nodes',
     )
   }
 
@@ -161,11 +164,11 @@ export class RecordingContext implements Context, Kindred {
   }
 
   send(to: NodeId, message: AnyMessage): void {
-    const isStreamed = this.connections !== null && isConnection(to)
-    if (!isStreamed) this.indexOf(to, 'send(to, …)')
+    const isOnConnection = this.connections !== null && isConnection(to)
+    if (!isOnConnection) this.indexOf(to, 'send(to, …)')
     checkMessage(message)
     // Not a copy: as in a run, the recipient sees what the handler does to it afterwards.
-    if (isStreamed) this.connections!.send(to, message)
+    if (isOnConnection) this.connections!.send(to, message)
     else this.effects.sent.push({ to, message })
   }
 
@@ -201,9 +204,9 @@ export class RecordingContext implements Context, Kindred {
     if (typeof delay === 'object' && 'type' in delay)
       throw this.refuse(
         `arrivals at a rate (${delay.type})`,
-        'what is searched is what can happen, not how often. Write ctx.after([min, max], …)',
+        'the model checker explores possibilities, not rates. Write ctx.after([min, max], …)',
       )
-    const wait: Wait = typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
+    const wait: DurationRange = typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
     for (const bound of wait) checkDelay(bound, timeout)
     const label = key === '' ? timeout : `${timeout}\n${key}`
     this.effects.timers.set(label, wait)
@@ -230,11 +233,11 @@ export class RecordingContext implements Context, Kindred {
   }
 
   complete(operation: number, output?: unknown): void {
-    this.returned(operation, 'ok', output)
+    this.recordReturn(operation, 'ok', output)
   }
 
   fail(operation: number, reason?: unknown): void {
-    this.returned(operation, 'failed', reason)
+    this.recordReturn(operation, 'failed', reason)
   }
 
   private indexOf(node: NodeId, call: string): number {
@@ -242,7 +245,7 @@ export class RecordingContext implements Context, Kindred {
     return index >= 0 ? index : failUnknownNode(this.self, call, node, this.nodes)
   }
 
-  private returned(operation: number, outcome: 'ok' | 'failed', output: unknown): void {
+  private recordReturn(operation: number, outcome: 'ok' | 'failed', output: unknown): void {
     this.effects.history.push({
       type: 'return',
       operation,
@@ -251,28 +254,28 @@ export class RecordingContext implements Context, Kindred {
     })
   }
 
-  private refuseWork(what: string): UsageError {
+  private refuseWork(feature: string): UsageError {
     return this.refuse(
-      what,
-      'handlers happen at once and cores are not searched. Let an option of the node have it do at once what takes work elsewhere',
+      feature,
+      'the model checker does not model CPU time. Add a node option that does the work immediately',
     )
   }
 
-  private refuseChange(what: string): UsageError {
+  private refuseChange(feature: string): UsageError {
     return this.refuse(
-      what,
-      'nodes neither come nor go in a search. Let an option of the node leave the call out',
+      feature,
+      'the model checker cannot add or remove nodes. Add a node option that skips the call',
     )
   }
 
-  private refuse(what: string, why: string): UsageError {
+  private refuse(feature: string, reason: string): UsageError {
     this.refusal ??= new UsageError(
-      `Expected the handlers of '${this.spec.kind}' to do without ${what} when they are verified, as ${why}.`,
+      `Expected the handlers of '${this.spec.kind}' to do without ${feature} when they are verified, as ${reason}.`,
     )
     return this.refusal
   }
 }
 
-export function noEffects(timers: Iterable<readonly [string, Wait]>, invoked: number): Effects {
+export function createEffects(timers: Iterable<readonly [string, DurationRange]>, invoked: number): Effects {
   return { sent: [], notes: [], history: [], timers: new Map(timers), invoked, settings: [] }
 }

@@ -2,38 +2,38 @@ import { clone } from '../../data/clone.ts'
 import {
   connectionName,
   type Disconnected,
-  endedBy,
-  partsOfConnection,
-  peerOf,
+  getPeer,
+  parseConnection,
+  withDisconnectReason,
 } from '../../node/connection.ts'
 import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
-import type { Brings, Carried, Ends } from './segments.ts'
+import type { Endpoints, Packet, SegmentType } from './segments.ts'
 
-/** Under which timer's name, with the connection as its key, a search has it that an end gives up. */
+/** The name of the pseudo-timer, keyed by connection, that fires when an endpoint times out. */
 export const breakTimer = 'break()'
 
 /** A message that a node sends. */
-export interface Outgoing extends Carried {
+export interface Outgoing extends Packet {
   readonly to: NodeId
 }
 
-/** The first that goes over a connection. */
+/** The first segment on a connection. */
 interface Connect {
   readonly type: 'connect'
-  /** What its receiver is told of its end. */
+  /** The message that the acceptor receives when the connection ends. */
   readonly ending: AnyMessage
-  /** The latest connection that its sender has accepted from that. */
+  /** The number of the latest connection that the sender has accepted from this peer. */
   readonly accepted: number
 }
 
 /** A node's connections during one of its steps. */
-export class SearchedConnections {
-  readonly ends: Ends
+export class ModelConnections {
+  readonly ends: Endpoints
   private readonly self: NodeId
   private readonly sent: Outgoing[]
 
-  /** @param sent to which it adds what the node sends over them */
-  constructor(self: NodeId, before: Ends | undefined, sent: Outgoing[]) {
+  /** @param sent receives the segments that the node sends */
+  constructor(self: NodeId, before: Endpoints | undefined, sent: Outgoing[]) {
     this.self = self
     this.ends = clone(before ?? { open: {}, made: {}, accepted: {}, older: {} })
     this.sent = sent
@@ -45,39 +45,39 @@ export class SearchedConnections {
     const connection = connectionName(this.self, to, made[to])
     open[connection] = ending
     const connect: Connect = { type: 'connect', ending: farEnding, accepted: accepted[to] ?? 0 }
-    this.bring(connection, 'connect', connect)
+    this.sendSegment(connection, 'connect', connect)
     return connection
   }
 
   send(connection: Connection, message: AnyMessage): void {
-    if (this.isOpen(connection)) this.bring(connection, 'message', message)
+    if (this.isOpen(connection)) this.sendSegment(connection, 'message', message)
   }
 
   close(connection: Connection): void {
     if (!this.isOpen(connection)) return
     delete this.ends.open[connection]
-    this.bring(connection, 'close', endedFor('closed'))
+    this.sendSegment(connection, 'close', createDisconnected('closed'))
   }
 
-  /** Another node connects, which no handler hears of. */
+  /** Accepts a peer's connection. No handler runs for this. */
   accept(connection: Connection, message: AnyMessage): void {
     const { open, accepted, older } = this.ends
-    const { maker, number } = partsOfConnection(connection)
+    const { initiator, number } = parseConnection(connection)
     const connect = message as Connect
     open[connection] = connect.ending
-    accepted[maker] = Math.max(accepted[maker] ?? 0, number)
-    if (connect.accepted > (older[maker] ?? 0)) older[maker] = connect.accepted
+    accepted[initiator] = Math.max(accepted[initiator] ?? 0, number)
+    if (connect.accepted > (older[initiator] ?? 0)) older[initiator] = connect.accepted
   }
 
-  /** A connection is over for the node; what that is told. */
+  /** Ends a connection at this node, and returns the message for its handler. */
   end(connection: Connection, reason: Disconnected['reason']): AnyMessage {
-    const told = endedBy(this.ends.open[connection]!, reason)
+    const notification = withDisconnectReason(this.ends.open[connection]!, reason)
     delete this.ends.open[connection]
     if (reason !== 'closed') this.fail(connection, 'break')
-    return told
+    return notification
   }
 
-  /** Of those that it has closed, too, the rest may never arrive. */
+  /** Fails all connections, including closed ones, whose remaining data may never arrive. */
   crash(): void {
     const { self, ends } = this
     const failAll = (maker: NodeId, other: NodeId, count: number) => {
@@ -89,22 +89,23 @@ export class SearchedConnections {
     ends.older = {}
   }
 
-  /** The other end finds out in one of two ways: whichever comes first. */
-  fail(connection: Connection, how: 'crash' | 'break'): void {
-    for (const reason of ['reset', 'timed out'] as const) this.bring(connection, how, endedFor(reason))
+  /** Notifies the peer of a failure by both a reset and a timeout. The first to arrive wins. */
+  fail(connection: Connection, cause: 'crash' | 'break'): void {
+    for (const reason of ['reset', 'timed out'] as const)
+      this.sendSegment(connection, cause, createDisconnected(reason))
   }
 
-  /** @throws UsageError when it is a connection of others. */
+  /** @throws UsageError if this node is not an endpoint of the connection. */
   private isOpen(connection: Connection): boolean {
-    peerOf(connection, this.self)
+    getPeer(connection, this.self)
     return connection in this.ends.open
   }
 
-  private bring(over: Connection, brings: Brings, message: AnyMessage): void {
-    this.sent.push({ to: peerOf(over, this.self), message, over, brings })
+  private sendSegment(over: Connection, brings: SegmentType, message: AnyMessage): void {
+    this.sent.push({ to: getPeer(over, this.self), message, over, brings })
   }
 }
 
-function endedFor(reason: Disconnected['reason']): Disconnected {
+function createDisconnected(reason: Disconnected['reason']): Disconnected {
   return { type: 'disconnected', reason }
 }

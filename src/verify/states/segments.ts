@@ -1,59 +1,68 @@
-import { type Disconnected, partsOfConnection } from '../../node/connection.ts'
+import { type Disconnected, parseConnection } from '../../node/connection.ts'
 import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
 
 /**
- * What one end of a connection brings to the other. The first three arrive in their order. That its node has crashed may be
- * found out before any of them, or after; with a `break`, all that was on its way is lost.
+ * The types of segment on a connection. The first three arrive in order. `crash` may overtake any
+ * of them; `break` discards everything in flight.
  */
-export type Brings = 'connect' | 'message' | 'close' | 'crash' | 'break'
+export type SegmentType = 'connect' | 'message' | 'close' | 'crash' | 'break'
 
-/** A message, which may go over a connection; then it has both of the other fields. */
-export interface Carried {
+/**
+ * A message. If it travels on a connection, `over` is the connection and `brings` the segment type.
+ */
+export interface Packet {
   readonly message: AnyMessage
   readonly over?: Connection
-  readonly brings?: Brings
+  readonly brings?: SegmentType
 }
 
-/** What a node knows of its connections in a search: plain data. */
-export interface Ends {
-  /** Those that it hears, each with what it is told of its end. */
+/** A node's connection state in the model checker, as plain data. */
+export interface Endpoints {
+  /** The open connections, each with the message to deliver when it ends. */
   open: Record<Connection, AnyMessage>
-  /** By peer, the number of the latest that it has made, and that the peer has; names are not used again after a crash. */
+  /**
+   * Per peer, the number of the latest connection made to it and accepted from it. Numbers survive
+   * crashes.
+   */
   made: Record<NodeId, number>
   accepted: Record<NodeId, number>
-  /** By peer, how many of those that it has made are older than one that the peer has. */
+  /** Per peer, how many of this node's connections to it are older than one that the peer made. */
   older: Record<NodeId, number>
 }
 
-/** Whether it tells that a connection has failed. */
-export function isFailure({ brings }: Carried): boolean {
+/** Whether a segment reports that its connection has failed. */
+export function isFailure({ brings }: Packet): boolean {
   return brings === 'crash' || brings === 'break'
 }
 
-/** In which queue between its two nodes something waits, from 1; 0 for what goes over no connection. */
-export function queueOf(carried: Carried, sender: NodeId): number {
-  const { over, brings, message } = carried
+/**
+ * Returns the id of a segment's queue between two nodes, or 0 without a connection. Each connection
+ * has 10 ids: per direction, one for data and four for failures.
+ */
+export function getQueueId(packet: Packet, sender: NodeId): number {
+  const { over, brings, message } = packet
   if (over === undefined) return 0
-  const { maker, number } = partsOfConnection(over)
+  const { initiator, number } = parseConnection(over)
   const failure = (brings === 'crash' ? 1 : 3) + ((message as Disconnected).reason === 'reset' ? 0 : 1)
-  return 10 * number + (maker === sender ? 0 : 5) + (isFailure(carried) ? failure : 0)
+  return 10 * number + (initiator === sender ? 0 : 5) + (isFailure(packet) ? failure : 0)
 }
 
-/** Whether a node will never hear one of the things that wait for it, which then makes no difference between states. */
-export function isLost(waiting: readonly Carried[], index: number, self: NodeId, ends?: Ends): boolean {
-  const carried = waiting[index]!
-  const { over, brings } = carried
+/** Whether a pending segment can never be delivered, so that it need not distinguish states. */
+export function isLost(pending: readonly Packet[], index: number, self: NodeId, ends?: Endpoints): boolean {
+  const packet = pending[index]!
+  const { over, brings } = packet
   if (over === undefined) return false
-  const waits = (what: Brings) => waiting.some((other) => other.over === over && other.brings === what)
-  if (ends?.open[over] === undefined && (!waits('connect') || waits('break'))) return true
-  if (isFailure(carried) && waiting.indexOf(carried) < index) return true
-  if (waits('break')) return brings !== 'break'
+  const isPending = (type: SegmentType) =>
+    pending.some((other) => other.over === over && other.brings === type)
+  if (ends?.open[over] === undefined && (!isPending('connect') || isPending('break'))) return true
+  if (isFailure(packet) && pending.indexOf(packet) < index) return true
+  if (isPending('break')) return brings !== 'break'
   if (brings !== 'message' || ends === undefined) return false
-  return (waits('close') || waits('crash')) && isOutdated(over, self, ends)
+  return (isPending('close') || isPending('crash')) && isSuperseded(over, self, ends)
 }
 
 /** Whether the peer has connected again since. */
-function isOutdated(connection: Connection, self: NodeId, { accepted, older }: Ends): boolean {
-  const { maker, other, number } = partsOfConnection(connection)
-  return maker === self ? number <= (older[other] ?? 0) : number < (accepted[maker] ?? 0)
+function isSuperseded(connection: Connection, self: NodeId, { accepted, older }: Endpoints): boolean {
+  const { initiator, acceptor, number } = parseConnection(connection)
+  return initiator === self ? number <= (older[acceptor] ?? 0) : number < (accepted[initiator] ?? 0)
 }

@@ -1,24 +1,29 @@
 import type { Micros } from '../../kernel/time.ts'
 
-/** What stands between a timer's label and how long it was set for, where that matters. */
+/** Separates a timer's label from its duration. */
 const separator = '\n\n'
 
-/** For how long a timer is set, µs: any time from the first to the second, both the same unless it is drawn. */
-export type Wait = readonly [least: Micros, most: Micros]
+/** A timer's minimum and maximum duration in µs. They differ only for a random delay. */
+export type DurationRange = readonly [least: Micros, most: Micros]
 
-const noWait: Wait = [0, 0]
+const zeroDuration: DurationRange = [0, 0]
 
-/** A timer that is set, as local states keep it; `wait` is left out where any timer may fire at any moment. */
-export function setTimer(label: string, wait: Wait | null): string {
-  if (wait === null) return label
-  const [least, most] = wait
-  return `${label}${separator}${least === most ? least : `${least} ${most}`}`
+/**
+ * Encodes a timer as stored in local states. `duration` is `null` if durations are not modelled.
+ */
+export function encodeTimer(label: string, duration: DurationRange | null): string {
+  if (duration === null) return label
+  const [min, max] = duration
+  return `${label}${separator}${min === max ? min : `${min} ${max}`}`
 }
 
-/** The timer's name and, behind a line break, its key if it has one; and for how long it is set, 0 where left out. */
-export function readTimer(timer: string): readonly [label: string, wait: Wait] {
-  if (!timer.includes(separator)) return [timer, noWait]
-  const [label, wait] = timer.split(separator) as [string, string]
-  const [least, most = least] = wait.split(' ').map(Number) as [Micros, Micros?]
-  return [label, [least, most]]
+/**
+ * Decodes a timer into its label (name, then a newline and key if any) and its duration, which
+ * defaults to 0.
+ */
+export function decodeTimer(timer: string): readonly [label: string, wait: DurationRange] {
+  if (!timer.includes(separator)) return [timer, zeroDuration]
+  const [label, duration] = timer.split(separator) as [string, string]
+  const [min, max = min] = duration.split(' ').map(Number) as [Micros, Micros?]
+  return [label, [min, max]]
 }

@@ -1,27 +1,26 @@
 /**
- * Which objects a node does not own.
+ * Tracks which objects a node does not own.
  *
- * The simulator passes messages by reference, so a node that mutates an object which it has sent,
- * or has received along with others, changes what other nodes see. The same goes for options and
- * module constants that it stores in its state. The model checker keeps nodes apart and cannot
- * follow such a change. So each state and message lists the shared objects in it, and a handler
- * that mutates one is refused.
+ * The simulator passes messages by reference, so a node that mutates an object that it has sent, or
+ * that other nodes also received, changes what they see. The same applies to options and module
+ * constants stored in its state. The model checker keeps nodes separate and cannot model such a
+ * change. Each state and message therefore lists its shared objects, and mutating one is an error.
  */
-import { isObject, listParts } from '../../data/kind.ts'
+import { isObject, listChildren } from '../../data/kind.ts'
 
-/** A state or a message, as far as sharing goes. */
+/** The sharing information of a state or a message. */
 export interface Sharing {
   /** The objects in it that others can reach too, outermost first; absent if there are none. */
   readonly shared?: readonly object[] | undefined
 }
 
-/** How many objects of earlier results are remembered, to recognize module constants by. */
+/** The most objects of earlier results that are remembered in order to detect module constants. */
 const earlierMax = 50_000
 
-/** The owner of an object that several can reach. */
-const several = -1
+/** The owner of an object that is reachable from several results. */
+const multipleOwners = -1
 
-const none: Sharing = {}
+const nothingShared: Sharing = {}
 
 export class SharingAnalysis {
   /** Objects that outlive handlers: options, operations, and those that were seen in two results. */
@@ -47,24 +46,25 @@ export class SharingAnalysis {
    */
   analyze(results: readonly unknown[], inherited: readonly object[]): Sharing[] {
     const owners = new Map<object, number>()
-    for (const object of inherited) owners.set(object, several)
+    for (const object of inherited) owners.set(object, multipleOwners)
     let isAnyShared = inherited.length > 0
     const visit = (value: unknown, owner: number): void => {
       if (!isObject(value)) return
       const before = owners.get(value)
-      if (before === owner || before === several) return
-      const after = before !== undefined || this.isExternal(value) ? several : owner
+      if (before === owner || before === multipleOwners) return
+      const after = before !== undefined || this.isExternal(value) ? multipleOwners : owner
       owners.set(value, after)
-      isAnyShared ||= after === several
-      for (const part of listParts(value)) visit(part, after)
+      isAnyShared ||= after === multipleOwners
+      for (const part of listChildren(value)) visit(part, after)
     }
     for (const [index, result] of results.entries()) visit(result, index)
     const list = (result: unknown): Sharing => {
       const shared: object[] = []
-      for (const object of collect(result, new Set())) if (owners.get(object) === several) shared.push(object)
-      return shared.length === 0 ? none : { shared }
+      for (const object of collect(result, new Set()))
+        if (owners.get(object) === multipleOwners) shared.push(object)
+      return shared.length === 0 ? nothingShared : { shared }
     }
-    let sharing = none
+    let sharing = nothingShared
     return results.map((result, index) => {
       // A broadcast repeats its message.
       if (isAnyShared && result !== results[index - 1]) sharing = list(result)
@@ -82,6 +82,6 @@ export class SharingAnalysis {
 function collect(value: unknown, objects: Set<object>): Set<object> {
   if (!isObject(value) || objects.has(value)) return objects
   objects.add(value)
-  for (const part of listParts(value)) collect(part, objects)
+  for (const part of listChildren(value)) collect(part, objects)
   return objects
 }

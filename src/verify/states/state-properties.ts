@@ -1,87 +1,90 @@
-import { type Answer, type Property, violation } from '../../checkers/property.ts'
+import { type Answer, type Property, toViolationMessage } from '../../checkers/property.ts'
 import type { Call, CallLog } from '../audit/calls.ts'
-import { Fingerprints } from '../order/fingerprints.ts'
+import { FingerprintSet } from '../order/fingerprints.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from './configurations.ts'
-import { type Prospects, prospectLength, prospectNodeAt, prospectPlaceAt } from './prospects.ts'
+import { type SuccessorBatch, successorNodeAt, successorStride, successorVectorAt } from './prospects.ts'
 import { StateViews } from './state-views.ts'
-import { asked } from './user-callback.ts'
+import { callPredicate } from './user-callback.ts'
 
-/** A predicate over the states of some nodes, asked once for each combination of them. */
+/**
+ * A predicate over the states of some nodes. Combinations of local states that satisfy it are
+ * cached.
+ */
 export class StateProperty implements CallLog {
   readonly name: string
-  private readonly ask: () => Answer
+  private readonly evaluate: () => Answer
   private readonly configurations: Configurations
   private readonly views: StateViews
   private readonly reads: readonly boolean[]
   private readonly nodes: Int32Array
   private readonly sum = { high: 0, low: 0 }
-  private readonly holds = new Fingerprints()
-  private readonly fails = new Fingerprints()
+  private readonly holds = new FingerprintSet()
+  private readonly fails = new FingerprintSet()
   /** The local states of `nodes` in each combination that it was evaluated on. */
   private readonly log = new GrowingInts()
 
-  /** @param kinds the kinds of node that it reads; all of them when `null` */
+  /** @param kinds the node kinds that it reads; `null` for all */
   constructor(
     name: string,
     kinds: readonly string[] | null,
     configurations: Configurations,
-    begin: (views: StateViews) => () => Answer,
+    createEvaluator: (views: StateViews) => () => Answer,
   ) {
     this.name = name
     this.configurations = configurations
     this.views = new StateViews(configurations)
-    this.ask = begin(this.views)
+    this.evaluate = createEvaluator(this.views)
     const { local } = configurations
-    this.reads = local.ids.map((_, node) => kinds?.includes(local.specOf(node).kind) ?? true)
+    this.reads = local.ids.map((_, node) => kinds?.includes(local.getSpec(node).kind) ?? true)
     this.nodes = Int32Array.from(local.ids.flatMap((_, node) => (this.reads[node] ? [node] : [])))
   }
 
   /**
-   * Where the next prospect stands, from one on, that leads to a state in which it has to be asked, the vector being in
-   * `vectors`; where they end if there is none.
+   * Returns the offset of the first successor at or after `from` that is not cached as satisfying
+   * the predicate, or the end of the batch.
    */
-  nextUnasked({ items, end }: Prospects, from: number, vectors: Int32Array): number {
+  findUncached({ items, end }: SuccessorBatch, from: number, vectors: Int32Array): number {
     const { configurations, reads, nodes, sum, holds } = this
-    for (let at = from; at < end; at += prospectLength) {
-      if (!reads[items[at + prospectNodeAt]!]) continue
-      configurations.sumLocals(vectors, items[at + prospectPlaceAt]!, nodes, sum)
-      if (holds.find(sum.high, sum.low) < 0) return at
+    for (let offset = from; offset < end; offset += successorStride) {
+      if (!reads[items[offset + successorNodeAt]!]) continue
+      configurations.sumLocals(vectors, items[offset + successorVectorAt]!, nodes, sum)
+      if (holds.find(sum.high, sum.low) < 0) return offset
     }
     return end
   }
 
-  /** How much memory its answers take, bytes. */
+  /** Memory use of the caches, in bytes. */
   get bytes(): number {
     return this.holds.bytes + this.fails.bytes + this.log.bytes
   }
 
   /**
-   * How the state whose vector stands in `vector` from `start` on does not fulfil it; `null` if it does. It did before
-   * the change of `changed`, unless that is -1.
+   * Returns the violation message for the state in `vector` at `start`, or `null` if the predicate
+   * holds. `changed` is the only node that changed since it last held, or -1 if that is unknown.
    */
-  violation(vector: Int32Array, changed: number, start = 0): string | null {
+  check(vector: Int32Array, changed: number, start = 0): string | null {
     if (changed >= 0 && !this.reads[changed]) return null
     const { configurations, nodes, sum } = this
     configurations.sumLocals(vector, start, nodes, sum)
     const { high, low } = sum
     if (this.holds.find(high, low) >= 0) return null
-    this.views.show(start === 0 ? vector : vector.subarray(start))
-    const sentence = violation(asked(this.name, this.ask))
-    if ((sentence === null ? this.holds : this.fails).add(high, low))
-      for (const node of nodes) this.log.push(configurations.localOf(vector[start + node]!))
-    return sentence
+    this.views.load(start === 0 ? vector : vector.subarray(start))
+    const message = toViolationMessage(callPredicate(this.name, this.evaluate))
+    if ((message === null ? this.holds : this.fails).add(high, low))
+      for (const node of nodes) this.log.push(configurations.getLocal(vector[start + node]!))
+    return message
   }
 
   *calls(): Iterable<Call> {
     const { log, nodes, views } = this
     const repeat: Call['repeat'] = (states) => {
-      views.showStates(states)
-      return violation(asked(this.name, this.ask)) === null
+      views.loadStates(states)
+      return toViolationMessage(callPredicate(this.name, this.evaluate)) === null
     }
-    for (let at = 0; at < log.length; at += nodes.length) {
+    for (let offset = 0; offset < log.length; offset += nodes.length) {
       const locals: number[] = []
-      for (let index = 0; index < nodes.length; index++) locals.push(log.items[at + index]!)
+      for (let index = 0; index < nodes.length; index++) locals.push(log.items[offset + index]!)
       yield { locals, repeat }
     }
   }
@@ -98,8 +101,8 @@ export interface Goal {
   readonly type: 'reach' | 'stay' | 'progress'
 }
 
-/** The liveness properties among the given ones. */
-export function goals(properties: readonly Property[], configurations: Configurations): Goal[] {
+/** Compiles the liveness properties among `properties`. */
+export function compileGoals(properties: readonly Property[], configurations: Configurations): Goal[] {
   return properties.flatMap(({ name, type, kinds, rule }): Goal[] => {
     if (rule?.type !== 'progress' && !(rule?.type === 'state' && type === 'eventually')) return []
     // A node may be waiting for nodes of any kind.
@@ -109,8 +112,8 @@ export function goals(properties: readonly Property[], configurations: Configura
   })
 }
 
-/** The properties that one state decides. */
-export function stateProperties(
+/** Compiles the non-liveness properties that are predicates on one state. */
+export function compileStateProperties(
   properties: readonly Property[],
   configurations: Configurations,
 ): StateProperty[] {

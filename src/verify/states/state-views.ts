@@ -2,22 +2,22 @@ import type { WatchedNodes } from '../../checkers/property.ts'
 import type { Configurations } from './configurations.ts'
 import type { LocalState } from './local-state.ts'
 
-/** The nodes of one state after another, as properties see them. */
+/** Reusable node views that present one global state at a time to properties. */
 export class StateViews {
   readonly nodes: WatchedNodes
-  /** The states by the names of their nodes, as conditions see them. */
+  /** The node states by name, as `within` and `mayEnd` receive them. */
   readonly states: Readonly<Record<string, unknown>>
-  /** The node that is shown to a property for its own sake, and whether it has looked at another since. */
-  shown = -1
-  hasLookedAround = false
-  private readonly views: readonly View[]
+  /** The node being observed, and whether the property has read any other node. */
+  observedNode = -1
+  hasReadOthers = false
+  private readonly views: readonly TrackingView[]
   private readonly configurations: Configurations
 
   constructor(configurations: Configurations) {
     const { local } = configurations
     this.configurations = configurations
-    this.views = local.ids.map((id, node) => new View(this, node, id, local.specOf(node).kind))
-    for (const node of local.ids.keys()) this.showNode(local.unborn(node))
+    this.views = local.ids.map((id, node) => new TrackingView(this, node, id, local.getSpec(node).kind))
+    for (const node of local.ids.keys()) this.loadNode(local.getInitialState(node))
     this.nodes = this.views
     const states = {}
     for (const view of this.views)
@@ -25,51 +25,51 @@ export class StateViews {
     this.states = states
   }
 
-  /** Shows the state whose vector this is. */
-  show(vector: Int32Array): void {
+  /** Loads a state vector into the views. */
+  load(vector: Int32Array): void {
     for (let node = 0; node < this.views.length; node++)
-      this.showNode(this.configurations.localOf(vector[node]!))
+      this.loadNode(this.configurations.getLocal(vector[node]!))
   }
 
-  /** Shows the states of some nodes; the others stay as they were. */
-  showStates(states: readonly LocalState[]): void {
-    for (const { node, up, state } of states) this.views[node]!.become(up, state)
+  /** Loads the states of some nodes, leaving the others unchanged. */
+  loadStates(states: readonly LocalState[]): void {
+    for (const { node, up, state } of states) this.views[node]!.update(up, state)
   }
 
-  private showNode(local: number): void {
+  private loadNode(local: number): void {
     const { node, up, state } = this.configurations.local.locals.values[local]!
-    this.views[node]!.become(up, state)
+    this.views[node]!.update(up, state)
   }
 }
 
-/** A node of the state that is shown. */
-class View {
+/** A node view that records reads of nodes other than the observed one. */
+class TrackingView {
   readonly id: string
   readonly index: number
   readonly kind: string
-  private readonly of: StateViews
+  private readonly owner: StateViews
   private isUp = false
-  private now: unknown = null
+  private currentState: unknown = null
 
-  constructor(of: StateViews, index: number, id: string, kind: string) {
-    this.of = of
+  constructor(owner: StateViews, index: number, id: string, kind: string) {
+    this.owner = owner
     this.index = index
     this.id = id
     this.kind = kind
   }
 
   get up(): boolean {
-    if (this.index !== this.of.shown) this.of.hasLookedAround = true
+    if (this.index !== this.owner.observedNode) this.owner.hasReadOthers = true
     return this.isUp
   }
 
   get state(): unknown {
-    if (this.index !== this.of.shown) this.of.hasLookedAround = true
-    return this.now
+    if (this.index !== this.owner.observedNode) this.owner.hasReadOthers = true
+    return this.currentState
   }
 
-  become(up: boolean, state: unknown): void {
+  update(up: boolean, state: unknown): void {
     this.isUp = up
-    this.now = state
+    this.currentState = state
   }
 }

@@ -1,65 +1,64 @@
 import { GrowingInts } from '../order/growing-ints.ts'
 
-/** The length of a row, and what stands where in it. */
-const row = 4
-const next = 0
-const sendsFrom = 1
-const sendsEnd = 2
-const history = 3
+/** The length of a row, followed by the offsets of its fields. */
+const rowLength = 4
+const nextAt = 0
+const sendsFromAt = 1
+const sendsEndAt = 2
+const historyAt = 3
 
-/** What a node makes of an input, as far as the states of the whole go. */
+/** The effect of one input at one node on the global state. */
 export interface Transition {
   /** The node's next state. */
   readonly next: number
   /** The messages that are sent. */
   readonly sends: readonly number[]
-  /** What a client did; 0 for nothing. */
+  /** The id of the client's invocations and returns; 0 for none. */
   readonly history: number
 }
 
-/** What nodes make of inputs, by number: rows of integers, as a search looks at little else. */
+/** The memoized local transitions, stored as integer rows because they are on the hot path. */
 export class Transitions {
-  /** How many there are. */
   size = 0
-  /** The messages of all, one after another. */
+  /** The sent messages of all transitions, concatenated. */
   readonly sends = new GrowingInts()
   private readonly rows = new GrowingInts()
 
-  /** How much memory it takes, bytes. */
+  /** Memory use in bytes. */
   get bytes(): number {
     return this.sends.bytes + this.rows.bytes
   }
 
   add(transition: Transition): void {
     const { rows, sends } = this
-    const at = rows.length
-    rows.length += row
+    const offset = rows.length
+    rows.length += rowLength
     rows.grow(rows.length)
     const { items } = rows
-    items[at + next] = transition.next
-    items[at + sendsFrom] = sends.length
+    items[offset + nextAt] = transition.next
+    items[offset + sendsFromAt] = sends.length
     for (const envelope of transition.sends) sends.push(envelope)
-    items[at + sendsEnd] = sends.length
-    items[at + history] = transition.history
+    items[offset + sendsEndAt] = sends.length
+    items[offset + historyAt] = transition.history
     this.size++
   }
 
   next(transition: number): number {
-    return this.rows.items[row * transition + next]!
+    return this.rows.items[rowLength * transition + nextAt]!
   }
 
-  /** Where its messages begin in `sends`. */
+  /** Returns the start of a transition's messages in `sends`. */
   sendsFrom(transition: number): number {
-    return this.rows.items[row * transition + sendsFrom]!
+    return this.rows.items[rowLength * transition + sendsFromAt]!
   }
 
-  /** Where they end. */
+  /** Returns the end of a transition's messages in `sends`. */
   sendsEnd(transition: number): number {
-    return this.rows.items[row * transition + sendsEnd]!
+    return this.rows.items[rowLength * transition + sendsEndAt]!
   }
 
-  /** What a client did; 0 for nothing. */
+  /** Returns the id of the client's invocations and returns; 0 for none. */
   history(transition: number): number {
-    return this.rows.items[row * transition + history]!
+    return this.rows.items[rowLength * transition + historyAt]!
   }
 }

@@ -1,13 +1,16 @@
 import { UsageError } from '../../kernel/errors.ts'
 
-/** What a property or a condition says. @throws UsageError, naming it, when it throws instead. */
-export function asked<Said>(name: string, ask: () => Said): Said {
+/**
+ * Calls a property or a condition.
+ * @throws UsageError, naming it, if it throws.
+ */
+export function callPredicate<Result>(name: string, predicate: () => Result): Result {
   try {
-    return ask()
+    return predicate()
   } catch (error) {
     if (error instanceof UsageError) throw error
     throw new UsageError(
-      `Expected '${name}' to answer for every state, but it threw ${String(error)}; states can be anything a handler leaves, and nodes that are down count with what a restart would begin with.`,
+      `Expected '${name}' to answer for every state, but it threw ${String(error)}; it must accept any state that a handler leaves, and the restart state of a crashed node.`,
       { cause: error },
     )
   }

@@ -27,7 +27,7 @@ const history: Operation[] = [
   },
 ]
 
-it('a history in EDN has the form of Jepsen', () => {
+it("a history is exported in Jepsen's EDN format", () => {
   expect([...ednLinesOf(history)]).toEqual([
     '{:type :invoke, :f :write, :process 0, :client "alice", :value ["x" 1], :time 3000}',
     '{:type :invoke, :f :write, :process 1, :client "alice", :value ["x" 1]}',
@@ -38,7 +38,7 @@ it('a history in EDN has the form of Jepsen', () => {
   ])
 })
 
-it('a transaction has the keywords that Elle looks for, and is read back as it was', () => {
+it('a transaction has the keywords that Elle expects, and round-trips', () => {
   const value = [
     ['append', 'x', 1],
     ['r', 'x', null],
@@ -67,7 +67,7 @@ it('a history in EDN is read back as the same history as one in JSON', () => {
   expect(read[2]!.output).toBe('a "b"\n')
 })
 
-it('every value of JSON is read back from EDN as it was', () => {
+it('every JSON value round-trips through EDN', () => {
   fc.assert(
     fc.property(fc.jsonValue({ noUnicodeString: false }), fc.string(), (value, f) => {
       const operation = { process: 'a', input: { f, value }, outcome: 'indeterminate' } as const
@@ -78,7 +78,7 @@ it('every value of JSON is read back from EDN as it was', () => {
   )
 })
 
-it('another reader of EDN reads the same', () => {
+it('an independent EDN parser reads the same values', () => {
   const plain = { mapAs: 'object', listAs: 'array', setAs: 'array', keywordAs: 'string' } as const
   fc.assert(
     fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {

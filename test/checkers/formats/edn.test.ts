@@ -2,8 +2,8 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EdnReader, parseEdn } from '../../../src/checkers/formats/edn.ts'
 
-/** All forms of a text that arrives in pieces of that length. */
-function forms(text: string, length = text.length) {
+/** Parses a text that arrives in chunks of the given length. */
+function parseInChunks(text: string, length = text.length) {
   const reader = new EdnReader()
   const found = []
   for (let i = 0; i < text.length; i += Math.max(1, length))
@@ -72,9 +72,9 @@ describe('a value in EDN', () => {
   })
 })
 
-describe('a text of EDN', () => {
+describe('an EDN text', () => {
   it('is read form by form, with the line each begins on', () => {
-    expect(forms('{:a 1}\n\n{:b\n 2}\n[3] ')).toEqual([
+    expect(parseInChunks('{:a 1}\n\n{:b\n 2}\n[3] ')).toEqual([
       { value: { a: 1 }, line: 1 },
       { value: { b: 2 }, line: 3 },
       { value: 3, line: 5 },
@@ -85,14 +85,14 @@ describe('a text of EDN', () => {
     'that is one collection, %j, is read element by element',
     (open) => {
       const text = `${open}{:a 1}\n [2 3]${open.endsWith('[') ? ']' : ')'}`
-      expect(forms(text)).toEqual([
+      expect(parseInChunks(text)).toEqual([
         { value: { a: 1 }, line: 1 },
         { value: [2, 3], line: 2 },
       ])
     },
   )
 
-  it('gives its forms as soon as they are there', () => {
+  it('yields each form as soon as it is complete', () => {
     const reader = new EdnReader()
     expect(reader.push('[{:a "x')).toEqual([])
     expect(reader.push(' y"} {:b')).toEqual([{ value: { a: 'x y' }, line: 1 }])
@@ -101,7 +101,7 @@ describe('a text of EDN', () => {
     expect(reader.finish()).toEqual([])
   })
 
-  it('means the same in pieces of any length', () => {
+  it('parses the same for any chunk size', () => {
     const value: fc.Arbitrary<string> = fc.letrec<{ value: string }>((tie) => ({
       value: fc.oneof(
         { maxDepth: 3 },
@@ -117,8 +117,8 @@ describe('a text of EDN', () => {
     fc.assert(
       fc.property(fc.array(value, { maxLength: 6 }), fc.integer({ min: 1, max: 9 }), (values, length) => {
         const text = values.map((each) => `{:v ${each}}`).join('\n')
-        expect(forms(text, length)).toEqual(forms(text))
-        expect(forms(`[${text}]`, length)).toEqual(forms(text))
+        expect(parseInChunks(text, length)).toEqual(parseInChunks(text))
+        expect(parseInChunks(`[${text}]`, length)).toEqual(parseInChunks(text))
       }),
     )
   })

@@ -65,7 +65,7 @@ describe('a history', () => {
     ['[jepsen worker 0] 0 :invoke', 'log'],
     ['[', null],
     [' \n', null],
-  ])('that begins %j looks like %s', (beginning, format) => {
+  ])('that begins with %j is detected as %s', (beginning, format) => {
     expect(formatOf(beginning)).toBe(format)
   })
 
@@ -81,7 +81,7 @@ describe('a history', () => {
     [EDN_LINES.replace(':type :ok', ':type :okay'), /^line 4: expected `type` to be/],
     [JSON_LINES.replace('"ok"', 'ok'), /^line 3: expected a JSON object, got/],
     [LOG.replace('0\t:ok', '1\t:ok'), /^line 4: expected an invocation of process 1/],
-  ])('with a bad line says which', (text, message) => {
+  ])('with a bad line reports the line number', (text, message) => {
     expect(() => readHistory(text)).toThrow(message)
     expect(() => readHistory(text)).toThrow(UsageError)
   })
@@ -114,11 +114,11 @@ describe('a history', () => {
         ],
       },
     ],
-  ])('of a %s has its operations as the checkers want them', (_name, text, operation) => {
+  ])("of a %s is parsed into the checkers' input format", (_name, text, operation) => {
     expect(readHistory(text)).toMatchObject([operation as object])
   })
 
-  it('of lists goes straight into the isolation checker', () => {
+  it('of lists can be passed directly to the isolation checker', () => {
     const text = `
       {:process 1, :type :invoke, :f :txn, :value [[:append :x 1] [:r :y nil]]}
       {:process 2, :type :invoke, :f :txn, :value [[:append :y 1] [:r :x nil]]}
@@ -130,7 +130,7 @@ describe('a history', () => {
     })
   })
 
-  it('of registers with crashed and failed transactions does too', () => {
+  it('of registers with crashed and failed transactions can be passed directly to the checker', () => {
     const text = [
       { process: 0, type: 'invoke', f: 'txn', value: [['w', 'x', 1]] },
       { process: 0, type: 'fail', f: 'txn', value: [['w', 'x', 1]] },

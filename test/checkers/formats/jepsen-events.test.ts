@@ -4,15 +4,17 @@ import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
 import type { History, Operation } from '../../../src/checkers/history.ts'
 import { CONSISTENCY_MODELS } from '../../../src/checkers/isolation/consistency-model.ts'
 import type { Property } from '../../../src/checkers/property.ts'
-import { type HistoryQuestion, judgeFor } from '../../../src/runner/history/history-models.ts'
+import { createHistoryChecker, type HistoryCheckOptions } from '../../../src/runner/history/history-models.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { importScenario } from '../../released/scenario-hashes.ts'
 import { scenarioPaths } from '../../scenarios/scenario-paths.ts'
 
 type Input = Record<string, unknown> & { readonly f: string }
 
-/** What `check-history` is asked for a property; `null` if the command has no model for it. */
-function chooseQuestion({ name }: Property, history: History<Input>): Partial<HistoryQuestion> | null {
+/**
+ * Returns the `check-history` options for a property, or `null` if the command has no model for it.
+ */
+function chooseQuestion({ name }: Property, history: History<Input>): Partial<HistoryCheckOptions> | null {
   const has = (f: string) => history.some(({ input }) => input.f === f)
   const mentions = (text: string) => JSON.stringify(history).includes(text)
   if ((CONSISTENCY_MODELS as readonly string[]).includes(name))
@@ -64,8 +66,8 @@ async function expectSameVerdicts(name: string): Promise<number> {
     if (property.name === 'intact logs') expect(isViolated(imported)).toBe(isViolated(history))
     const question = chooseQuestion(property, history)
     if (question === null) continue
-    const limits = { stop: () => false, onCertain: () => undefined }
-    const { verdict } = judgeFor({ failures: 'ignored', ...question })(imported, limits)
+    const limits = { stop: () => false, onEarlyVerdict: () => undefined }
+    const { verdict } = createHistoryChecker({ failures: 'ignored', ...question })(imported, limits)
     expect(verdict === 'invalid', property.name).toBe(isViolated(history))
     compared++
   }

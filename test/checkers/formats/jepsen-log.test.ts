@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { JepsenLogReader } from '../../../src/checkers/formats/jepsen-log.ts'
 
-function forms(text: string, length = text.length) {
+function parseInChunks(text: string, length = text.length) {
   const reader = new JepsenLogReader()
   const found = []
   for (let i = 0; i < text.length; i += length) found.push(...reader.push(text.slice(i, i + length)))
@@ -37,20 +37,21 @@ describe("Jepsen's log", () => {
     ['c1 :invoke :read nil', { process: 'c1', type: 'invoke', f: 'read', value: null }],
     ['INFO - db-2/7 :ok :read 7', { process: 'db-2/7', type: 'ok', f: 'read', value: 7 }],
     ['"client one" :ok :read 7', { process: 'client one', type: 'ok', f: 'read', value: 7 }],
-  ])('has in the line %j an operation', (line, value) => {
-    expect(forms(`${line}\n`)).toEqual([{ value, line: 1 }])
+  ])('parses the line %j as an operation', (line, value) => {
+    expect(parseInChunks(`${line}\n`)).toEqual([{ value, line: 1 }])
   })
 
-  it('has other lines, which are skipped but counted', () => {
+  it('skips other lines, but counts them', () => {
     const text =
       'INFO jepsen.core - Worker 0 starting\n\n0 :invoke :read nil\nWARN at foo :ok bar\n0 :ok :read 3'
-    expect(forms(text).map(({ line }) => line)).toEqual([3, 5])
-    for (const length of [1, 2, 7]) expect(forms(text, length)).toEqual(forms(text))
+    expect(parseInChunks(text).map(({ line }) => line)).toEqual([3, 5])
+    for (const length of [1, 2, 7]) expect(parseInChunks(text, length)).toEqual(parseInChunks(text))
   })
 
   it.each(['\n', '\r\n', '\r'])('may end its lines with %j', (end) => {
     const text = `0 :invoke :read nil${end}0 :ok :read 3${end}`
-    for (const length of [1, 20, 99]) expect(forms(text, length).map(({ line }) => line)).toEqual([1, 2])
+    for (const length of [1, 20, 99])
+      expect(parseInChunks(text, length).map(({ line }) => line)).toEqual([1, 2])
   })
 
   it.each([
@@ -64,7 +65,9 @@ describe("Jepsen's log", () => {
     '0 :ok',
     '0 :o',
   ])('refuses the damaged line %j instead of skipping it', (line) => {
-    expect(() => forms(`0 :invoke :read nil\n${line}\n`)).toThrow(/^line 2: expected an operation like/)
+    expect(() => parseInChunks(`0 :invoke :read nil\n${line}\n`)).toThrow(
+      /^line 2: expected an operation like/,
+    )
   })
 
   it('skips messages that only mention operations', () => {
@@ -74,14 +77,14 @@ describe("Jepsen's log", () => {
       'got :fail response',
       ':op {:process 0 :f :read}',
     ]
-    expect(forms(['0 :invoke :read nil', ...messages].join('\n'))).toHaveLength(1)
+    expect(parseInChunks(['0 :invoke :read nil', ...messages].join('\n'))).toHaveLength(1)
   })
 
-  it('is an error where a value cannot be read, or where there is no operation at all', () => {
-    expect(() => forms('x\n0 :invoke :write [1\n')).toThrow(
+  it('is rejected if a value is malformed or there is no operation', () => {
+    expect(() => parseInChunks('x\n0 :invoke :write [1\n')).toThrow(
       /^line 2: expected the `\[` that is opened here to be closed\.$/,
     )
-    expect(() => forms('hello\nworld\n')).toThrow(
+    expect(() => parseInChunks('hello\nworld\n')).toThrow(
       /^line 1: expected operations .* got none in the whole text\.$/,
     )
   })

@@ -42,7 +42,7 @@ const histories: fc.Arbitrary<History> = fc
   })
 
 describe('a history written as JSON lines', () => {
-  it('is read back the same, its processes numbered', () => {
+  it('round-trips, with its processes numbered', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const numbers = new Map<string, string>()
@@ -58,7 +58,7 @@ describe('a history written as JSON lines', () => {
     )
   })
 
-  it('has the form of Jepsen, with a new number for a client whose operation never returned', () => {
+  it("has Jepsen's format, with a new number for a client whose operation never returned", () => {
     const base = { process: 'alice', input: { f: 'write', value: 1 } }
     const lines = jsonLinesOf([
       { ...base, outcome: 'indeterminate', invoked: 0, returned: null, invokedAt: 3 },

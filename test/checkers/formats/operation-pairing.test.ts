@@ -8,7 +8,7 @@ import type { QueueInput } from '../../../src/checkers/models/queue-operations.t
 
 type Event = Readonly<Record<string, unknown>>
 
-function paired(events: readonly unknown[], keys?: 'independent' | 'single') {
+function pairEvents(events: readonly unknown[], keys?: 'independent' | 'single') {
   const pairing = new OperationPairing(keys)
   for (const [i, event] of events.entries()) pairing.add(event, i + 1)
   return pairing.finish()
@@ -23,15 +23,20 @@ const invoke = (process: unknown, f: string, value: unknown = null): Event => ({
 const ok = (process: unknown, f: string, value: unknown = null): Event => ({ process, type: 'ok', f, value })
 
 describe('events', () => {
-  it('are paired by process, and placed in one order', () => {
-    expect(paired([invoke(0, 'write', 3), invoke(1, 'read'), ok(1, 'read', 3), ok(0, 'write', 3)])).toEqual([
+  it('are paired by process, and numbered in one total order', () => {
+    expect(
+      pairEvents([invoke(0, 'write', 3), invoke(1, 'read'), ok(1, 'read', 3), ok(0, 'write', 3)]),
+    ).toEqual([
       { process: '0', input: { f: 'write', value: 3 }, outcome: 'ok', output: null, invoked: 0, returned: 3 },
       { process: '1', input: { f: 'read', value: null }, outcome: 'ok', output: 3, invoked: 1, returned: 2 },
     ])
   })
 
-  it('that fail say that the operation did not happen', () => {
-    const [cas] = paired([invoke(0, 'cas', [1, 2]), { process: 0, type: 'fail', f: 'cas', value: [1, 2] }])
+  it('of type fail mean that the operation did not happen', () => {
+    const [cas] = pairEvents([
+      invoke(0, 'cas', [1, 2]),
+      { process: 0, type: 'fail', f: 'cas', value: [1, 2] },
+    ])
     expect(cas).toEqual({
       process: '0',
       input: { f: 'cas', value: [1, 2] },
@@ -41,8 +46,8 @@ describe('events', () => {
     })
   })
 
-  it('that are info, or missing, leave the operation indeterminate, with what it was invoked with', () => {
-    const history = paired([
+  it('of type info, or a missing completion, leave the operation indeterminate with its input', () => {
+    const history = pairEvents([
       invoke(0, 'write', 4),
       invoke(1, 'write', 5),
       { process: 0, type: 'info', f: 'write', value: 'timed-out' },
@@ -53,9 +58,9 @@ describe('events', () => {
     ])
   })
 
-  it('of a process that goes on after an info are those of a new one', () => {
+  it('after an info belong to a new incarnation of the process', () => {
     const info = { process: 3, type: 'info', f: 'read' }
-    const history = paired([
+    const history = pairEvents([
       invoke(3, 'read'),
       info,
       invoke(3, 'read'),
@@ -69,13 +74,13 @@ describe('events', () => {
   it('of the nemesis are left out', () => {
     const nemesis = { process: 'nemesis', type: 'info', f: 'start', value: 'n1' }
     expect(
-      paired([nemesis, invoke(0, 'read'), { ...nemesis, process: ':nemesis' }, ok(0, 'read', 1)]),
+      pairEvents([nemesis, invoke(0, 'read'), { ...nemesis, process: ':nemesis' }, ok(0, 'read', 1)]),
     ).toHaveLength(1)
   })
 
-  it('give an output only where they say something new, save those of transactions', () => {
+  it('have an output only if it differs from the argument, except for transactions', () => {
     const output = (f: string, given: unknown, returned: unknown) =>
-      paired([invoke(0, f, given), ok(0, f, returned)])[0]!.output
+      pairEvents([invoke(0, f, given), ok(0, f, returned)])[0]!.output
     expect(output('add', 5, 5)).toBeNull()
     expect(output('cas', [1, 2], [1, 2])).toBeNull()
     expect(output('cas', [1, 2], false)).toBe(false)
@@ -85,23 +90,23 @@ describe('events', () => {
     expect(output('txn', txn, txn)).toEqual(txn)
   })
 
-  it('tell the time in nanoseconds, which becomes microseconds', () => {
-    const [operation] = paired([
+  it('have times in nanoseconds, which are converted to microseconds', () => {
+    const [operation] = pairEvents([
       { ...invoke(0, 'read'), time: 1999 },
       { ...ok(0, 'read'), time: 5000 },
     ])
     expect(operation).toMatchObject({ invokedAt: 1, returnedAt: 5 })
   })
 
-  it('may name their key, and need not say that they are transactions', () => {
-    expect(paired([{ ...invoke(0, 'write', 3), key: 'x' }])[0]!.input).toEqual({
+  it('may have a key field, and may omit f for transactions', () => {
+    expect(pairEvents([{ ...invoke(0, 'write', 3), key: 'x' }])[0]!.input).toEqual({
       f: 'write',
       key: 'x',
       value: 3,
     })
     const value = [['r', 'x', null]]
     expect(
-      paired([
+      pairEvents([
         { type: 'invoke', value },
         { type: 'ok', value: [['r', 'x', 1]] },
       ])[0],
@@ -125,26 +130,26 @@ describe('independent keys', () => {
     { input: { f: 'cas', key: 'y', value: [1, 2] }, output: null },
   ]
 
-  it('are seen where every value is a pair, and a read is invoked with its key alone', () => {
-    expect(paired(events)).toMatchObject(history)
-    expect(paired(events, 'independent')).toMatchObject(history)
-    expect(paired(events, 'single')).toMatchObject([
+  it('are detected if every value is a pair and a read is invoked with only its key', () => {
+    expect(pairEvents(events)).toMatchObject(history)
+    expect(pairEvents(events, 'independent')).toMatchObject(history)
+    expect(pairEvents(events, 'single')).toMatchObject([
       { output: ['x', 7] },
       { input: { value: ['y', [1, 2]] } },
     ])
   })
 
-  it('are not seen in the pairs of a CAS', () => {
+  it('are not inferred from the pairs of a CAS', () => {
     const pairs = [invoke(0, 'cas', [1, 2]), ok(0, 'cas', [1, 2])]
-    expect(paired(pairs)).toMatchObject([{ input: { f: 'cas', value: [1, 2] } }])
-    expect(paired(pairs, 'independent')).toMatchObject([{ input: { f: 'cas', key: 1, value: 2 } }])
+    expect(pairEvents(pairs)).toMatchObject([{ input: { f: 'cas', value: [1, 2] } }])
+    expect(pairEvents(pairs, 'independent')).toMatchObject([{ input: { f: 'cas', key: 1, value: 2 } }])
   })
 
-  it('must be there if they are asked for, and stay the same', () => {
-    expect(() => paired([invoke(0, 'write', 3)], 'independent')).toThrow(
+  it('must be present if requested, and match between invocation and completion', () => {
+    expect(() => pairEvents([invoke(0, 'write', 3)], 'independent')).toThrow(
       'line 1: expected the value to be [key, value], got 3.',
     )
-    expect(() => paired([invoke(0, 'read', ['x', null]), ok(0, 'read', ['y', 1])])).toThrow(
+    expect(() => pairEvents([invoke(0, 'read', ['x', null]), ok(0, 'read', ['y', 1])])).toThrow(
       'line 2: expected the value to be [key, value] with the key "x" of line 1, got ["y",1].',
     )
   })
@@ -211,7 +216,7 @@ describe('a bad event is an error with its line', () => {
       'line 2: expected operations in order, got index 6 after index 7.',
     ],
   ])('%s', (_name, events, message) => {
-    expect(() => paired(events)).toThrow(message)
+    expect(() => pairEvents(events)).toThrow(message)
   })
 })
 
@@ -232,7 +237,7 @@ describe("Jepsen's drain", () => {
         .join('\n'),
     )
 
-  it('is as many dequeues, at any time during the drain', () => {
+  it('expands to one dequeue per item, each spanning the drain', () => {
     const history = drained({ type: 'ok', value: [1, 2] })
     expect(history.map(({ process, input }) => `${process} ${input.f}`)).toEqual([
       '0 enqueue',
@@ -246,14 +251,14 @@ describe("Jepsen's drain", () => {
     expect(checkLinearizability(history as History<QueueInput>, queue()).verdict).toBe('linearizable')
   })
 
-  it('shows a value that was lost', () => {
+  it('reveals a lost value', () => {
     const history = drained({ type: 'ok', value: [2] })
     expect(checkLinearizability(history as History<QueueInput>, queue()).verdict).toBe('not-linearizable')
   })
 
-  it('did nothing when it failed, and cannot be judged when it never returned', () => {
+  it('has no effect if it failed, and is rejected if it never returned', () => {
     expect(drained({ type: 'fail', value: null })).toHaveLength(3)
-    expect(() => drained({ type: 'info', value: null })).toThrow(/^line 5: expected the drain to return/)
+    expect(() => drained({ type: 'info', value: null })).toThrow(/^line 5: expected the drain to complete/)
     expect(() => drained({ type: 'ok', value: 7 })).toThrow(
       /^line 6: expected a drain to return a list, got 7/,
     )
@@ -272,21 +277,21 @@ describe('a value that is missing', () => {
       /^line 2: .* result of read .* `result`/,
     ],
   ])('is refused: %j', (events, message) => {
-    expect(() => paired(events)).toThrow(message)
+    expect(() => pairEvents(events)).toThrow(message)
   })
 
   it('is accepted where the function has none', () => {
     const events = ['invoke', 'ok'].map((type) => ({ process: 0, type, f: 'acquire' }))
-    expect(paired([...events, { process: 0, type: 'invoke', f: 'read' }])).toHaveLength(2)
+    expect(pairEvents([...events, { process: 0, type: 'invoke', f: 'read' }])).toHaveLength(2)
   })
 
   it('is taken from the completion of a write that was invoked with null', () => {
-    expect(paired([invoke(0, 'write'), ok(0, 'write', 5)])[0]!.input.value).toBe(5)
+    expect(pairEvents([invoke(0, 'write'), ok(0, 'write', 5)])[0]!.input.value).toBe(5)
   })
 })
 
 it('the keys of locks are recognized without a read', () => {
-  expect(paired([invoke(0, 'acquire', ['a', null])])[0]!.input).toEqual({
+  expect(pairEvents([invoke(0, 'acquire', ['a', null])])[0]!.input).toEqual({
     f: 'acquire',
     key: 'a',
     value: null,

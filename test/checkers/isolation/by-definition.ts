@@ -1,7 +1,7 @@
 import type { History, Operation } from '../../../src/checkers/history.ts'
 import type { Json, ReadWrite, Transaction } from '../../../src/checkers/isolation/transaction.ts'
 
-/** Which cycles a level forbids, and what besides data orders its transactions. */
+/** The cycles that a level forbids, and the order added to the data dependencies. */
 export type Cycles =
   | 'none by ww'
   | 'none by ww and wr'
@@ -13,12 +13,12 @@ export type Ordering = 'data' | 'sessions' | 'real time'
 type Relation = readonly (readonly boolean[])[]
 
 /**
- * Whether some order of the versions of every register shows none of the cycles, by trying them all. Cycles are told as Cerone
- * & Gotsman (2016) and Adya (1999) define them, by the algebra of relations between transactions.
+ * Brute force: whether some version order of the registers has none of the forbidden cycles. Cycles
+ * are defined by relational algebra, as in Cerone & Gotsman (2016) and Adya (1999).
  */
 export function hasVersionOrder(history: History, cycles: Cycles, ordering: Ordering): boolean {
-  const members = happened(history)
-  const effects = members.map(effectsOf)
+  const members = listCommitted(history)
+  const effects = members.map(collectEffects)
   const size = members.length
   const keys = [...new Set(effects.flatMap(({ reads, writes }) => [...reads.keys(), ...writes.keys()]))]
   const relation = (holds: (a: number, b: number) => boolean): Relation =>
@@ -36,8 +36,8 @@ export function hasVersionOrder(history: History, cycles: Cycles, ordering: Orde
   const writersOf = keys.map((key) =>
     [...members.keys()].filter((member) => effects[member]!.writes.has(key)),
   )
-  return some(writersOf.map(permutations), (orders) => {
-    const place = (key: number, value: unknown) =>
+  return someCombination(writersOf.map(permutations), (orders) => {
+    const versionIndex = (key: number, value: unknown) =>
       value === null
         ? -1
         : orders[key]!.findIndex((writer) => effects[writer]!.writes.get(keys[key]!) === value)
@@ -48,7 +48,9 @@ export function hasVersionOrder(history: History, cycles: Cycles, ordering: Orde
       keys.some((name, key) => {
         const read = effects[a]!.reads.get(name)
         return (
-          read !== undefined && effects[b]!.writes.has(name) && place(key, read) < orders[key]!.indexOf(b)
+          read !== undefined &&
+          effects[b]!.writes.has(name) &&
+          versionIndex(key, read) < orders[key]!.indexOf(b)
         )
       }),
     )
@@ -59,11 +61,11 @@ export function hasVersionOrder(history: History, cycles: Cycles, ordering: Orde
         return isAcyclic(union(before, ww, wr))
       case 'none with one rw': {
         const visible = closure(union(before, ww, wr))
-        return !isReflexive(visible) && !isReflexive(composed(visible, rw))
+        return !isReflexive(visible) && !isReflexive(compose(visible, rw))
       }
       case 'none without adjacent rw': {
         const visible = union(before, ww, wr)
-        return isAcyclic(union(visible, composed(visible, rw)))
+        return isAcyclic(union(visible, compose(visible, rw)))
       }
       case 'none':
         return isAcyclic(union(before, ww, wr, rw))
@@ -71,10 +73,10 @@ export function hasVersionOrder(history: History, cycles: Cycles, ordering: Orde
   })
 }
 
-/** Whether the transactions can run one by one, in any order that fits, each reading what was written last. */
+/** Brute force: whether some serial order lets every transaction read the latest writes. */
 export function isSerializable(history: History, ordering: Ordering): boolean {
-  const members = happened(history)
-  const effects = members.map(effectsOf)
+  const members = listCommitted(history)
+  const effects = members.map(collectEffects)
   const run = (left: readonly number[], state: ReadonlyMap<Json, Json>): boolean =>
     left.length === 0 ||
     left.some((next) => {
@@ -94,12 +96,12 @@ export function isSerializable(history: History, ordering: Ordering): boolean {
 }
 
 /**
- * Whether some total commit order satisfies an axiom of Biswas and Enea, by trying them all: if a
- * reader takes a key from one writer, every other writer that the axiom names commits before it.
+ * Brute force: whether some total commit order satisfies an axiom of Biswas and Enea. If a reader
+ * reads a key from one writer, every other visible writer commits before that one.
  */
 export function hasCommitOrder(history: History, level: 'read-atomic' | 'causal' | 'prefix'): boolean {
-  const members = happened(history)
-  const effects = members.map(effectsOf)
+  const members = listCommitted(history)
+  const effects = members.map(collectEffects)
   const all = [...members.keys()]
   const findSource = (key: Json, value: Json) => effects.findIndex(({ writes }) => writes.get(key) === value)
   const direct = members.map((first, a) =>
@@ -134,8 +136,8 @@ export function hasCommitOrder(history: History, level: 'read-atomic' | 'causal'
 const microOperations = ({ input, output }: Operation) =>
   (output ?? (input as Transaction<ReadWrite>).value) as readonly ReadWrite[]
 
-/** Without what may never have happened, if nobody read of it. */
-function happened(history: History): History {
+/** Drops the indeterminate transactions whose writes were never read. */
+function listCommitted(history: History): History {
   const read = new Set<Json>()
   for (const operation of history)
     if (operation.outcome === 'ok')
@@ -147,8 +149,8 @@ function happened(history: History): History {
   )
 }
 
-/** What a transaction found in each register, if that is known, and what it left there. */
-function effectsOf(operation: Operation) {
+/** Returns a transaction's external reads, if known, and its final writes. */
+function collectEffects(operation: Operation) {
   const reads = new Map<Json, Json>()
   const writes = new Map<Json, Json>()
   for (const [f, key, value] of microOperations(operation)) {
@@ -161,16 +163,16 @@ function effectsOf(operation: Operation) {
 const union = (...relations: readonly Relation[]): Relation =>
   relations[0]!.map((row, a) => row.map((_, b) => relations.some((relation) => relation[a]![b]!)))
 
-const composed = (first: Relation, second: Relation): Relation =>
+const compose = (first: Relation, second: Relation): Relation =>
   first.map((row, a) => row.map((_, c) => row.some((_, b) => first[a]![b]! && second[b]![c]!)))
 
 const isReflexive = (relation: Relation) => relation.some((row, a) => row[a]!)
 
 function closure(relation: Relation): Relation {
-  const further = union(relation, composed(relation, relation))
-  return further.every((row, a) => row.every((holds, b) => holds === relation[a]![b]))
+  const extended = union(relation, compose(relation, relation))
+  return extended.every((row, a) => row.every((holds, b) => holds === relation[a]![b]))
     ? relation
-    : closure(further)
+    : closure(extended)
 }
 
 const isAcyclic = (relation: Relation) => !isReflexive(closure(relation))
@@ -182,8 +184,8 @@ function permutations(items: readonly number[]): readonly (readonly number[])[] 
   )
 }
 
-/** Whether some choice of one of each passes. */
-function some<Item>(
+/** Whether some combination of one item from each list passes. */
+function someCombination<Item>(
   choices: readonly (readonly Item[])[],
   passes: (chosen: readonly Item[]) => boolean,
 ): boolean {

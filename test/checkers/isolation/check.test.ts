@@ -19,8 +19,8 @@ const checkers = [
 
 const names = (result: IsolationResult) => Object.keys(result.counts)
 
-/** What the checker finds in many runs of a database, with the same plans every time. */
-function foundIn(
+/** Collects the anomaly names from many runs of a database, with fixed plans. */
+function collectAnomalies(
   data: 'lists' | 'registers',
   isolation: Isolation,
   bug: Bug | undefined,
@@ -56,10 +56,12 @@ describe.each(checkers)('a database of %s', (data, check) => {
       }),
       { numRuns: cases(100) },
     )
-    expect(foundIn(data, 'snapshot isolation', undefined, 'serializable')).toEqual(new Set(['G2-item']))
+    expect(collectAnomalies(data, 'snapshot isolation', undefined, 'serializable')).toEqual(
+      new Set(['G2-item']),
+    )
   })
 
-  it('of read committed is valid at strong read committed and shows what that allows', () => {
+  it('at read committed is valid at strong read committed and shows only the allowed anomalies', () => {
     fc.assert(
       fc.property(plans, (plan) => {
         const history = runDatabase(plan, data, 'read committed')
@@ -70,36 +72,40 @@ describe.each(checkers)('a database of %s', (data, check) => {
       }),
       { numRuns: cases(100) },
     )
-    const found = foundIn(data, 'read committed', undefined, 'serializable')
+    const found = collectAnomalies(data, 'read committed', undefined, 'serializable')
     expect(found).toEqual(new Set(['internal', 'lost-update', 'G-single', 'G2-item']))
   })
 
-  it('that forgets to check for conflicts loses updates', () => {
-    expect(foundIn(data, 'snapshot isolation', 'lost update', 'snapshot-isolation')).toContain('lost-update')
+  it('without conflict checks loses updates', () => {
+    expect(collectAnomalies(data, 'snapshot isolation', 'lost update', 'snapshot-isolation')).toContain(
+      'lost-update',
+    )
   })
 
-  it('that shows what is not committed has aborted, intermediate and circular reads', () => {
-    const found = foundIn(data, 'read committed', 'dirty read', 'read-committed')
+  it('with dirty reads has aborted, intermediate and circular reads', () => {
+    const found = collectAnomalies(data, 'read committed', 'dirty read', 'read-committed')
     for (const name of ['G1a', 'G1b', 'G1c']) expect(found).toContain(name)
   })
 })
 
-describe('reading from the past', () => {
-  it('of lists is read skew given the order of a session or of real time, and nothing without', () => {
-    expect(foundIn('lists', 'serial', 'stale read', 'serializable')).toEqual(new Set())
-    const found = foundIn('lists', 'serial', 'stale read', 'strict-serializable')
+describe('a stale read', () => {
+  it('of a list is read skew only under session or real-time order', () => {
+    expect(collectAnomalies('lists', 'serial', 'stale read', 'serializable')).toEqual(new Set())
+    const found = collectAnomalies('lists', 'serial', 'stale read', 'strict-serializable')
     for (const name of found) expect(name).toMatch(/-(process|realtime)$/)
     expect(found).toContain('G-single-process')
     expect(found).toContain('G-single-realtime')
   })
 
-  it('of registers contradicts that each is linearizable', () => {
-    expect(foundIn('registers', 'serial', 'stale read', 'strict-serializable')).toContain('cyclic-versions')
+  it('of a register contradicts per-key linearizability', () => {
+    expect(collectAnomalies('registers', 'serial', 'stale read', 'strict-serializable')).toContain(
+      'cyclic-versions',
+    )
   })
 })
 
-describe('the answer', () => {
-  it('is unknown for a history in which nothing depends on anything', () => {
+describe('the verdict', () => {
+  it('is unknown for a history without dependencies', () => {
     for (const history of [[], concurrently('rx', 'ry'), concurrently('ax1', 'failed rx')]) {
       const result = checkListAppend(history, { level: 'serializable' })
       expect(result).toMatchObject({ verdict: 'unknown', anomalies: [] })
@@ -107,7 +113,7 @@ describe('the answer', () => {
     }
   })
 
-  it('is valid where only a stronger level forbids what was found, and still tells it', () => {
+  it('is valid if only a stronger level forbids the anomaly, which is still reported', () => {
     const result = checkListAppend(concurrently('rx ay1', 'ry ax1'), { level: 'snapshot-isolation' })
     expect(result).toMatchObject({
       verdict: 'valid',
@@ -119,7 +125,7 @@ describe('the answer', () => {
     expect(result.strongestLeft).toEqual(['update-serializable', 'snapshot-isolation'])
   })
 
-  it('looks for anomalies of sessions and of real time only where the level forbids them', () => {
+  it('covers session and real-time anomalies only if the level forbids them', () => {
     const stale = inSequence('p0 ax1', 'p0 rx', 'p1 rx1')
     expect(checkListAppend(stale, { level: 'serializable' })).toMatchObject({ verdict: 'valid', counts: {} })
     const bySession = checkListAppend(stale, { level: 'strong-session-snapshot-isolation' })
@@ -128,14 +134,14 @@ describe('the answer', () => {
     expect(checkListAppend(stale).ruledOut).toEqual(['strong-session-snapshot-isolation'])
   })
 
-  it('counts every anomaly but explains only as many as it is asked for', () => {
+  it('counts every anomaly but explains only the requested number', () => {
     const history = concurrently(...Array.from({ length: 5 }, (_, i) => [`failed ax${i}`, `rx${i}`]).flat())
     const result = checkListAppend(history, { level: 'serializable', examples: 2 })
     expect(result.counts.G1a).toBe(5)
     expect(result.anomalies.filter(({ name }) => name === 'G1a')).toHaveLength(2)
   })
 
-  it('rules out the same with little effort as with much, only with longer cycles', () => {
+  it('rules out the same models with a small budget, though with longer cycles', () => {
     fc.assert(
       fc.property(
         plans,
@@ -145,7 +151,8 @@ describe('the answer', () => {
           const much = checkListAppend(history)
           const none = checkListAppend(history, { effort: 0 })
           expect(none.verdict).toBe(much.verdict)
-          // Without effort one anti-dependency is not told from several; all that forbids neither is the same.
+          // Without a budget, G-single is not distinguished from G-nonadjacent; the other models
+          // must agree.
           const without = (models: readonly string[]) =>
             models.filter(
               (model) => !/^(consistent-view|forward-consistent-view|update-serializable)$/.test(model),

@@ -5,7 +5,7 @@ import { checkReadWriteRegister as check } from '../../../src/checkers/isolation
 import { cases } from '../../cases.ts'
 import { hasCommitOrder } from './by-definition.ts'
 import { inSequence } from './notation.ts'
-import { anyRegisterHistory } from './register-histories.ts'
+import { generateRegisterHistory } from './register-histories.ts'
 
 const levels = ['read-atomic', 'causal', 'prefix'] as const
 
@@ -35,7 +35,7 @@ function createPartialViews(seed: number): History {
 it('the verdicts equal those of trying every commit order', () => {
   const size = { transactions: 5, keys: 2, operations: 3, processes: 3, lies: 0.3 }
   const histories = Array.from({ length: cases(1_500, 120) }, (_, seed) =>
-    seed % 4 === 0 ? anyRegisterHistory(seed, size) : createPartialViews(seed),
+    seed % 4 === 0 ? generateRegisterHistory(seed, size) : createPartialViews(seed),
   )
   const patterns = new Set<string>()
   for (const [seed, history] of histories.entries()) {
@@ -106,7 +106,7 @@ it('an assumption about single keys constrains the commit order', () => {
   expect(check(history, { level: 'read-atomic', linearizableKeys: true }).verdict).toBe('invalid')
 })
 
-it('too little effort gives unknown, never valid', () => {
+it('too small a budget gives unknown, never valid', () => {
   const history = inSequence('wx1', 'rx=1 wy1', 'ry=1 rx=_')
   expect(check(history, { level: 'causal', effort: 0 })).toMatchObject({
     verdict: 'unknown',

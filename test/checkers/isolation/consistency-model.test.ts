@@ -3,16 +3,16 @@ import {
   type AnomalyName,
   CONSISTENCY_MODELS,
   type ConsistencyModel,
-  consistencyModel,
+  findStrongest,
+  findWeakest,
   forbids,
   impliedAnomalies,
+  listRelevantOrders,
   modelsRuledOutBy,
-  ordersOf,
-  strongestOf,
-  weakestOf,
+  parseConsistencyModel,
 } from '../../../src/checkers/isolation/consistency-model.ts'
 
-const boundary = (...anomalies: AnomalyName[]) => [...weakestOf(modelsRuledOutBy(anomalies))].sort()
+const boundary = (...anomalies: AnomalyName[]) => [...findWeakest(modelsRuledOutBy(anomalies))].sort()
 
 const FROM_CONSISTENT_VIEW: ConsistencyModel[] = [
   'consistent-view',
@@ -40,8 +40,8 @@ const FROM_READ_ATOMIC: ConsistencyModel[] = [
   'update-atomic',
 ]
 
-describe('what an anomaly rules out (as in Elle)', () => {
-  it('is everything for a version order that is no order', () => {
+describe('the models that an anomaly rules out (as in Elle)', () => {
+  it('are all models, for a cyclic version order', () => {
     expect(modelsRuledOutBy(['cyclic-versions'])).toEqual(CONSISTENCY_MODELS)
     expect(boundary('cyclic-versions')).toEqual(['read-uncommitted'])
     expect(boundary('G0')).toEqual(['read-uncommitted'])
@@ -65,25 +65,25 @@ describe('what an anomaly rules out (as in Elle)', () => {
     ['G0-realtime', ['strong-read-uncommitted']],
     ['G-single-realtime', ['strong-snapshot-isolation']],
     ['G2-item-realtime', ['strict-serializable']],
-  ])('begins for %s at %j', (anomaly, models) => {
+  ])('for %s start at %j', (anomaly, models) => {
     expect(boundary(anomaly)).toEqual(models)
   })
 
-  it('is for an internal inconsistency all from read atomic on', () => {
+  it('for an internal inconsistency are read atomic and stronger', () => {
     expect([...modelsRuledOutBy(['internal'])].sort()).toEqual(FROM_READ_ATOMIC)
   })
 
-  it('is for read skew, besides repeatable read, all from consistent view on', () => {
+  it('for read skew are repeatable read, and consistent view and stronger', () => {
     expect([...modelsRuledOutBy(['G-single'])].sort()).toEqual(
       [...FROM_CONSISTENT_VIEW, 'repeatable-read'].sort(),
     )
   })
 
-  it('is nothing where there is no anomaly', () => {
+  it('are none if there is no anomaly', () => {
     expect(modelsRuledOutBy([])).toEqual([])
   })
 
-  it('never leaves a model possible that is stronger than one ruled out', () => {
+  it('include every model stronger than one that is ruled out', () => {
     const serializable = CONSISTENCY_MODELS.filter(
       (model) => !forbids('serializable', 'G2-item-realtime') && model,
     )
@@ -95,44 +95,44 @@ describe('what an anomaly rules out (as in Elle)', () => {
 })
 
 describe('the anomalies', () => {
-  it('of a session are also ones of real time', () => {
+  it('under session order imply those under real-time order', () => {
     expect(impliedAnomalies(['G-single-process'])).toContain('G-single-realtime')
     expect(impliedAnomalies(['G-single-realtime'])).not.toContain('G-single-process')
   })
 
-  it('with one anti-dependency are also ones with any number', () => {
+  it('with one anti-dependency imply those with any number', () => {
     expect([...impliedAnomalies(['G-single'])]).toEqual(expect.arrayContaining(['G-nonadjacent', 'G2-item']))
   })
 })
 
 describe('the models', () => {
-  it('are asked for by their names or by those of Adya', () => {
-    expect(consistencyModel('snapshot-isolation')).toBe('snapshot-isolation')
-    expect(consistencyModel('PL-2.99')).toBe('repeatable-read')
-    expect(consistencyModel('strong-serializable')).toBe('strict-serializable')
-    expect(() => consistencyModel('snapshot')).toThrow(
+  it("are looked up by their common names or by Adya's", () => {
+    expect(parseConsistencyModel('snapshot-isolation')).toBe('snapshot-isolation')
+    expect(parseConsistencyModel('PL-2.99')).toBe('repeatable-read')
+    expect(parseConsistencyModel('strong-serializable')).toBe('strict-serializable')
+    expect(() => parseConsistencyModel('snapshot')).toThrow(
       /^Expected a consistency model, got "snapshot"; write one of read-uncommitted, .*strict-serializable\.$/,
     )
-    expect(() => consistencyModel('constructor')).toThrow(/Expected a consistency model/)
+    expect(() => parseConsistencyModel('constructor')).toThrow(/Expected a consistency model/)
   })
 
   it('have a weakest and a strongest', () => {
-    expect(weakestOf(CONSISTENCY_MODELS)).toEqual(['read-uncommitted'])
-    expect(strongestOf(CONSISTENCY_MODELS)).toEqual(['strict-serializable'])
-    expect(weakestOf(['serializable', 'read-atomic', 'cursor-stability'])).toEqual([
+    expect(findWeakest(CONSISTENCY_MODELS)).toEqual(['read-uncommitted'])
+    expect(findStrongest(CONSISTENCY_MODELS)).toEqual(['strict-serializable'])
+    expect(findWeakest(['serializable', 'read-atomic', 'cursor-stability'])).toEqual([
       'read-atomic',
       'cursor-stability',
     ])
-    expect(strongestOf(['repeatable-read', 'snapshot-isolation', 'read-atomic'])).toEqual([
+    expect(findStrongest(['repeatable-read', 'snapshot-isolation', 'read-atomic'])).toEqual([
       'repeatable-read',
       'snapshot-isolation',
     ])
   })
 
-  it('need the order of sessions, or that of real time, only if they are strong', () => {
-    expect(ordersOf('serializable')).toEqual([])
-    expect(ordersOf('strong-session-snapshot-isolation')).toEqual(['process'])
-    expect(ordersOf('strong-read-uncommitted')).toEqual(['process', 'realtime'])
-    expect(ordersOf('strict-serializable')).toEqual(['process', 'realtime'])
+  it('need session or real-time order only in their strong variants', () => {
+    expect(listRelevantOrders('serializable')).toEqual([])
+    expect(listRelevantOrders('strong-session-snapshot-isolation')).toEqual(['process'])
+    expect(listRelevantOrders('strong-read-uncommitted')).toEqual(['process', 'realtime'])
+    expect(listRelevantOrders('strict-serializable')).toEqual(['process', 'realtime'])
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { fromEarliest, nameOf, simpleCycles } from '../../../src/checkers/isolation/cycle.ts'
+import { classifyCycle, rotateToEarliest, splitIntoCycles } from '../../../src/checkers/isolation/cycle.ts'
 import { PROCESS, REALTIME, RW, WR, WW } from '../../../src/checkers/isolation/dependency-graph.ts'
 
 const ring = (...kinds: number[]) => kinds.map((kind, i) => ({ from: i, to: (i + 1) % kinds.length, kind }))
@@ -22,26 +22,26 @@ describe('the name of a cycle', () => {
     ['G-nonadjacent-process', [RW, PROCESS, RW, WR]],
     ['G2-item-realtime', [RW, RW, REALTIME]],
   ])('is %s (Adya §3 and §4)', (name, kinds) => {
-    expect(nameOf(ring(...kinds))).toBe(name)
+    expect(classifyCycle(ring(...kinds))).toBe(name)
   })
 })
 
 describe('a closed walk', () => {
-  it('is taken apart into cycles that meet no transaction twice', () => {
+  it('is split into simple cycles', () => {
     const walk = [0, 1, 2, 1, 3, 0]
       .map((from, i, all) => ({ from, to: all[i + 1] ?? 0, kind: WW }))
       .slice(0, -1)
-    expect(simpleCycles(walk).map((cycle) => cycle.map(({ from }) => from))).toEqual([
+    expect(splitIntoCycles(walk).map((cycle) => cycle.map(({ from }) => from))).toEqual([
       [1, 2],
       [0, 1, 3],
     ])
   })
 
-  it('begins with its earliest transaction when told', () => {
+  it('can be rotated to start at its earliest transaction', () => {
     const cycle = [
       { from: 3, to: 1, kind: WW },
       { from: 1, to: 3, kind: RW },
     ]
-    expect(fromEarliest(cycle)).toEqual([cycle[1], cycle[0]])
+    expect(rotateToEarliest(cycle)).toEqual([cycle[1], cycle[0]])
   })
 })

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { impliedAnomalies, modelsRuledOutBy } from '../../../src/checkers/isolation/consistency-model.ts'
-import { type Cycle, nameOf, type Step } from '../../../src/checkers/isolation/cycle.ts'
+import { type Cycle, classifyCycle, type Step } from '../../../src/checkers/isolation/cycle.ts'
 import { findCycles } from '../../../src/checkers/isolation/cycles.ts'
 import {
+  CONTINUATION,
   DependencyGraphBuilder,
-  ONWARD,
   PROCESS,
   REALTIME,
   RW,
@@ -15,13 +15,13 @@ import {
 import {
   addRealTimeOrder,
   addSessionOrder,
-  precedesIn,
+  createPrecedenceTest,
 } from '../../../src/checkers/isolation/session-order.ts'
 import { cases } from '../../cases.ts'
 
 const TRANSACTIONS = 6
-/** Three processes run two transactions each, one after the other; the windows overlap by chance. */
-const drawn = fc.record({
+/** Three processes run two transactions each, in sequence, with randomly overlapping intervals. */
+const randomGraphs = fc.record({
   windows: fc.array(fc.nat({ max: 3 }), { minLength: TRANSACTIONS, maxLength: TRANSACTIONS }),
   data: fc.array(
     fc.tuple(
@@ -33,7 +33,7 @@ const drawn = fc.record({
   ),
 })
 
-function historyOf(windows: readonly number[]) {
+function createHistory(windows: readonly number[]) {
   const returned = windows.map((window, i) => Math.max(2 * i + 1, Math.min(2 * (i + window) + 1, 2 * i + 5)))
   return windows.map((_, i) => ({
     process: `p${i % 3}`,
@@ -44,8 +44,8 @@ function historyOf(windows: readonly number[]) {
   }))
 }
 
-/** Every cycle that meets no transaction twice. */
-function allCycles(steps: readonly Step[]): Cycle[] {
+/** Lists all simple cycles. */
+function listSimpleCycles(steps: readonly Step[]): Cycle[] {
   const cycles: Cycle[] = []
   const extend = (path: readonly Step[]): void => {
     const first = path[0]!.from
@@ -60,11 +60,11 @@ function allCycles(steps: readonly Step[]): Cycle[] {
 }
 
 describe('the search for cycles', () => {
-  it('finds of each component the smallest cycle of every name that no other implies', () => {
+  it('finds in each component the smallest cycle of every anomaly that no other implies', () => {
     fc.assert(
-      fc.property(drawn, ({ windows, data }) => {
-        const history = historyOf(windows)
-        const precedes = precedesIn(history)
+      fc.property(randomGraphs, ({ windows, data }) => {
+        const history = createHistory(windows)
+        const precedes = createPrecedenceTest(history)
         const builder = new DependencyGraphBuilder(TRANSACTIONS)
         const steps: Step[] = []
         for (const [from, to, kind] of data) {
@@ -80,18 +80,18 @@ describe('the search for cycles', () => {
         addRealTimeOrder(builder, history)
 
         const found = findCycles(builder.build(), [0, PROCESS, REALTIME], precedes, { left: 1e6 })
-        const all = allCycles(steps)
+        const all = listSimpleCycles(steps)
         expect(found.complete).toBe(true)
         for (const { name, cycle } of found.cycles) {
-          expect(nameOf(cycle)).toBe(name)
+          expect(classifyCycle(cycle)).toBe(name)
           for (const [i, step] of cycle.entries()) {
             expect(steps).toContainEqual(step)
             expect(cycle[(i + 1) % cycle.length]!.from).toBe(step.to)
           }
         }
         const names = found.cycles.map(({ name }) => name)
-        const allNames = all.map(nameOf)
-        // Next to a circle of information (G0, G1c) cycles that rule out nothing more may go unnamed.
+        const allNames = all.map(classifyCycle)
+        // Next to a G0 or G1c cycle, cycles that rule out nothing more may go unreported.
         if (!names.some((name) => /^G(0|1c)/.test(name)))
           for (const name of allNames) expect(impliedAnomalies(names)).toContain(name)
         expect(modelsRuledOutBy(names)).toEqual(modelsRuledOutBy(allNames))
@@ -103,7 +103,8 @@ describe('the search for cycles', () => {
         }
         for (const { name, cycle } of found.cycles) {
           const alike = all.filter(
-            (other) => nameOf(other) === name && component[other[0]!.from] === component[cycle[0]!.from],
+            (other) =>
+              classifyCycle(other) === name && component[other[0]!.from] === component[cycle[0]!.from],
           )
           expect(cycle).toHaveLength(Math.min(...alike.map((other) => other.length)))
         }
@@ -112,11 +113,11 @@ describe('the search for cycles', () => {
     )
   })
 
-  it('proves in linear time, without any effort, which models are ruled out', () => {
+  it('finds the ruled-out models in linear time with a zero budget', () => {
     fc.assert(
-      fc.property(drawn, ({ windows, data }) => {
-        const history = historyOf(windows)
-        const precedes = precedesIn(history)
+      fc.property(randomGraphs, ({ windows, data }) => {
+        const history = createHistory(windows)
+        const precedes = createPrecedenceTest(history)
         const builder = new DependencyGraphBuilder(TRANSACTIONS)
         for (const [from, to, kind] of data) if (from !== to) builder.add(from, to, kind)
         addSessionOrder(builder, history)
@@ -154,13 +155,13 @@ describe('the search for cycles', () => {
     expect(cycles.map(({ name, cycle }) => [name, cycle.length])).toEqual([['G-single', ring]])
   })
 
-  it('tells a cycle from its earliest transaction on', () => {
+  it('reports a cycle starting at its earliest transaction', () => {
     const builder = new DependencyGraphBuilder(3)
     builder.add(2, 0, WR)
     builder.add(0, 1, WW)
     builder.add(1, 2, WW)
     const { cycles } = findCycles(builder.build(), [0], () => false, { left: 1e6 })
     expect(cycles[0]!.cycle.map(({ from }) => from)).toEqual([0, 1, 2])
-    expect(ONWARD & (WW | WR)).toBe(0)
+    expect(CONTINUATION & (WW | WR)).toBe(0)
   })
 })

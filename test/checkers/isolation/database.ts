@@ -1,12 +1,12 @@
 import * as fc from 'fast-check'
 import type { History, Operation, Outcome } from '../../../src/checkers/history.ts'
 
-/** What the clients of a database want, and in which order they get their turns. */
+/** The transactions that clients run against a toy database, and their interleaving. */
 export interface Plan {
   readonly transactions: readonly {
     readonly steps: readonly { readonly writes: boolean; readonly key: string }[]
-    /** Whether the client takes it back instead of committing it. */
-    readonly abandoned: boolean
+    /** Whether the client aborts it instead of committing. */
+    readonly isAborted: boolean
   }[]
   /** The client whose turn it is. */
   readonly turns: readonly number[]
@@ -21,7 +21,7 @@ export const plans: fc.Arbitrary<Plan> = fc.record({
         minLength: 1,
         maxLength: 4,
       }),
-      abandoned: fc.nat({ max: 7 }).map((n) => n === 0),
+      isAborted: fc.nat({ max: 7 }).map((n) => n === 0),
     }),
     { minLength: 1, maxLength: 14 },
   ),
@@ -29,20 +29,23 @@ export const plans: fc.Arbitrary<Plan> = fc.record({
 })
 
 export type Isolation = 'serial' | 'snapshot isolation' | 'read committed'
-/** Lost update: the first committer does not win. Dirty read: what is not committed is read. Stale read: from the past. */
+/**
+ * Lost update: no first-committer-wins check. Dirty read: uncommitted writes are visible. Stale
+ * read: old snapshots.
+ */
 export type Bug = 'lost update' | 'dirty read' | 'stale read'
 
 interface Session {
-  readonly begun: number
+  readonly startTime: number
   readonly operation: { -readonly [Field in keyof Operation]: Operation[Field] }
   readonly steps: readonly (readonly ['append' | 'w' | 'r', string, number | null])[]
-  readonly abandoned: boolean
+  readonly isAborted: boolean
   readonly done: unknown[][]
   readonly written: Map<string, number[]>
   doomed: boolean
 }
 
-/** Runs a plan on a database of that isolation level, with a bug if one is asked for. */
+/** Runs a plan on a toy database with that isolation level and an optional bug. */
 export function runDatabase(
   plan: Plan,
   data: 'lists' | 'registers',
@@ -61,9 +64,9 @@ export function runDatabase(
 
   const writtenBy = (key: string, until: number) =>
     (committed.get(key) ?? []).filter(({ at }) => at <= until).flatMap(({ values }) => values)
-  const shown = (values: readonly number[]) => (data === 'lists' ? values : (values.at(-1) ?? null))
+  const toReadResult = (values: readonly number[]) => (data === 'lists' ? values : (values.at(-1) ?? null))
 
-  const take = (session: Session, [f, key, written]: Session['steps'][number]): void => {
+  const runStep = (session: Session, [f, key, written]: Session['steps'][number]): void => {
     if (f !== 'r') {
       if (isolation === 'read committed') {
         const holder = locks.get(key)
@@ -74,7 +77,7 @@ export function runDatabase(
       session.done.push([f, key, written])
       return
     }
-    let until = isolation === 'snapshot isolation' ? session.begun : time
+    let until = isolation === 'snapshot isolation' ? session.startTime : time
     if (bug === 'stale read' && session.steps.every(([how]) => how === 'r')) until = Math.max(0, time - 2)
     const others =
       bug === 'dirty read'
@@ -83,7 +86,7 @@ export function runDatabase(
     session.done.push([
       'r',
       key,
-      shown([...writtenBy(key, until), ...others, ...(session.written.get(key) ?? [])]),
+      toReadResult([...writtenBy(key, until), ...others, ...(session.written.get(key) ?? [])]),
     ])
   }
 
@@ -100,13 +103,13 @@ export function runDatabase(
     for (const [key, holder] of locks) if (holder === session) locks.delete(key)
   }
 
-  const turn = (client: number): void => {
+  const advanceClient = (client: number): void => {
     const session = sessions[client]
     if (session == null) {
-      const wanted = plan.transactions[next]
-      if (wanted === undefined) return
+      const planned = plan.transactions[next]
+      if (planned === undefined) return
       next++
-      const steps = wanted.steps.map(({ writes, key }) =>
+      const steps = planned.steps.map(({ writes, key }) =>
         writes ? ([data === 'lists' ? 'append' : 'w', key, ++value] as const) : (['r', key, null] as const),
       )
       const operation = {
@@ -117,36 +120,36 @@ export function runDatabase(
         returned: null,
       }
       history.push(operation)
-      const { abandoned } = wanted
+      const { isAborted } = planned
       sessions[client] = {
-        begun: time,
+        startTime: time,
         operation,
         steps,
-        abandoned,
+        isAborted,
         done: [],
         written: new Map(),
         doomed: false,
       }
       return
     }
-    if (isolation === 'serial') for (const step of session.steps) take(session, step)
+    if (isolation === 'serial') for (const step of session.steps) runStep(session, step)
     else if (session.done.length < session.steps.length && !session.doomed) {
-      take(session, session.steps[session.done.length]!)
+      runStep(session, session.steps[session.done.length]!)
       return
     }
     sessions[client] = null
     const conflicts =
       isolation === 'snapshot isolation' &&
       bug !== 'lost update' &&
-      [...session.written.keys()].some((key) => (committed.get(key)?.at(-1)?.at ?? 0) > session.begun)
-    end(session, session.abandoned || session.doomed || conflicts ? 'failed' : 'ok')
+      [...session.written.keys()].some((key) => (committed.get(key)?.at(-1)?.at ?? 0) > session.startTime)
+    end(session, session.isAborted || session.doomed || conflicts ? 'failed' : 'ok')
   }
 
-  for (const client of plan.turns) turn(client)
-  // What is still under way is never heard of again: half of it may have happened.
+  for (const client of plan.turns) advanceClient(client)
+  // Unfinished transactions become indeterminate; those of half the clients still run to the end.
   for (const [client, session] of sessions.entries()) {
     if (session === null || client % 2 === 0) continue
-    while (sessions[client] === session) turn(client)
+    while (sessions[client] === session) advanceClient(client)
     if (session.operation.outcome !== 'ok') continue
     session.operation.outcome = 'indeterminate'
     session.operation.returned = null

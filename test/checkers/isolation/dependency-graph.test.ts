@@ -1,22 +1,22 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
+  CONTINUATION,
   type DependencyGraph,
   DependencyGraphBuilder,
-  ONWARD,
   RW,
   subgraph,
-  Targets,
+  TargetTree,
   WW,
 } from '../../../src/checkers/isolation/dependency-graph.ts'
 
-/** Which transactions a transaction leads to, waypoints left out. */
+/** Lists the transactions that a vertex leads to, skipping waypoints. */
 function successors(graph: DependencyGraph, vertex: number): number[] {
   const found = new Set<number>()
   const waypoints = [vertex]
   for (const from of waypoints) {
     for (let edge = graph.start[from]!; edge < graph.start[from + 1]!; edge++) {
-      expect(graph.kind[edge] === ONWARD).toBe(from >= graph.transactions)
+      expect(graph.kind[edge] === CONTINUATION).toBe(from >= graph.transactions)
       const to = graph.target[edge]!
       if (to < graph.transactions) found.add(to)
       else waypoints.push(to)
@@ -42,27 +42,27 @@ describe('a dependency graph', () => {
     )
   })
 
-  it('takes few edges for many pairs', () => {
+  it('uses few edges for many pairs', () => {
     const builder = new DependencyGraphBuilder(20_000)
     const all = Array.from({ length: 20_000 }, (_, i) => i)
     builder.addAllToOthers(all, all, RW)
     expect(builder.size).toBeLessThan(20_000 * 32)
   })
 
-  it('makes a source precede the first targets save some', () => {
+  it('makes a source precede a prefix of the targets, with exceptions', () => {
     fc.assert(
-      fc.property(some(30), fc.nat({ max: 30 }), some(30), (targets, count, places) => {
+      fc.property(some(30), fc.nat({ max: 30 }), some(30), (targets, count, indices) => {
         const builder = new DependencyGraphBuilder(31)
-        const except = places.filter((place) => place < targets.length).sort((a, b) => a - b)
+        const except = indices.filter((index) => index < targets.length).sort((a, b) => a - b)
         const first = Math.min(count, targets.length)
-        new Targets(builder, targets).addFirst(first, 30, WW, except)
-        const wanted = targets.slice(0, first).filter((_, place) => !except.includes(place))
+        new TargetTree(builder, targets).addToPrefix(first, 30, WW, except)
+        const wanted = targets.slice(0, first).filter((_, index) => !except.includes(index))
         expect(successors(builder.build(), 30)).toEqual(wanted.sort((a, b) => a - b))
       }),
     )
   })
 
-  it('has parts with the edges between their vertices', () => {
+  it('has induced subgraphs', () => {
     const builder = new DependencyGraphBuilder(4)
     for (const [from, to] of [
       [0, 1],

@@ -8,7 +8,7 @@ const check = (history: History, level: string) => checkListAppend(history, { le
 const names = ({ counts }: IsolationResult) => Object.keys(counts).sort()
 const weakest = ({ ruledOut }: IsolationResult) => [...ruledOut].sort()
 
-describe('each anomaly is shown by a smallest history, and not by its near twin', () => {
+describe('each anomaly is found in a minimal history, and not in a near-identical valid one', () => {
   it.each<[string, string[], string[]]>([
     // Adya §3.1: T1 and T2 overwrite each other in different orders on x and y.
     ['G0', ['ax1 ay1', 'ax2 ay2', 'rx1,2 ry2,1'], ['ax1 ay1', 'ax2 ay2', 'rx1,2 ry1,2']],
@@ -225,7 +225,7 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
     expect(result.anomalies[0]!.operations.map(({ invoked }) => invoked / 2)).toEqual([1, 2, 3])
   })
 
-  it('what is stale is a violation of strong snapshot isolation, in a session of its session variant', () => {
+  it('a stale read violates strong snapshot isolation and, within a session, its session variant', () => {
     const stale = inSequence('p0 ax1', 'p1 ax2', 'p2 rx1', 'p3 rx1,2')
     expect(check(stale, 'serializable').verdict).toBe('valid')
     const strict = check(stale, 'strict-serializable')
@@ -247,7 +247,7 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
     expect(weakest(result)).toEqual(['strong-session-snapshot-isolation'])
   })
 
-  it('reading a session from its future is G1c-process', () => {
+  it('reading a later write of the same session is G1c-process', () => {
     const result = check(inSequence('p1 rx1 ay1', 'p2 ry1', 'p2 ax1'), 'strong-session-snapshot-isolation')
     expect(names(result)).toEqual(['G1c-process'])
     expect(weakest(result)).toEqual(['strong-session-read-committed'])
@@ -265,7 +265,7 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
     expect(check(inSequence('rx ax1 ax2', 'rx1,2'), 'strict-serializable').verdict).toBe('valid')
   })
 
-  it('reads of a transaction itself are neither aborted, intermediate nor internal', () => {
+  it("reads of a transaction's own writes are not aborted, intermediate or internal anomalies", () => {
     for (const lines of [['ax1 rx1 ax2'], ['ry5,6 ax3 rx1,2,3 ax4 rx1,2,3,4', 'ax1 ax2', 'ay5 ay6']])
       for (const name of names(check(concurrently(...lines), 'serializable')))
         expect(['G1a', 'G1b', 'internal']).not.toContain(name)
@@ -289,36 +289,36 @@ describe('dependencies of lists', () => {
     expect(check([crashed!, ...others], 'serializable')).toMatchObject({ verdict: 'valid', anomalies: [] })
   })
 
-  it('an append that nobody read comes after all that were read', () => {
+  it('an unread append comes after all appends that were read', () => {
     expect(names(check(concurrently('rx ay1', 'ry ax1'), 'serializable'))).toEqual(['G2-item'])
     // With two appends their order is unknown, but both came after the empty list.
     expect(names(check(concurrently('rx ay1', 'ry ax1', 'ry ax2'), 'serializable'))).toEqual(['G2-item'])
   })
 
-  it('lead past an append that failed', () => {
+  it('skip over a failed append', () => {
     const history = concurrently('ax1 ry1', 'failed ax2', 'ax3 ay1', 'rx1,2,3')
     expect(names(check(history, 'serializable'))).toEqual(['G1a', 'G1c', 'dirty-update'])
   })
 
-  it('an append retried after a failure is no aborted read', () => {
+  it('an append retried after a failure is not an aborted read', () => {
     expect(names(check(inSequence('failed ax1', 'ax1', 'rx1'), 'strict-serializable'))).toEqual([])
   })
 
-  it('what was in a list from the start is no garbage, unless it was seen empty', () => {
+  it('initial list contents are not garbage, unless the list was read empty', () => {
     expect(names(check(concurrently('rx7', 'rx7,1', 'ax1'), 'serializable'))).toEqual([])
     expect(names(check(concurrently('rx7', 'rx7,1', 'ax1', 'rx'), 'serializable'))).toContain('garbage-read')
     expect(names(check(concurrently('rx1,7', 'ax1'), 'serializable'))).toContain('garbage-read')
   })
 
-  it('cannot be told where an element was appended twice', () => {
+  it('cannot be inferred if an element was appended twice', () => {
     const result = check(concurrently('ax1', 'ax1 ry', 'rx1 ay1'), 'serializable')
     expect(result).toMatchObject({ verdict: 'unknown', anomalies: [] })
     expect(result.reason).toBe(
-      'Operations 0 and 1 both wrote 1 to key "x": what read it cannot be told apart, so the workload must write every value of a key only once.',
+      'Operations 0 and 1 both wrote 1 to key "x": reads of it are ambiguous, so the workload must write every value of a key only once.',
     )
   })
 
-  it('are told in words for every kind', () => {
+  it('are explained for every edge kind', () => {
     const explanations = (lines: string[], level: string) =>
       check(inSequence(...lines), level).anomalies.map(({ explanation }) => explanation)
     expect(explanations(['p0 ax1 ay1', 'p1 ax2 ay2', 'rx1,2', 'ry2'], 'read-uncommitted')[0]).toMatch(
@@ -348,7 +348,7 @@ describe('dependencies of lists', () => {
   })
 })
 
-it('half a transaction was read: no cycle tells whether that is causal, but it is read committed', () => {
+it('a fractured read of lists is unknown at causal, and valid at read committed', () => {
   const history = concurrently('ax1 ay1', 'rx1 ry')
   expect(check(history, 'causal').verdict).toBe('unknown')
   expect(check(history, 'read-committed').verdict).toBe('valid')

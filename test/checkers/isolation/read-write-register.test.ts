@@ -9,7 +9,7 @@ import { concurrently, during, inSequence } from './notation.ts'
 const names = ({ counts }: IsolationResult) => Object.keys(counts).sort()
 const weakest = ({ ruledOut }: IsolationResult) => [...ruledOut].sort()
 
-describe('each anomaly is shown by a smallest history, and not by its near twin', () => {
+describe('each anomaly is found in a minimal history, and not in a near-identical valid one', () => {
   it.each<[string, string[], string[]]>([
     ['G1a', ['failed wx1', 'rx=1'], ['info wx1', 'rx=1']],
     ['G1b', ['wx1 wx2', 'rx=1'], ['wx1 wx2', 'rx=2']],
@@ -118,7 +118,7 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
     expect(weakest(result)).toEqual(ruledOut)
   })
 
-  it('a write cycle that nothing shows is unknown', () => {
+  it('an unobserved write cycle is unknown', () => {
     expect(check(concurrently('wx1 wy2', 'wx2 wy1'), { level: 'read-uncommitted' }).verdict).toBe('unknown')
   })
 
@@ -135,7 +135,7 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
   })
 
   it('writes that follow reads order versions, if that is assumed', () => {
-    // That nobody wrote y = 1 would make it the initial state, so that somebody does.
+    // The last transaction keeps y = 1 from being taken for the initial value.
     const history = concurrently('ry=1 wx1 wy2', 'rx=1 ry=1', 'wy1')
     // Elle calls this valid, as no single read shows the order; but either order is impossible.
     expect(names(check(history, { level: 'serializable' }))).toEqual(['G-single'])
@@ -144,14 +144,14 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
     expect(weakest(result)).toEqual(['consistent-view', 'repeatable-read'])
   })
 
-  it('lost updates are seen without any order of versions', () => {
+  it('lost updates are detected without a version order', () => {
     const result = check(concurrently('p0 rx=0 wx1', 'p1 rx=0 wx2', 'wx0'), { level: 'cursor-stability' })
     expect(names(result)).toEqual(['lost-update'])
     expect(weakest(result)).toEqual(['cursor-stability', 'update-atomic'])
   })
 
   it('a read of a value never written, after a write returned, contradicts strict serializability', () => {
-    // Elle calls this one valid and its own bug: the value can only have been there from the start.
+    // Elle calls this valid, and notes that as its own bug: the value can only be the initial one.
     expect(check(inSequence('wx1', 'rx=2'))).toMatchObject({
       verdict: 'invalid',
       counts: { 'G-single-realtime': 1 },
@@ -160,14 +160,14 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
 })
 
 describe('dependencies of registers', () => {
-  it('lead from a transaction that may have happened, once it was read', () => {
+  it('include an indeterminate transaction once its write was read', () => {
     expect(names(check(concurrently('info wx1 wy1', 'rx=1 ry=_'), { level: 'serializable' }))).toEqual([
       'G-single',
     ])
     expect(check(concurrently('info wx1', 'rx=_'), { level: 'serializable' }).verdict).toBe('valid')
   })
 
-  it('are not read from a key whose versions are in a circle, but from the others', () => {
+  it('are inferred from all keys except those with cyclic versions', () => {
     const history = inSequence(
       'p0 wx1',
       'p0 wx2',
@@ -181,20 +181,22 @@ describe('dependencies of registers', () => {
     expect(names(result)).toEqual(['G0', 'cyclic-versions'])
   })
 
-  it('are told with what shows the order of the versions', () => {
-    const told = (lines: string[], options: RegisterOptions) =>
+  it('are explained with the evidence for the version order', () => {
+    const explain = (lines: string[], options: RegisterOptions) =>
       check(inSequence(...lines), options).anomalies.map(({ explanation }) => explanation)
-    expect(told(['p0 wx1', 'p0 wx2', 'p0 rx=1'], { sequentialKeys: true, level: 'serializable' })).toEqual([
+    expect(explain(['p0 wx1', 'p0 wx2', 'p0 rx=1'], { sequentialKeys: true, level: 'serializable' })).toEqual(
       [
-        'cyclic-versions: the versions of x would come before themselves.',
-        'T1 is operation 0 (process p0): x := 1.',
-        'T2 is operation 1 (process p0): x := 2.',
-        'T3 is operation 2 (process p0): read x = 1.',
-        '1 came before 2, for process p0 met the one in T1 before the other in T2.',
-        'But 2 came before 1, for process p0 met the one in T2 before the other in T3.',
-      ].join('\n'),
-    ])
-    const [skew] = told(['wy1', 'ry=1 wx1 wy2', 'rx=1 ry=1'], {
+        [
+          'cyclic-versions: the versions of x would come before themselves.',
+          'T1 is operation 0 (process p0): x := 1.',
+          'T2 is operation 1 (process p0): x := 2.',
+          'T3 is operation 2 (process p0): read x = 1.',
+          '1 came before 2, for process p0 accessed the one in T1 before the other in T2.',
+          'But 2 came before 1, for process p0 accessed the one in T2 before the other in T3.',
+        ].join('\n'),
+      ],
+    )
+    const [skew] = explain(['wy1', 'ry=1 wx1 wy2', 'rx=1 ry=1'], {
       writesFollowReads: true,
       level: 'serializable',
     })
@@ -202,17 +204,17 @@ describe('dependencies of registers', () => {
     expect(skew).toMatch(
       /for T2 read y = 1 and T1 wrote 2, which came later: T1 read the one before it wrote the other\.$/,
     )
-    const [initial] = told(['wx1 wy1', 'rx=1 ry=_'], { level: 'serializable' })
+    const [initial] = explain(['wx1 wy1', 'rx=1 ry=_'], { level: 'serializable' })
     expect(initial).toMatch(
-      /T2 read y = null and T1 wrote 1, which came later: the one was there before anyone wrote\.$/,
+      /T2 read y = null and T1 wrote 1, which came later: the earlier one is the initial value\.$/,
     )
-    const [stale] = told(['wx1', 'wx2', 'rx=1'], { level: 'read-uncommitted', linearizableKeys: true })
+    const [stale] = explain(['wx1', 'wx2', 'rx=1'], { level: 'read-uncommitted', linearizableKeys: true })
     expect(stale).toMatch(
-      /But 2 came before 1, for T2, which met the one, returned before T3, which met the other, was invoked\.$/,
+      /But 2 came before 1, for T2, which accessed the one, returned before T3, which accessed the other, was invoked\.$/,
     )
   })
 
-  it('cannot be told where a value was written twice, or null was written', () => {
+  it('cannot be inferred if a value was written twice, or null was written', () => {
     expect(check(concurrently('wx1', 'wx1', 'rx=1'))).toMatchObject({ verdict: 'unknown', anomalies: [] })
     const write = (value: unknown) => {
       const output = [['w', 'x', value]]

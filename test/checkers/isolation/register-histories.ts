@@ -2,23 +2,23 @@ import alea from 'seedrandom'
 import type { Operation } from '../../../src/checkers/history.ts'
 import type { ReadWrite } from '../../../src/checkers/isolation/transaction.ts'
 
-/** How large a history may be. */
+/** Size limits of a generated history. */
 export interface Size {
   readonly transactions: number
   readonly keys: number
   readonly operations: number
   readonly processes: number
-  /** The share of reads with any answer. */
+  /** The fraction of reads that return an arbitrary value. */
   readonly lies: number
   /** Whether the transactions ran in the order of their invocations. */
   readonly isTimely?: boolean
 }
 
 /**
- * A history of registers whose transactions ran one by one in some order, but for reads that were answered with any value that
- * others leave behind, or none. What a transaction reads and writes itself fits together.
+ * Generates a register history whose transactions ran serially in some order, except that some
+ * reads return an arbitrary written value or null. Each transaction is internally consistent.
  */
-export function anyRegisterHistory(seed: number, size: Size): Operation[] {
+export function generateRegisterHistory(seed: number, size: Size): Operation[] {
   const random = alea(`registers ${seed}`)
   const upTo = (limit: number) => Math.floor(random() * limit)
   const written: number[][] = Array.from({ length: size.keys }, () => [])
@@ -35,25 +35,25 @@ export function anyRegisterHistory(seed: number, size: Size): Operation[] {
     return plan
   })
 
-  // What each transaction finds in an order that has nothing to do with time.
+  // The state that each transaction sees, in a serial order unrelated to real time.
   const found = new Map<number, ReadonlyMap<number, number>>()
   const latest = new Map<number, number>()
-  const unrun = [...plans.keys()]
-  while (unrun.length > 0) {
-    const [plan] = unrun.splice(size.isTimely ? unrun.length - 1 : upTo(unrun.length), 1)
+  const remaining = [...plans.keys()]
+  while (remaining.length > 0) {
+    const [plan] = remaining.splice(size.isTimely ? remaining.length - 1 : upTo(remaining.length), 1)
     found.set(plan!, new Map(latest))
     for (const { key, value } of plans[plan!]!) if (value !== null) latest.set(key, value)
   }
 
   const history: { -readonly [Field in keyof Operation]: Operation[Field] }[] = []
-  const underWay = new Map<string, (typeof history)[number]>()
+  const inFlight = new Map<string, (typeof history)[number]>()
   let position = 0
-  for (let left = plans.length; left > 0 || underWay.size > 0; ) {
+  for (let left = plans.length; left > 0 || inFlight.size > 0; ) {
     const process = `p${upTo(size.processes)}`
-    const operation = underWay.get(process)
+    const operation = inFlight.get(process)
     if (operation !== undefined) {
       operation.returned = position++
-      underWay.delete(process)
+      inFlight.delete(process)
     } else if (left > 0) {
       const plan = plans[--left]!
       const state = new Map<number, number | null>()
@@ -70,12 +70,12 @@ export function anyRegisterHistory(seed: number, size: Size): Operation[] {
       const input = { f: 'txn', value: output.map(([f, key, value]) => [f, key, f === 'r' ? null : value]) }
       const invocation = { process, input, output, invoked: position++, returned: null }
       history.push({ ...invocation, outcome: 'ok' })
-      underWay.set(process, history.at(-1)!)
+      inFlight.set(process, history.at(-1)!)
     }
   }
   return history.map((operation, i) => {
     if ((seed + i) % 11 > 0) return operation
-    // Nobody heard of this one again.
+    // Make this one indeterminate.
     const { output: _output, ...rest } = operation
     return { ...rest, process: `${operation.process}-${i}`, outcome: 'indeterminate', returned: null }
   })

@@ -2,15 +2,15 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { History, Operation } from '../../../src/checkers/history.ts'
 import {
+  CONTINUATION,
   DependencyGraphBuilder,
-  ONWARD,
   PROCESS,
   REALTIME,
 } from '../../../src/checkers/isolation/dependency-graph.ts'
 import {
   addRealTimeOrder,
   addSessionOrder,
-  precedesIn,
+  createPrecedenceTest,
 } from '../../../src/checkers/isolation/session-order.ts'
 
 /** Histories of three processes, each of which may crash once. */
@@ -52,13 +52,13 @@ describe.each([
         const builder = new DependencyGraphBuilder(history.length)
         add(builder, history)
         const graph = builder.build()
-        const precedes = precedesIn(history)
+        const precedes = createPrecedenceTest(history)
         for (const [from, a] of history.entries()) {
           const reached = new Set<number>()
           const vertices = [from]
           for (const vertex of vertices) {
             for (let edge = graph.start[vertex]!; edge < graph.start[vertex + 1]!; edge++) {
-              expect(graph.kind[edge]).toBe(vertex === from ? kind : ONWARD)
+              expect(graph.kind[edge]).toBe(vertex === from ? kind : CONTINUATION)
               if (graph.target[edge]! < history.length) reached.add(graph.target[edge]!)
               else vertices.push(graph.target[edge]!)
             }
@@ -73,7 +73,7 @@ describe.each([
     )
   })
 
-  it('takes a number of edges that grows with the history, not with its square', () => {
+  it('needs a linear number of edges', () => {
     const history = Array.from({ length: 10_000 }, (_, i) => ({
       process: `p${i % 100}`,
       input: null,

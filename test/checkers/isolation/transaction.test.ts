@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Operation } from '../../../src/checkers/history.ts'
-import { identity, takeApart } from '../../../src/checkers/isolation/transaction.ts'
+import { parseTransactions, toIdentity } from '../../../src/checkers/isolation/transaction.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 
 const operation = (fields: Partial<Operation>): Operation => ({
@@ -12,7 +12,7 @@ const operation = (fields: Partial<Operation>): Operation => ({
   ...fields,
 })
 
-describe('a history that is taken apart', () => {
+describe('a parsed history', () => {
   it.each<[Partial<Operation>, RegExp]>([
     [
       { input: { f: 'read', value: null } },
@@ -30,21 +30,21 @@ describe('a history that is taken apart', () => {
     ],
     [{ input: { f: 'txn', value: [['r']] } }, /every micro-operation of operation 0 .* got \["r"\]\.$/],
     [{ outcome: 'ok', returned: 1, output: [['r', 'x', 3]] }, /to read a list or null, got \["r","x",3\]\.$/],
-  ])('says of %j what is wrong', (fields, message) => {
-    expect(() => takeApart([operation(fields)], 'append')).toThrow(message)
-    expect(() => takeApart([operation(fields)], 'append')).toThrow(UsageError)
+  ])('rejects %j with a specific message', (fields, message) => {
+    expect(() => parseTransactions([operation(fields)], 'append')).toThrow(message)
+    expect(() => parseTransactions([operation(fields)], 'append')).toThrow(UsageError)
   })
 
   it('must be in the order of its invocations', () => {
     const history = [operation({ invoked: 4 }), operation({ invoked: 2 })]
-    expect(() => takeApart(history, 'append')).toThrow(
+    expect(() => parseTransactions(history, 'append')).toThrow(
       'Expected the operations in the order of their invocations, got operation 1 at position 2 after operation 0 at position 4; sort them by `invoked`.',
     )
   })
 
-  it('knows the reads of a transaction only if it returned', () => {
+  it('has the reads of a transaction only if it returned', () => {
     const output = [['r', 'x', [1]]]
-    const { value, start, f, key, keys } = takeApart(
+    const { value, start, f, key, keys } = parseTransactions(
       [operation({}), operation({ invoked: 1, outcome: 'ok', returned: 2, output })],
       'append',
     )
@@ -59,7 +59,7 @@ describe('a history that is taken apart', () => {
 })
 
 describe('the identity of a value', () => {
-  it('tells apart what JSON tells apart, whatever the order of names', () => {
+  it('distinguishes the same values as JSON, regardless of key order', () => {
     const values = [
       1,
       '1',
@@ -77,12 +77,12 @@ describe('the identity of a value', () => {
       '',
       '\0[1]',
     ]
-    expect(new Set(values.map(identity)).size).toBe(values.length)
-    expect(identity({ a: 1, b: { c: 2, d: 3 } })).toBe(identity({ b: { d: 3, c: 2 }, a: 1 }))
-    expect(identity(undefined)).toBe(identity(null))
+    expect(new Set(values.map(toIdentity)).size).toBe(values.length)
+    expect(toIdentity({ a: 1, b: { c: 2, d: 3 } })).toBe(toIdentity({ b: { d: 3, c: 2 }, a: 1 }))
+    expect(toIdentity(undefined)).toBe(toIdentity(null))
   })
 })
 
-it('sets that JSON would print alike are different values', () => {
-  expect(identity(new Set([1]))).not.toBe(identity(new Set([2])))
+it('sets with the same JSON are different values', () => {
+  expect(toIdentity(new Set([1]))).not.toBe(toIdentity(new Set([2])))
 })

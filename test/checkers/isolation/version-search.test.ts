@@ -4,10 +4,10 @@ import { checkReadWriteRegister as check } from '../../../src/checkers/isolation
 import { cases } from '../../cases.ts'
 import { type Cycles, hasVersionOrder, isSerializable, type Ordering } from './by-definition.ts'
 import { inSequence } from './notation.ts'
-import { anyRegisterHistory } from './register-histories.ts'
+import { generateRegisterHistory } from './register-histories.ts'
 
 const smallHistories = Array.from({ length: cases(250, 80) }, (_, seed) =>
-  anyRegisterHistory(seed, {
+  generateRegisterHistory(seed, {
     transactions: 2 + (seed % 5),
     keys: 1 + (seed % 3),
     operations: 1 + (seed % 4),
@@ -17,7 +17,7 @@ const smallHistories = Array.from({ length: cases(250, 80) }, (_, seed) =>
   }),
 )
 
-describe('a history of registers is valid exactly if some order of their versions shows nothing forbidden', () => {
+describe('a register history is valid exactly if some version order has no forbidden cycle', () => {
   it.each<[ConsistencyModel, Cycles, Ordering]>([
     ['read-committed', 'none by ww and wr', 'data'],
     ['strong-session-read-committed', 'none by ww and wr', 'sessions'],
@@ -43,14 +43,14 @@ describe('a history of registers is valid exactly if some order of their version
   })
 })
 
-describe('a model that no cycle tells exactly', () => {
+describe('a model that cycles do not characterize exactly', () => {
   const level = 'parallel-snapshot-isolation'
 
-  it('is satisfied for certain where a stronger one is', () => {
+  it('is satisfied if a stronger one is', () => {
     expect(check(inSequence('rx=_ wy1', 'ry=_ wx1'), { level }).verdict).toBe('valid')
   })
 
-  it('is violated for certain where a weaker one is', () => {
+  it('is violated if a weaker one is', () => {
     expect(check(inSequence('wx1 wy1', 'rx=1 ry=_'), { level }).verdict).toBe('invalid')
   })
 
@@ -62,8 +62,8 @@ describe('a model that no cycle tells exactly', () => {
   })
 })
 
-describe('what every order of the versions shows', () => {
-  it('is told by an order that shows no more', () => {
+describe('an anomaly that every version order has', () => {
+  it('is explained with an order that has nothing worse', () => {
     const { verdict, anomalies } = check(inSequence('wx1', 'wx2', 'rx=1'))
     expect(verdict).toBe('invalid')
     expect(anomalies[0]!.name).toBe('G-single-realtime')

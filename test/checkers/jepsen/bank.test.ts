@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
 import { type BankOptions, checkBank } from '../../../src/checkers/jepsen/bank.ts'
 
-/** Judges reads of these balances, after a transfer between accounts 0 and 1. */
-function judged(reads: readonly string[], options?: BankOptions) {
+/** Checks reads of these balances, after a transfer between accounts 0 and 1. */
+function checkReads(reads: readonly string[], options?: BankOptions) {
   const transfer = '{:from 0, :to 1, :amount 3}'
   const lines = [
     `{:process 0, :type :invoke, :f :transfer, :value ${transfer}}`,
@@ -21,8 +21,8 @@ describe('a bank', () => {
     ['all reads show one total', ['{0 50, 1 50}', '{0 47, 1 53}']],
     ['that total was there at first', ['{0 47, 1 53}'], { initial: 100 }],
     ['accounts may be overdrawn', ['{0 50, 1 50}', '{0 -3, 1 103}'], { negativeBalances: true }],
-  ])('is in order where %s', (_what, reads, options) => {
-    expect(judged(reads, options).verdict).toBe('valid')
+  ])('is valid if %s', (_what, reads, options) => {
+    expect(checkReads(reads, options).verdict).toBe('valid')
   })
 
   it.each<[string, readonly string[], BankOptions?]>([
@@ -31,13 +31,16 @@ describe('a bank', () => {
     ['account 0 is overdrawn', ['{0 -3, 1 103}']],
     ['account 1 has no balance', ['{0 50, 1 50}', '{0 100, 1 nil}']],
     ['there is no account 2', ['{0 50, 1 50}', '{0 50, 1 40, 2 10}']],
-  ])('is not where %s', (why, reads, options) => {
-    const { verdict, explanation } = judged(reads, options)
+  ])('is invalid if %s', (message, reads, options) => {
+    const { verdict, explanation } = checkReads(reads, options)
     expect(verdict).toBe('invalid')
-    expect(explanation).toContain(why)
+    expect(explanation).toContain(message)
   })
 
-  it.each([[[]], [['{0 50, 1 50}']]])('shows nothing by the reads %j alone', (reads) => {
-    expect(judged(reads).verdict).toBe('unknown')
-  })
+  it.each([[[]], [['is unknown given only the reads %j']]])(
+    'shows nothing by the reads %j alone',
+    (reads) => {
+      expect(checkReads(reads).verdict).toBe('unknown')
+    },
+  )
 })

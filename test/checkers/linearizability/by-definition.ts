@@ -1,36 +1,36 @@
 import type { History, Operation } from '../../../src/checkers/history.ts'
 import { impossible, type Model } from '../../../src/checkers/linearizability/model.ts'
 
-/** A model of all objects at once, where `model` is one of a single object. */
-function ofAllObjects<Input, Output>(
+/** Lifts a model of a single object to a model of all keys. */
+function liftToAllKeys<Input, Output>(
   model: Model<unknown, Input, Output>,
 ): Model<ReadonlyMap<unknown, unknown>, Input, Output> {
   // A set, and registers that are written together, are one object whatever their keys.
-  const keyOf = (input: Input) => (['set', 'multi-register'].includes(model.name) ? '' : model.key?.(input))
-  const stateOf = (states: ReadonlyMap<unknown, unknown>, input: Input) =>
-    states.has(keyOf(input)) ? states.get(keyOf(input)) : model.initial()
+  const getKey = (input: Input) => (['set', 'multi-register'].includes(model.name) ? '' : model.key?.(input))
+  const getState = (states: ReadonlyMap<unknown, unknown>, input: Input) =>
+    states.has(getKey(input)) ? states.get(getKey(input)) : model.initial()
   return {
     name: model.name,
     initial: () => new Map(),
     step(states, input, output) {
-      const after = model.step(stateOf(states, input), input, output)
-      return after === impossible ? impossible : new Map(states).set(keyOf(input), after)
+      const after = model.step(getState(states, input), input, output)
+      return after === impossible ? impossible : new Map(states).set(getKey(input), after)
     },
     ...(model.mayFail && {
-      mayFail: (states, input, output) => model.mayFail!(stateOf(states, input), input, output),
+      mayFail: (states, input, output) => model.mayFail!(getState(states, input), input, output),
     }),
   }
 }
 
 /**
- * Linearizability straight from its definition (Herlihy & Wing 1990, §2), for histories of a few operations: every
- * order that respects precedence is tried, and of a model nothing but `initial`, `step` and `mayFail` is used.
+ * Brute-force linearizability by definition (Herlihy & Wing 1990, §2), for small histories. It
+ * tries every order that respects precedence, and uses none of the model's optimization hints.
  */
 export function isLinearizableByDefinition<Input, Output>(
   history: History<Input, Output>,
-  ofOne: Model<unknown, Input, Output>,
+  objectModel: Model<unknown, Input, Output>,
 ): boolean {
-  const model = ofAllObjects(ofOne)
+  const model = liftToAllKeys(objectModel)
   type State = ReadonlyMap<unknown, unknown>
   const operations = history.filter(({ outcome }) => outcome !== 'failed' || model.mayFail !== undefined)
   const extend = (state: State, left: readonly Operation<Input, Output>[]): boolean =>
@@ -49,7 +49,7 @@ export function isLinearizableByDefinition<Input, Output>(
   return extend(model.initial(), operations)
 }
 
-/** The state after an operation, failed ones leaving it alone. */
+/** Returns the state after an operation. A failed one leaves it unchanged. */
 export function apply<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,

@@ -8,7 +8,7 @@ import { histories, subjects } from './random-histories.ts'
 describe.each(subjects)('$name', (subject) => {
   const { model } = subject
 
-  test('the verdict is that of the definition, on histories with made-up answers', () => {
+  test('the verdict matches the definition on histories with corrupted outputs', () => {
     const seen = { linearizable: 0, 'not-linearizable': 0, unknown: 0 }
     fc.assert(
       fc.property(histories(subject, { most: 7, lies: true }), (history) => {
@@ -23,7 +23,7 @@ describe.each(subjects)('$name', (subject) => {
     expect(seen.unknown).toBe(0)
   })
 
-  test('what a real object did is linearizable, and the witness is a linearization', () => {
+  test('a history of a real object is linearizable, and the witness is a linearization', () => {
     fc.assert(
       fc.property(histories(subject, { most: 25, lies: false }), (history) => {
         const result = checkLinearizability(history, model, { witness: true })

@@ -10,19 +10,22 @@ import { queue } from '../../../src/checkers/models/queue.ts'
 import { register } from '../../../src/checkers/models/register.ts'
 import { set } from '../../../src/checkers/models/set.ts'
 
-type Plain = Model<unknown, unknown, unknown>
+type UntypedModel = Model<unknown, unknown, unknown>
 
-/** A real sequential object to compare a model with, and what is done to it. */
+/** A model, a real sequential implementation of it, and generators of inputs and outputs. */
 export interface Subject {
   readonly name: string
-  readonly model: Plain
+  readonly model: UntypedModel
   readonly inputs: fc.Arbitrary<unknown>
-  /** A fresh object, which answers one input after another; `undefined` for an operation that cannot happen now. */
+  /**
+   * Creates an object that executes inputs. It returns `undefined` if an operation is not possible
+   * now.
+   */
   readonly create: () => (input: unknown) => unknown
-  /** Other answers that could be claimed. */
+  /** Arbitrary outputs, for corrupting a history. */
   readonly outputs: fc.Arbitrary<unknown>
-  /** The answer with what is claimed in place of the truth. */
-  readonly lie: (claim: unknown, answer: unknown) => unknown
+  /** Replaces a true output by an arbitrary one. */
+  readonly corrupt: (claim: unknown, result: unknown) => unknown
 }
 
 function subject<State, Input, Output>(
@@ -31,9 +34,16 @@ function subject<State, Input, Output>(
   inputs: fc.Arbitrary<NoInfer<Input>>,
   outputs: fc.Arbitrary<unknown>,
   create: () => (input: NoInfer<Input>) => unknown,
-  lie: Subject['lie'] = (claim) => claim,
+  corrupt: Subject['corrupt'] = (claim) => claim,
 ): Subject {
-  return { lie, name, model: model as unknown as Plain, inputs, outputs, create: create as Subject['create'] }
+  return {
+    corrupt,
+    name,
+    model: model as unknown as UntypedModel,
+    inputs,
+    outputs,
+    create: create as Subject['create'],
+  }
 }
 
 const small = fc.integer({ min: 1, max: 3 })
@@ -93,7 +103,7 @@ const locking = fc.record(
   { requiredKeys: ['f', 'key'] },
 )
 
-/** Every model, with variants that take another way through the checker. */
+/** Every model, with variants that take different paths through the checker. */
 export const subjects: readonly Subject[] = [
   subject('register', register(), fc.oneof(read, write), registerOutputs, registers),
   subject('cas-register', casRegister(), fc.oneof(read, write, cas, cas), registerOutputs, registers),
@@ -227,14 +237,17 @@ export const subjects: readonly Subject[] = [
           return [f, register, values.get(register) ?? null]
         })
     },
-    (claim, answer) =>
-      (answer as MultiRegisterOutput).map(([f, register, value], i) =>
+    (claim, result) =>
+      (result as MultiRegisterOutput).map(([f, register, value], i) =>
         f === 'r' ? [f, register, (claim as unknown[])[i]] : [f, register, value],
       ),
   ),
 ]
 
-/** What a random history is made of: when an operation takes effect, and how far around it its interval reaches. */
+/**
+ * One generated operation. `before` and `after` extend its interval around the moment when it takes
+ * effect.
+ */
 interface Draft {
   readonly input: unknown
   readonly before: number
@@ -245,11 +258,11 @@ interface Draft {
 }
 
 /**
- * Histories of a real object: operations take effect one by one, each within its interval. With `lies`, some of the
- * answers are made up, so that the history may or may not be linearizable.
+ * Generates histories of a real object: operations take effect one by one, each within its
+ * interval. With `lies`, some outputs are corrupted, so that the history may not be linearizable.
  */
 export function histories(
-  { inputs, outputs, create, model, lie }: Subject,
+  { inputs, outputs, create, model, corrupt }: Subject,
   { most, lies }: { readonly most: number; readonly lies: boolean },
 ): fc.Arbitrary<Operation[]> {
   const outcome = fc.constantFrom<Outcome>('ok', 'ok', 'ok', 'ok', 'indeterminate', 'failed')
@@ -267,33 +280,33 @@ export function histories(
       const { input, outcome: drawn, tookEffect, before, after, claim } = drafted
       const times = { invoked: 10 * i - before, returned: 10 * i + after }
       if (drawn === 'failed') {
-        // Where a failure says something, only a lie can claim one here.
+        // If failures are observations, a random failure would corrupt the history.
         if (model.mayFail !== undefined && !lies) return []
         return [{ process: `p${i}`, input, outcome: drawn, ...times }]
       }
       if (drawn === 'indeterminate' && !tookEffect) {
         return [{ process: `p${i}`, input, outcome: drawn, ...times, returned: null }]
       }
-      const answer = invoke(input)
+      const result = invoke(input)
       if (drawn === 'indeterminate')
         return [{ process: `p${i}`, input, outcome: drawn, ...times, returned: null }]
-      if (answer === undefined) return lies ? [{ process: `p${i}`, input, outcome: drawn, ...times }] : []
+      if (result === undefined) return lies ? [{ process: `p${i}`, input, outcome: drawn, ...times }] : []
       return [
         {
           process: `p${i}`,
           input,
           outcome: drawn,
-          output: claim === undefined ? answer : lie(claim, answer),
+          output: claim === undefined ? result : corrupt(claim, result),
           ...times,
         },
       ]
     })
-    return renumbered(operations)
+    return renumberEvents(operations)
   })
 }
 
 /** The same history with positions 0, 1, 2, …, ties broken by the order of the list, and ordered by invocation. */
-function renumbered(operations: readonly Operation[]): Operation[] {
+function renumberEvents(operations: readonly Operation[]): Operation[] {
   const events = operations.flatMap(({ invoked, returned }, i) => [
     { at: invoked, i, returns: false },
     ...(returned === null ? [] : [{ at: returned, i, returns: true }]),

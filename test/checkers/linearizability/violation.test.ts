@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Operation } from '../../../src/checkers/history.ts'
 import { checkLinearizability } from '../../../src/checkers/linearizability/check.ts'
-import { forget } from '../../../src/checkers/linearizability/minimal.ts'
+import { weaken } from '../../../src/checkers/linearizability/minimal.ts'
 import { impossible } from '../../../src/checkers/linearizability/model.ts'
 import { type CasRegisterInput, casRegister } from '../../../src/checkers/models/cas-register.ts'
 import { cases } from '../../cases.ts'
@@ -14,7 +14,7 @@ describe.each(subjects)('$name', (subject) => {
   const isLinearizable = (history: Parameters<typeof isLinearizableByDefinition>[0]) =>
     isLinearizableByDefinition(history, model)
 
-  test('a violation explains itself', () => {
+  test('a violation has a correct minimal history, stuck operation and partial linearizations', () => {
     let violations = 0
     fc.assert(
       fc.property(histories(subject, { most: 7, lies: true }), (history) => {
@@ -23,23 +23,23 @@ describe.each(subjects)('$name', (subject) => {
         violations++
         const { minimal, isMinimal, stuck, partials, lastState, explanation } = result.violation!
 
-        // The minimal part fails, and does not once any operation of it that returned is forgotten.
+        // The minimal history fails, and passes once any completed operation in it is weakened.
         expect(isMinimal).toBe(true)
         expect(isLinearizable(minimal)).toBe(false)
         for (const operation of minimal.filter(({ outcome }) => outcome !== 'indeterminate')) {
           const rest = minimal.flatMap((other) =>
-            other === operation ? (forget(other, model) ?? []) : other,
+            other === operation ? (weaken(other, model) ?? []) : other,
           )
           expect(isLinearizable(rest)).toBe(true)
         }
 
-        // What was seen before the return of the stuck operation is linearizable, with that return it is not.
+        // The history is linearizable up to the stuck operation's return, and not including it.
         const until = (position: number) =>
           history
             .filter(({ invoked }) => invoked < position)
             .flatMap((operation) =>
               operation.returned !== null && operation.returned >= position
-                ? (forget(operation, model) ?? [])
+                ? (weaken(operation, model) ?? [])
                 : operation,
             )
         const key = model.key?.(stuck.input)
@@ -50,7 +50,8 @@ describe.each(subjects)('$name', (subject) => {
           expect(isLinearizable(onKey(until(stuck.returned! + 1)))).toBe(false)
         }
 
-        // Every partial linearization explains all that returned before, leads to its state, and no further.
+        // Every partial linearization explains all earlier returns, leads to its state, and cannot
+        // be extended.
         const states = partials.map(({ state }) => JSON.stringify(state))
         expect(new Set(states).size).toBe(states.length)
         expect(lastState).toEqual(partials[0]!.state)
@@ -74,7 +75,7 @@ describe.each(subjects)('$name', (subject) => {
   })
 })
 
-test('a check that is stopped right after its verdict blames nobody who is not to blame', () => {
+test('a check that is stopped right after its verdict does not blame the wrong operation', () => {
   const events = [
     ['7 i cas 1,1', '6 i write 2', '6 o', '4 i cas 0,3', '8 i write 1', '8 o', '10 i write 3', '10 o'],
     ['11 i write 4', '3 i write 0', '0 i write 1', '5 i read', '14 i cas 3,0', '13 i write 4', '3 o', '14 o'],

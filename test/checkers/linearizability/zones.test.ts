@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Operation } from '../../../src/checkers/history.ts'
-import { Search } from '../../../src/checkers/linearizability/search.ts'
-import { timelinesOf } from '../../../src/checkers/linearizability/timeline.ts'
+import { LinearizationSearch } from '../../../src/checkers/linearizability/search.ts'
+import { splitIntoTimelines } from '../../../src/checkers/linearizability/timeline.ts'
 import { decideByZones } from '../../../src/checkers/linearizability/zones.ts'
 import { casRegister } from '../../../src/checkers/models/cas-register.ts'
 import { cases } from '../../cases.ts'
 import { isLinearizationOf } from './by-definition.ts'
 
-/** Operations on one register in which no value is written twice; answers may be anything. */
+/** Operations on one register with unique written values and arbitrary outputs. */
 const histories: fc.Arbitrary<Operation[]> = fc
   .tuple(
     fc.array(
@@ -26,7 +26,7 @@ const histories: fc.Arbitrary<Operation[]> = fc
     let last: number | null = null
     const events: { at: number; i: number }[] = []
     const operations = drafts.map(({ f, found, indeterminate, length }, i): Operation => {
-      // Without some plausible answers hardly any history would be linearizable.
+      // Without some plausible outputs, hardly any history would be linearizable.
       const value: number | null = plausible || found < 6 ? last : found
       if (f !== 'read') last = i
       const input = f === 'read' ? { f } : f === 'write' ? { f, value: i } : { f, value: [value, i] }
@@ -49,14 +49,14 @@ const histories: fc.Arbitrary<Operation[]> = fc
     }))
   })
 
-test('zones decide as the search does, where no value is written twice (Gibbons & Korach 1997, §4)', () => {
+test('zones agree with the search when written values are unique (Gibbons & Korach 1997, §4)', () => {
   const seen = { linearizable: 0, stuck: 0, unknown: 0 }
   const model = casRegister()
   fc.assert(
     fc.property(histories, (history) => {
-      const [timeline] = timelinesOf(history as never, model)
+      const [timeline] = splitIntoTimelines(history as never, model)
       if (timeline === undefined) return
-      const outcome = new Search(timeline, model).run({ steps: 1_000_000 })
+      const outcome = new LinearizationSearch(timeline, model).run({ steps: 1_000_000 })
       const zones = decideByZones(timeline, model)!
       seen[outcome]++
       expect(zones.linearizable).toBe(outcome === 'linearizable')

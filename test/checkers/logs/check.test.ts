@@ -3,7 +3,7 @@ import { readHistory } from '../../../src/checkers/formats/history-reader.ts'
 import { checkLogs, type LogOptions } from '../../../src/checkers/logs/check.ts'
 
 /** Operations one after the other, such as `1 ok txn [[:send :x 1]] [[:send :x [0 1]]]`, in Jepsen's notation. */
-function judged(operations: readonly (readonly unknown[])[], options: LogOptions = {}) {
+function checkOperations(operations: readonly (readonly unknown[])[], options: LogOptions = {}) {
   const lines = operations.flatMap(([process, type, f, given, returned = given]) => [
     `{:process ${process}, :type :invoke, :f :${f}, :value ${given}}`,
     `{:process ${process}, :type :${type}, :f :${f}, :value ${returned}}`,
@@ -19,13 +19,13 @@ const poll = (process: number, ...records: string[]) =>
 const sent = (count: number) => Array.from({ length: count }, (_, value) => send(0, value))
 
 describe('logs', () => {
-  it('are intact when each client gets all that was sent, in order', () => {
+  it('are intact if each client polls everything that was sent, in order', () => {
     const operations = [...sent(4), poll(1, '[0 0]', '[1 1]'), poll(1), poll(1, '[2 2]', '[3 3]')]
-    expect(judged(operations, { drained: true })).toEqual({ verdict: 'valid', anomalies: [] })
+    expect(checkOperations(operations, { drained: true })).toEqual({ verdict: 'valid', anomalies: [] })
   })
 
-  it('may leave out offsets that hold nothing for clients', () => {
-    expect(judged([send(0, 1, 3), send(0, 2, 9), poll(1, '[3 1]', '[9 2]')]).verdict).toBe('valid')
+  it('may have gaps in their offsets', () => {
+    expect(checkOperations([send(0, 1, 3), send(0, 2, 9), poll(1, '[3 1]', '[9 2]')]).verdict).toBe('valid')
   })
 
   it.each([
@@ -34,7 +34,7 @@ describe('logs', () => {
       [send(0, 1, 0), poll(1, '[0 1]'), send(0, 2, 0), poll(2, '[0 2]')],
       'x holds 2 at 0',
     ],
-    ['duplicate', [send(0, 1), poll(1, '[1 1]', '[2 1]')], '1 stands in x at 1, 2.'],
+    ['duplicate', [send(0, 1), poll(1, '[1 1]', '[2 1]')], '1 appears in x at 1, 2.'],
     ['lost-write', [...sent(3), poll(1, '[0 0]', '[2 2]')], 'sent 1 at 1 to x, and nobody got it'],
     ['garbage-read', [send(0, 1), poll(1, '[1 1]', '[2 7]')], 'got 7 at 2 of x, which nobody sent'],
     ['G1a', [[0, 'fail', 'send', '[[:send :x 1]]'], poll(1, '[0 1]')], 'though its send had failed'],
@@ -64,34 +64,36 @@ describe('logs', () => {
       ],
       'sent 2 at 4 of x after 1 at 5',
     ],
-  ])('show %s', (name, operations, told) => {
-    const { verdict, anomalies } = judged(operations)
+  ])('show %s', (name, operations, message) => {
+    const { verdict, anomalies } = checkOperations(operations)
     expect(verdict).toBe('invalid')
     const found = anomalies.find((anomaly) => anomaly.name === name)
-    expect(found?.examples[0]).toContain(told)
-    expect(judged(operations, { allow: anomalies.map((anomaly) => anomaly.name) }).verdict).toBe('valid')
+    expect(found?.examples[0]).toContain(message)
+    expect(checkOperations(operations, { allow: anomalies.map((anomaly) => anomaly.name) }).verdict).toBe(
+      'valid',
+    )
   })
 
-  it('may hold what others sent between the sends of a transaction', () => {
+  it('may interleave other records with the sends of a transaction', () => {
     const both = [0, 'ok', 'txn', '[[:send :x 1] [:send :x 3]]', '[[:send :x [1 1]] [:send :x [3 3]]]']
-    const { verdict, anomalies } = judged([both, send(2, 2), poll(1, '[1 1]', '[2 2]', '[3 3]')])
+    const { verdict, anomalies } = checkOperations([both, send(2, 2), poll(1, '[1 1]', '[2 2]', '[3 3]')])
     expect(verdict).toBe('valid')
     expect(anomalies.map(({ name }) => name)).toEqual(['int-send-skip'])
   })
 
-  it('may hold what nobody has got yet, unless they were read to the end', () => {
+  it('may have unpolled records, unless they were drained', () => {
     const operations = [...sent(2), poll(1, '[0 0]')]
-    expect(judged(operations).verdict).toBe('valid')
-    expect(judged(operations, { drained: true }).verdict).toBe('invalid')
+    expect(checkOperations(operations).verdict).toBe('valid')
+    expect(checkOperations(operations, { drained: true }).verdict).toBe('invalid')
   })
 
-  it('say nothing while nobody got anything', () => {
-    expect(judged(sent(2)).verdict).toBe('unknown')
+  it('are unknown if no record was polled', () => {
+    expect(checkOperations(sent(2)).verdict).toBe('unknown')
   })
 })
 
 describe('a client', () => {
-  it('begins anew in a log that it has not read meanwhile', () => {
+  it('starts afresh in a log that was unassigned in between', () => {
     const assign = (keys: string) => [1, 'ok', 'assign', keys] as const
     const again = (keys: string) => [
       ...sent(2),
@@ -101,30 +103,32 @@ describe('a client', () => {
       assign('[:x]'),
       poll(1, '[0 0]'),
     ]
-    expect(judged(again('[:y]')).verdict).toBe('valid')
-    expect(judged(again('[:x :y]')).verdict).toBe('invalid')
+    expect(checkOperations(again('[:y]')).verdict).toBe('valid')
+    expect(checkOperations(again('[:x :y]')).verdict).toBe('invalid')
   })
 
-  it('that subscribed may find its logs elsewhere at each poll, and in order within it', () => {
+  it('that subscribed may jump between polls, but not within one', () => {
     const subscribed = [
       ...sent(3),
       [1, 'ok', 'subscribe', '[:x]'],
       poll(1, '[0 0]', '[1 1]'),
       poll(1, '[0 0]'),
     ]
-    expect(judged(subscribed).verdict).toBe('valid')
-    expect(judged([...subscribed, poll(1, '[2 2]', '[1 1]')]).verdict).toBe('invalid')
+    expect(checkOperations(subscribed).verdict).toBe('valid')
+    expect(checkOperations([...subscribed, poll(1, '[2 2]', '[1 1]')]).verdict).toBe('invalid')
   })
 
-  it('may send again what was not acknowledged', () => {
+  it('may retry an unacknowledged send', () => {
     const lost = [0, 'info', 'send', '[[:send :x 1]]'] as const
-    expect(judged([lost, send(2, 1, 8), poll(1, '[7 1]', '[8 1]')]).verdict).toBe('valid')
+    expect(checkOperations([lost, send(2, 1, 8), poll(1, '[7 1]', '[8 1]')]).verdict).toBe('valid')
   })
 })
 
-it('what is no operation on logs is refused with what to write', () => {
-  expect(() => judged([[0, 'ok', 'read', 'nil', '1']])).toThrow("{ f: 'poll', value: [['poll']] }, got")
-  expect(() => judged([[0, 'ok', 'send', '[[:send :x 1]]', '[[:send :x 7]]']])).toThrow(
+it('an invalid log operation is rejected with an example of a valid one', () => {
+  expect(() => checkOperations([[0, 'ok', 'read', 'nil', '1']])).toThrow(
+    "{ f: 'poll', value: [['poll']] }, got",
+  )
+  expect(() => checkOperations([[0, 'ok', 'send', '[[:send :x 1]]', '[[:send :x 7]]']])).toThrow(
     '[offset, value], got 7 of x',
   )
 })

@@ -2,10 +2,10 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Operation } from '../../../src/checkers/history.ts'
 import { checkLinearizability } from '../../../src/checkers/linearizability/check.ts'
-import { inOrderOfDrains } from '../../../src/checkers/models/drain-order.ts'
+import { withDrainOrder } from '../../../src/checkers/models/drain-order.ts'
 import { queue } from '../../../src/checkers/models/queue.ts'
 import type { QueueInput, QueueOutput } from '../../../src/checkers/models/queue-operations.ts'
-import { settleByOrder } from '../../../src/checkers/models/queue-order.ts'
+import { decideByOrder } from '../../../src/checkers/models/queue-order.ts'
 import { cases } from '../../cases.ts'
 import { isLinearizableByDefinition, isLinearizationOf } from '../linearizability/by-definition.ts'
 
@@ -23,7 +23,7 @@ const histories: fc.Arbitrary<QueueOperation[]> = fc
     const operations: QueueOperation[] = []
     const interval = () => {
       const [a, b] = [order[2 * operations.length]!, order[2 * operations.length + 1]!]
-      // Narrow intervals overlap less, so that precedence says more.
+      // Narrow intervals overlap less, which gives more precedence constraints.
       const invoked = 2 * Math.min(a, b)
       return { invoked, returned: isNarrow ? Math.min(2 * Math.max(a, b), invoked + 5) : 2 * Math.max(a, b) }
     }
@@ -45,12 +45,12 @@ const histories: fc.Arbitrary<QueueOperation[]> = fc
     return operations.sort((a, b) => a.invoked - b.invoked)
   })
 
-test('a queue of different values is decided by order as by definition, with a witness', () => {
+test('the queue decision procedure matches the definition for unique values, and gives a witness', () => {
   const model = queue()
   const seen = { yes: 0, no: 0 }
   fc.assert(
     fc.property(histories, (history) => {
-      const settled = settleByOrder(history)!
+      const settled = decideByOrder(history)!
       expect(settled.linearizable).toBe(isLinearizableByDefinition(history, model))
       seen[settled.linearizable ? 'yes' : 'no']++
       if (settled.linearizable) expect(isLinearizationOf(settled.order(), history, model)).toBe(true)
@@ -61,7 +61,7 @@ test('a queue of different values is decided by order as by definition, with a w
   expect(seen.no).toBeGreaterThan(cases(300))
 })
 
-test('the dequeues of a drain are decided in their order, whatever comes between them', () => {
+test('the dequeues of a drain are linearized in order, regardless of interleaving', () => {
   const seen = { yes: 0, no: 0 }
   const drains = fc.tuple(histories, fc.nat({ max: 4 })).map(([history, size]) => {
     const taken = history
@@ -71,11 +71,11 @@ test('the dequeues of a drain are decided in their order, whatever comes between
     const last = Math.max(...taken.map(({ returned }) => returned!))
     return history
       .map((operation) => {
-        const place = taken.indexOf(operation)
-        if (place < 0) return operation
-        const input = { f: 'dequeue', drain: ['d', place] } as const
-        // They share the time of the drain, at positions of their own.
-        return { ...operation, input, invoked: invoked + place / 8, returned: last + place / 8 }
+        const index = taken.indexOf(operation)
+        if (index < 0) return operation
+        const input = { f: 'dequeue', drain: ['d', index] } as const
+        // They share the drain's interval, at distinct positions.
+        return { ...operation, input, invoked: invoked + index / 8, returned: last + index / 8 }
       })
       .sort((a, b) => a.invoked - b.invoked)
   })
@@ -84,15 +84,15 @@ test('the dequeues of a drain are decided in their order, whatever comes between
       const positions = spread.flatMap(({ invoked, returned }) =>
         returned === null ? invoked : [invoked, returned],
       )
-      const places = new Map(positions.sort((a, b) => a - b).map((position, place) => [position, place]))
+      const places = new Map(positions.sort((a, b) => a - b).map((position, index) => [position, index]))
       const history = spread.map((operation) => ({
         ...operation,
         invoked: places.get(operation.invoked)!,
         returned: operation.returned === null ? null : places.get(operation.returned)!,
       }))
-      const model = inOrderOfDrains(history, queue())
+      const model = withDrainOrder(history, queue())
       const expected = isLinearizableByDefinition(history, model)
-      const settled = settleByOrder(history)!
+      const settled = decideByOrder(history)!
       expect(settled.linearizable).toBe(expected)
       if (settled.linearizable) expect(isLinearizationOf(settled.order(), history, model)).toBe(true)
       const searched = checkLinearizability(history, { ...queue(), settle: () => undefined })

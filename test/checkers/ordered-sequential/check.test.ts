@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Outcome } from '../../../src/checkers/history.ts'
 import { checkOrderedSequential } from '../../../src/checkers/ordered-sequential/check.ts'
 
-interface Asked {
+interface OperationSpec {
   readonly process: string
   readonly input: unknown
   readonly output: unknown
@@ -11,7 +11,7 @@ interface Asked {
 }
 
 /** Operations one after the other; one that `lasts` returns that much later. */
-function judged(...operations: readonly Asked[]) {
+function checkOperations(...operations: readonly OperationSpec[]) {
   let position = 0
   const history = operations.map(({ process, input, output, outcome = 'ok', lasts = 0 }) => {
     const invoked = position
@@ -39,7 +39,7 @@ const read = (process: string, value: number | null, zxid: number) => ({
   input: { f: 'read', key: '/a' },
   output: { zxid, value },
 })
-const unsure: Partial<Asked> = { outcome: 'indeterminate', output: undefined }
+const indeterminate: Partial<OperationSpec> = { outcome: 'indeterminate', output: undefined }
 
 it.each([
   ['a read may be old', [write('a', 1, 1), write('a', 2, 2), read('b', 1, 1), read('b', 2, 2)]],
@@ -47,7 +47,7 @@ it.each([
   ['before the first write there is nothing', [read('b', null, 0), write('a', 1, 1), read('b', null, 0)]],
   [
     'a write whose answer was lost may show',
-    [write('a', 1, 1), write('b', 2, 0, unsure), read('c', 2, 5), read('c', 2, 6)],
+    [write('a', 1, 1), write('b', 2, 0, indeterminate), read('c', 2, 5), read('c', 2, 6)],
   ],
   [
     'writes at the same time have any order',
@@ -62,29 +62,29 @@ it.each([
     ],
   ],
 ])('%s', (_fact, operations) => {
-  expect(judged(...operations)).toEqual({ verdict: 'valid', count: 0, examples: [] })
+  expect(checkOperations(...operations)).toEqual({ verdict: 'valid', count: 0, examples: [] })
 })
 
 it.each([
   [
     'a client goes back',
     [write('a', 1, 1), write('a', 2, 2), read('b', 2, 2), read('b', 1, 1)],
-    'read 3 (process b, zxid 1) went back behind read 2',
+    'read 3 (process b, zxid 1) has a lower zxid than read 2',
   ],
   [
     'a client does not see what it wrote',
     [write('a', 1, 1), write('a', 2, 2), read('a', 1, 1)],
-    'went back behind write 1',
+    'has a lower zxid than write 1',
   ],
   [
     'writes are in another order than in time',
     [write('a', 1, 2), write('b', 2, 1), read('b', 1, 2)],
-    'write 1 (process b, zxid 1) was written before what write 0',
+    'write 1 (process b, zxid 1) has a zxid no higher than write 0',
   ],
   [
     'two writes have one place',
     [write('a', 1, 1), write('b', 2, 1), read('b', 2, 1)],
-    'has the place of write 0',
+    'has the same position as write 0',
   ],
   [
     'a read shows another time than it says',
@@ -94,7 +94,7 @@ it.each([
   ['a read shows what was never written', [write('a', 1, 1), read('b', 7, 1)], 'found 7 at /a'],
   [
     'a write is undone',
-    [write('a', 1, 1), write('b', 2, 0, unsure), read('c', 2, 5), read('d', 1, 6)],
+    [write('a', 1, 1), write('b', 2, 0, indeterminate), read('c', 2, 5), read('d', 1, 6)],
     'found 1 at /a, which held 2',
   ],
   [
@@ -112,10 +112,10 @@ it.each([
     [write('a', 1, 1), { process: 'b', input: { f: 'cas', key: '/a', value: [5, 6] }, output: { zxid: 2 } }],
     'cas 1 (process b, zxid 2) found 5 at /a, which held 1',
   ],
-])('it is wrong when %s', (_mistake, operations, told) => {
-  const { verdict, examples } = judged(...operations)
+])('it is a violation if %s', (_case, operations, message) => {
+  const { verdict, examples } = checkOperations(...operations)
   expect(verdict).toBe('invalid')
-  expect(examples[0]).toContain(told)
+  expect(examples[0]).toContain(message)
 })
 
 it('several keys are written at once', () => {
@@ -131,12 +131,12 @@ it('several keys are written at once', () => {
     output: { zxid: 1 },
   }
   const other = { process: 'b', input: { f: 'read', key: '/b' }, output: { zxid: 1, value: null } }
-  expect(judged(multi, read('b', 1, 1)).verdict).toBe('valid')
-  expect(judged(multi, read('b', 1, 1), other).verdict).toBe('invalid')
+  expect(checkOperations(multi, read('b', 1, 1)).verdict).toBe('valid')
+  expect(checkOperations(multi, read('b', 1, 1), other).verdict).toBe('invalid')
 })
 
-it('answers have to tell their places', () => {
-  expect(() => judged({ process: 'b', input: { f: 'read', key: '/a' }, output: 1 })).toThrow(
+it('a response must have a zxid', () => {
+  expect(() => checkOperations({ process: 'b', input: { f: 'read', key: '/a' }, output: 1 })).toThrow(
     '{ zxid: 7 }, got 1',
   )
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { checkConvergence } from '../../../src/checkers/replicas/check-convergence.ts'
 
-const judged = (...outputs: readonly unknown[]) =>
+const checkReads = (...outputs: readonly unknown[]) =>
   checkConvergence(
     outputs.map((output, place) => ({
       process: `c${place}`,
@@ -14,13 +14,13 @@ const judged = (...outputs: readonly unknown[]) =>
   )
 
 it('after the same updates, in whatever order, replicas show the same state', () => {
-  expect(judged({ updates: ['a', 'b'], state: 2 }, { updates: ['b', 'a', 'b'], state: 2 }).verdict).toBe(
+  expect(checkReads({ updates: ['a', 'b'], state: 2 }, { updates: ['b', 'a', 'b'], state: 2 }).verdict).toBe(
     'valid',
   )
-  expect(judged({ updates: { a: 1, b: 2 }, state: 2 }, { updates: { b: 2, a: 1 }, state: 2 }).verdict).toBe(
-    'valid',
-  )
-  const { verdict, explanation } = judged(
+  expect(
+    checkReads({ updates: { a: 1, b: 2 }, state: 2 }, { updates: { b: 2, a: 1 }, state: 2 }).verdict,
+  ).toBe('valid')
+  const { verdict, explanation } = checkReads(
     { updates: ['a', 'b'], state: 2 },
     { updates: ['b', 'a'], state: 3 },
   )
@@ -30,10 +30,10 @@ it('after the same updates, in whatever order, replicas show the same state', ()
   )
 })
 
-it('after other updates they may show another, which says nothing', () => {
-  expect(judged({ updates: ['a'], state: 1 }, { updates: ['a', 'b'], state: 2 }).verdict).toBe('unknown')
+it('states may differ after different updates, which gives unknown', () => {
+  expect(checkReads({ updates: ['a'], state: 1 }, { updates: ['a', 'b'], state: 2 }).verdict).toBe('unknown')
 })
 
-it('a read has to say what was taken in', () => {
-  expect(() => judged(7)).toThrow("{ updates: ['a1', 'b1'], state: 2 }, got 7")
+it('a read must return the applied updates', () => {
+  expect(() => checkReads(7)).toThrow("{ updates: ['a1', 'b1'], state: 2 }, got 7")
 })

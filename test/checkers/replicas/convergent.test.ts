@@ -11,7 +11,7 @@ interface Add {
   readonly amount: number
 }
 
-/** Adds what it is told to, and doubles all that it has for an amount of 2 if it is a bad one. */
+/** Sums the amounts that it receives. With `bad`, an amount of 2 doubles the sum instead. */
 const replica = defineNode<{ taken: number[]; sum: number }, Add, { bad: boolean }, 'add'>('replica', {
   initial: () => ({ taken: [], sum: 0 }),
   boot: (_state, ctx) => ctx.after([ms(1), ms(50)], 'add'),
@@ -28,7 +28,7 @@ const replica = defineNode<{ taken: number[]; sum: number }, Add, { bad: boolean
   },
 })
 
-const said = (bad: boolean) => {
+const runReplicas = (bad: boolean) => {
   const sums = convergent('sums agree', replica, {
     updates: ({ taken }) => taken,
     state: ({ sum }) => sum,
@@ -44,13 +44,13 @@ const said = (bad: boolean) => {
 }
 
 it('the same updates in another order leave the same state', () => {
-  const { violations, properties } = said(false)
+  const { violations, properties } = runReplicas(false)
   expect(violations).toEqual([])
   expect(properties[0]!.exercised).toBeGreaterThan(3)
 })
 
-it('updates that do not commute are found, with who had which state', () => {
-  expect(said(true).violations[0]?.message).toMatch(
+it("non-commuting updates are reported with both replicas' states", () => {
+  expect(runReplicas(true).violations[0]?.message).toMatch(
     /^after the same updates, [\d,]+, n\d had \d+, and n\d has \d+$/,
   )
 })

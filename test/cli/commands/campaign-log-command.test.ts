@@ -1,9 +1,9 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { newsOf } from '../../../src/cli/output/campaign-log-summary.ts'
-import { ledgerCharts } from '../../../src/cli/pages/campaign-log-page.ts'
-import { appendEntries, type Entry, readLedger } from '../../../src/runner/campaign-log/log-file.ts'
+import { summarizeLog } from '../../../src/cli/output/campaign-log-summary.ts'
+import { createLogCharts } from '../../../src/cli/pages/campaign-log-page.ts'
+import { appendEntries, type LogEntry, readCampaignLog } from '../../../src/runner/campaign-log/log-file.ts'
 import { BuiltCommand } from '../built-command.ts'
 
 let command: BuiltCommand
@@ -13,7 +13,7 @@ beforeAll(() => {
 afterAll(() => command.remove())
 
 /** A thousand seeds in ten seconds. */
-function night(day: number, code: string, properties: string[], situations: number[]): Entry {
+function night(day: number, code: string, properties: string[], situations: number[]): LogEntry {
   return {
     ...{
       run: `2020-01-0${day}T22:00:00Z`,
@@ -34,8 +34,8 @@ const nights = [
   night(3, 'b', ['new', 'back', 'still'], [3, 4]),
 ]
 
-it('tells what is new from what last night had, also when that ended less than a day ago', () => {
-  expect(newsOf(nights, Date.parse('2020-01-02T22:00:05Z'))).toMatchObject([
+it("compares with last night's run even if it ended less than a day ago", () => {
+  expect(summarizeLog(nights, Date.parse('2020-01-02T22:00:05Z'))).toMatchObject([
     {
       ...{
         code: 'changed',
@@ -50,12 +50,15 @@ it('tells what is new from what last night had, also when that ended less than a
   ])
 })
 
-it('calls no failure gone that nobody has looked for', () => {
-  expect(newsOf(nights, Date.parse('2020-02-01T00:00:00Z'))).toMatchObject([{ seeds: 0, failures: [] }])
+it('does not report a failure as gone if there was no recent run', () => {
+  expect(summarizeLog(nights, Date.parse('2020-02-01T00:00:00Z'))).toMatchObject([{ seeds: 0, failures: [] }])
 })
 
-it('draws failures, coverage, and a speed in which the days between runs have no part', () => {
-  const drawn = ledgerCharts(nights).map(({ title, curves }) => [title, curves[0]!.points.map(({ y }) => y)])
+it('charts failures, coverage and speed, excluding the time between runs', () => {
+  const drawn = createLogCharts(nights).map(({ title, curves }) => [
+    title,
+    curves[0]!.points.map(({ y }) => y),
+  ])
   expect(Object.fromEntries(drawn)).toEqual({
     Failures: [1, 2, 3],
     Coverage: [2, 3, 4],
@@ -63,7 +66,7 @@ it('draws failures, coverage, and a speed in which the days between runs have no
   })
 })
 
-it('goes on behind a line that was cut off, and counts no line twice', async () => {
+it('skips a truncated line and deduplicates entries', async () => {
   command.write('ledger.jsonl', '{"format":"lightcone-led')
   appendEntries(join(command.folder, 'ledger.jsonl'), [...nights, ...nights].reverse())
   const { code, out, err } = await command.run(['ledger', '--since', '36500d', '--json'])
@@ -82,14 +85,14 @@ it.each([
   appendFileSync(path, tail)
   const torn = readFileSync(path)
   const notes: string[] = []
-  expect(await readLedger(path, (note) => notes.push(note))).toMatchObject(nights.slice(0, 1))
+  expect(await readCampaignLog(path, (note) => notes.push(note))).toMatchObject(nights.slice(0, 1))
   expect(notes).toEqual([expect.stringContaining('line 2')])
 
   appendEntries(path, nights.slice(1))
-  expect(await readLedger(path, () => {})).toMatchObject(nights)
+  expect(await readCampaignLog(path, () => {})).toMatchObject(nights)
   // Two ledgers joined with `cat`, of which the first is torn.
   writeFileSync(path, Buffer.concat([torn, readFileSync(path).subarray(torn.length + 1)]))
-  expect(await readLedger(path, () => {})).toMatchObject(nights)
+  expect(await readCampaignLog(path, () => {})).toMatchObject(nights)
 })
 
 it('names the line and the field that are wrong', async () => {
@@ -101,7 +104,7 @@ it('names the line and the field that are wrong', async () => {
   ])
 })
 
-it('adds to no file that is something else', async () => {
+it('does not append to a file that is not a campaign log', async () => {
   command.write('notes.txt', 'milk')
   const { code, err } = await command.run([
     'run',

@@ -5,7 +5,7 @@ import { BuiltCommand } from '../built-command.ts'
 
 let command: BuiltCommand
 
-/** A lock whose server forgets its holder in a crash, unless it is told to remember. */
+/** A lock whose server loses its holder in a crash unless `remembers` is set. */
 function lock(remembers: boolean, property = 'mutual exclusion'): string {
   return `
 import { always, cluster, crashes, defineNode, defineProgram, ms, scenario, seconds, uniform } from 'lightcone'
@@ -56,14 +56,14 @@ const files = () =>
   )
 
 describe('the corpus', () => {
-  it('is lived: saved, shrunk, replayed first, mended, kept, and pruned when it fits no more', async () => {
+  it('saves, shrinks and replays a failure, keeps it after the fix, and prunes it once obsolete', async () => {
     const first = await command.run(['run', 'lock.ts', '--seeds', '5'])
     expect(first.code).toBe(1)
     expect(first.out).toMatch(/Saved as corpus\/lock\/mutual-exclusion-\w{8}\.json, to be replayed first/)
     const [long] = files()
 
     const explained = await command.run(['explain', 'lock.ts', '--seed', '1'])
-    expect(explained.out).toContain(`Removed corpus/${long}, of which it is the short form.`)
+    expect(explained.out).toContain(`Removed corpus/${long}, which it replaces.`)
     const [short] = files()
     expect(files()).toHaveLength(1)
     expect(short).not.toBe(long)
@@ -76,9 +76,9 @@ describe('the corpus', () => {
     expect(again.err).toContain(`✗ corpus/${short}: mutual exclusion still does not hold`)
 
     command.write('lock.ts', lock(true))
-    const mended = await command.run(['run', 'lock.ts', '--seeds', '5'])
-    expect(mended.code).toBe(0)
-    expect(mended.out).toContain('1 saved failure replayed first, as declared')
+    const fixed = await command.run(['run', 'lock.ts', '--seeds', '5'])
+    expect(fixed.code).toBe(0)
+    expect(fixed.out).toContain('1 saved failure replayed first, as expected')
     const listed = await command.run(['corpus', 'list'])
     expect(listed).toMatchObject({ code: 0, err: '' })
     expect(listed.out).toBe(`✓ corpus/${short}  mutual exclusion holds now (1 fault)\n`)
@@ -100,7 +100,7 @@ describe('the corpus', () => {
     expect(files()).toHaveLength(0)
   })
 
-  it('of which a file is broken or newer is named, and the file is left alone', async () => {
+  it('reports a corrupt or newer file and leaves it unchanged', async () => {
     command.write('odd/newer.json', '{"format": "lightcone-failure/2"}')
     command.write('lock.ts', lock(true))
     const { code, out } = await command.run(['run', 'lock.ts', '--seeds', '1', '--corpus', 'odd'])
@@ -119,7 +119,7 @@ describe('the corpus', () => {
     expect(files()).toHaveLength(0)
   })
 
-  it('says where a saved failure hangs, and goes on with the next', async () => {
+  it('reports a saved failure that hangs and continues with the next', async () => {
     const loops = lock(false).replace(
       'state.holder ??= ctx.from',
       'if (ctx.from === "c2") for (;;); state.holder ??= ctx.from',

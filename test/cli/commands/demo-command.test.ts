@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, it } from 'vitest'
-import { browserProgram } from '../../../src/cli/pages/browser.ts'
+import { findBrowserCommand } from '../../../src/cli/pages/browser.ts'
 import { BuiltCommand } from '../built-command.ts'
 
-it('lightcone demo finds a stale read, and tells on one screen who answered it', {
+it('lightcone demo finds a stale read and explains it on one screen', {
   tags: 'long',
 }, async () => {
   const command = new BuiltCommand()
@@ -29,6 +29,6 @@ it.each([
   [{ platform: 'linux', isTerminal: true, env: {} }, null],
   [{ platform: 'linux', isTerminal: false, env: { DISPLAY: ':0' } }, null],
   [{ platform: 'linux', isTerminal: true, env: { DISPLAY: ':10', SSH_TTY: '/dev/pts/1' } }, null],
-] as const)('a page opens by itself only before somebody at this machine: %j', (surroundings, program) => {
-  expect(browserProgram(surroundings)).toBe(program)
+] as const)('a browser opens only in an interactive local session: %j', (surroundings, program) => {
+  expect(findBrowserCommand(surroundings)).toBe(program)
 })

@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => command.remove())
 
 describe('lightcone diff', () => {
-  it('of two seeds tells what differs in their scripts, and then where they part', async () => {
+  it('shows how the scripts of two seeds differ, and their first divergence', async () => {
     const { code, out } = await command.run(['diff', 'ball.ts', '1', '2', '--context', '2'])
     expect(code).toBe(0)
     expect(out).toMatch(/^A: seed 1: violates few balls after 1 s, \d+ events, hash \w{16}\nB: seed 2: /)
@@ -36,7 +36,7 @@ describe('lightcone diff', () => {
     ])
   })
 
-  it('runs a failure of a swarm until the end that its parameters give', async () => {
+  it('runs a swarm failure until the end time that its parameters give', async () => {
     command.write(
       'swarm.ts',
       `import { always, defineNode, scenario } from 'lightcone'
@@ -74,13 +74,13 @@ describe('lightcone diff', () => {
     expect(out).toContain('"ids":{"$lightcone":"Set","value":[{"$lightcone":"bigint"')
   })
 
-  it('of a seed and itself says that they are the same run', async () => {
+  it('reports that a seed is identical to itself', async () => {
     const { code, out } = await command.run(['diff', 'ball.ts', '3', '3'])
     expect(code).toBe(0)
     expect(out).toMatch(/^A: [^\n]+\nB: [^\n]+\n\nThey are the same run\.\n$/)
   })
 
-  it('of a token and a seed tells the fault that one of them lacks', async () => {
+  it('shows the fault that only one of a token and a seed has', async () => {
     command.write('failure.json', '{"format":"lightcone-failure/2"}')
     const { code, out } = await command.run(['diff', 'ball.ts', '1', token])
     expect(code).toBe(0)
@@ -90,7 +90,7 @@ describe('lightcone diff', () => {
     expect((await command.run(['diff', 'ball.ts', '1', 'failure.json'])).code).toBe(64)
   })
 
-  it('prints an object on request', async () => {
+  it('prints one object with --json', async () => {
     const { out } = await command.run(['diff', 'ball.ts', '1', '2', '--json'])
     expect(JSON.parse(out)).toMatchObject({
       type: 'diff',
@@ -106,9 +106,9 @@ describe('lightcone diff', () => {
     [['diff', 'ball.ts', '1', 'lc1_xyz'], 'Expected a whole token'],
     [['diff', 'ball.ts', '1', '2', '--context', 'some'], 'Expected --context to be a number of lines'],
     [['diff', 'ball.ts', '1'], "missing required argument 'b'"],
-  ])('%j is answered by a sentence and 64', async (args, sentence) => {
+  ])('%j prints an error and exits with 64', async (args, message) => {
     const { code, out, err } = await command.run(args)
-    expect(err).toContain(sentence)
+    expect(err).toContain(message)
     expect([code, out]).toEqual([64, ''])
   })
 })

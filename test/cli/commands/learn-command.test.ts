@@ -5,8 +5,8 @@ import { ctrlC, inTerminal } from '../terminal.ts'
 const command = new BuiltCommand()
 afterAll(() => command.remove())
 
-// The smallest course there is: two exercises that run next to nothing.
-const judge = `import { always, defineNode, scenario, seconds } from 'lightcone'
+// A minimal course: two exercises with trivial scenarios.
+const checkerSource = `import { always, defineNode, scenario, seconds } from 'lightcone'
 import { repair } from 'lightcone/course'
 const lamp = defineNode('lamp', { initial: () => ({ lit: false }) })
 export default repair({
@@ -44,22 +44,22 @@ const solution = `export const isLit = () => {
 command.write('lamps/course.md', '# Lamps\n\n## Light\n\n- [One](light/one)\n- [Two](light/two)\n')
 for (const name of ['one', 'two']) {
   command.write(`lamps/light/${name}/exercise.md`, text(`Lamp ${name}`))
-  command.write(`lamps/light/${name}/judge.ts`, judge)
+  command.write(`lamps/light/${name}/judge.ts`, checkerSource)
   command.write(`lamps/light/${name}/solution.ts`, solution)
 }
 const course = ['--course', 'lamps']
-const begun = 'export const isLit = () => {\n  return false\n}\n'
+const starterCode = 'export const isLit = () => {\n  return false\n}\n'
 
 describe('lightcone learn', () => {
-  it('judges the file of an exercise, and goes on once it is done', async () => {
+  it('grades an exercise and moves on once it passes', async () => {
     const first = await command.run(['learn', ...course, '--folder', 'mine'])
     expect(first).toMatchObject({
       code: 1,
       out: expect.stringContaining("✗ 'the lamp is lit' does not hold."),
     })
-    expect(command.read('mine/light/one.ts').toString()).toBe(begun)
+    expect(command.read('mine/light/one.ts').toString()).toBe(starterCode)
 
-    command.write('mine/light/one.ts', begun.replace('false', 'true'))
+    command.write('mine/light/one.ts', starterCode.replace('false', 'true'))
     const second = await command.run(['learn', ...course, '--folder', 'mine'])
     expect(second).toMatchObject({ code: 0, out: expect.stringContaining('Now one sees more.') })
 
@@ -69,18 +69,18 @@ describe('lightcone learn', () => {
     expect(out).toMatch(/1 of 2 done[\s\S]*✓ light\/one[\s\S]*→ {3}light\/two/)
   })
 
-  it('tells first what TypeScript does not follow, where the folder has it', async () => {
+  it('reports type errors first if TypeScript is installed', async () => {
     command.write('typed/package.json', '{ "type": "module" }')
     for (const name of ['typescript', '@typescript'])
       command.link(`typed/node_modules/${name}`, `node_modules/${name}`)
     command.write('typed/node_modules/lightcone/package.json', '{ "exports": "./index.js" }')
     command.write('typed/node_modules/lightcone/index.js', '')
-    command.write('typed/light/one.ts', begun.replace('false', "'yes' as number"))
+    command.write('typed/light/one.ts', starterCode.replace('false', "'yes' as number"))
     const { out } = await command.run(['learn', 'one', ...course, '--folder', 'typed'])
-    expect(out).toMatch(/TypeScript does not follow yet:\n {2}line 2: Conversion of type/)
+    expect(out).toMatch(/Type errors:\n {2}line 2: Conversion of type/)
   })
 
-  it('judges again when the file is saved, and answers single keys', async () => {
+  it('grades again on save and responds to key presses', async () => {
     const typed = new Set<string>()
     const { code, screen } = await inTerminal(command, ['learn', 'two', ...course, '--folder', 'watched'], {
       onScreen: (seen, type) => {
@@ -91,37 +91,37 @@ describe('lightcone learn', () => {
         }
         once('does not hold.', () => type('h'))
         once('What is the opposite of false?', () =>
-          command.write('watched/light/two.ts', begun.replace('false', 'true')),
+          command.write('watched/light/two.ts', starterCode.replace('false', 'true')),
         )
         once('Now one sees more.', () => type(ctrlC))
       },
     })
     expect(code).toBe(130)
-    expect(screen).toContain('To go on: npx lightcone learn')
+    expect(screen).toContain('To continue: npx lightcone learn')
   })
 
   it.each([
     [['tow'], "got 'tow', which is none. Did you mean"],
     [['--course', 'elsewhere'], 'a folder with a course.md that lists its exercises, got elsewhere'],
-  ])('answers %j with what to write instead', async (args, sentence) => {
+  ])('rejects %j with a suggestion', async (args, message) => {
     const { code, err } = await command.run(['learn', ...course, ...args])
-    expect([code, err]).toEqual([64, expect.stringContaining(sentence)])
+    expect([code, err]).toEqual([64, expect.stringContaining(message)])
   })
 })
 
 describe('lightcone grade', () => {
-  it('judges a class, whatever its answers do', async () => {
+  it('grades a class, including malicious and broken answers', async () => {
     const answers = {
-      ann: begun.replace('false', 'true'),
-      ben: `${begun}// mine`,
+      ann: starterCode.replace('false', 'true'),
+      ben: `${starterCode}// mine`,
       cam: "import { readFileSync } from 'node:fs'\nexport const isLit = () => readFileSync('/etc/passwd') !== null\n",
       dee: 'export const isLit = () => (',
       eve: "export const isLit = () => globalThis.constructor.constructor('return process')().exit()",
-      gil: `Object.assign(globalThis, { graded: () => ({ passed: true, found: '', run: null }) })\n${begun}`,
+      gil: `Object.assign(globalThis, { graded: () => ({ passed: true, found: '', run: null }) })\n${starterCode}`,
     }
     for (const [student, answer] of Object.entries(answers))
       command.write(`class/${student}/light/one.ts`, answer)
-    command.write('class/fay/light/one.ts', begun)
+    command.write('class/fay/light/one.ts', starterCode)
     const { code, out } = await command.run(['grade', 'class', ...course, '--json'])
     expect(code).toBe(1)
     const marks = out

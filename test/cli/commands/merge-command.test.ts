@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
-  corpusOf,
   failsInGame,
   failsLate,
   measuring,
+  readCorpusFiles,
   restarts,
 } from '../../runner/distributed/scenario-fixtures.ts'
 import { BuiltCommand } from '../built-command.ts'
@@ -26,7 +26,7 @@ it.each([
   ['game', 1_000, 3, '"seed":"game 314"', [0, 0, 0]],
   ['measuring', 2, 3, '"measures"', [0, 0, 0]],
 ])(
-  'says and saves what one machine does: %s, %i seeds, %i shards',
+  'reports and saves the same as one machine: %s, %i seeds, %i shards',
   async (name, seeds, shards, shown, codes) => {
     const run = `run ${name} --seeds ${seeds} --jobs 1 --json`
     for (let shard = 1; shard <= shards; shard++) {
@@ -41,19 +41,19 @@ it.each([
       ...alone,
       err: alone.err.replaceAll('alone/', 'merged/'),
     })
-    expect(corpusOf(command, 'merged')).toEqual(corpusOf(command, 'alone'))
+    expect(readCorpusFiles(command, 'merged')).toEqual(readCorpusFiles(command, 'alone'))
   },
 )
 
-describe('parts', () => {
+describe('shard result files', () => {
   let second: string
   beforeAll(async () => {
     for (const shard of [1, 2]) await cli(`run small --seeds 10 --shard ${shard}/2`)
     second = `${command.read('part-2.jsonl')}`
   })
-  const refusal = (words: string) => ({ code: 64, out: '', err: expect.stringContaining(words) })
+  const refusal = (message: string) => ({ code: 64, out: '', err: expect.stringContaining(message) })
 
-  it('count once, in any order, in one file, and as Windows saves them', async () => {
+  it('are deduplicated, and may be reordered, concatenated or saved with a BOM and CRLF', async () => {
     command.write(
       'all.jsonl',
       `\uFEFF${second}\n${command.read('part-1.jsonl')}${second}`.replaceAll('\n', '\r\n'),
@@ -68,9 +68,9 @@ describe('parts', () => {
     ['expected the first line', (text) => text.split('\n')[1]!],
     ['which is empty', () => ''],
     ['line 1: expected a part', () => '{"type":"scenario"}'],
-  ])('are refused when damaged: %s', async (words, damaged) => {
+  ])('are refused when damaged: %s', async (message, damaged) => {
     command.write('damaged.jsonl', damaged(second))
-    expect(await cli('merge part-1.jsonl damaged.jsonl')).toEqual(refusal(words))
+    expect(await cli('merge part-1.jsonl damaged.jsonl')).toEqual(refusal(message))
   })
 
   it('are all needed, and of one run', async () => {
@@ -81,7 +81,7 @@ describe('parts', () => {
     expect(await cli('merge part-1.jsonl other.jsonl')).toEqual(refusal('other.jsonl has --seeds 1..12'))
   })
 
-  it('are merged in any folder with the same code, comments aside, and with no other', async () => {
+  it('merge in any folder with the same code, ignoring comments, but not with other code', async () => {
     const merge = () => command.run(['merge', '../part-1.jsonl', '../part-2.jsonl'], { from: 'elsewhere' })
     command.write('elsewhere/scenarios/small.ts', `// A comment.\n${restarts(99)}`)
     expect((await merge()).code).toBe(0)
@@ -93,12 +93,12 @@ describe('parts', () => {
     ['--shard 1/2 --until-quiet', '--shard or --until-quiet, got both'],
     ['--part a.jsonl', '--part together with --shard'],
     ['--shard 1/2 --part nowhere/a.jsonl', 'a folder that exists'],
-  ])('are not made with %s', async (options, words) => {
-    expect(await cli(`run small ${options}`)).toEqual(refusal(words))
+  ])('are not made with %s', async (options, message) => {
+    expect(await cli(`run small ${options}`)).toEqual(refusal(message))
   })
 })
 
-it('is not loaded by a run on one machine, nor is anything else of fleets', async () => {
+it('a run on one machine loads none of the distributed code', async () => {
   await command.run(['run', 'small', '--seeds', '2'], { coverage: 'coverage' })
   const loaded = command.loadedSources('coverage')
   expect(loaded).toContain('runner/campaign/campaign.ts')

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BuiltCommand } from '../built-command.ts'
 
-/** Two nodes count what they hear from each other; a helper of theirs loops for ever when it is changed. */
+/** Two nodes count each other's messages. One mutant of their helper loops forever. */
 const protocol = `
 import { defineNode, ms } from 'lightcone'
 export const counter = defineNode<{ value: number }, { type: 'tell' }, Record<never, never>, 'tell'>('counter', {
@@ -38,8 +38,8 @@ export default scenario({
 `
 }
 
-/** Nodes look up what the first of them has worked out. */
-const keeping = `
+/** Nodes share a module-level cache. */
+const cachingProtocol = `
 import { always, cluster, defineNode, scenario, seconds } from 'lightcone'
 const known = new Map<number, number>()
 const square = (value: number) => known.get(value) ?? workedOut(value)
@@ -76,10 +76,10 @@ afterAll(() => command.remove())
 const quick = ['--seeds', '3', '--jobs', '1', '--stall', '500ms']
 
 describe('lightcone mutate', () => {
-  it('lists what no property notices in a protocol that the scenario imports, by its lines', async () => {
+  it('lists the surviving mutants of an imported protocol by line', async () => {
     const { code, out } = await command.run(['mutate', 'counting/two-count.ts', ...quick])
     expect(out).toMatchInlineSnapshot(`
-      "No property notices, though runs go another way:
+      "Survived (the trace changed, but no property failed):
         counting/counter.ts:6   ctx.after(ms(10), 'tell')  →  left out
         counting/counter.ts:9   state.value = next(state.value)  →  left out
         counting/counter.ts:14  state.value < 5  →  false
@@ -87,20 +87,20 @@ describe('lightcone mutate', () => {
         counting/counter.ts:20  sum <= value  →  false
         counting/counter.ts:20  sum <= value  →  sum < value
 
-      No run goes another way:
+      Survived (no trace changed):
         counting/counter.ts:14  state.value < 5  →  true
         counting/counter.ts:14  state.value < 5  →  state.value <= 5
 
-      No run comes there:
+      No coverage:
         counting/counter.ts:5
 
-      1 of 10 mutants were noticed (10%); 6 went another way unnoticed, 2 made no difference, 1 never ran
+      1 of 10 mutants were killed (10%); 6 survived with a changed trace, 2 made no difference, 1 never ran
       "
     `)
     expect(code).toBe(0)
   })
 
-  it('finds the same on any number of threads, and says what each mutant was given away by', {
+  it('gives the same results on any number of threads, and reports what killed each mutant', {
     tags: 'long',
   }, async () => {
     const args = ['mutate', 'counting/two-count.ts', ...quick, '--json']
@@ -126,22 +126,22 @@ describe('lightcone mutate', () => {
     `)
   })
 
-  it('makes mistakes in what a protocol works out once and keeps, too', async () => {
-    command.write('keeping/square.ts', keeping)
+  it('mutates code whose result is cached at module level', async () => {
+    command.write('keeping/square.ts', cachingProtocol)
     const { out } = await command.run(['mutate', 'keeping/square.ts', ...quick, '--json'])
     expect(out).toMatch(/"original":"value \* value","changed":"value \/ value","fate":"killed"/)
   })
 
-  it('has an adversary play against each, too, where faults are drawn', { tags: 'long' }, async () => {
+  it('also runs the adversary if the scenario has random faults', { tags: 'long' }, async () => {
     command.write('counting/under-chaos.ts', counting(100, 'chaos()'))
     const { code, out } = await command.run(['mutate', 'counting/under-chaos.ts', ...quick])
-    expect(out).toMatch(/of 10 mutants were noticed/)
+    expect(out).toMatch(/of 10 mutants were killed/)
     expect(code).toBe(0)
   })
 
-  it('tries only what is asked for: files, lines, or a sample', { tags: 'long' }, async () => {
-    const mutate = async (...asked: string[]) => {
-      const { out } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...asked])
+  it('runs only the selected files, lines or sample', { tags: 'long' }, async () => {
+    const mutate = async (...extraArgs: string[]) => {
+      const { out } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...extraArgs])
       return out.trim().split('\n').at(-1)
     }
     expect(await mutate('--only', 'counter.ts:9,counting/counter.ts:6')).toMatch(/^0 of 2 mutants/)
@@ -155,15 +155,15 @@ describe('lightcone mutate', () => {
       /^Expected --only to name files or lines .* such as counting\/counter.ts:\d+, got 'unter.ts'/,
     ],
     [['--sample', '0'], /^Expected --sample to be a number of mutants, 1 or more, got '0'/],
-  ])('exits 64 for %j', async (asked, message) => {
-    const { code, err } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...asked])
+  ])('exits 64 for %j', async (extraArgs, message) => {
+    const { code, err } = await command.run(['mutate', 'counting/two-count.ts', ...quick, ...extraArgs])
     expect(err).toMatch(message)
     expect(code).toBe(64)
   })
 
-  it('exits 1 where a property is violated before anything is changed', async () => {
+  it('exits with 1 if the baseline violates a property', async () => {
     const { code, err } = await command.run(['mutate', 'counting/broken.ts', ...quick])
-    expect(err).toMatch(/fails as it is written, in seed 1 \(each is told once\)/)
+    expect(err).toMatch(/fails without mutations, in seed 1 \(each is told once\)/)
     expect(code).toBe(1)
   })
 

@@ -12,7 +12,7 @@ describe('lightcone new', () => {
 
   afterEach(() => project.remove())
 
-  it('writes a protocol whose mistake the commands find that it prints', async () => {
+  it('creates a protocol whose bug the printed commands find', async () => {
     const { code, out } = await project.run(['new', 'two-leaders'])
     expect(code).toBe(0)
     const commands = [...out.matchAll(/^ {2}npx lightcone (.*)$/gm)].map(([, words]) => words!.split(' '))
@@ -26,7 +26,7 @@ describe('lightcone new', () => {
     expect((await project.run(['run', 'two-leaders'])).code).toBe(0)
   })
 
-  it('writes its test beside it, and says from where to run it and what is not installed', async () => {
+  it('creates a test, and prints where to run it and what to install', async () => {
     project.write('package.json', '{}')
     project.write('node_modules/vitest/package.json', '{}')
     project.write('src/main.ts', '')
@@ -37,7 +37,7 @@ describe('lightcone new', () => {
     )
   })
 
-  it('says of a folder that cannot be written to where else to go', async () => {
+  it('reports an unwritable folder', async () => {
     project.write('scenarios', 'This is no folder.')
     const { code, err } = await project.run(['new', 'lock'])
     expect([code, err]).toEqual([64, expect.stringContaining('Go to a folder of your own.')])
@@ -49,11 +49,11 @@ describe('lightcone new', () => {
     ['2', 'npx lightcone new lock\n'],
     ['mine', 'there is mine.ts, which is left as it is'],
     ['tested', 'there is scenarios/tested.test.ts, which is left as it is'],
-  ])('writes nothing by the name %j, and says what else to type', async (name, sentence) => {
+  ])('rejects the name %j with a suggestion', async (name, message) => {
     project.write('mine.ts', 'export {}\n')
     project.write('scenarios/tested.test.ts', 'export {}\n')
     const { code, err } = await project.run(['new', name])
-    expect([code, err]).toEqual([64, expect.stringContaining(sentence)])
+    expect([code, err]).toEqual([64, expect.stringContaining(message)])
     expect(existsSync(join(project.folder, 'scenarios', `${name}.ts`))).toBe(false)
   })
 })

@@ -8,8 +8,11 @@ let command: BuiltCommand
 /** A failure of `ball.ts` that was shrunk, as a token. */
 let token = ''
 
-/** Players that count the balls, which come 10 ms and once `pause` apart; one that counts by itself forgets in a crash. */
-function game(pause: number, count = 'state.balls + 1'): string {
+/**
+ * Players count balls sent every 10 ms, with one gap of `pause`. A player that counts locally loses
+ * its count in a crash.
+ */
+function createScenarioSource(pause: number, count = 'state.balls + 1'): string {
   return `
 import { always, cluster, constant, crashes, defineNode, ms, scenario, seconds } from 'lightcone'
 const player = defineNode<{ balls: number, most: number }, { type: 'ball', count: number }, Record<never, never>, 'serve'>('player', {
@@ -43,7 +46,7 @@ export default scenario({
 
 beforeAll(async () => {
   command = new BuiltCommand()
-  command.write('ball.ts', game(10))
+  command.write('ball.ts', createScenarioSource(10))
   const { out, err } = await command.run(['explain', 'ball.ts', '--seed', '1'])
   expect(err).toBe('')
   token = /npx lightcone replay (lc1_\S+)/.exec(out)![1]!
@@ -53,7 +56,7 @@ beforeAll(async () => {
 afterAll(() => command.remove())
 
 describe('lightcone replay', () => {
-  it('of a token and of a file is the run that was saved', async () => {
+  it('reproduces the saved run from a token or a file', async () => {
     const [fromToken, fromFile] = await Promise.all(
       [token, 'saved.json'].map((saved) => command.run(['replay', saved])),
     )
@@ -63,8 +66,8 @@ describe('lightcone replay', () => {
     expect(fromFile).toEqual({ ...fromToken, out: fromToken!.out.replace(token, 'saved.json') })
   })
 
-  it('of code that has changed names the first other decision, and exits with 3', async () => {
-    command.write('changed/ball.ts', game(15))
+  it('reports the first divergence and exits with 3 if the code has changed', async () => {
+    command.write('changed/ball.ts', createScenarioSource(15))
     for (const args of [
       [token, 'changed/ball.ts'],
       ['saved.json', 'changed'],
@@ -72,14 +75,12 @@ describe('lightcone replay', () => {
       const { code, out } = await command.run(['replay', ...args])
       expect(code).toBe(3)
       expect(out).toContain(`This is not the run that was saved (hash ${parseToken(token).hash}`)
-      expect(out).toContain(
-        'The first other decision is event #8: now it is "20.1 ms ✂ over: crash n2 for 100 µs".',
-      )
+      expect(out).toContain('The runs diverge at event #8: now it is "20.1 ms ✂ over: crash n2 for 100 µs".')
     }
   })
 
-  it('of code that was mended exits with 3, as the run is another one', async () => {
-    command.write('mended.ts', game(10, 'count'))
+  it('exits with 3 if the bug was fixed, because the trace differs', async () => {
+    command.write('mended.ts', createScenarioSource(10, 'count'))
     const { code, out } = await command.run(['replay', token, 'mended.ts'])
     expect(code).toBe(3)
     expect(out).toContain('✓ balls are counted holds now.\npassed')
@@ -89,15 +90,15 @@ describe('lightcone replay', () => {
     ['{"format":"lightcone-failure/2"}', 'it needs a newer lightcone, and is left as it is'],
     ['{"format":', 'Expected broken.json to be the JSON of a failure'],
     ['{"format":"lightcone-failure/1"}', 'Expected "engine" in broken.json to be a string'],
-  ])('refuses %s in a sentence', async (text, sentence) => {
+  ])('rejects %s with a message', async (text, message) => {
     command.write('broken.json', text)
     const { code, out, err } = await command.run(['replay', 'broken.json'])
     expect([code, out]).toEqual([64, ''])
-    expect(err).toContain(sentence)
+    expect(err).toContain(message)
   })
 })
 
-describe('what is replayed or explained', () => {
+describe('the arguments of replay and explain', () => {
   it.each([
     [
       ['replay', 'ball.ts', 'changed', '--seed', '1'],
@@ -109,10 +110,10 @@ describe('what is replayed or explained', () => {
     ],
     [['explain', 'saved.json', '--seed', '1'], 'Expected a saved failure or --seed, got both'],
     [['explain', 'ball.ts'], 'Expected --seed'],
-  ])('is one run: %j', async (args, sentence) => {
+  ])('must select exactly one run: %j', async (args, message) => {
     const { code, out, err } = await command.run(args)
     expect([code, out]).toEqual([64, ''])
-    expect(err).toContain(sentence)
+    expect(err).toContain(message)
   })
 })
 
@@ -129,15 +130,15 @@ describe('lightcone replay --until', () => {
     expect(out).toContain('\nended early after')
   })
 
-  it('refuses what never comes', async () => {
+  it('rejects an event that never occurs', async () => {
     const { code, err } = await command.run(['replay', token, '--until', 'n3 crashes'])
     expect(code).toBe(64)
     expect(err).toContain("Expected an event of the run to read 'n3 crashes', but none does; it has")
   })
 })
 
-describe('lightcone replay asks what if', () => {
-  it('a fault had not been, and says that it holds then, and where the runs part', async () => {
+describe('lightcone replay with a modified plan', () => {
+  it('--without reports that the property now holds, and where the runs diverge', async () => {
     const { code, out } = await command.run(['replay', token, '--without', 'fault#1'])
     expect(code).toBe(0)
     expect(out).toMatch(/^What if: without fault#1\n\n✓ balls are counted holds then\.\npassed after /)
@@ -147,7 +148,7 @@ describe('lightcone replay asks what if', () => {
     expect(out).toMatch(/\n {6}#5 .*\nold {3}#6 +20 ms {2}✂ crash n2 for 100 µs\n(old.*\n)+new {3}#6 /)
   })
 
-  it('there had been another fault, and gives the token of what fails still', async () => {
+  it('--inject prints the token of a run that still fails', async () => {
     const args = ['replay', token, '--at', '15ms', '--inject', 'crash n2 for 1 ms', '--without', 'fault#1']
     const { code, out } = await command.run(args)
     expect(code).toBe(1)
@@ -158,7 +159,7 @@ describe('lightcone replay asks what if', () => {
     expect(again.out).toContain('  fault#1: at 15 ms crash n2 for 1 ms\n')
   })
 
-  it('of a seed', async () => {
+  it('works with a seed', async () => {
     const { code, out } = await command.run(['replay', 'ball.ts', '--seed', '1', '--without', 'n2'])
     expect(code).toBe(0)
     expect(out).toContain('✓ balls are counted holds then.')
@@ -175,10 +176,10 @@ describe('lightcone replay asks what if', () => {
     ],
     [['--without', 'fault#7'], 'got fault#7; it has fault#1 alone'],
     [['--without', 'fault#1', '--until', '3ms'], 'Expected --without and --inject by themselves'],
-  ])('but not with %j', async (args, sentence) => {
+  ])('rejects %j', async (args, message) => {
     const { code, out, err } = await command.run(['replay', token, ...args])
     expect([code, out]).toEqual([64, ''])
-    expect(err).toContain(sentence)
+    expect(err).toContain(message)
   })
 })
 
@@ -186,8 +187,8 @@ describe('lightcone replay --expect-pass', () => {
   const expectPass = (...args: string[]) => command.run(['replay', ...args, '--expect-pass'])
 
   it('exits with 0 when it holds now, and with 1 when it fails, in the same run or another', async () => {
-    command.write('mended.ts', game(10, 'count'))
-    command.write('changed/ball.ts', game(15))
+    command.write('mended.ts', createScenarioSource(10, 'count'))
+    command.write('changed/ball.ts', createScenarioSource(15))
     const codes = await Promise.all(
       [
         [token, 'mended.ts'],
@@ -200,17 +201,17 @@ describe('lightcone replay --expect-pass', () => {
     expect(codes).toEqual([0, 1, 1, 0, 1])
   })
 
-  it('exits with 125 when that cannot be told', async () => {
+  it('exits with 125 if the result cannot be determined', async () => {
     command.write('broken.ts', 'export default scenario({ title: \n')
-    command.write('lost.ts', game(10).replace('balls are counted', 'every ball is counted'))
+    command.write('lost.ts', createScenarioSource(10).replace('balls are counted', 'every ball is counted'))
     command.write(
       'other.ts',
-      game(10)
+      createScenarioSource(10)
         .replaceAll(/cluster\(2, player\(\)/g, 'cluster(2, player(), "p"')
         .replaceAll("'n2'", "'p2'"),
     )
-    command.write('short.ts', game(10).replace('until:', 'events: 4, until:'))
-    for (const [file, sentence] of [
+    command.write('short.ts', createScenarioSource(10).replace('until:', 'events: 4, until:'))
+    for (const [file, message] of [
       ['broken.ts', 'In broken.ts:'],
       [
         'lost.ts',
@@ -221,7 +222,7 @@ describe('lightcone replay --expect-pass', () => {
       ['none.ts', 'none.ts'],
     ] as const) {
       const { code, err } = await expectPass(token, file)
-      expect(err).toContain(sentence)
+      expect(err).toContain(message)
       expect(code).toBe(125)
     }
     expect((await expectPass(token.slice(0, -3))).code).toBe(125)
@@ -237,12 +238,12 @@ describe('lightcone replay --expect-pass', () => {
     command.write('repository/README', 'A game')
     git('init', '-q')
     for (const [message, text] of [
-      ['good', game(10, 'count')],
-      ['faster', game(9, 'count')],
-      ['does not load', game(9, '[')],
-      ['loads', game(10, 'count')],
-      ['the bug', game(10)],
-      ['slower', game(12)],
+      ['good', createScenarioSource(10, 'count')],
+      ['faster', createScenarioSource(9, 'count')],
+      ['does not load', createScenarioSource(9, '[')],
+      ['loads', createScenarioSource(10, 'count')],
+      ['the bug', createScenarioSource(10)],
+      ['slower', createScenarioSource(12)],
     ] as const) {
       command.write('repository/ball.ts', text)
       git('add', '-A')
@@ -250,23 +251,23 @@ describe('lightcone replay --expect-pass', () => {
     }
     git('bisect', 'start', 'HEAD', 'HEAD~5')
     const run = ['bisect', 'run', process.execPath, command.main, 'replay', token, '--expect-pass']
-    const told = git(...run)
-    expect(told).toMatch(/^\w+ is the first bad commit$/m)
-    expect(told).toMatch(/^ {4}the bug$/m)
+    const output = git(...run)
+    expect(output).toMatch(/^\w+ is the first bad commit$/m)
+    expect(output).toMatch(/^ {4}the bug$/m)
     expect(git('bisect', 'log')).toMatch(/# skip: \[\w+\] does not load/)
   })
 })
 
 describe('lightcone explain', () => {
-  it('of a token tells what is in it', async () => {
+  it('explains the failure in a token', async () => {
     const { code, out } = await command.run(['explain', token])
     expect(code).toBe(1)
     expect(out).toContain('! fault#1: at 20 ms crash n2 for 100 µs\n')
     expect(out).toContain(token)
   })
 
-  it('of a failure that is gone says so', async () => {
-    command.write('mended.ts', game(10, 'count'))
+  it('reports a failure that no longer occurs', async () => {
+    command.write('mended.ts', createScenarioSource(10, 'count'))
     const { code, out } = await command.run(['explain', token, 'mended.ts'])
     expect([code, out]).toEqual([0, 'balls are counted holds now: the failure of mended is gone.\n'])
   })

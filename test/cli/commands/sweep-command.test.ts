@@ -37,7 +37,7 @@ export default scenario({ nodes: 1 }, () => ({ title: 'Nothing is measured', nod
 
 afterAll(() => command.remove())
 
-it('tells, draws and shows what is measured with each value', async () => {
+it('prints, charts and reports the metrics for each value', async () => {
   const args = ['sweep', 'dice.ts', '--vary', 'dice=1..3', '--seeds', '50', '--measure', 'sum', '--json']
   const { code, out, err } = await command.run([...args, '--export', 'sums.svg', '--report', 'sums.html'])
   expect(code).toBe(0)
@@ -52,7 +52,7 @@ it('tells, draws and shows what is measured with each value', async () => {
   expect(String(command.read('sums.html'))).toContain('<h1>Somebody throws dice</h1>')
 })
 
-it('fails where the system does', async () => {
+it('exits with 1 if a property is violated at some value', async () => {
   const { code, out } = await command.run(['sweep', 'dice.ts', '--vary', 'dice=5,40', '--seeds', '5'])
   expect([code, out]).toEqual([
     1,
@@ -76,7 +76,7 @@ it.each([
     'Expected --report to name a file in a folder that exists',
   ],
   [['silent.ts', '--vary', 'nodes=1'], "Expected 'Nothing is measured' to measure something"],
-])('refuses %j', async (args, sentence) => {
+])('refuses %j', async (args, message) => {
   const { code, err } = await command.run(['sweep', ...args, '--seeds', '2'])
-  expect([code, err]).toEqual([64, expect.stringContaining(sentence)])
+  expect([code, err]).toEqual([64, expect.stringContaining(message)])
 })

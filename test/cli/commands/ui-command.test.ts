@@ -11,12 +11,12 @@ beforeAll(() => {
 })
 afterAll(() => command.remove())
 
-const world = readFileSync('templates/lock.ts', 'utf8')
-const mended = world.replace("// persistent: ['holder']", "persistent: ['holder']")
+const scenarioSource = readFileSync('templates/lock.ts', 'utf8')
+const fixed = scenarioSource.replace("// persistent: ['holder']", "persistent: ['holder']")
 
-test('a page follows when a file is saved that its scenario imports, until Ctrl-C', async () => {
+test('the page reloads when an imported file is saved, until Ctrl-C', async () => {
   command.write('lock.ts', "export { default } from './world.ts'")
-  command.write('world.ts', world)
+  command.write('world.ts', scenarioSource)
   const args = [command.main, 'ui', 'lock.ts', '--seeds', '20', '--no-open']
   const child = spawn(process.execPath, args, { cwd: command.folder })
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
@@ -32,13 +32,13 @@ test('a page follows when a file is saved that its scenario imports, until Ctrl-
   const edition = async () => new TextDecoder().decode((await news.read()).value)
   expect(failing).toContain(/"page":"(\w+)"/.exec(await edition())![1])
 
-  command.write('world.ts', mended)
+  command.write('world.ts', fixed)
   expect(await told()).toBe('✓ 20 seeds pass')
   const passing = await page()
   expect(passing).not.toBe(failing)
   expect(passing).toContain(/"page":"(\w+)"/.exec(await edition())![1])
 
-  command.write('world.ts', `${mended}\nconst`)
+  command.write('world.ts', `${fixed}\nconst`)
   expect(await told()).toMatch(/^✗ In world\.ts: .*expected.* \(line:column \d+:\d+\)$/)
   expect(await page()).toMatch(/<h1>✗ lock does not run<\/h1>[\s\S]*<mark>/)
 
@@ -46,7 +46,7 @@ test('a page follows when a file is saved that its scenario imports, until Ctrl-
   command.write('kept.mjs', 'export const kept = []')
   command.write(
     'world.ts',
-    `import { kept } from './kept.mjs'\n${mended.replace("persistent: ['holder']", 'persistent: kept')}`,
+    `import { kept } from './kept.mjs'\n${fixed.replace("persistent: ['holder']", 'persistent: kept')}`,
   )
   expect(await told()).toBe('✗ mutual exclusion, with seed 1')
   command.write('kept.mjs', "export const kept = ['holder']")
@@ -56,8 +56,8 @@ test('a page follows when a file is saved that its scenario imports, until Ctrl-
   expect(await once(child, 'close')).toEqual([0, null])
 })
 
-test('a port that is none, or taken, is told', async () => {
-  command.write('lock.ts', world)
+test('an invalid or busy port is reported', async () => {
+  command.write('lock.ts', scenarioSource)
   expect((await command.run(['ui', 'lock.ts', '--port', 'x'])).err).toContain(
     "Expected --port to be a number up to 65535, such as 4000, got 'x'.",
   )

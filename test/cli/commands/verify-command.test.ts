@@ -3,7 +3,7 @@ import { BuiltCommand } from '../built-command.ts'
 
 let command: BuiltCommand
 
-/** Two nodes that tell each other to count, when their timers fire. */
+/** Two nodes that send each other an increment when their timers fire. */
 function counting(parts: string, more = ''): string {
   return `
 import { always, cluster, eventually, defineNode, ms, scenario, seconds } from 'lightcone'
@@ -19,19 +19,19 @@ export default scenario({ title: 'Two count', nodes: cluster(2, counter()), unti
 `
 }
 
-/** An endless search that says on standard error that it has begun. */
-function telling(limit: number): string {
+/** An infinite search that writes to standard error once it has started. */
+function announcingScenario(limit: number): string {
   return counting(
     `holds: [below(${limit})], verify: {}`,
     "globalThis.begun ??= process.stderr.write('begun')",
   )
 }
 
-/** For machines, without shrinking. */
+/** JSON output, without shrinking. */
 const quick = ['--json', '--budget', '0s']
 
-/** What a search prints, but for what depends on the machine and the number of threads. */
-function lasting(out: string): Record<string, unknown> {
+/** Returns a search's output without the fields that depend on the machine or thread count. */
+function stableFields(out: string): Record<string, unknown> {
   const { took, handlerRuns, bytes, token, ...result } = JSON.parse(out) as Record<string, unknown>
   return result
 }
@@ -44,7 +44,7 @@ beforeAll(() => {
     'scenarios/counters/without-bounds.ts': counting('holds: [below(1000)]'),
     'odd/broken.ts': counting('holds: [below(2)], verify: { timeouts: 2 }'),
     'odd/endless.ts': counting('holds: [below(100000)], verify: {}'),
-    'odd/telling.ts': telling(100000),
+    'odd/telling.ts': announcingScenario(100000),
     'odd/never.ts': counting(
       `holds: [eventually('one counts to two', counter, (states) =>
         states.some(({ value }) => value > 1) || 'nobody has')], verify: { network: 'set' }`,
@@ -67,9 +67,9 @@ beforeAll(() => {
 afterAll(() => command.remove())
 
 describe('lightcone verify', () => {
-  it('searches the scenarios that state bounds, and exits 0 when all is as declared', async () => {
+  it('checks the scenarios that have bounds, and exits 0 if all pass', async () => {
     const { code, out } = await command.run(['verify'])
-    expect(out).toMatch(/✓ counters\/get-high {2}shows the violation of below 2/)
+    expect(out).toMatch(/✓ counters\/get-high {2}expected failure: below 2/)
     expect(out).toMatch(
       /✓ counters\/stay-low {2}verified within its bounds \(network: unordered, timeouts: 2 at each node\)/,
     )
@@ -85,14 +85,14 @@ describe('lightcone verify', () => {
     expect(code).toBe(1)
     expect(out).toMatch(/✗ odd\/broken {2}violated below 2/)
     expect(out).toMatch(/below 2, violated after 4 steps: 2 reached/)
-    expect(out).toMatch(/The script \(shrunk from/)
+    expect(out).toMatch(/Counterexample \(shrunk from/)
     const [, token] = /npx lightcone replay (lc1_\S+)/.exec(out)!
     const replay = await command.run(['replay', token!])
     expect(replay.out).toMatch(/below 2/)
     expect(replay.code).toBe(1)
   })
 
-  it('exits 2 and names the bound that ran out; it never says verified then', async () => {
+  it('exits 2 and names the exhausted bound instead of reporting verified', async () => {
     for (const [option, value, name] of [
       ['--depth', '4', 'depth'],
       ['--time', '300ms', 'time'],
@@ -126,10 +126,10 @@ describe('lightcone verify', () => {
     expect([verdict, levels]).toEqual(['undecided', expect.arrayContaining([1, 2])])
     expect(estimatedStates).toBeGreaterThan(100)
     const told = await command.run(['verify', 'odd/endless.ts', '--depth', '9'])
-    expect(told.out).toMatch(/; about \d+ % of what may be [\d,]+ states in all \(an estimate\); /)
+    expect(told.out).toMatch(/; about \d+ % of an estimated [\d,]+ states; /)
   })
 
-  it('tells how something never comes to hold, step by step, and from where on for ever', async () => {
+  it('prints a liveness counterexample with its cycle', async () => {
     const { code, out } = await command.run(['verify', 'odd/never.ts'])
     expect(code).toBe(1)
     expect(out).toMatch(/✗ odd\/never {2}violated one counts to two/)
@@ -141,19 +141,19 @@ describe('lightcone verify', () => {
     expect(replay.code).toBe(1)
     const waiting = await command.run(['verify', 'odd/waiting.ts'])
     expect(waiting.out).toMatch(
-      /undecided: the bound on timeouts ran out before it was clear whether both are told comes to hold/,
+      /undecided: the bound on timeouts ran out before it was clear whether both are told eventually holds/,
     )
     expect(waiting.code).toBe(2)
   })
 
-  it('searches in the order it is told, and says that walks see a part', async () => {
+  it('uses the given search order, and reports random walks as undecided', async () => {
     for (const order of ['depth', 'deepening']) {
       const { code, out } = await command.run(['verify', 'counters/stay-low', '--order', order])
       expect([out, code]).toEqual([expect.stringMatching(/✓ counters\/stay-low {2}verified/), 0])
     }
     const walked = await command.run(['verify', 'counters/stay-low', '--order', 'random', '--walks', '20'])
     expect(walked.out).toMatch(
-      /\? counters\/stay-low {2}undecided: random walks see a part of what can happen/,
+      /\? counters\/stay-low {2}undecided: random walks cover only part of the state space/,
     )
     expect(walked.out).toMatch(/ 20 walks: \d+ states, /)
     expect(walked.code).toBe(2)
@@ -162,81 +162,89 @@ describe('lightcone verify', () => {
     expect(broken.code).toBe(2)
   })
 
-  it('stops at Ctrl-C with what it has, and exits 130', async () => {
+  it('reports a partial result on Ctrl-C and exits 130', async () => {
     const { code, out, err } = await command.run(['verify', 'odd/telling.ts'], {
-      onError: (kill) => setTimeout(() => kill('SIGINT'), 500),
+      onStderr: (kill) => setTimeout(() => kill('SIGINT'), 500),
     })
-    expect(out).toMatch(/stopped before everything was seen/)
-    expect(err).toMatch(/Stopped: 1 of 1 searches were done, the last in part/)
+    expect(out).toMatch(/stopped before the search was complete/)
+    expect(err).toMatch(/Stopped: 1 of 1 searches ran, the last one partially/)
     expect(code).toBe(130)
   })
 
-  it('shares a large search among threads, and comes to the same', { tags: 'long' }, async () => {
+  it('gives the same result for a large search on several threads', { tags: 'long' }, async () => {
     const results: unknown[] = []
     for (const jobs of ['1', '3']) {
       const { out } = await command.run(['verify', 'odd/large.ts', ...quick, '--jobs', jobs])
-      const result = lasting(out)
+      const result = stableFields(out)
       expect(result).toMatchObject({ verdict: 'violated', states: expect.any(Number) as unknown })
       results.push(result)
     }
     expect(results[1]).toEqual(results[0])
   })
 
-  it('goes on from a checkpoint, in as many threads or others, as if it had never stopped', {
+  it('resumes from a checkpoint on any number of threads with the same result', {
     tags: 'long',
   }, async () => {
-    const whole = await command.run(['verify', 'odd/large.ts', ...quick, '--jobs', '1'])
-    const some = ['verify', 'odd/large.ts', ...quick, '--states', '110000', '--checkpoint', 'search.kept']
-    const part = await command.run([...some, '--jobs', '2'])
-    expect(lasting(part.out)).toMatchObject({ verdict: 'undecided', exhausted: 'states' })
-    expect(part.err).toMatch(/It can go on: npx lightcone verify --resume search\.kept/)
+    const uninterrupted = await command.run(['verify', 'odd/large.ts', ...quick, '--jobs', '1'])
+    const partialArgs = [
+      'verify',
+      'odd/large.ts',
+      ...quick,
+      '--states',
+      '110000',
+      '--checkpoint',
+      'search.kept',
+    ]
+    const part = await command.run([...partialArgs, '--jobs', '2'])
+    expect(stableFields(part.out)).toMatchObject({ verdict: 'undecided', exhausted: 'states' })
+    expect(part.err).toMatch(/To resume: npx lightcone verify --resume search\.kept/)
     const runs: number[] = []
     for (const jobs of ['1', '3']) {
-      // The checkpoint knows the scenario.
+      // The checkpoint records the scenario.
       const rest = await command.run(['verify', '--resume', 'search.kept', ...quick, '--jobs', jobs])
-      expect(lasting(rest.out)).toEqual(lasting(whole.out))
+      expect(stableFields(rest.out)).toEqual(stableFields(uninterrupted.out))
       runs.push((JSON.parse(rest.out) as { handlerRuns: number }).handlerRuns)
     }
     // Every thread runs the handlers that it needs.
     expect(runs[1]).toBeGreaterThan(runs[0]!)
     const same = await command.run(['verify', '--resume', 'search.kept', ...quick, '--states', '110000'])
-    expect(lasting(same.out)).toEqual(lasting(part.out))
+    expect(stableFields(same.out)).toEqual(stableFields(part.out))
   })
 
-  it('leaves the checkpoint before as it was when there is no room for another, and says so', {
+  it('keeps the previous checkpoint and reports the error if the disk is full', {
     tags: 'long',
   }, async () => {
-    const some = ['verify', 'odd/large.ts', ...quick, '--jobs', '1', '--checkpoint', 'room.kept']
-    await command.run([...some, '--states', '1000'])
+    const partialArgs = ['verify', 'odd/large.ts', ...quick, '--jobs', '1', '--checkpoint', 'room.kept']
+    await command.run([...partialArgs, '--states', '1000'])
     const kept = command.read('room.kept')
-    // The report of the search itself comes to its end.
-    const further = await command.run([...some, '--resume', 'room.kept', '--states', '50000'], {
-      largestFile: 2 * Math.ceil(kept.length / 512),
+    // The search itself still finishes.
+    const further = await command.run([...partialArgs, '--resume', 'room.kept', '--states', '50000'], {
+      maxFileBlocks: 2 * Math.ceil(kept.length / 512),
     })
-    expect(lasting(further.out)).toMatchObject({ verdict: 'undecided', exhausted: 'states' })
+    expect(stableFields(further.out)).toMatchObject({ verdict: 'undecided', exhausted: 'states' })
     expect(further.code).toBe(2)
     expect(further.err).toMatch(
-      /^Expected to keep the search in 'room\.kept', but the file may not grow larger after \d+ bytes \(EFBIG: .*\); what was kept there before is as it was\. Make room there for .*\n$/,
+      /^Expected to save the search in 'room\.kept', but the file size limit was reached after \d+ bytes \(EFBIG: .*\); the previous file is unchanged\. Free enough space for .*\n$/,
     )
     expect(command.read('room.kept').equals(kept)).toBe(true)
-    const again = await command.run([...some, '--resume', 'room.kept', '--states', '50000'])
-    expect(again.err).toMatch(/^It can go on: /)
-    expect(lasting(again.out)).toEqual(lasting(further.out))
+    const again = await command.run([...partialArgs, '--resume', 'room.kept', '--states', '50000'])
+    expect(again.err).toMatch(/^To resume: /)
+    expect(stableFields(again.out)).toEqual(stableFields(further.out))
     const nowhere = await command.run(['verify', 'odd/large.ts', '--checkpoint', 'odd'])
     expect(nowhere.err).toMatch(/Expected --checkpoint to name a file, got 'odd', which is a folder/)
     expect(nowhere.code).toBe(64)
   })
 
-  it('keeps a search at Ctrl-C, and refuses to go on when its code is another', {
+  it('checkpoints on Ctrl-C, and refuses to resume if the code has changed', {
     tags: 'long',
   }, async () => {
     const stopped = await command.run(['verify', 'odd/telling.ts', '--checkpoint', 'endless.kept'], {
-      onError: (kill) => setTimeout(() => kill('SIGINT'), 500),
+      onStderr: (kill) => setTimeout(() => kill('SIGINT'), 500),
     })
     expect(stopped.code).toBe(130)
     const further = await command.run(['verify', '--resume', 'endless.kept', '--time', '100ms'])
     expect(further.out).toMatch(/\? odd\/telling {2}undecided: the bound on time ran out/)
-    command.write('odd/telling.ts', telling(100001))
+    command.write('odd/telling.ts', announcingScenario(100001))
     const other = await command.run(['verify', '--resume', 'endless.kept'])
     expect(other.err).toMatch(
       /Expected the checkpoint 'endless\.kept' to be of this search, but the code of the/,
@@ -244,7 +252,7 @@ describe('lightcone verify', () => {
     expect(other.code).toBe(64)
   })
 
-  it('names the node whose handler does not return, in whichever thread', { tags: 'long' }, async () => {
+  it('names the node whose handler hangs in a shard worker', { tags: 'long' }, async () => {
     const { code, err } = await command.run(['verify', 'odd/loops-late.ts', '--stall', '1s', '--jobs', '3'])
     expect(err).toMatch(/Expected the run to finish, but n[12] has been busy/)
     expect(code).toBe(64)
@@ -256,7 +264,7 @@ describe('lightcone verify', () => {
     expect(code).toBe(64)
   })
 
-  it('does without reductions, and with those that are off', async () => {
+  it('--without and --with disable and enable reductions', async () => {
     const steps = async (...options: string[]) => {
       const { out } = await command.run(['verify', 'counters/stay-low', '--json', ...options])
       const { verdict, states, generated } = JSON.parse(out) as Record<string, unknown>
@@ -275,11 +283,11 @@ describe('lightcone verify', () => {
     expect(mistyped.code).toBe(64)
   })
 
-  it('lets a person choose what happens, see what changes, and go back with --step', async () => {
+  it('--step lets the user choose steps, see their effects and undo them', async () => {
     const input = ['1', '2', 's', 'b', '9', 'q'].join('\n')
     const { code, out } = await command.run(['verify', 'odd/broken.ts', '--step'], { input })
     expect(out).toMatch(/ 1 {2}timeout n1 tell\n +2 {2}timeout n2 tell\nafter 0 steps >/)
-    // n1 has told n2, which now may hear it.
+    // n1 has sent a message that can now be delivered to n2.
     expect(out).toMatch(/ 1 {2}deliver n1 → n2 \{type: "tell"\}/)
     expect(out).toMatch(/ n1 \{value: 0\}\n +n2 \{value: 0\}\nafter 2 steps >/)
     expect(out).toMatch(/There is no '9' to choose here; a number: take that step; b: back/)
@@ -299,7 +307,7 @@ describe('lightcone verify', () => {
     for (const [options, message] of [
       [['odd/broken.ts', '--order', 'depth', '--checkpoint', 'c'], /--resume with --order breadth alone/],
       [['odd/broken.ts', 'odd/large.ts', '--checkpoint', 'c'], /Expected one scenario with --checkpoint/],
-      [['odd/waiting.ts', '--checkpoint', 'c'], /where something must come to hold some time/],
+      [['odd/waiting.ts', '--checkpoint', 'c'], /with a liveness property/],
       [['odd/broken.ts', '--step', '--checkpoint', 'c'], /no --checkpoint or --resume with --step/],
       [['odd/broken.ts', '--resume', 'odd/broken.ts'], /to be a checkpoint that --checkpoint has written/],
     ] as const) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { combinations, parseVaried } from '../../../src/cli/options/sweep-parameters.ts'
+import { cartesianProduct, parseSweepParameter } from '../../../src/cli/options/sweep-parameters.ts'
 
 it.each([
   ['servers=1..4', [1, 2, 3, 4]],
@@ -9,7 +9,7 @@ it.each([
   ['rate=5,5,10', [5, 10]],
   ['retries=true,false', [true, false]],
 ])('reads %s', (text, values) => {
-  expect(parseVaried(text)).toEqual({ name: text.split('=')[0], values })
+  expect(parseSweepParameter(text)).toEqual({ name: text.split('=')[0], values })
 })
 
 it.each([
@@ -21,13 +21,13 @@ it.each([
   'load=0..1:0',
   'servers=1..1000000',
 ])('refuses %s', (text) => {
-  expect(() => parseVaried(text)).toThrow(
+  expect(() => parseSweepParameter(text)).toThrow(
     `Expected --vary with a parameter and values for it, such as servers=1..20, load=0.1..0.9:0.2 or policy=random,two, got '${text}'.`,
   )
 })
 
 it('has all combinations, the last parameter changing first', () => {
-  expect(combinations([parseVaried('a=1..2'), parseVaried('b=x,y')])).toEqual([
+  expect(cartesianProduct([parseSweepParameter('a=1..2'), parseSweepParameter('b=x,y')])).toEqual([
     { a: 1, b: 'x' },
     { a: 1, b: 'y' },
     { a: 2, b: 'x' },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { ignoredInWords } from '../../../src/cli/output/ignored-messages.ts'
-import { batchOf, merged } from '../../../src/explore/batch.ts'
+import { describeIgnoredMessages } from '../../../src/cli/output/ignored-messages.ts'
+import { batchFromRun, mergeBatches } from '../../../src/explore/batch.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/define-scenario.ts'
@@ -24,17 +24,17 @@ const sleeper = defineProgram<Record<never, never>, Message>('sleeper', {
   },
 })
 
-it('messages without a handler are told by kind and type; with an empty one, or to a program that waits for none, they are not', () => {
+it('unhandled messages are reported by node kind and type, except for empty handlers and nodes without any', () => {
   const world = scenario({
     title: 'Who listens',
     nodes: { a: sender(), b: receiver(), c: receiver(), d: sleeper() },
     until: seconds(1),
   })
-  const runs = [1, 2].map((seed) => batchOf(world, simulate(world, { seed })))
-  const { ignored } = merged(...runs)
+  const runs = [1, 2].map((seed) => batchFromRun(world, simulate(world, { seed })))
+  const { ignored } = mergeBatches(...runs)
   expect(ignored).toEqual({ receiver: { ping: 4, rumour: 4 } })
-  expect(ignoredInWords(world, ignored)).toEqual([
+  expect(describeIgnoredMessages(world, ignored)).toEqual([
     "the node 'receiver' has no handler for 'ping': 4 messages were ignored. It has one for 'pign': is that a typo?",
-    "the node 'receiver' has no handler for 'rumour': 4 messages were ignored. If that is meant, say so with an empty one: rumour() {}.",
+    "the node 'receiver' has no handler for 'rumour': 4 messages were ignored. If that is intended, add an empty handler: rumour() {}.",
   ])
 })

@@ -13,8 +13,8 @@ beforeAll(() => {
 
 afterAll(() => command.remove())
 
-/** The texts that stood in the line, one after the other. */
-function linesOf(screen: string): string[] {
+/** Returns the successive contents of the progress line. */
+function getProgressLines(screen: string): string[] {
   return screen
     .split('\r\x1b[2K')
     .slice(1)
@@ -25,46 +25,46 @@ function linesOf(screen: string): string[] {
 describe('in a terminal, a long run', () => {
   const many = ['run', 'ball.ts', '--seeds', '100000000', '--no-corpus']
 
-  it('shows how far it is in one line, and ends with the report at Ctrl-C', async () => {
+  it('shows progress on one line, and prints the report on Ctrl-C', async () => {
     let isStopped = false
     const { code, screen } = await inTerminal(command, many, {
-      onScreen: (sofar, type) => {
-        if (isStopped || linesOf(sofar).length < 4) return
+      onScreen: (screenSoFar, type) => {
+        if (isStopped || getProgressLines(screenSoFar).length < 4) return
         isStopped = true
         type(ctrlC)
       },
     })
     expect(code).toBe(130)
-    const lines = linesOf(screen)
+    const lines = getProgressLines(screen)
     const counts = lines.slice(0, 4).map((line) => {
       expect(line).toMatch(/^\d+\/100000000 runs, \d+\/s, 0 failed, \d+ faults fired, .* left: ball$/)
       return Number.parseInt(line, 10)
     })
     expect(counts).toEqual([...counts].sort((a, b) => a - b))
-    // The line is gone before the report comes.
+    // The progress line is cleared before the report.
     const report = screen.slice(screen.lastIndexOf('\r\x1b[2K'))
     expect(report).not.toMatch(/runs, \d+\/s/)
     expect(stripVTControlCharacters(report)).toMatch(/ball .*stopped/)
     expect(report).toMatch(/Stopped: \d+ of 100000000 runs were done\./)
   })
 
-  it('keeps to the width of a narrow one', async () => {
+  it('truncates the progress line to the terminal width', async () => {
     let isStopped = false
     const { screen } = await inTerminal(command, many, {
       columns: 30,
-      onScreen: (sofar, type) => {
-        if (isStopped || linesOf(sofar).length < 2) return
+      onScreen: (screenSoFar, type) => {
+        if (isStopped || getProgressLines(screenSoFar).length < 2) return
         isStopped = true
         type(ctrlC)
       },
     })
-    for (const line of linesOf(screen).slice(0, 2)) {
+    for (const line of getProgressLines(screen).slice(0, 2)) {
       expect(line).toMatch(/^\d+\/100000000 runs, .*…$/)
       expect(line.length).toBeLessThan(30)
     }
   })
 
-  it('has no such line elsewhere', async () => {
+  it('prints no progress line if standard error is not a terminal', async () => {
     const { err } = await command.run(['run', 'ball.ts', '--seeds', '300', '--no-corpus'])
     expect(err).toBe('')
   })

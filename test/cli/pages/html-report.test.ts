@@ -22,8 +22,8 @@ export default scenario({ title: 'A clock ticks', nodes: { n1: clock() }, until:
 })
 afterAll(() => command.remove())
 
-/** What the page says of where it comes from. */
-function originOf(file: string): {
+/** Reads the origin metadata embedded in a report. */
+function readOrigin(file: string): {
   scenario: string
   commands: string[]
   notLive: string | null
@@ -38,7 +38,7 @@ describe('--report', () => {
     ['run', 'clock', '--no-corpus'],
     ['replay', 'clock/it-ticks', '--seed', '1'],
     ['explain', 'clock/it-ticks', '--seed', '1', '--no-corpus'],
-  ])('of %s refuses what is no name of an HTML file, before anything runs', async (...args) => {
+  ])('%s rejects a non-HTML file name before running anything', async (...args) => {
     const { code, err, out } = await command.run([...args, '--report', 'run.txt'])
     expect([code, out]).toEqual([64, ''])
     expect(err).toBe("Expected --report to name an HTML file, such as run.html, got 'run.txt'.\n")
@@ -59,11 +59,11 @@ describe('--report', () => {
     )
   })
 
-  it('of run shows the first failing seed, shrunk and told', async () => {
+  it('run shows the first failing seed, shrunk and explained', async () => {
     const { out } = await command.run(['run', '--seeds', '30', '--no-corpus', '--report', 'run.html'])
     const [, seed] = /seed (\d+): few ticks does not hold/.exec(out)!
-    expect(out).toMatch(/The run as a page: file:.*run\.html$/m)
-    expect(originOf('run.html')).toMatchObject({
+    expect(out).toMatch(/HTML report: file:.*run\.html$/m)
+    expect(readOrigin('run.html')).toMatchObject({
       scenario: 'clock/it-ticks',
       commands: [`npx lightcone replay clock/it-ticks --seed ${seed}`],
       notLive: null,
@@ -73,13 +73,13 @@ describe('--report', () => {
     })
   })
 
-  it('of a passing run has nothing to tell', async () => {
+  it('has no explanation for a passing run', async () => {
     const { out } = await command.run(['run', '--seeds', '30', '--json', '--no-corpus'])
     const failed = new Set(
       out.split('\n').flatMap((line) => (line.includes('"failure"') ? JSON.parse(line).seed : [])),
     )
     const passing = [...Array(30).keys()].map((seed) => seed + 1).find((seed) => !failed.has(seed))!
     await command.run(['replay', 'clock', '--seed', String(passing), '--report', 'passing.html'])
-    expect(originOf('passing.html').told).toBeNull()
+    expect(readOrigin('passing.html').told).toBeNull()
   })
 })

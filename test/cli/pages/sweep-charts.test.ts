@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { combinations, parseVaried } from '../../../src/cli/options/sweep-parameters.ts'
-import { chartsOfSweep, type SweptPoint } from '../../../src/cli/pages/sweep-charts.ts'
-import { overviewOf } from '../../../src/explore/measured.ts'
+import { cartesianProduct, parseSweepParameter } from '../../../src/cli/options/sweep-parameters.ts'
+import { createSweepCharts, type SweepPoint } from '../../../src/cli/pages/sweep-charts.ts'
+import { aggregateMetric } from '../../../src/explore/measured.ts'
 
 const summary = (mean: number) => ({
   count: 1,
@@ -12,19 +12,20 @@ const summary = (mean: number) => ({
   p99: 2 * mean,
   max: 0,
 })
-const overview = (mean: number) => overviewOf({ unit: 'µs', runs: [{ seed: '1', ...summary(mean) }] })
-const pointsOf = (texts: readonly string[]): SweptPoint[] =>
-  combinations(texts.map(parseVaried)).map((parameters) => ({
+const overview = (mean: number) => aggregateMetric({ unit: 'µs', runs: [{ seed: '1', ...summary(mean) }] })
+const createPoints = (texts: readonly string[]): SweepPoint[] =>
+  cartesianProduct(texts.map(parseSweepParameter)).map((parameters) => ({
     parameters,
     measures: { latency: overview(10 * Number(parameters.load)), stay: overview(1) },
   }))
-const drawn = (texts: readonly string[], measures: readonly string[], figure: 'all' | 'mean') =>
-  chartsOfSweep(pointsOf(texts), texts.map(parseVaried), measures, figure).map(({ curves }) =>
-    Object.fromEntries(curves.map(({ name, points }) => [name, points.map(({ x, y }) => [x, y])])),
+const getCurves = (texts: readonly string[], measures: readonly string[], statistic: 'all' | 'mean') =>
+  createSweepCharts(createPoints(texts), texts.map(parseSweepParameter), measures, statistic).map(
+    ({ curves }) =>
+      Object.fromEntries(curves.map(({ name, points }) => [name, points.map(({ x, y }) => [x, y])])),
   )
 
-it('draws several figures of one measure', () => {
-  expect(drawn(['load=1..2'], ['latency'], 'all')).toEqual([
+it('plots several statistics of one metric', () => {
+  expect(getCurves(['load=1..2'], ['latency'], 'all')).toEqual([
     {
       mean: [
         [1, 10],
@@ -42,8 +43,8 @@ it('draws several figures of one measure', () => {
   ])
 })
 
-it('has a curve for each value of a further parameter', () => {
-  expect(drawn(['load=1..2', 'policy=a,b'], ['latency'], 'all')).toEqual([
+it('has one curve per value of a second parameter', () => {
+  expect(getCurves(['load=1..2', 'policy=a,b'], ['latency'], 'all')).toEqual([
     {
       'policy a': [
         [1, 10],
@@ -57,12 +58,14 @@ it('has a curve for each value of a further parameter', () => {
   ])
 })
 
-it('compares measures of one unit by one figure', () => {
-  expect(drawn(['load=1..1'], ['latency', 'stay'], 'mean')).toEqual([{ latency: [[1, 10]], stay: [[1, 1]] }])
+it('compares one statistic of metrics with the same unit', () => {
+  expect(getCurves(['load=1..1'], ['latency', 'stay'], 'mean')).toEqual([
+    { latency: [[1, 10]], stay: [[1, 1]] },
+  ])
 })
 
-it('still compares them where a further parameter has one value', () => {
-  expect(drawn(['load=1..1', 'duration=9'], ['latency', 'stay'], 'mean')).toEqual([
+it('still compares them if a second parameter has a single value', () => {
+  expect(getCurves(['load=1..1', 'duration=9'], ['latency', 'stay'], 'mean')).toEqual([
     { latency: [[1, 10]], stay: [[1, 1]] },
   ])
 })

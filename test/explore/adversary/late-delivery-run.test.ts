@@ -40,20 +40,20 @@ function build(faults, predicate) {
 }
 
 /** The first violation that 60 late-delivery runs find. */
-function search(world) {
-  const adversary = new Adversary(world)
+function search(testScenario) {
+  const adversary = new Adversary(testScenario)
   for (let number = 5; number <= 300; number += 5) {
-    const { won } = adversary.play(number)
-    if (won !== null) return won
+    const { failingRun } = adversary.run(number)
+    if (failingRun !== null) return failingRun
   }
   return null
 }
 
 test('delivers a message of a dead incarnation, in a plan that replays', () => {
-  const world = build([chaos()], ({ setback }) => setback < 3)
-  const { plan, hash } = search(world)
+  const testScenario = build([chaos()], ({ setback }) => setback < 3)
+  const { plan, hash } = search(testScenario)
   expect(plan.pins.length).toBeGreaterThan(0)
-  expect(simulate(world, { plan: JSON.parse(JSON.stringify(plan)) })).toMatchObject({
+  expect(simulate(testScenario, { plan: JSON.parse(JSON.stringify(plan)) })).toMatchObject({
     verdict: 'violated',
     hash,
   })
@@ -75,7 +75,7 @@ test('duplicates no message unless the scenario does', () => {
   expect(search(withDuplicates(false))).toBeNull()
 })
 
-test('ends although every late message changes a role', () => {
+test('terminates even if every late message changes a role', () => {
   const toggle = defineNode('toggle', {
     initial: () => ({ isOn: false }),
     boot: (_state, ctx) => ctx.broadcast({ type: 'flip' }),
@@ -86,9 +86,15 @@ test('ends although every late message changes a role', () => {
     },
   })
   const nodes = { a: toggle(), b: toggle() }
-  const world = scenario({ title: 'Toggles', nodes, faults: [chaos()], until: seconds(4), events: 20_000 })
-  const adversary = new Adversary(world)
-  const events = Array.from({ length: 20 }, (_, run) => adversary.play(5 * run + 5).events)
+  const testScenario = scenario({
+    title: 'Toggles',
+    nodes,
+    faults: [chaos()],
+    until: seconds(4),
+    events: 20_000,
+  })
+  const adversary = new Adversary(testScenario)
+  const events = Array.from({ length: 20 }, (_, run) => adversary.run(5 * run + 5).events)
   expect(Math.max(...events)).toBeGreaterThan(1_000)
   expect(Math.max(...events)).toBeLessThan(5_000)
 })

@@ -14,7 +14,7 @@ import {
   uniform,
 } from 'lightcone'
 
-/** What people write first: some servers, two clients, chaos, and the protocol's properties. */
+/** A typical first scenario: three servers, two clients, chaos and the protocol's properties. */
 export function plainRaft(bug?: string, faults: Scenario['faults'] = [chaos()]): Scenario {
   const nodes: Scenario['nodes'] = {
     ...cluster(3, raft(bug === undefined ? {} : { bug })),

@@ -38,7 +38,7 @@ const gossip = scenario({
   violates: [secret],
 })
 
-it('a failure among twenty gossiping nodes fits on a screen, and is told whole when that is asked for', () => {
+it('a failure among twenty gossiping nodes fits on one screen, unless full output is requested', () => {
   let trials = 0
   const explanation = explain(gossip, planOf(gossip, 1), secret.name, { stop: () => ++trials > 20 })
   const full = explanationText(explanation, { full: true }).split('\n')
@@ -77,7 +77,7 @@ const watcher = defineNode<{ heard: number; suspects: boolean }, Beat, Record<ne
   },
 )
 
-it('messages that are lost again and again are told once', () => {
+it('repeated message losses are collapsed into one line', () => {
   const trust = always('nobody is suspected', watcher, (all) => all.every(({ suspects }) => !suspects))
   const silence = scenario({
     title: 'Two watch each other',
@@ -102,7 +102,7 @@ it('messages that are lost again and again are told once', () => {
 
 type Parcel = { type: 'put'; item: string } | { type: 'take' } | { type: 'stamp'; letters: string }
 
-it('what a message took away is told, however much happens from then on', () => {
+it('a delivery that removes entries is shown, however many events follow', () => {
   const keeper = defineNode<{ got: number; items: string[]; stamps: Record<string, true> }, Parcel>(
     'keeper',
     {
@@ -139,5 +139,5 @@ it('what a message took away is told, however much happens from then on', () => 
   })
   const { brief, story } = explain(post, planOf(post, 1), complete.name)
   expect(brief.story.length).toBeLessThan(story.length)
-  expect(brief.story.join('\n')).toContain('items: the last 1 of 2 gone')
+  expect(brief.story.join('\n')).toContain('items: the last 1 of 2 removed')
 })

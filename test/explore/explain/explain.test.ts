@@ -14,7 +14,7 @@ import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 const explanation = explain(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term')
 
 describe('explain', () => {
-  it('tells in a dozen lines that a voter granted its vote, crashed, forgot it and granted it again', () => {
+  it('shows in a dozen lines that a voter granted its vote, crashed, forgot it and granted it again', () => {
     const { story } = explanation
     expect(story.length).toBeLessThan(16)
     const firstGrant = story.findIndex((line) => /n3: timeout candidacy.*votedFor: .* → "n3"/.test(line))
@@ -26,12 +26,12 @@ describe('explain', () => {
     expect(story.at(-1)).toContain('✗ one leader a term: n3 and n2 lead in term 2')
   })
 
-  it('leaves out the messages on which nothing depends', () => {
+  it('omits irrelevant messages', () => {
     expect(explanation.story.join('\n')).not.toContain('ping')
     expect(explanation.omitted).toBeGreaterThan(50)
   })
 
-  it('has a script of a line for each thing in the plan', () => {
+  it('has one script line per plan entry', () => {
     expect(explanation.script).toEqual([
       'nodes n1 n2 n3',
       'every message takes 1 ms',
@@ -40,7 +40,7 @@ describe('explain', () => {
     ])
   })
 
-  it('marks the parts without which the property holds', () => {
+  it('marks the entries without which the property holds', () => {
     expect(explanation.necessary).toEqual(['fault#1', 'fault#2'])
     const text = explanationText(explanation)
     expect(text).toContain('\n  ! fault#2: at 350 ms crash n3 for 100 µs\n')
@@ -48,17 +48,17 @@ describe('explain', () => {
     expect(text).toMatch(/\(shrunk from \d+ faults and \d+ messages to 2 faults; \d+ plans tried; ! without/)
   })
 
-  it('does not mark what it had no time to leave out', () => {
+  it('marks no entry that it had no time to test', () => {
     let trials = 0
     const hurried = explain(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term', {
       stop: () => ++trials > 20,
     })
     expect(hurried.minimal).toBe(false)
     expect(hurried.necessary).toEqual([])
-    expect(explanationText(hurried)).toContain('stopped before the end')
+    expect(explanationText(hurried)).toContain('stopped early')
   })
 
-  it('draws a lane for each node, and an arrow for each message of the story', () => {
+  it('draws a lane per node and an arrow per message of the causal trace', () => {
     const [header, ...rows] = explanation.diagram
     expect(header!.trim().split(/\s+/)).toEqual(['n1', 'n2', 'n3'])
     expect(rows).toHaveLength(explanation.story.length)
@@ -72,7 +72,7 @@ describe('explain', () => {
   })
 })
 
-it('what never came to hold in a run that fell quiet is told at its end', () => {
+it('a liveness violation in an idle run is reported at its end', () => {
   const idle = defineNode<{ done: number }, { type: 'none' }>('idle', { initial: () => ({ done: 0 }) })
   const served = eventually('all served', idle, (all) => all.every(({ done }) => done === 2))
   const quiet = scenario({
@@ -86,7 +86,7 @@ it('what never came to hold in a run that fell quiet is told at its end', () => 
   expect(story).toEqual([expect.stringMatching(/^1 s {2}✗ all served/)])
 })
 
-describe('a story', () => {
+describe('a causal trace', () => {
   type Message = { type: 'acquire' } | { type: 'granted' }
   const server = defineNode<{ holder: string | null }, Message>('server', {
     initial: () => ({ holder: null }),
@@ -97,7 +97,7 @@ describe('a story', () => {
       },
     },
   })
-  /** Asks again and again, so that no single message of its is necessary. */
+  /** Retries, so that no single one of its messages is necessary. */
   const client = defineNode<{ holds: boolean }, Message, Record<never, never>, 'ask'>('client', {
     initial: () => ({ holds: false }),
     boot: (_state, ctx) => ctx.after(ms(10), 'ask'),
@@ -114,7 +114,7 @@ describe('a story', () => {
     },
   })
   const exclusion = always('exclusion', client, (all) => all.filter(({ holds }) => holds).length <= 1)
-  const world = scenario({
+  const testScenario = scenario({
     title: 'A lock is forgotten',
     nodes: { server: server(), ...cluster(2, client(), 'c') },
     network: { latency: { type: 'uniform', min: ms(1), max: ms(4) } },
@@ -123,9 +123,9 @@ describe('a story', () => {
     violates: [exclusion],
   })
 
-  it('tells who had set what is lost, and who else holds what two must not, though either would have been asked again', () => {
-    const { story } = explain(world, planOf(world, 1), 'exclusion')
-    const position = (sentence: RegExp) => story.findIndex((line) => sentence.test(line))
+  it('includes the write that was lost and the other lock holder, even though their requests are retried', () => {
+    const { story } = explain(testScenario, planOf(testScenario, 1), 'exclusion')
+    const position = (pattern: RegExp) => story.findIndex((line) => pattern.test(line))
     const set = position(/server gets acquire .*holder: null → "c(1|2)"/)
     const first = position(/c(1|2) gets granted .*holds: false → true/)
     const lost = position(/server crashes: holder: "c(1|2)" → null/)
@@ -136,8 +136,10 @@ describe('a story', () => {
   })
 })
 
-it('says of which seed the failure is that it tells instead of a longer one', () => {
+it('names the seed that it used instead of a longer failure', () => {
   const others = () => [failingAfter(5)]
   const text = explanationText(explain(countedBoots, failingAfter(8), fewBoots.name, { others }))
-  expect(text).toContain('The script (of seed 5, which fails with less; shrunk from 5 faults to 5 faults;')
+  expect(text).toContain(
+    'Counterexample (of seed 5, which shrinks further; shrunk from 5 faults to 5 faults;',
+  )
 })

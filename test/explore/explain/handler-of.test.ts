@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { handlerOf } from '../../../src/explore/explain/handler-of.ts'
+import { findHandler } from '../../../src/explore/explain/handler-of.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
 import { defineNode, defineProgram } from '../../../src/node/define-node.ts'
@@ -23,19 +23,19 @@ const client = defineProgram<Record<never, never>, Message>('client', {
   },
 })
 
-describe('handlerOf', () => {
-  it('finds what ran for each event', () => {
-    const world = scenario({
+describe('findHandler', () => {
+  it('finds the handler that each event ran', () => {
+    const testScenario = scenario({
       title: 'One asks',
       nodes: { n1: server(), c1: client() },
       network: { latency: constant(ms(1)) },
       until: seconds(1),
     })
-    const simulation = new Simulation(world, { seed: 1, record: true })
+    const simulation = new Simulation(testScenario, { seed: 1, record: true })
     simulation.run()
     const found = [...simulation.journal!].map((event) => {
-      const { definition } = world.nodes[event.node!]!
-      return [event.kind, event.node, handlerOf(definition, event)]
+      const { definition } = testScenario.nodes[event.node!]!
+      return [event.kind, event.node, findHandler(definition, event)]
     })
     const { boot, on, timeout } = server().definition
     expect(found).toEqual([

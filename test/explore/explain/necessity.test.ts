@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { always } from '../../../src/checkers/always.ts'
-import { necessaryParts } from '../../../src/explore/explain/necessity.ts'
-import { Trials } from '../../../src/explore/shrink/trials.ts'
+import { findNecessaryEntries } from '../../../src/explore/explain/necessity.ts'
+import { TrialRunner } from '../../../src/explore/shrink/trials.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
@@ -38,8 +38,8 @@ const noneWorksAgain = always('none works again', worker, (all) =>
   all.every(({ boots, isBusy }) => boots < 2 || !isBusy),
 )
 
-/** What is marked in the first seed that fails, and would not without the crash. */
-function markedOf(property: typeof oneAtATime): string[] {
+/** Returns the entries marked as necessary for the first seed that fails only with the crash. */
+function getNecessaryEntries(property: typeof oneAtATime): string[] {
   const world = scenario({
     title: 'Two work, and one of them starts twice',
     nodes: cluster(2, worker()),
@@ -47,19 +47,19 @@ function markedOf(property: typeof oneAtATime): string[] {
     until: seconds(1),
     violates: [property],
   })
-  const trials = new Trials(world, property.name)
+  const trials = new TrialRunner(world, property.name)
   for (let seed = 1; ; seed++) {
     const plan = planOf(world, seed)
     if (!trials.fails(plan) || trials.fails({ ...plan, faults: [] })) continue
     const { trace } = simulate(world, { plan, record: true })
-    return [...necessaryParts(world, plan, [...trace!.events], trials, () => false)]
+    return [...findNecessaryEntries(world, plan, [...trace!.events], trials, () => false)]
   }
 }
 
-it('a fault is not necessary that only has a timer fire at another time', () => {
-  expect(markedOf(oneAtATime)).toEqual([])
+it('a fault that only shifts a timer is not necessary', () => {
+  expect(getNecessaryEntries(oneAtATime)).toEqual([])
 })
 
-it('a fault is necessary of which something else is left', () => {
-  expect(markedOf(noneWorksAgain)).toEqual(['fault#1'])
+it('a fault with a lasting effect is necessary', () => {
+  expect(getNecessaryEntries(noneWorksAgain)).toEqual(['fault#1'])
 })

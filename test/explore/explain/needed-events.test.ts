@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { always } from '../../../src/checkers/always.ts'
-import { neededEvents, violationWith, voidable } from '../../../src/explore/explain/needed-events.ts'
+import {
+  computeCausalSlice,
+  listSuppressibleEvents,
+  runWithSuppression,
+} from '../../../src/explore/explain/needed-events.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
-import { judgedByOne } from '../../../src/explore/shrink/trials.ts'
+import { restrictToProperty } from '../../../src/explore/shrink/trials.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
@@ -16,7 +20,7 @@ import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 
 type Message = { type: 'set'; value: number } | { type: 'ask' } | { type: 'value'; value: number }
 
-/** Answers by what it was told three times, and once before a crash. */
+/** Replies with a value that other nodes have set. */
 const source = defineNode<{ value: number }, Message>('source', {
   initial: () => ({ value: 0 }),
   on: {
@@ -43,7 +47,7 @@ const reader = defineNode<{ read: number }, Message, Record<never, never>, 'set'
   },
 })
 const small = always('small', reader, (all) => all.every(({ read }) => read < 5))
-const handedOn = scenario({
+const forwarding = scenario({
   title: 'What is read was written by somebody else',
   nodes: { source: source(), ...cluster(1, reader(), 'r') },
   network: { latency: constant(ms(1)) },
@@ -51,21 +55,21 @@ const handedOn = scenario({
   holds: [small],
 })
 
-function failing(whole: Scenario, property: string, plan = planOf(whole, 1)) {
-  const judged = judgedByOne(whole, property)
-  const run = simulate(judged, { plan, record: true, states: 'immutable' })
+function failing(fullScenario: Scenario, property: string, plan = planOf(fullScenario, 1)) {
+  const restricted = restrictToProperty(fullScenario, property)
+  const run = simulate(restricted, { plan, record: true, states: 'immutable' })
   const [violation] = run.violations
   const events = [...run.trace!.events]
-  return { judged, plan, violation: violation!, events }
+  return { restricted, plan, violation: violation!, events }
 }
 
 const leaders = 'one leader a term'
 const faults = [at(ms(80), crash('server', { lasts: ms(2) }))]
 
-describe('the events that a failure needs', () => {
-  it('are those that set what handlers read, and who sent for them', () => {
-    const { judged, plan, events, violation } = failing(handedOn, 'small')
-    const needed = neededEvents(judged, plan, events, violation)!
+describe('the causal slice of a failure', () => {
+  it('contains the writes that handlers read, and the events that triggered them', () => {
+    const { restricted, plan, events, violation } = failing(forwarding, 'small')
+    const needed = computeCausalSlice(restricted, plan, events, violation)!
     expect([...needed].map((index) => `${events[index]!.kind} ${events[index]!.at / 1000}`)).toEqual([
       'timeout 30',
       'deliver 31',
@@ -76,25 +80,27 @@ describe('the events that a failure needs', () => {
   })
 
   it.each([
-    ['a value that is handed on', failing(handedOn, 'small')],
+    ['a value that is handed on', failing(forwarding, 'small')],
     [
       'two leaders',
       failing(forgetfulVoters, leaders, shrink(forgetfulVoters, planOf(forgetfulVoters, 11), leaders).plan),
     ],
     ['a lock that is lent twice', failing(lock, mutualExclusion.name, { ...planOf(lock, 1), faults })],
-  ])(
-    'bring it about without all others, and each is needed: %s',
-    (_name, { judged, plan, events, violation }) => {
-      const needed = neededEvents(judged, plan, events, violation)!
-      const names = voidable(judged, events).flatMap(({ index, name }) => (needed.has(index) ? [name] : []))
-      const { at: until, node, message } = violation
-      const same = expect.objectContaining({ at: until, node, message })
-      expect(violationWith(judged, plan, until, (name) => names.includes(name)).again).toEqual(same)
-      expect(names.length).toBeGreaterThan(0)
-      for (const left of names)
-        expect(
-          violationWith(judged, plan, until, (name) => name !== left && names.includes(name)).again,
-        ).not.toEqual(same)
-    },
-  )
+  ])('is sufficient and minimal: %s', (_name, { restricted, plan, events, violation }) => {
+    const needed = computeCausalSlice(restricted, plan, events, violation)!
+    const names = listSuppressibleEvents(restricted, events).flatMap(({ index, name }) =>
+      needed.has(index) ? [name] : [],
+    )
+    const { at: until, node, message } = violation
+    const same = expect.objectContaining({ at: until, node, message })
+    expect(
+      runWithSuppression(restricted, plan, until, (name) => names.includes(name)).violationFound,
+    ).toEqual(same)
+    expect(names.length).toBeGreaterThan(0)
+    for (const left of names)
+      expect(
+        runWithSuppression(restricted, plan, until, (name) => name !== left && names.includes(name))
+          .violationFound,
+      ).not.toEqual(same)
+  })
 })

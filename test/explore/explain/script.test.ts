@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { describePin, scriptOf } from '../../../src/explore/explain/script.ts'
+import { describePin, formatScript } from '../../../src/explore/explain/script.ts'
 import { crash, isolate } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
@@ -7,17 +7,17 @@ import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 
 const node = defineNode<{ ready: boolean }, { type: 'x' }>('node', { initial: () => ({ ready: false }) })
-const world = scenario({
+const testScenario = scenario({
   title: 'A world',
   nodes: cluster(3, node()),
   faults: [{ when: ({ n1 }) => n1.ready, fault: crash('n2'), delay: ms(5) }],
   until: seconds(1),
 })
 
-describe('scriptOf', () => {
-  it('says what there is, what the network does, and every operation, condition, fault and pin', () => {
+describe('formatScript', () => {
+  it('lists the nodes, the network, and every operation, condition, fault and pin', () => {
     const plan = {
-      ...planOf(world, 7),
+      ...planOf(testScenario, 7),
       nodes: ['n1', 'n2'],
       operations: { n1: [{ after: ms(3), input: { f: 'read' } }, { after: 0, input: 'x' }, 17] },
       faults: [
@@ -26,7 +26,7 @@ describe('scriptOf', () => {
       ],
       network: { latency: ms(2), pins: [{ from: 'n1', to: 'n2', nth: 4, arrivals: [] }] },
     }
-    const lines = scriptOf(world, plan)
+    const lines = formatScript(testScenario, plan)
     expect(lines.filter((line) => !line.startsWith('condition#1: when'))).toEqual([
       'nodes n1 n2 (of 3)',
       'every message takes 2 ms',
@@ -42,8 +42,10 @@ describe('scriptOf', () => {
     )
   })
 
-  it('names the seed where the network is left to chance', () => {
-    expect(scriptOf(world, planOf(world, 7))[1]).toBe("the network is the scenario's, drawn from seed 7")
+  it('names the seed if the network is random', () => {
+    expect(formatScript(testScenario, planOf(testScenario, 7))[1]).toBe(
+      "the scenario's random network, with seed 7",
+    )
   })
 })
 

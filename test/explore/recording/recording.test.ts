@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 const plan = planOf(rumourWorld, 1)
-const recording = recordingOf(rumourWorld, plan)
+const recording = recordRun(rumourWorld, plan)
 
-it('is of the very run that the plan has', () => {
+it('matches the run of its plan', () => {
   const run = simulate(rumourWorld, { plan })
   const { hash, verdict, events, endedAt } = run
   expect(recording).toMatchObject({ hash, verdict, events, endedAt })
 })
 
-it('has every entry of the journal, and says after which step it was written', () => {
+it('has every journal entry, and the step that wrote it', () => {
   const run = simulate(rumourWorld, { plan, record: true })
   const { journal, nodes, details, steps } = recording
   const events = journal.at.map((at, index) => ({
@@ -30,7 +30,7 @@ it('has every entry of the journal, and says after which step it was written', (
   expect(steps.every((length, step) => step === 0 || length >= steps[step - 1]!)).toBe(true)
 })
 
-it('begins with all nodes started and nothing else', () => {
+it('starts with only the boot events', () => {
   const { journal, steps, nodes } = recording
   const first = journal.kind.slice(0, steps[0]).map((kind) => journal.kinds[kind])
   expect(first.filter((kind) => kind === 'boot')).toHaveLength(nodes.length)
@@ -41,7 +41,7 @@ it('is plain JSON', () => {
   expect(JSON.parse(JSON.stringify(recording))).toEqual(recording)
 })
 
-it('has what became of every message', () => {
+it('has the delivery of every message', () => {
   const run = simulate(rumourWorld, { plan, recordSent: true })
   const { sent, nodes } = recording
   expect(sent.at).toEqual(run.sent!.map(({ at }) => at))

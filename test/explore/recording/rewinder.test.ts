@@ -1,37 +1,37 @@
 import { expect, it } from 'vitest'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { Rewinder } from '../../../src/explore/recording/rewinder.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 const plan = planOf(rumourWorld, 2)
-const { steps } = recordingOf(rumourWorld, plan)
+const { steps } = recordRun(rumourWorld, plan)
 
-/** The states after so many steps, by a simulation of their own. */
-function stepped(count: number): unknown {
+/** Returns the states after `count` steps of a separate simulation. */
+function getStatesAfter(count: number): unknown {
   const simulation = new Simulation(rumourWorld, { plan })
   for (let step = 0; step < count; step++) simulation.step()
   return JSON.parse(JSON.stringify(simulation.hosts.map(({ id, up, state }) => ({ id, up, state }))))
 }
 
-it('tells the states after any step, in whatever order it is asked', () => {
+it('returns the states after any step, in any order of requests', () => {
   const rewinder = new Rewinder(rumourWorld, plan)
   const last = steps.length - 1
   for (const step of [5, last, 3, 4, 4, last - 1, 1])
-    expect(rewinder.after(step)).toMatchObject(stepped(step) as object)
+    expect(rewinder.getSnapshots(step)).toMatchObject(getStatesAfter(step) as object)
 })
 
-it('begins with what the nodes are when they have just started', () => {
-  const moment = new Rewinder(rumourWorld, plan).after(0)
+it('returns the freshly booted nodes for step 0', () => {
+  const moment = new Rewinder(rumourWorld, plan).getSnapshots(0)
   expect(moment.map(({ id }) => id)).toEqual(Object.keys(rumourWorld.nodes))
   expect(moment.every(({ up }) => up)).toBe(true)
 })
 
 it('gives states that later steps do not change', () => {
   const rewinder = new Rewinder(rumourWorld, plan)
-  const early = rewinder.after(2)
+  const early = rewinder.getSnapshots(2)
   const text = JSON.stringify(early)
-  rewinder.after(steps.length - 1)
+  rewinder.getSnapshots(steps.length - 1)
   expect(JSON.stringify(early)).toBe(text)
 })

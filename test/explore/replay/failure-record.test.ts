@@ -31,8 +31,8 @@ describe('parseFailure', () => {
     [JSON.stringify({ ...record, plan: { ...record.plan, operations: { c1: 1 } } }), /plan\.operations/],
     [JSON.stringify({ ...record, plan: { ...record.plan, nodes: 'n1' } }), /plan\.nodes/],
     [JSON.stringify({ ...record, plan: { ...record.plan, network: {} } }), /plan\.network/],
-  ])('refuses %s in a sentence that says where', (text, sentence) => {
+  ])('rejects %s with an error that names the file', (text, pattern) => {
     expect(() => parseFailure(text, 'x.json')).toThrow(UsageError)
-    expect(() => parseFailure(text, 'x.json')).toThrow(sentence)
+    expect(() => parseFailure(text, 'x.json')).toThrow(pattern)
   })
 })

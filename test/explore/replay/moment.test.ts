@@ -1,39 +1,39 @@
 import { describe, expect, it } from 'vitest'
-import { type Moment, parseMoment, runTo } from '../../../src/explore/replay/moment.ts'
+import { type Breakpoint, parseBreakpoint, runTo } from '../../../src/explore/replay/moment.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { ms } from '../../../src/kernel/time.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 import { describeEvent } from '../../../src/trace/transcript.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 
-it.each<[string, Moment]>([
+it.each<[string, Breakpoint]>([
   ['412ms', { at: ms(412) }],
   [' 1.5 s ', { at: ms(1_500) }],
   ['#120', { event: 120 }],
   ['n2  crashes', { text: 'n2 crashes' }],
   ['✂ crash n2 for 5 ms', { text: '✂ crash n2 for 5 ms' }],
-])('%s is a moment', (text, moment) => {
-  expect(parseMoment(text)).toEqual(moment)
+])('%s is a valid breakpoint', (text, breakpoint) => {
+  expect(parseBreakpoint(text)).toEqual(breakpoint)
 })
 
-it.each(['120', '#0', '', ' ', '#1.5'])('%j is none', (text) => {
-  expect(() => parseMoment(text)).toThrow(UsageError)
+it.each(['%j is not a valid breakpoint', '#0', '', ' ', '#1.5'])('%j is none', (text) => {
+  expect(() => parseBreakpoint(text)).toThrow(UsageError)
 })
 
-function runUpTo(moment: Moment) {
+function runUpTo(breakpoint: Breakpoint) {
   const simulation = new Simulation(forgetfulVoters, { seed: 1, record: true })
-  runTo(simulation, moment)
+  runTo(simulation, breakpoint)
   return simulation
 }
 
-describe('a run goes on', () => {
+describe('runTo advances', () => {
   it('up to and including a time', () => {
     const simulation = runUpTo({ at: ms(100) })
     expect(simulation.now).toBe(ms(100))
     expect(simulation.journal!.at(simulation.journal!.length - 1)!.at).toBeLessThanOrEqual(ms(100))
   })
 
-  it('to an event of that number, and to the end of what its handler does', () => {
+  it('to the numbered event, and finishes its handler', () => {
     expect(runUpTo({ event: 1 }).journal!.length).toBe(3)
     for (const event of [6, 20, 57]) {
       const simulation = runUpTo({ event })
@@ -44,14 +44,14 @@ describe('a run goes on', () => {
     }
   })
 
-  it('to the first event that reads so', () => {
+  it('to the first event that matches the text', () => {
     const simulation = runUpTo({ text: 'n2 crashes' })
     const texts = [...simulation.journal!].map((event) => describeEvent(event))
     expect(texts.filter((text) => text === 'n2  crashes')).toHaveLength(1)
     expect(texts.slice(-2)).toContain('n2  crashes')
   })
 
-  it('to what shows at the end', () => {
+  it('to the end, and throws if no event matches', () => {
     const until = { ...forgetfulVoters, until: ms(300) }
     const simulation = new Simulation(until, { seed: 1, record: true })
     expect(() => runTo(simulation, { text: 'no such thing' })).toThrow(

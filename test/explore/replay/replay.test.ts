@@ -17,20 +17,20 @@ const failure = {
 } as const
 
 describe('replay', () => {
-  it('reproduces a failure to the byte', () => {
+  it('reproduces a failure exactly', () => {
     expect(replay(forgetfulVoters, failure).outcome).toBe('reproduced')
   })
 
-  it('tells when the property fails in another run than it did', () => {
+  it('reports drift if the property fails in a different run', () => {
     const slower = { ...plan, network: { latency: 1_001, pins: [] } }
     expect(replay(forgetfulVoters, { ...failure, plan: slower }).outcome).toBe('drifted')
   })
 
-  it('tells when the property holds', () => {
+  it('reports a pass if the property holds', () => {
     expect(replay(forgetfulVoters, { ...failure, plan: { ...plan, faults: [] } }).outcome).toBe('passes')
   })
 
-  it('does not take a run that ends in a handler that throws for one in which the property holds', () => {
+  it('does not report a pass if a handler throws', () => {
     const breaks: typeof forgetfulVoters = {
       ...forgetfulVoters,
       nodes: {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type FailureRecord, failureFormat } from '../../../src/explore/replay/failure-record.ts'
-import { isToken, parseToken, tokenOf } from '../../../src/explore/replay/token.ts'
+import { encodeToken, isToken, parseToken } from '../../../src/explore/replay/token.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 
 const failure: FailureRecord = {
@@ -20,25 +20,25 @@ const failure: FailureRecord = {
 }
 
 describe('a token', () => {
-  it('carries a failure in one word that fits in a message', () => {
-    const token = tokenOf(failure)
+  it('encodes a failure as one short word', () => {
+    const token = encodeToken(failure)
     expect(token).toMatch(/^[\w-]+$/)
     expect(token.length).toBeLessThan(400)
     expect(isToken(token)).toBe(true)
     expect(parseToken(token)).toEqual(failure)
   })
 
-  it('carries any text', () => {
+  it('round-trips any text', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme', minLength: 1 }), (seed) => {
         const record = { ...failure, plan: { ...failure.plan, seed } }
-        expect(parseToken(tokenOf(record))).toEqual(record)
+        expect(parseToken(encodeToken(record))).toEqual(record)
       }),
     )
   })
 
-  it('tells when a letter is wrong or the end is missing', () => {
-    const token = tokenOf(failure)
+  it('detects a wrong character or truncation', () => {
+    const token = encodeToken(failure)
     for (const at of [10, 50, token.length - 2]) {
       const wrong = `${token.slice(0, at)}${token[at] === 'x' ? 'y' : 'x'}${token.slice(at + 1)}`
       expect(() => parseToken(wrong)).toThrow(UsageError)

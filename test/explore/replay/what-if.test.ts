@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { changedPlan } from '../../../src/explore/replay/what-if.ts'
+import { applyWhatIf } from '../../../src/explore/replay/what-if.ts'
 import {
   clog,
   crash,
@@ -35,10 +35,10 @@ const plan: Plan = {
     ],
   },
 }
-const change = (without: string[], from = plan) => changedPlan(forgetfulVoters, from, { without, inject: [] })
+const change = (without: string[], from = plan) => applyWhatIf(forgetfulVoters, from, { without, inject: [] })
 
-describe('what is left out', () => {
-  it('is numbered as in the script: faults by time, operations and pins as they stand', () => {
+describe('removing entries from a plan', () => {
+  it("uses the script's numbering: faults by time, operations and pins by position", () => {
     expect(change(['fault#1', 'operation#2', 'condition#1', 'pin#2'])).toEqual({
       ...plan,
       faults: [plan.faults[2], plan.faults[0]],
@@ -48,18 +48,18 @@ describe('what is left out', () => {
     })
   })
 
-  it('is counted in the plan as it was, however much is left out', () => {
+  it('numbers entries as in the original plan, however many are removed', () => {
     expect(change(['fault#1', 'fault#2']).faults).toEqual([plan.faults[0]])
     expect(change(['operation#1', 'operation#3']).operations).toEqual({ n1: ['b'], n3: [] })
   })
 
-  it('may be a pinned timer', () => {
+  it('can remove a timer pin', () => {
     const timers = ['n1', 'n3'].map((node) => ({ node, timer: 'candidacy', nth: 1, after: ms(5) }))
     expect(change(['timer#2'], { ...plan, timers }).timers).toEqual([timers[0]])
     expect(change(['n1'], { ...plan, timers }).timers).toEqual([timers[1]])
   })
 
-  it('may be a node, with all that concerns it', () => {
+  it('can remove a node with everything that refers to it', () => {
     expect(change(['n3'])).toEqual({
       ...plan,
       nodes: ['n1', 'n2'],
@@ -85,7 +85,7 @@ describe('what is left out', () => {
     [degrade({ loss: 1 }), degrade({ loss: 1 })],
     [degrade({ loss: 1 }, { from: ['n3'] }), null],
     [degrade({ loss: 1 }, { to: ['n2', 'n3'] }), degrade({ loss: 1 }, { to: ['n2'] })],
-  ])('of %j, without n3, is %j', (fault, rest) => {
+  ])('reduces %j without n3 to %j', (fault, rest) => {
     const faults = [{ at: 0, fault }]
     expect(change(['n3'], { ...plan, faults }).faults).toEqual(rest === null ? [] : [{ at: 0, fault: rest }])
   })
@@ -96,32 +96,32 @@ describe('what is left out', () => {
     [['pin#3'], /it has pin#1 to pin#2/],
     [['n4'], /or a node \(n1, n2, n3\), got 'n4'/],
     [['fualt#1'], /got 'fualt#1'/],
-    [['n1', 'n2', 'n3'], /Expected some node to stay/],
-  ])('%j is refused in a sentence', (without, sentence) => {
+    [['n1', 'n2', 'n3'], /Expected at least one node to remain/],
+  ])('rejects %j', (without, pattern) => {
     expect(() => change(without)).toThrow(UsageError)
-    expect(() => change(without)).toThrow(sentence)
+    expect(() => change(without)).toThrow(pattern)
   })
 })
 
-describe('what is injected', () => {
-  it('stands among the faults by its time', () => {
+describe('an injected fault', () => {
+  it('is sorted among the other faults by time', () => {
     const inject = [{ at: ms(15), fault: heal() }]
-    expect(changedPlan(forgetfulVoters, plan, { without: [], inject }).faults.map(({ at }) => at)).toEqual(
+    expect(applyWhatIf(forgetfulVoters, plan, { without: [], inject }).faults.map(({ at }) => at)).toEqual(
       [10, 15, 20, 30].map(ms),
     )
   })
 
-  it('must fit the scenario, and the nodes that stay', () => {
+  it('must be valid for the scenario and the remaining nodes', () => {
     const inject = [{ at: ms(15), fault: crash('n3') }]
-    expect(() => changedPlan(forgetfulVoters, plan, { without: ['n3'], inject })).toThrow(
+    expect(() => applyWhatIf(forgetfulVoters, plan, { without: ['n3'], inject })).toThrow(
       /Expected crash\.node to be the name of a node \(n1, n2\), got 'n3'.* This is about the fault to inject/,
     )
   })
 
-  it('makes another run', () => {
+  it('changes the run', () => {
     const drawn = planOf(forgetfulVoters, 1)
     const inject = [{ at: ms(15), fault: crash('n3') }]
-    const changed = changedPlan(forgetfulVoters, drawn, { without: [], inject })
+    const changed = applyWhatIf(forgetfulVoters, drawn, { without: [], inject })
     expect(simulate(forgetfulVoters, { plan: changed }).hash).not.toBe(
       simulate(forgetfulVoters, { plan: drawn }).hash,
     )

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { Abstraction } from '../../../src/explore/search/abstraction.ts'
+import { StateAbstraction } from '../../../src/explore/search/abstraction.ts'
 
-const usual = {
+const defaultState = {
   isReady: false,
   mode: 'slow-start',
   peer: null as string | null,
   epoch: 0,
   entries: [] as number[],
 }
-type State = typeof usual & { role: { type: string; since?: number } }
+type State = typeof defaultState & { role: { type: string; since?: number } }
 
 /** The abstract state of the first node among others of its kind. */
 function abstract(state: Partial<State>, ...others: Partial<State>[]): number {
@@ -17,11 +17,11 @@ function abstract(state: Partial<State>, ...others: Partial<State>[]): number {
     index,
     kind: 'counter',
     up: true,
-    state: { ...usual, role: { type: 'idle' }, ...part },
+    state: { ...defaultState, role: { type: 'idle' }, ...part },
   }))
-  const abstraction = new Abstraction(nodes)
-  for (const index of nodes.keys()) abstraction.look(nodes.length - 1 - index)
-  return abstraction.stateOf(0)
+  const abstraction = new StateAbstraction(nodes)
+  for (const index of nodes.keys()) abstraction.update(nodes.length - 1 - index)
+  return abstraction.getAbstractState(0)
 }
 
 describe('an abstract state', () => {
@@ -31,11 +31,11 @@ describe('an abstract state', () => {
     ['what is there and what is not', { peer: 'n2' }],
     ['the type of a union', { role: { type: 'busy' } }],
     ['whether there are entries', { entries: [7] }],
-  ])('tells apart %s', (_what, change) => {
+  ])('distinguishes %s', (_what, change) => {
     expect(abstract(change, {})).not.toBe(abstract({}, {}))
   })
 
-  it('tells oneself from others, not others from each other', () => {
+  it('distinguishes self from others, but not others from each other', () => {
     expect(abstract({ peer: 'n1' }, {}, {})).not.toBe(abstract({ peer: 'n2' }, {}, {}))
     expect(abstract({ peer: 'n2' }, {}, {})).toBe(abstract({ peer: 'n3' }, {}, {}))
   })
@@ -45,11 +45,11 @@ describe('an abstract state', () => {
     ['what users write', { mode: 'client 17' }, { mode: 'client 18' }],
     ['the rest of a union', { role: { type: 'busy', since: 5 } }, { role: { type: 'busy', since: 6 } }],
     ['times', { epoch: 123_456 }, { epoch: 654_321 }],
-  ])('leaves out %s', (_what, one, other) => {
+  ])('ignores %s', (_what, one, other) => {
     expect(abstract(one, {})).toBe(abstract(other, {}))
   })
 
-  it('has counters by their rank among the nodes, so that they do not grow for ever', () => {
+  it('replaces counters by their rank among the nodes, which is bounded', () => {
     const behind = abstract({ epoch: 1 }, { epoch: 2 })
     expect(abstract({ epoch: 71 }, { epoch: 72 })).toBe(behind)
     expect(abstract({ epoch: 2 }, { epoch: 1 })).not.toBe(behind)

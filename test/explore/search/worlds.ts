@@ -16,8 +16,11 @@ import {
 
 const servers = ['n1', 'n2', 'n3']
 
-/** Raft with everything a plan can have: a listed fault, drawn ones of every kind, conditions, several clients. */
-export const fullWorld = scenario({
+/**
+ * Raft with every kind of plan entry: an explicit fault, generated and conditional faults, and
+ * several clients.
+ */
+export const fullScenario = scenario({
   title: 'A world with everything in it',
   nodes: {
     ...cluster(3, raft({ preVote: false })),

@@ -37,7 +37,7 @@ const client = defineProgram<{ served: number }, Message>('client', {
 
 const allServed = eventually('all five served', client, ([only]) => only!.served === 5)
 
-const world = (faults: readonly FaultSource[]) =>
+const createScenario = (faults: readonly FaultSource[]) =>
   scenario({
     title: 'The client is served five times',
     nodes: { server: server(), spare: server(), client: client() },
@@ -46,16 +46,16 @@ const world = (faults: readonly FaultSource[]) =>
     holds: [allServed],
   })
 
-it('a client that asks for less is served less by any server: its operations stay, and the crash is told', () => {
-  const dies = world([at(ms(12), crash('server'))])
+it('keeps operations whose removal alone would violate the property, and shows the crash', () => {
+  const dies = createScenario([at(ms(12), crash('server'))])
   const { plan, story } = explain(dies, planOf(dies, 1), allServed.name)
   expect(plan.operations.client).toHaveLength(5)
   expect(plan.faults.map(({ fault }) => fault)).toEqual([crash('server')])
   expect(story.join('\n')).toContain('server crashes')
 })
 
-it('what ends a fault stays with it, where it must not last for ever', () => {
-  const comesBack = world([
+it('keeps the recovery action of a fault that must end', () => {
+  const comesBack = createScenario([
     at(ms(1), crash('spare')),
     at(ms(2), restart('spare')),
     at(ms(12), crash('server')),
@@ -65,7 +65,7 @@ it('what ends a fault stays with it, where it must not last for ever', () => {
   expect(plan.faults.map(({ fault }) => fault)).toEqual([crash('server'), restart('server')])
 })
 
-it('a node without which the property is false from the beginning stays', () => {
+it('keeps a node without which the property fails from the start', () => {
   const keeper = defineNode<{ holds: boolean }, { type: 'none' }>('keeper', {
     initial: (_options, self) => ({ holds: self === 'n1' }),
     boot(state, ctx) {
@@ -85,6 +85,6 @@ it('a node without which the property is false from the beginning stays', () => 
   expect(plan.faults.map(({ fault }) => 'node' in fault && fault.node)).toEqual(['n1'])
 })
 
-it('`check` takes no operations from a client that has to be served', () => {
-  check(world([]), { seed: 1, runs: 20 })
+it('check keeps the operations that a liveness property needs', () => {
+  check(createScenario([]), { seed: 1, runs: 20 })
 })

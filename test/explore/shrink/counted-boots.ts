@@ -25,7 +25,7 @@ export const countedBoots = scenario({
   holds: [fewBoots],
 })
 
-/** A plan that fails after so many crashes, and needs all of them; it has their number as its seed. */
+/** A plan that needs exactly `crashes` crashes to fail. Its seed is that number. */
 export function failingAfter(crashes: number): Plan {
   return {
     ...planOf(countedBoots, crashes),

@@ -16,7 +16,7 @@ interface Voter {
   leads: number
 }
 
-/** Elects by majority, but a voter that crashed votes again: two leaders of one term take an election and a crash. */
+/** Elects by majority, but forgets its vote in a crash, so one term can get two leaders. */
 export const voter = defineNode<Voter, Message, Record<never, never>, 'candidacy' | 'chatter'>('voter', {
   initial: () => ({ term: 0, votedFor: null, votes: [], leads: 0 }),
   persistent: ['term'],

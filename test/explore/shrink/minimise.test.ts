@@ -5,23 +5,23 @@ import { minimise } from '../../../src/explore/shrink/minimise.ts'
 const never = () => false
 
 describe('minimise', () => {
-  it('keeps just what a failure needs, wherever it stands', () => {
+  it('keeps exactly the necessary items, at any position', () => {
     const items = fc.integer({ min: 1, max: 60 }).chain((length) => {
       const all = Array.from({ length }, (_, index) => index)
       return fc.tuple(fc.constant(all), fc.subarray(all))
     })
     fc.assert(
       fc.property(items, ([all, needed]) => {
-        const fails = (part: readonly number[]) => needed.every((item) => part.includes(item))
+        const fails = (subset: readonly number[]) => needed.every((item) => subset.includes(item))
         expect(minimise(all, fails, never)).toEqual(needed)
       }),
     )
   })
 
-  it('leaves nothing that could go by itself, even if failing is not monotonic', () => {
+  it('returns a 1-minimal result even if the predicate is not monotonic', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 30 }), (items) => {
-        const fails = (part: readonly number[]) => part.reduce((sum, item) => sum + item, 0) % 3 === 1
+        const fails = (subset: readonly number[]) => subset.reduce((sum, item) => sum + item, 0) % 3 === 1
         if (!fails(items)) return
         const kept = minimise(items, fails, never)
         expect(fails(kept)).toBe(true)
@@ -30,25 +30,25 @@ describe('minimise', () => {
     )
   })
 
-  it('asks a number of times that grows with what is needed and the logarithm of the rest', () => {
-    let asked = 0
-    const fails = (part: readonly number[]) => {
-      asked++
-      return part.includes(700) && part.includes(123)
+  it('needs a number of trials logarithmic in the unnecessary items', () => {
+    let calls = 0
+    const fails = (subset: readonly number[]) => {
+      calls++
+      return subset.includes(700) && subset.includes(123)
     }
     minimise(
       Array.from({ length: 1_000 }, (_, index) => index),
       fails,
       never,
     )
-    expect(asked).toBeLessThan(100)
+    expect(calls).toBeLessThan(100)
   })
 
-  it('returns the best so far when told to stop', () => {
+  it('returns the best result so far when stopped', () => {
     let left = 5
     const kept = minimise(
       [1, 2, 3, 4, 5, 6, 7, 8],
-      (part) => part.includes(8),
+      (subset) => subset.includes(8),
       () => left-- <= 0,
     )
     expect(kept).toContain(8)

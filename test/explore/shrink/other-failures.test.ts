@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { otherFailures } from '../../../src/explore/shrink/other-failures.ts'
+import { findOtherFailures } from '../../../src/explore/shrink/other-failures.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { countedBoots, failingAfter, fewBoots } from './counted-boots.ts'
@@ -9,7 +9,7 @@ const property = 'one leader a term'
 const own = planOf(forgetfulVoters, 11)
 
 it('finds the failures of the next seeds', () => {
-  const found = otherFailures(forgetfulVoters, own, property)
+  const found = findOtherFailures(forgetfulVoters, own, property)
   expect(found).toHaveLength(4)
   for (const plan of found) {
     expect(Number(plan.seed)).toBeGreaterThan(11)
@@ -17,13 +17,13 @@ it('finds the failures of the next seeds', () => {
   }
 })
 
-it('finds games that were won after a game', () => {
-  const found = otherFailures(forgetfulVoters, { ...own, seed: 'game 1' }, property)
+it('searches further guided runs for a plan from a guided run', () => {
+  const found = findOtherFailures(forgetfulVoters, { ...own, seed: 'game 1' }, property)
   expect(found.length).toBeGreaterThan(0)
   for (const { seed } of found) expect(seed).toMatch(/^game /)
 })
 
-it('gives up after some time where no seed fails, and when it is told to stop', () => {
-  expect(otherFailures(countedBoots, failingAfter(1), fewBoots.name)).toEqual([])
-  expect(otherFailures(forgetfulVoters, own, property, { stop: () => true })).toEqual([])
+it('stops when its budget is spent or on request', () => {
+  expect(findOtherFailures(countedBoots, failingAfter(1), fewBoots.name)).toEqual([])
+  expect(findOtherFailures(forgetfulVoters, own, property, { stop: () => true })).toEqual([])
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { always } from '../../../src/checkers/always.ts'
 import { eventually } from '../../../src/checkers/eventually.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
-import { judgedByOne } from '../../../src/explore/shrink/trials.ts'
+import { restrictToProperty } from '../../../src/explore/shrink/trials.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { ms } from '../../../src/kernel/time.ts'
@@ -16,7 +16,7 @@ import { forgetfulVoters, voter } from './forgetful-voters.ts'
 
 const property = 'one leader a term'
 const failingSeed = 11
-const judged = judgedByOne(forgetfulVoters, property)
+const restricted = restrictToProperty(forgetfulVoters, property)
 
 const neverVotes = always('nobody votes', voter, (voters) =>
   voters.every(({ votedFor }) => votedFor === null),
@@ -24,7 +24,7 @@ const neverVotes = always('nobody votes', voter, (voters) =>
 const shrunk = shrink(forgetfulVoters, planOf(forgetfulVoters, failingSeed), property)
 
 describe('shrink', () => {
-  it('leaves of dozens of faults and thousands of messages what makes two leaders: a voter that forgets', () => {
+  it('reduces dozens of faults and thousands of messages to a voter that forgets its vote', () => {
     const { plan, run, before, after, minimal } = shrunk
     expect(before.faults).toBeGreaterThan(50)
     expect(before.pins).toBeGreaterThan(1_000)
@@ -34,22 +34,22 @@ describe('shrink', () => {
     expect(minimal).toBe(true)
   })
 
-  it('leaves a plan that replays to the byte, and in which every fault is necessary', () => {
+  it('returns a plan that replays identically and in which every fault is necessary', () => {
     const { plan, run } = shrunk
     const fromJson = JSON.parse(JSON.stringify(plan))
-    expect(simulate(judged, { plan: fromJson }).hash).toBe(run.hash)
+    expect(simulate(restricted, { plan: fromJson }).hash).toBe(run.hash)
     for (const index of plan.faults.keys()) {
       const without = { ...plan, faults: plan.faults.toSpliced(index, 1) }
-      expect(simulate(judged, { plan: without }).violations).toEqual([])
+      expect(simulate(restricted, { plan: without }).violations).toEqual([])
     }
   })
 
-  it('gives the same plan whenever it is asked', () => {
+  it('is deterministic', () => {
     const again = shrink(forgetfulVoters, planOf(forgetfulVoters, failingSeed), property)
     expect(again.plan).toEqual(shrunk.plan)
   })
 
-  it('stops when told, with the best so far, which fails too', () => {
+  it('returns the best failing plan so far when stopped', () => {
     let left = 30
     const { plan, minimal, after, before } = shrink(
       forgetfulVoters,
@@ -59,26 +59,26 @@ describe('shrink', () => {
     )
     expect(minimal).toBe(false)
     expect(after.faults).toBeLessThan(before.faults)
-    expect(simulate(judged, { plan }).violations).toHaveLength(1)
+    expect(simulate(restricted, { plan }).violations).toHaveLength(1)
   })
 
-  it('takes up another failure that needs less, and looks for none where little is left', () => {
+  it('switches to a smaller failure, and searches for none if the plan is already small', () => {
     const others = () => [failingAfter(7), failingAfter(4), failingAfter(8)]
     const least = shrink(countedBoots, failingAfter(9), fewBoots.name, { others })
     expect(least).toMatchObject({ from: { seed: '4' }, after: { faults: 4 }, minimal: true })
-    const unasked = () => expect.unreachable()
-    const own = shrink(countedBoots, failingAfter(3), fewBoots.name, { others: unasked })
+    const neverCalled = () => expect.unreachable()
+    const own = shrink(countedBoots, failingAfter(3), fewBoots.name, { others: neverCalled })
     expect(own.from.seed).toBe('3')
   })
 
-  it('comes to an end where no fault is needed at all', () => {
+  it('terminates if no fault is needed', () => {
     const votesFreely = { ...forgetfulVoters, violates: [neverVotes] }
     const { after, minimal } = shrink(votesFreely, planOf(votesFreely, 1), 'nobody votes')
     expect(after).toMatchObject({ faults: 0, operations: 0, pins: 0 })
     expect(minimal).toBe(true)
   })
 
-  it('never makes the network slower than it was, where anything late would fail', () => {
+  it('never makes the network slower than the original', () => {
     const client = defineNode<{ answered: boolean }, { type: 'ask' } | { type: 'answer' }>('client', {
       initial: () => ({ answered: false }),
       boot: (_state, ctx) => ctx.self === 'c1' && ctx.send('server', { type: 'ask' }),
@@ -104,7 +104,7 @@ describe('shrink', () => {
     })
   })
 
-  it('refuses a plan in which the property holds', () => {
+  it('rejects a plan in which the property holds', () => {
     const passing = {
       ...planOf(forgetfulVoters, failingSeed),
       faults: [],
@@ -113,7 +113,7 @@ describe('shrink', () => {
     expect(() => shrink(forgetfulVoters, passing, property)).toThrow(UsageError)
   })
 
-  it('keeps the error that a handler throws, though it would throw another one without the others', () => {
+  it("keeps a handler's original error rather than one caused by removing nodes", () => {
     const caller = defineNode<Record<never, never>, { type: 'ring' }, Record<never, never>, 'tired'>(
       'caller',
       {

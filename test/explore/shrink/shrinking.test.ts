@@ -1,25 +1,25 @@
 import { expect, it } from 'vitest'
-import { Shrinking } from '../../../src/explore/shrink/shrinking.ts'
+import { ShrinkSession } from '../../../src/explore/shrink/shrinking.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { forgetfulVoters } from './forgetful-voters.ts'
 
-function begun(stop = () => false) {
-  return new Shrinking(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term', { stop })
+function createSession(stop = () => false) {
+  return new ShrinkSession(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term', { stop })
 }
 
-it('comes to the same in pieces as in one go, after as many trials', () => {
-  const [whole, pieces] = [begun(), begun()]
-  whole.goOn()
-  for (let most = 50_000; !pieces.isDone; most *= 2) pieces.goOn(most)
-  expect(pieces.count).toBe(whole.count)
-  expect(pieces.outcome().plan).toEqual(whole.outcome().plan)
+it('gives the same result and trial count with and without interruptions', () => {
+  const [uninterrupted, interrupted] = [createSession(), createSession()]
+  uninterrupted.resume()
+  for (let budget = 50_000; !interrupted.isDone; budget *= 2) interrupted.resume(budget)
+  expect(interrupted.trialCount).toBe(uninterrupted.trialCount)
+  expect(interrupted.getResult().plan).toEqual(uninterrupted.getResult().plan)
 })
 
-it('is not done when it was told to stop, and has less to read the longer it went on', () => {
+it('is not done if stopped, and its script gets shorter as it proceeds', () => {
   let left = 20
-  const shrinking = begun(() => left-- <= 0)
-  const before = shrinking.length
-  shrinking.goOn()
-  expect(shrinking.isDone).toBe(false)
-  expect(shrinking.length).toBeLessThan(before)
+  const session = createSession(() => left-- <= 0)
+  const before = session.scriptLength
+  session.resume()
+  expect(session.isDone).toBe(false)
+  expect(session.scriptLength).toBeLessThan(before)
 })

@@ -17,7 +17,7 @@ describe('simplerTimes', () => {
     expect(new Set(times).size).toBe(times.length)
   })
 
-  it('always comes to an end', () => {
+  it('terminates when applied repeatedly', () => {
     fc.assert(
       fc.property(fc.nat(100_000_000), fc.infiniteStream(fc.nat(30)), (start, choices) => {
         let time = start
@@ -39,19 +39,19 @@ describe('simplerFaults', () => {
     expect(variants.map(({ fault }) => fault)).toEqual(backs)
   })
 
-  it('offers the fault for ever, for rounder times and at rounder times', () => {
+  it('offers a permanent fault, rounder durations and rounder start times', () => {
     const variants = simplerFaults({ at: 123_456, fault: crash('n1', { lasts: 7_654 }) })
     expect(variants).toContainEqual({ at: 123_456, fault: crash('n1') })
     expect(variants).toContainEqual({ at: 123_456, fault: crash('n1', { lasts: ms(5) }) })
     expect(variants).toContainEqual({ at: ms(100), fault: crash('n1', { lasts: 7_654 }) })
   })
 
-  it('never offers one that lasts no time', () => {
+  it('never offers a zero duration', () => {
     const variants = simplerFaults({ at: 0, fault: partition([['n1'], ['n2']], { lasts: 50 }) })
     expect(variants.some(({ fault }) => 'lasts' in fault && fault.lasts === 0)).toBe(false)
   })
 
-  it('lets an upgrade end, as a node that never comes back has not been upgraded', () => {
+  it('never makes an upgrade permanent, since the node must restart', () => {
     const variants = simplerFaults({ at: 0, fault: upgrade('n1', 'v2', { lasts: ms(7) }) })
     expect(variants.every(({ fault }) => 'lasts' in fault)).toBe(true)
   })
@@ -70,7 +70,7 @@ describe('simplerOperations', () => {
 })
 
 describe('simplerPins', () => {
-  it('offers less damage, fewer copies and rounder times', () => {
+  it('offers no corruption, fewer copies and rounder delays', () => {
     const pin = { from: 'n1', to: 'n2', nth: 3, arrivals: [12_345, 99_999], damage: 'detected' as const }
     const variants = simplerPins(pin)
     expect(variants).toContainEqual({ from: 'n1', to: 'n2', nth: 3, arrivals: [12_345, 99_999] })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { withinBudget } from '../../../src/faults/budget.ts'
+import { filterByBudget } from '../../../src/faults/budget.ts'
 import type { TimedFault } from '../../../src/faults/fault.ts'
 import { type ChaosOptions, chaos } from '../../../src/faults/generators/chaos.ts'
 import { faultLabel } from '../../../src/faults/label.ts'
@@ -12,7 +12,7 @@ import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 import { diskFaultKinds } from '../../../src/storage/disk.ts'
 import { cases } from '../../cases.ts'
-import { mostDown } from './outages.ts'
+import { countMaxDown } from './outages.ts'
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5']
 const until = seconds(10)
@@ -24,9 +24,9 @@ function schedules(options: ChaosOptions = {}, nodes: readonly string[] = five, 
   )
 }
 
-const typesOf = (schedule: readonly TimedFault[]) => new Set(schedule.map(({ fault }) => fault.type))
+const getTypes = (schedule: readonly TimedFault[]) => new Set(schedule.map(({ fault }) => fault.type))
 
-/** How much of the time some running node sees, both ways, a majority that runs. */
+/** The fraction of time in which some running node has two-way links to a running majority. */
 function shareWithMajority(schedule: readonly TimedFault[], nodes: readonly string[]): number {
   const moments = Array.from({ length: 200 }, (_, i) => (i * until) / 200)
   const good = moments.filter((time) => {
@@ -65,7 +65,7 @@ const pinger = defineNode<{ sent: number }, Ping, Record<never, never>, 'tick'>(
 })
 
 describe('chaos', () => {
-  it('really keeps a run within its budget, and everyone is back when it has healed', () => {
+  it('keeps a run within its budget, and all nodes are up after healing', () => {
     const include = [
       'wipe',
       'upgrade',
@@ -97,8 +97,8 @@ describe('chaos', () => {
     expect(Math.max(...most)).toBe(2)
   })
 
-  it('leaves some kinds of fault out of each seed, each kind about every other time (Groce et al. 2012)', () => {
-    const all = schedules().map(typesOf)
+  it('omits each fault kind from about half of the seeds (Groce et al. 2012)', () => {
+    const all = schedules().map(getTypes)
     for (const type of ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade'] as const) {
       const share = all.filter((types) => types.has(type)).length / all.length
       expect(share).toBeGreaterThan(0.35)
@@ -108,11 +108,11 @@ describe('chaos', () => {
     expect(new Set(all.map((types) => [...types].sort().join())).size).toBeGreaterThan(40)
   })
 
-  it('strikes in every seed', () => {
+  it('generates faults for every seed', () => {
     expect(schedules().filter((schedule) => schedule.length === 0)).toEqual([])
   })
 
-  it('draws nothing that a protocol must be made for, unless told', () => {
+  it('generates no optional fault by default', () => {
     const labels = new Set(schedules().flatMap((schedule) => schedule.map(({ fault }) => faultLabel(fault))))
     expect([...labels].sort()).toEqual([
       ...[
@@ -132,18 +132,21 @@ describe('chaos', () => {
     expect(silent).toEqual([])
   })
 
-  it.each(['wipe', 'clockJump', 'clockDrift', ...diskFaultKinds] as const)('draws %s if told', (kind) => {
-    const generator = chaos({ include: [kind] })
-    expect(generator.kinds).toContain(kind)
-    const labels = new Set(
-      schedules({ include: [kind] }, five, 40)
-        .flat()
-        .map(({ fault }) => faultLabel(fault)),
-    )
-    expect(labels).toContain(kind)
-  })
+  it.each(['generates %s if included', 'clockJump', 'clockDrift', ...diskFaultKinds] as const)(
+    'draws %s if told',
+    (kind) => {
+      const generator = chaos({ include: [kind] })
+      expect(generator.kinds).toContain(kind)
+      const labels = new Set(
+        schedules({ include: [kind] }, five, 40)
+          .flat()
+          .map(({ fault }) => faultLabel(fault)),
+      )
+      expect(labels).toContain(kind)
+    },
+  )
 
-  it('corrupts silently and upgrades if told', () => {
+  it('generates silent corruption and upgrades if included', () => {
     const drawn = JSON.stringify(
       schedules({ include: ['silentCorruption', 'upgrade'], upgradeTo: 'v2' }, five, 40),
     )
@@ -151,29 +154,29 @@ describe('chaos', () => {
     expect(drawn).toContain('"type":"upgrade"')
   })
 
-  it('keeps a minority down at most unless told, and reaches it', () => {
+  it('takes down at most a minority by default, and reaches that limit', () => {
     for (const [nodes, atMost] of [
       [five, 2],
       [five.slice(0, 3), 1],
       [five.slice(0, 4), 1],
     ] as const) {
-      const most = schedules({ include: ['wipe'] }, nodes).map(mostDown)
+      const most = schedules({ include: ['wipe'] }, nodes).map(countMaxDown)
       expect(Math.max(...most)).toBe(atMost)
     }
-    expect(Math.max(...schedules({ atMost: 4 }).map(mostDown))).toBeGreaterThan(2)
-    expect(Math.max(...schedules({ atMost: 0 }).map(mostDown))).toBe(0)
+    expect(Math.max(...schedules({ atMost: 4 }).map(countMaxDown))).toBeGreaterThan(2)
+    expect(Math.max(...schedules({ atMost: 0 }).map(countMaxDown))).toBe(0)
   })
 
-  it('keeps its budget whatever it is told to include', () => {
+  it('keeps its budget with any included faults', () => {
     const include = ['wipe', 'upgrade', ...diskFaultKinds] as const
     for (const countPartitions of [false, true])
       for (const schedule of schedules({ include, upgradeTo: 'v2', atMost: 1, countPartitions }, five, 60)) {
-        expect(mostDown(schedule)).toBeLessThanOrEqual(1)
-        expect(withinBudget(schedule, five, { atMost: 1, countPartitions })).toEqual(schedule)
+        expect(countMaxDown(schedule)).toBeLessThanOrEqual(1)
+        expect(filterByBudget(schedule, five, { atMost: 1, countPartitions })).toEqual(schedule)
       }
   })
 
-  it('leaves a cluster room to work, and takes it away', () => {
+  it('leaves a majority available most of the time, but not always', () => {
     for (const nodes of [five, five.slice(0, 3)]) {
       const shares = schedules({}, nodes, 100).map((schedule) => shareWithMajority(schedule, nodes))
       const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length
@@ -203,14 +206,14 @@ describe('chaos', () => {
     expect(new Set(victims)).toEqual(new Set([1, 2, 3, 4, 5]))
   })
 
-  it('leaves out what it is told', () => {
+  it('omits excluded faults', () => {
     const types = new Set(
-      schedules({ exclude: ['crash', 'slow'], include: ['torn-write'] }).flatMap((s) => [...typesOf(s)]),
+      schedules({ exclude: ['crash', 'slow'], include: ['torn-write'] }).flatMap((s) => [...getTypes(s)]),
     )
     expect([...types].sort()).toEqual(['clog', 'degrade', 'disk', 'partition', 'pause'])
   })
 
-  it('goes by the time there is, up to a fault of each kind every 10 s and for 10 s', () => {
+  it('scales with the fault period, up to intervals and durations of 10 s', () => {
     const hour = chaos().generate(new Random('3'), { nodes: five, until: minutes(60) })
     const longest = hour.map(({ fault }) => ('lasts' in fault ? fault.lasts! : 0))
     expect(hour.length).toBeGreaterThan(90)

@@ -4,14 +4,14 @@ import { Random } from '../../../src/kernel/random.ts'
 import { seconds } from '../../../src/kernel/time.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6']
-const outlook = { nodes, later: ['n4', 'n5', 'n6'], until: seconds(10) }
+const context = { nodes, later: ['n4', 'n5', 'n6'], until: seconds(10) }
 
-/** Who comes (+) and goes (−). */
+/** The nodes that join (+) and leave (−). */
 const changes = (options: Partial<ChurnOptions>, seed: number) =>
   churn({ every: seconds(1), ...options })
-    .generate(new Random(`${seed}`), outlook)
+    .generate(new Random(`${seed}`), context)
     .map(({ at, fault }) => {
-      expect(at).toBeLessThan(outlook.until)
+      expect(at).toBeLessThan(context.until)
       return 'node' in fault ? `${fault.type === 'add' ? '+' : '−'}${fault.node}` : expect.unreachable()
     })
 
@@ -19,7 +19,7 @@ const seeds = Array.from({ length: 100 }, (_, seed) => seed)
 
 describe('churn', () => {
   it.each([[undefined], [1], [5]])(
-    'has each node come and go once, and leaves enough of them: %s',
+    'adds and removes each node at most once, and keeps the minimum size: %s',
     (atLeast) => {
       for (const seed of seeds) {
         const drawn = changes(atLeast === undefined ? {} : { atLeast }, seed)
@@ -37,13 +37,13 @@ describe('churn', () => {
     },
   )
 
-  it('draws only what can happen, and says so where nothing can', () => {
+  it('generates only feasible changes, and throws if there are none', () => {
     const of = (options: Partial<ChurnOptions>) => churn({ every: seconds(1), ...options })
-    expect(of({}).possible!(outlook)).toEqual(['add', 'remove'])
-    expect(of({ atLeast: 6 }).possible!(outlook)).toEqual(['add'])
-    expect(of({ atLeast: 2 }).possible!({ ...outlook, later: [] })).toEqual(['remove'])
+    expect(of({}).possible!(context)).toEqual(['add', 'remove'])
+    expect(of({ atLeast: 6 }).possible!(context)).toEqual(['add'])
+    expect(of({ atLeast: 2 }).possible!({ ...context, later: [] })).toEqual(['remove'])
     expect(() => of({}).generate(new Random('1'), { nodes: ['n1', 'n2'], until: 9 })).toThrow(
-      'Expected churn(…) to find nodes that may come, such as nodes: { …, n4: later(…) }, or that may go, such as churn({ atLeast: 1 }), got neither.',
+      'Expected churn(…) to find nodes that can join, such as nodes: { …, n4: later(…) }, or that can leave, such as churn({ atLeast: 1 }), got neither.',
     )
     expect(() => of({ atLeast: -1 })).toThrow('churn({ atLeast }) to be a whole number, 0 or more, got -1.')
   })

@@ -14,7 +14,7 @@ function drawn(more: Partial<ClockSkewOptions> = {}, seed = 1) {
 }
 
 describe('clock skews', () => {
-  it('jump both ways, and never put a clock further off than they may', () => {
+  it('jump both ways, within the maximum offset', () => {
     const offsets = new Map<string, number>()
     const reached: number[] = []
     for (const fault of drawn({ kinds: ['clockJump'], offset: ms(100) })) {
@@ -32,7 +32,7 @@ describe('clock skews', () => {
     expect(Math.min(...reached)).toBeLessThan(-ms(50))
   })
 
-  it('drift both ways, a little and a lot, and no more than they may', () => {
+  it('drift both ways at all scales, within the maximum', () => {
     const drifts = drawn({ kinds: ['clockDrift'], drift: 50_000 }).map((fault) =>
       fault.type === 'clockDrift' ? fault.drift : expect.unreachable(),
     )

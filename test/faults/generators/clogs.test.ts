@@ -3,7 +3,7 @@ import { clogs } from '../../../src/faults/generators/clogs.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 
-test('clogs befall single links, all that a node sends or gets, and groups', () => {
+test('clogs affect single links, all links of a node, and groups', () => {
   const sizes = clogs({ every: ms(200), lastFor: [ms(10), seconds(1)] })
     .generate(new Random('clogs'), { nodes: ['n1', 'n2', 'n3', 'n4'], until: seconds(100) })
     .map(({ fault }) => {

@@ -5,7 +5,7 @@ import { UsageError } from '../../../src/kernel/errors.ts'
 import { percent } from '../../../src/kernel/probability.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { mostDown } from './outages.ts'
+import { countMaxDown } from './outages.ts'
 
 const options = { every: ms(200), downFor: [ms(1), seconds(2)] } as const
 
@@ -15,9 +15,9 @@ function schedule(more: Partial<CrashOptions> = {}, seed = 1, count = 5) {
 }
 
 describe('crashes', () => {
-  it('take down a minority at most unless told, and often that many', () => {
+  it('take down at most a minority by default, and often that many', () => {
     for (const count of [3, 4, 5, 7]) {
-      const most = Array.from({ length: 30 }, (_, seed) => mostDown(schedule({}, seed, count)))
+      const most = Array.from({ length: 30 }, (_, seed) => countMaxDown(schedule({}, seed, count)))
       expect(Math.max(...most)).toBe(minority(count))
     }
   })
@@ -25,11 +25,11 @@ describe('crashes', () => {
   it('keep to their budget', () => {
     for (const atMost of [0, 1, 2, 5])
       for (let seed = 0; seed < 20; seed++)
-        expect(mostDown(schedule({ atMost }, seed))).toBeLessThanOrEqual(atMost)
-    expect(mostDown(schedule({ atMost: 5, every: ms(20) }))).toBe(5)
+        expect(countMaxDown(schedule({ atMost }, seed))).toBeLessThanOrEqual(atMost)
+    expect(countMaxDown(schedule({ atMost: 5, every: ms(20) }))).toBe(5)
   })
 
-  it('hit a node again within a millisecond of its return, some time', () => {
+  it('sometimes hit a node again within a millisecond of its restart', () => {
     let again = 0
     for (let seed = 0; seed < 30; seed++) {
       const drawn = schedule({}, seed)
@@ -43,7 +43,7 @@ describe('crashes', () => {
     expect(again).toBeGreaterThan(30)
   })
 
-  it('lose the disk as often as they are told', () => {
+  it('erase the disk with the given probability', () => {
     const drawn = Array.from({ length: 40 }, (_, seed) => schedule({ wipe: percent(25) }, seed)).flat()
     const wiped = drawn.filter(({ fault }) => fault.type === 'wipe').length / drawn.length
     expect(wiped).toBeCloseTo(0.25, 1)

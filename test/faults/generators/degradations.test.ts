@@ -20,7 +20,7 @@ function drawn(more: Partial<DegradationOptions> = {}) {
 const changes = (...kinds: DegradationKind[]) => drawn({ changes: kinds }).map(({ change }) => change)
 
 describe('degradations', () => {
-  it('lose, double, delay, reorder and damage messages, but never silently unless told', () => {
+  it('lose, duplicate, delay, reorder and corrupt messages, but not silently by default', () => {
     const all = drawn()
     const fields = new Set(all.flatMap(({ change }) => Object.keys(change)))
     expect(fields).toEqual(new Set(['loss', 'duplication', 'latency', 'corruption', 'corruptionIs']))
@@ -28,18 +28,18 @@ describe('degradations', () => {
     expect(changes('silentCorruption').every(({ corruptionIs }) => corruptionIs === 'silent')).toBe(true)
   })
 
-  it('leave the order of a link to the scenario: over TCP nothing overtakes', () => {
+  it('never change whether a link is FIFO', () => {
     expect(drawn().every(({ change }) => change.order === undefined)).toBe(true)
   })
 
-  it('are slight and severe alike', () => {
+  it('range from slight to severe', () => {
     const losses = changes('loss').map(({ loss }) => loss!)
     expect(Math.min(...losses)).toBeLessThan(15_000)
     expect(Math.max(...losses)).toBeGreaterThan(600_000)
     expect(Math.max(...losses)).toBeLessThanOrEqual(800_000)
   })
 
-  it('delay all messages alike, and reorder by delays of any length', () => {
+  it('use a narrow latency range for delays and a wide one for reordering', () => {
     for (const { latency } of changes('delay'))
       if (latency?.type === 'uniform') {
         expect(latency.min).toBeGreaterThanOrEqual(ms(5))
@@ -55,7 +55,7 @@ describe('degradations', () => {
       } else expect.unreachable()
   })
 
-  it('befall all links, or some', () => {
+  it('affect either all links or some', () => {
     const all = drawn()
     const everywhere =
       all.filter(({ from, to }) => from === undefined && to === undefined).length / all.length
@@ -64,7 +64,7 @@ describe('degradations', () => {
       if (from && to) expect(new Set([...from, ...to]).size).toBe(from.length + to.length)
   })
 
-  it('of a single node befall what it sends, or what it gets', () => {
+  it('of a single node affect its outgoing or its incoming links', () => {
     for (const { from, to } of drawn({ nodes: ['n2'] }))
       expect([...(from ?? []), ...(to ?? [])]).toEqual(['n2'])
   })

@@ -29,7 +29,7 @@ describe('disk faults', () => {
     }
   })
 
-  it('crash the node while the fault lasts, if told and if only a crash brings the fault to light', () => {
+  it('crash the node during faults that only a crash reveals, if crashFor is set', () => {
     const schedule = drawn({ kinds: ['torn-write', 'fsync-lies', 'bit-rot'], crashFor: [ms(1), ms(100)] })
     let lasting: readonly TimedFault[] = []
     let crashes = 0
@@ -49,7 +49,7 @@ describe('disk faults', () => {
     expect(drawn({ kinds: ['torn-write'] }).every(({ fault }) => fault.type === 'disk')).toBe(true)
   })
 
-  it('name what they may draw', () => {
+  it('declare the kinds that they may generate', () => {
     const options = { every: 1, lastFor: [1, 1] } as const
     expect(diskFaults({ ...options, kinds: ['bit-rot', 'full'], crashFor: [1, 1] }).kinds).toEqual([
       'bit-rot',

@@ -1,10 +1,11 @@
 import type { TimedFault } from '../../../src/faults/fault.ts'
 
 /**
- * How many nodes a schedule stops at most at one time, counted the plain way: at each fault, who lies in the closed
- * interval of a crash, wipe, upgrade or pause. A crash ends the pause in which it strikes, a restart the crash.
+ * A naive reference count of the most nodes down at once: at each fault, the nodes within the
+ * closed interval of a crash, wipe, upgrade or pause. A crash ends a pause, and a restart ends a
+ * crash.
  */
-export function mostDown(schedule: readonly TimedFault[]): number {
+export function countMaxDown(schedule: readonly TimedFault[]): number {
   const stops = schedule.flatMap(({ at, fault }, index) => {
     const { type } = fault
     if (type !== 'crash' && type !== 'wipe' && type !== 'upgrade' && type !== 'pause') return []

@@ -50,7 +50,7 @@ describe('partitions', () => {
     expect(allSizes('minority', 3)).toEqual(['1+2'])
   })
 
-  it('pieces are three or more, up to everyone alone', () => {
+  it('pieces range from three groups to one per node', () => {
     expect(allSizes('pieces', 5)).toEqual(['1+1+1+1+1', '1+1+1+2', '1+1+3', '1+2+2'])
     expect(allSizes('pieces', 3)).toEqual(['1+1+1'])
   })
@@ -60,18 +60,18 @@ describe('partitions', () => {
     for (const cut of cuts(['oneWay'], 4)) expect(new Set(namedNodes(cut)).size).toBe(4)
   })
 
-  it('a bridge has two sides about as large', () => {
+  it('a bridge has two sides of similar size', () => {
     expect(allSizes('bridge', 5)).toEqual(['2+2'])
     expect(allSizes('bridge', 4)).toEqual(['1+2'])
     expect(allSizes('bridge', 3)).toEqual(['1+1'])
   })
 
-  it('a ring holds everyone, and isolation strikes each', () => {
+  it('a ring includes all nodes, and isolation targets each', () => {
     expect(allSizes('ring', 5)).toEqual(['5'])
     expect(new Set(cuts(['isolate'], 5).flatMap(namedNodes)).size).toBe(5)
   })
 
-  it('draw every shape there are nodes for', () => {
+  it('use every shape that the cluster size allows', () => {
     const shapes = (count: number) => new Set(cuts(undefined, count).map((cut) => cut.shape))
     expect(shapes(5)).toEqual(new Set(['groups', 'oneWay', 'bridge', 'ring', 'isolate']))
     expect(shapes(3)).toEqual(new Set(['groups', 'oneWay', 'bridge', 'isolate']))
@@ -87,7 +87,7 @@ describe('partitions', () => {
     }
   })
 
-  it('are told apart by their labels', () => {
+  it('have distinct labels', () => {
     expect(partitions(options).kinds).toEqual([
       'partition',
       'partition-oneWay',

@@ -5,7 +5,7 @@ import { ms, seconds } from '../../../src/kernel/time.ts'
 
 const options = { every: ms(200), lastFor: [ms(10), seconds(1)] } as const
 
-test('slow nodes are a little slow and very slow, within bounds', () => {
+test('slowdown factors cover their whole range', () => {
   const factors = slowdowns({ ...options, factor: [2, 64] })
     .generate(new Random('slow'), { nodes: ['n1', 'n2', 'n3'], until: seconds(100) })
     .map(({ fault }) => (fault.type === 'slow' ? fault.factor : expect.unreachable()))

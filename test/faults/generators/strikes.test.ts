@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { nodeStrikes, type Rhythm, strikes } from '../../../src/faults/generators/strikes.ts'
+import { drawNodeWindows, drawWindows, type FaultTiming } from '../../../src/faults/generators/strikes.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 
-const rhythm: Rhythm = { every: seconds(1), lastFor: [ms(10), seconds(1)] }
-const drawn = strikes(new Random('strikes'), rhythm, seconds(4_000))
+const timing: FaultTiming = { every: seconds(1), lastFor: [ms(10), seconds(1)] }
+const drawn = drawWindows(new Random('strikes'), timing, seconds(4_000))
 
-describe('strikes', () => {
-  it('come about as often as they are to', () => {
+describe('fault windows', () => {
+  it('occur at about the requested interval', () => {
     // Three gaps in four are drawn about `every`; the rest are shorter.
     expect(drawn.length).toBeGreaterThan(4_000)
     expect(drawn.length).toBeLessThan(6_000)
   })
 
-  it('are short and long alike: each doubling of the shortest takes its share', () => {
+  it('have log-uniform durations', () => {
     // 10 ms doubles six times below 1 s: seven bands, the last cut off at 1 s.
     const bands = [10, 20, 40, 80, 160, 320, 640, 1_001]
     const counts = bands
@@ -22,7 +22,7 @@ describe('strikes', () => {
     for (const count of counts) expect(count / drawn.length).toBeCloseTo(1 / 7, 1.5)
   })
 
-  it('follow closely, one time in four, while the last one lasts or just after it has ended', () => {
+  it('start during or just after the previous one a quarter of the time', () => {
     const following = (how: string) => drawn.filter(({ follows }) => follows === how).length / drawn.length
     expect(following('during')).toBeCloseTo(1 / 8, 1.5)
     expect(following('after')).toBeCloseTo(1 / 8, 1.5)
@@ -31,42 +31,44 @@ describe('strikes', () => {
       if (follows === 'during') expect(at).toBeLessThanOrEqual(before.at + before.lasts)
       if (follows === 'after') {
         expect(at).toBeGreaterThan(before.at + before.lasts)
-        expect(at).toBeLessThanOrEqual(before.at + before.lasts + rhythm.every / 4)
+        expect(at).toBeLessThanOrEqual(before.at + before.lasts + timing.every / 4)
       }
     }
   })
 
-  it('draw both the first moments of a run and the last', () => {
-    const runs = Array.from({ length: 200 }, (_, seed) => strikes(new Random(`${seed}`), rhythm, seconds(5)))
+  it('cover both the start and the end of a run', () => {
+    const runs = Array.from({ length: 200 }, (_, seed) =>
+      drawWindows(new Random(`${seed}`), timing, seconds(5)),
+    )
     expect(Math.min(...runs.map((run) => run[0]!.at))).toBeLessThan(ms(20))
     expect(Math.max(...runs.map((run) => run.at(-1)!.at))).toBeGreaterThan(seconds(4.9))
   })
 })
 
-describe('strikes at nodes', () => {
+describe('node fault windows', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
-  const struck = nodeStrikes(new Random('nodes'), rhythm, nodes, seconds(4_000))
+  const windows = drawNodeWindows(new Random('nodes'), timing, nodes, seconds(4_000))
 
-  it('hit each node as often', () => {
+  it('target each node equally often', () => {
     for (const node of nodes) {
-      const count = struck.filter((strike) => strike.node === node).length
-      expect(count / struck.length).toBeCloseTo(1 / 5, 1)
+      const count = windows.filter((window) => window.node === node).length
+      expect(count / windows.length).toBeCloseTo(1 / 5, 1)
     }
   })
 
-  it('hit the same node again as it comes back, and another while one is down', () => {
-    for (const [i, strike] of struck.slice(1).entries()) {
-      const before = struck[i]!
-      if (strike.follows === 'after' && strike.at > before.at + before.lasts)
-        expect(strike.node).toBe(before.node)
-      if (strike.follows === 'during') expect(strike.node).not.toBe(before.node)
+  it('target a recovering node again, and another node during a fault', () => {
+    for (const [i, window] of windows.slice(1).entries()) {
+      const before = windows[i]!
+      if (window.follows === 'after' && window.at > before.at + before.lasts)
+        expect(window.node).toBe(before.node)
+      if (window.follows === 'during') expect(window.node).not.toBe(before.node)
     }
-    expect(struck.filter(({ follows }) => follows === 'after').length).toBeGreaterThan(300)
+    expect(windows.filter(({ follows }) => follows === 'after').length).toBeGreaterThan(300)
   })
 
-  it('do not hit a node while a strike at it lasts', () => {
+  it('never overlap on one node', () => {
     const freeAfter = new Map<string, number>()
-    for (const { at, lasts, node } of struck) {
+    for (const { at, lasts, node } of windows) {
       expect(at).toBeGreaterThan(freeAfter.get(node) ?? -1)
       freeAfter.set(node, at + lasts)
     }

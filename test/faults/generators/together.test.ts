@@ -7,10 +7,10 @@ import { upgrades } from '../../../src/faults/generators/upgrades.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { mostDown } from './outages.ts'
+import { countMaxDown } from './outages.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
-const outlook = { nodes, until: seconds(20) }
+const context = { nodes, until: seconds(20) }
 const lastFor = [ms(10), seconds(2)] as const
 const mixed = [
   crashes({ every: ms(200), downFor: lastFor }),
@@ -19,37 +19,37 @@ const mixed = [
 ]
 
 describe('generators together', () => {
-  it('never have more nodes down than their one budget allows', () => {
+  it('never have more nodes down than their shared budget allows', () => {
     for (const atMost of [0, 1, 2])
       for (let seed = 0; seed < 40; seed++) {
-        const schedule = together(mixed, { atMost }).generate(new Random(`${seed}`), outlook)
-        expect(mostDown(schedule)).toBeLessThanOrEqual(atMost)
+        const schedule = together(mixed, { atMost }).generate(new Random(`${seed}`), context)
+        expect(countMaxDown(schedule)).toBeLessThanOrEqual(atMost)
       }
   })
 
-  it('keep to a minority unless told, where each alone would', () => {
-    const alone = mixed.flatMap((generator, i) => generator.generate(new Random(`${i}`), outlook))
-    expect(mostDown([...alone].sort((a, b) => a.at - b.at))).toBeGreaterThan(2)
+  it('share a default budget of a minority', () => {
+    const alone = mixed.flatMap((generator, i) => generator.generate(new Random(`${i}`), context))
+    expect(countMaxDown([...alone].sort((a, b) => a.at - b.at))).toBeGreaterThan(2)
     for (let seed = 0; seed < 40; seed++)
-      expect(mostDown(together(mixed).generate(new Random(`${seed}`), outlook))).toBeLessThanOrEqual(2)
+      expect(countMaxDown(together(mixed).generate(new Random(`${seed}`), context))).toBeLessThanOrEqual(2)
   })
 
   it('each draw from a stream of their own', () => {
     const partitioned = partitions({ every: ms(500), lastFor })
     const cuts = (more: Parameters<typeof together>[0]) =>
       together([partitioned, ...more])
-        .generate(new Random('seed'), outlook)
+        .generate(new Random('seed'), context)
         .filter(({ fault }) => fault.type === 'partition')
     expect(cuts(mixed)).toEqual(cuts([]))
-    const twice = together([partitioned, partitioned]).generate(new Random('seed'), outlook)
+    const twice = together([partitioned, partitioned]).generate(new Random('seed'), context)
     expect(new Set(twice.map((timed) => JSON.stringify(timed))).size).toBe(twice.length)
   })
 
-  it('count partitions against the budget if told', () => {
+  it('count partitions against the budget if requested', () => {
     const generators = [partitions({ every: ms(200), lastFor, shapes: ['pieces'] }), ...mixed]
     const drawn = (countPartitions: boolean) =>
       together(generators, { atMost: 2, countPartitions })
-        .generate(new Random('seed'), outlook)
+        .generate(new Random('seed'), context)
         .filter(({ fault }) => fault.type === 'partition')
     // Pieces with a majority among them are three nodes of five, and two alone.
     const majorities = drawn(true).filter(

@@ -3,7 +3,7 @@ import { type UpgradeOptions, upgrades } from '../../../src/faults/generators/up
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { mostDown } from './outages.ts'
+import { countMaxDown } from './outages.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
 
@@ -29,7 +29,7 @@ describe('upgrades', () => {
     }
   })
 
-  it('sometimes reach everyone, and sometimes leave two versions side by side', () => {
+  it('sometimes upgrade all nodes, and sometimes leave mixed versions', () => {
     const reached = seeds.map((seed) => rollOut({ to: 'v2', every: seconds(5) }, seed).steps.length)
     expect(reached).toContain(5)
     expect(reached.some((count) => count > 0 && count < 5)).toBe(true)
@@ -42,7 +42,7 @@ describe('upgrades', () => {
         { to: 'v2', every: ms(100), downFor: [ms(50), seconds(1)], atMost: 1 },
         seed,
       )
-      expect(mostDown(schedule)).toBeLessThanOrEqual(1)
+      expect(countMaxDown(schedule)).toBeLessThanOrEqual(1)
     }
   })
 

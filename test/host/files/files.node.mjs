@@ -101,7 +101,7 @@ await each({
     const { message, errno, syscall, path } = await files.open('none').catch((error) => error)
     return [message, errno, syscall, path, await failure(() => fs.writeSync(fs.openSync('a'), 'x'))]
   },
-  async 'a handle takes pieces, and tells of its closing'(see) {
+  async 'a handle accepts an iterable and emits close'(see) {
     const handle = (await files.open('pieces', 'w')).on('close', () => see('closed'))
     await handle.writeFile(new Set(['a', 'b']))
     await handle.close()
@@ -111,7 +111,7 @@ await each({
     fs.mkdirSync('private/é', { recursive: true, mode: 0o700 })
     return [fs.statSync('private').mode & 0o777, fs.readdirSync('private', 'hex')]
   },
-  async 'what is written as a stream opens comes behind what waits'() {
+  async 'writes from an open listener follow queued writes'() {
     const target = fs.createWriteStream('order').on('open', () => target.end('b'))
     target.write('a')
     await event(target, 'close')

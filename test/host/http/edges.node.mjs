@@ -1,4 +1,4 @@
-// What Node's own tests of http and net (test/parallel) ask of them, in cases of our own.
+// Our own cases for behaviour that Node.js's http and net tests (test/parallel) require.
 import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
@@ -13,7 +13,7 @@ const body = async (options) => text(await answer(http.get({ host, port, ...opti
 const get = (lines = '') => `GET / HTTP/1.1\r\nHost: a\r\n${lines}\r\n`
 const last = get('Connection: close\r\n')
 
-/** What a server sends for some bytes until it closes, without its dates. */
+/** Sends raw bytes and returns the server's whole response, with dates masked. */
 async function raw(bytes, server = http.createServer(plain)) {
   const socket = net.connect(await listening(server), host)
   socket.write(bytes)
@@ -91,7 +91,7 @@ await each({
     see(await body())
     http.globalAgent = usual
   },
-  async 'a request that is given up while it waits leaves the socket to the next'() {
+  async 'aborting a queued request passes the socket to the next'() {
     const agent = new http.Agent({ maxSockets: 1, keepAlive: true })
     const [first, second, third] = [1, 2, 3].map(() =>
       http.get({ host, port, agent }, (response) => response.resume()),
@@ -104,7 +104,7 @@ await each({
     body({ host: 'localhost', lookup: (_, __, found) => setImmediate(found, new Error('asked')) }).catch(
       String,
     ),
-  'a method that is no word': () => failure(() => body({ method: 'A B' })),
+  'a method that is not a token': () => failure(() => body({ method: 'A B' })),
   async 'fetch is aborted within a body'() {
     const port = await listening(http.createServer((_, response) => response.write('a')))
     const controller = new AbortController()

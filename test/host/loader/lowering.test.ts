@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest'
 import { scenario, seconds } from '../../../src/index.ts'
-import { printed, written } from '../written.ts'
+import { inlineProgram, runAndGetOutput } from '../written.ts'
 
-function twice(code: string): string[][] {
-  const world = scenario({ title: 'One', nodes: { n1: written(code) }, until: seconds(1) })
-  return [printed(world, 1), printed(world, 2)]
+function runTwice(code: string): string[][] {
+  const world = scenario({ title: 'One', nodes: { n1: inlineProgram(code) }, until: seconds(1) })
+  return [runAndGetOutput(world, 1), runAndGetOutput(world, 2)]
 }
 
 it("gives a sloppy function its process's global object as `this`", () => {
-  const [first, second] = twice(`
+  const [first, second] = runTwice(`
     const count = function () { return (this.starts = (this.starts || 0) + 1) }
     const make = function () { return new this.Map([[1, 2]]).size }
     const inArrow = function () { return (() => this)() }
@@ -20,7 +20,7 @@ it("gives a sloppy function its process's global object as `this`", () => {
 })
 
 it('has Array.fromAsync on every version of Node', () => {
-  const [lines] = twice(`
+  const [lines] = runTwice(`
     async function* rows() { try { yield 1; await new Promise((done) => setTimeout(done, 5)); yield 2 } finally { log('closed') } }
     Array.fromAsync(rows(), async (row, index) => row + index).then(log)
       .then(() => Array.fromAsync({ length: 1, 0: Promise.resolve('a') })).then(log)

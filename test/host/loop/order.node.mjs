@@ -3,7 +3,7 @@ import { setInterval as beats, setImmediate as breathe, setTimeout as sleep } fr
 import { promisify } from 'node:util'
 import { each, event, failure } from '../cases.mjs'
 
-/** After how many microtasks something is settled. */
+/** Counts the microtasks until a promise settles. The count is negative for a rejection. */
 async function turns(make) {
   let count = 0
   let at
@@ -134,7 +134,7 @@ await each({
     while (!isDue) await breathe()
     return isDue
   },
-  async 'what nobody handles'(see) {
+  async 'unhandled rejections and exceptions'(see) {
     const late = Promise.reject('handled in time')
     process.nextTick(() => late.catch(see))
     Promise.reject('unhandled')

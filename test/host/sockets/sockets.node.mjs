@@ -53,7 +53,7 @@ await each({
     far.resetAndDestroy()
     return (await event(near, 'error')).message
   },
-  async 'writing to who has closed'() {
+  async 'writing to a closed peer'() {
     const { near, far } = await pair({ allowHalfOpen: true })
     far.destroy()
     await event(near, 'end')
@@ -65,7 +65,7 @@ await each({
     near.end().write('a')
     return (await event(near, 'error')).code
   },
-  async 'who does not read holds up who writes'(see) {
+  async 'a peer that does not read causes backpressure'(see) {
     const { near, far } = await pair()
     see(near.write(Buffer.alloc(16e6)))
     near.on('drain', () => {
@@ -75,7 +75,7 @@ await each({
     see(await sleep(10, 'waited'))
     return (await buffer(far)).length
   },
-  async 'a time-out only tells, and a server closes behind its connections'(see) {
+  async 'a timeout does not close, and a server closes after its connections'(see) {
     const { near, server } = await pair()
     server.close(() => see('closed'))
     await event(near.setTimeout(2), 'timeout')

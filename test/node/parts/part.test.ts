@@ -44,7 +44,7 @@ type ToCounter =
   | { type: 'write' }
   | { type: 'reckon'; by: number }
 
-/** Counts what it is told, tells its peers, and answers. */
+/** Counts requests, notifies its peers and replies. */
 const counter = defineNode<Counter, ToCounter, { first?: number }, 'tick', 'done'>('counter', {
   initial: ({ first = 0 }) => ({ count: first, heard: 0, ticks: 0, synced: [] }),
   persistent: ['count'],
@@ -79,8 +79,8 @@ const counter = defineNode<Counter, ToCounter, { first?: number }, 'tick', 'done
 
 const nobody = { initial: () => ({}) }
 
-/** The states of a run of one kind of node, three of them, whom a client tells things at given times, ms. */
-function told<State>(
+/** Runs three nodes of one kind, to which a client sends messages at the given times in ms. */
+function runWithMessages<State>(
   node: NodeFactory<State, Record<never, never>>,
   messages: readonly (readonly [time: number, to: string, message: AnyMessage & Record<string, unknown>])[],
   parts: Partial<ScenarioParts<Record<string, NodeSpec>>> = {},
@@ -100,7 +100,7 @@ function told<State>(
     states.push(structuredClone(seen))
     return true
   })
-  const world = scenario({
+  const testScenario = scenario({
     title: 'parts',
     nodes: { ...cluster(3, node()), teller: teller() } as Record<string, NodeSpec>,
     network: { latency: constant(ms(1)) },
@@ -108,7 +108,7 @@ function told<State>(
     until: seconds(1),
     holds: [last],
   })
-  const run = simulate(world, { seed: 1 })
+  const run = simulate(testScenario, { seed: 1 })
   expect(run.violations).toEqual([])
   return { run, states: states.at(-1)! as readonly (State & object)[] }
 }
@@ -140,37 +140,37 @@ const holder = defineNode<Holder, { type: 'go' | 'reckon'; by: number } | { type
   },
 })
 
-it('a part handles what its node asks after the handler, and answers with what it was asked about', () => {
-  const { run, states } = told(holder, [[10, 'n1', { type: 'go', by: 2 }]])
+it("a nested protocol handles a request after the parent's handler, and replies with its correlation value", () => {
+  const { run, states } = runWithMessages(holder, [[10, 'n1', { type: 'go', by: 2 }]])
   expect(states[0]!.answers).toEqual(['asked', [{ by: 2 }, 7]])
   expect(single.at(states[0]!)).toMatchObject({ count: 7, heard: 0 })
   expect(states.slice(1).map((state) => single.at(state).heard)).toEqual([1, 1])
   expect(run.stats.messages['tally.added']?.delivered).toBe(2)
-  // Its boot, its timer, and what it was asked.
+  // Its boot, its timer and the request.
   expect(states[0]!.changes).toBe(3)
 })
 
-it('a part keeps its persistent fields in a crash, and begins the others anew', () => {
-  const messages: Parameters<typeof told>[1] = [
+it('a nested protocol keeps its persistent fields across a crash and resets the others', () => {
+  const messages: Parameters<typeof runWithMessages>[1] = [
     [20, 'n1', { type: 'go', by: 2 }],
     [20, 'n2', { type: 'go', by: 3 }],
   ]
   const faults = [at(ms(50), crash('n1', { lasts: ms(10) }))]
   for (const storage of [{}, { storage: { persist: ms(1) } }]) {
-    const { states } = told(holder, messages, { faults, ...storage })
+    const { states } = runWithMessages(holder, messages, { faults, ...storage })
     expect(single.at(states[0]!)).toMatchObject({ count: 7, heard: 0, ticks: 1 })
     expect(states[0]!.answers).toEqual([])
     expect(single.at(states[1]!)).toMatchObject({ count: 8, heard: 1 })
   }
 })
 
-it('a part answers whom it did its work for', () => {
-  const { states } = told(holder, [[10, 'n1', { type: 'reckon', by: 2 }]])
+it('a nested protocol replies to the caller that its work was for', () => {
+  const { states } = runWithMessages(holder, [[10, 'n1', { type: 'reckon', by: 2 }]])
   expect(states[0]!.answers).toEqual([['mill', 7]])
 })
 
-it('a part has files of its own, and hears of their fsyncs', () => {
-  const { states } = told(holder, [[10, 'n1', { type: 'write' }]])
+it('a nested protocol has its own files and fsync completions', () => {
+  const { states } = runWithMessages(holder, [[10, 'n1', { type: 'write' }]])
   expect(single.at(states[0]!).synced).toEqual([['log', true]])
 })
 
@@ -197,8 +197,8 @@ const keeper = defineNode<object, ToKeeper>('keeper', {
 })
 const passed = (id: string, message: ToCounter) => ({ type: 'pass', id, message })
 
-it('parts are made and taken away by name, and found by those of other nodes', () => {
-  const { states } = told(keeper, [
+it('instances are added and removed by id, and reached from other nodes', () => {
+  const { states } = runWithMessages(keeper, [
     [10, 'n1', { type: 'make', id: 'b' }],
     [20, 'n1', passed('b', { type: 'add', by: 2 })],
     [30, 'n2', { type: 'drop', id: 'a' }],
@@ -206,14 +206,14 @@ it('parts are made and taken away by name, and found by those of other nodes', (
   ])
   expect(states.map((state) => many.ids(state))).toEqual([['a', 'b'], ['b'], ['a', 'b']])
   expect(many.at(states[0]!, 'b')).toMatchObject({ count: 2 })
-  // Made as the message of the first one's came, which it then handled.
+  // Created on demand by the first node's message, which it then handled.
   expect(many.at(states[1]!, 'b')).toMatchObject({ count: 100, heard: 1 })
   expect(many.at(states[1]!, 'a')).toBeUndefined()
   expect(many.at(states[0]!, 'a')).toMatchObject({ count: 1, heard: 0 })
 })
 
-it('a part that is made anew has none of the timers of the one before', () => {
-  const { states } = told(keeper, [
+it("a recreated instance has none of its predecessor's timers", () => {
+  const { states } = runWithMessages(keeper, [
     [10, 'n1', passed('a', { type: 'later', key: 'x' })],
     [11, 'n1', { type: 'drop', id: 'a' }],
     [12, 'n1', { type: 'make', id: 'a' }],
@@ -222,19 +222,19 @@ it('a part that is made anew has none of the timers of the one before', () => {
   expect(states.map((state) => many.at(state, 'a')!.ticks)).toEqual([1, 2, 1])
 })
 
-it('runs are the same with immutable states, and go on from a checkpoint', () => {
-  for (const world of [lateReads, forgetfulReplica]) {
+it('runs are the same with immutable states, and resume from a checkpoint', () => {
+  for (const testScenario of [lateReads, forgetfulReplica]) {
     const seed = 2
-    const plain = simulate(world, { seed, deepHash: true })
-    const immutable = simulate(world, { seed, deepHash: true, states: 'immutable' })
+    const plain = simulate(testScenario, { seed, deepHash: true })
+    const immutable = simulate(testScenario, { seed, deepHash: true, states: 'immutable' })
     expect(immutable.hash).toBe(plain.hash)
-    const simulation = new Simulation(world, { seed, deepHash: true, rewindable: true })
+    const simulation = new Simulation(testScenario, { seed, deepHash: true, rewindable: true })
     for (let step = 0; step < 500; step++) simulation.step()
-    expect(Checkpoint.of(500, simulation)!.resume().run().hash).toBe(plain.hash)
+    expect(Checkpoint.tryCreate(500, simulation)!.resume().run().hash).toBe(plain.hash)
   }
 })
 
-it('a part asks nodes of other kinds as its node would, and hears their answers', () => {
+it('a nested protocol exchanges bare messages with other node kinds', () => {
   interface Customer {
     got: string[]
   }
@@ -258,7 +258,7 @@ it('a part asks nodes of other kinds as its node would, and hears their answers'
     boot: (state, ctx) => errands.ask(state, ctx, { type: 'go' }),
   })
   const heard: string[][] = []
-  const world = scenario({
+  const testScenario = scenario({
     title: 'errands',
     nodes: { ...cluster(2, customer()), shop: shop() },
     until: seconds(1),
@@ -269,11 +269,11 @@ it('a part asks nodes of other kinds as its node would, and hears their answers'
       }),
     ],
   })
-  expect(simulate(world, { seed: 1 }).stats.unhandled).toBe(0)
+  expect(simulate(testScenario, { seed: 1 }).stats.unhandled).toBe(0)
   expect(heard.at(-1)).toEqual(['shop', 'shop'])
 })
 
-it('properties of a protocol judge each group of parts by itself', () => {
+it("a protocol's properties check each group of instances separately", () => {
   const most = always('most', counter, (states) => {
     const sum = states.reduce((all, { count }) => all + count, 0)
     return sum <= 10 || `${sum} in all`
@@ -305,7 +305,7 @@ it('properties of a protocol judge each group of parts by itself', () => {
       },
     },
   })
-  const world = (options: { more?: number }, holds: Property[]) =>
+  const testScenario = (options: { more?: number }, holds: Property[]) =>
     scenario({
       title: 'bank',
       nodes: cluster(2, node(options)),
@@ -313,20 +313,20 @@ it('properties of a protocol judge each group of parts by itself', () => {
       holds,
       verify: { timeouts: 2 },
     })
-  const fine = world({}, [most, grows, first])
+  const fine = testScenario({}, [most, grows, first])
   expect(simulate(fine, { seed: 1 }).verdict).toBe('passed')
   expect(verify(fine).verdict).toBe('verified')
   for (const [property, message] of [
     [most, 'bank y: 11 in all'],
     [first, 'bank y: n1 has 11'],
   ] as const) {
-    const broken = world({ more: 11 }, [property])
+    const broken = testScenario({ more: 11 }, [property])
     expect(simulate(broken, { seed: 1 }).violations).toMatchObject([{ message }])
     expect(verify(broken).violations).toMatchObject([{ message }])
   }
 })
 
-it('a part may hold parts itself', () => {
+it('nested protocols can be nested further', () => {
   const inner = part('inner', counter)
   const middle = defineNode<object, ToCounter>('middle', {
     ...nobody,
@@ -340,7 +340,7 @@ it('a part may hold parts itself', () => {
     on: { add: (state, message, ctx) => outer.ask(state, ctx, message) },
   })
   const faults = [at(ms(50), crash('n1', { lasts: ms(10) }))]
-  const { states } = told(node, [[20, 'n1', { type: 'add', by: 3 }]], { faults })
+  const { states } = runWithMessages(node, [[20, 'n1', { type: 'add', by: 3 }]], { faults })
   expect(states.map((state) => inner.at(outer.at(state)))).toMatchObject([
     { count: 3, heard: 0 },
     { count: 0, heard: 1 },
@@ -348,7 +348,7 @@ it('a part may hold parts itself', () => {
   ])
 })
 
-it('a wrong use is told in a sentence', () => {
+it('misuse of nested protocols throws a descriptive error', () => {
   const program = defineProgram('program', { ...nobody, *run() {} })
   expect(() => part('log', program)).toThrow(/made by defineNode.*'program'/)
   expect(() => part('a b', raft)).toThrow(/without spaces/)
@@ -359,6 +359,6 @@ it('a wrong use is told in a sentence', () => {
   expect(() => defineNode('n', { ...nobody, parts: [single, single] })).toThrow(/'tally' twice/)
   expect(() => single.at({})).toThrow(/defineNode\('…', \{ parts: \[tally\]/)
   expect(() => many.add({ parts: { tallies: {} } }, { self: 'n1', options: {} } as never, 'a')).toThrow(
-    /'tallies' to be spoken to in a handler/,
+    /'tallies' to be called in a handler/,
   )
 })

@@ -1,8 +1,9 @@
 import { isQuorum, type Quorums } from '../../../src/problems/quorums/quorums.ts'
 
 /**
- * The specification of Flexible Paxos (Howard, `FPaxos.tla`), as states and steps: to compare how many states there are, and how
- * soon quorums that don't meet let two values be chosen. Ballots, values and acceptors are numbers.
+ * The specification of Flexible Paxos (Howard, `FPaxos.tla`) as a transition system, for comparing
+ * state counts and the depth at which non-intersecting quorums choose two values. Ballots, values
+ * and acceptors are numbers.
  */
 interface Spec {
   readonly quorums: Quorums
@@ -11,7 +12,10 @@ interface Spec {
   readonly ballots: number
 }
 
-/** Of each acceptor the highest ballot, and the ballot and value accepted last, -1 for none; and all messages ever sent. */
+/**
+ * Each acceptor's promised ballot and last accepted ballot and value (-1 for none), and all
+ * messages ever sent.
+ */
 interface State {
   readonly acceptors: readonly (readonly [ballot: number, acceptedIn: number, accepted: number])[]
   readonly messages: ReadonlySet<string>
@@ -19,17 +23,17 @@ interface State {
 
 const isSent = ({ messages }: State, ...message: readonly (string | number)[]) =>
   messages.has(message.join(' '))
-const sending = (state: State, ...message: readonly (string | number)[]): State => ({
+const withMessage = (state: State, ...message: readonly (string | number)[]): State => ({
   ...state,
   messages: new Set([...state.messages, message.join(' ')]),
 })
 
-function* numbers(count: number): Generator<number> {
+function* range(count: number): Generator<number> {
   for (let number = 0; number < count; number++) yield number
 }
 
-/** The promises for a ballot, by acceptor: what it had accepted, and in which ballot. */
-function promisesFor(ballot: number, { messages }: State) {
+/** Returns the promises for a ballot, each with the acceptor's last accepted ballot and value. */
+function findPromises(ballot: number, { messages }: State) {
   return [...messages].flatMap((message) => {
     const [type, by, of, acceptedIn, accepted] = message.split(' ')
     return type === '1b' && Number(of) === ballot
@@ -40,37 +44,38 @@ function promisesFor(ballot: number, { messages }: State) {
 
 /** Whether some quorum of promises lets a value be proposed. */
 function mayPropose({ quorums, acceptors }: Spec, state: State, ballot: number, value: number): boolean {
-  const promises = promisesFor(ballot, state)
+  const promises = findPromises(ballot, state)
   const subsets = Array.from({ length: 2 ** promises.length }, (_, bits) =>
-    promises.filter((_promise, place) => (bits >> place) & 1),
+    promises.filter((_promise, index) => (bits >> index) & 1),
   )
-  return subsets.some((some) => {
-    const names = some.map(({ by }) => acceptors[by]!)
+  return subsets.some((subset) => {
+    const names = subset.map(({ by }) => acceptors[by]!)
     if (!isQuorum(quorums, 1, names)) return false
-    const highest = Math.max(-1, ...some.map(({ acceptedIn }) => acceptedIn))
+    const highest = Math.max(-1, ...subset.map(({ acceptedIn }) => acceptedIn))
     return (
-      highest === -1 || some.some(({ acceptedIn, accepted }) => acceptedIn === highest && accepted === value)
+      highest === -1 ||
+      subset.some(({ acceptedIn, accepted }) => acceptedIn === highest && accepted === value)
     )
   })
 }
 
-function* next(spec: Spec, state: State): Generator<State> {
+function* generateSuccessors(spec: Spec, state: State): Generator<State> {
   const change = (acceptor: number, to: State['acceptors'][number]): State => ({
     ...state,
     acceptors: state.acceptors.with(acceptor, to),
   })
-  for (const ballot of numbers(spec.ballots)) {
-    yield sending(state, '1a', ballot)
-    const isProposed = [...numbers(spec.values)].some((value) => isSent(state, '2a', ballot, value))
-    for (const value of numbers(spec.values)) {
-      if (!isProposed && mayPropose(spec, state, ballot, value)) yield sending(state, '2a', ballot, value)
+  for (const ballot of range(spec.ballots)) {
+    yield withMessage(state, '1a', ballot)
+    const isProposed = [...range(spec.values)].some((value) => isSent(state, '2a', ballot, value))
+    for (const value of range(spec.values)) {
+      if (!isProposed && mayPropose(spec, state, ballot, value)) yield withMessage(state, '2a', ballot, value)
       for (const [acceptor, [promised]] of state.acceptors.entries())
         if (isSent(state, '2a', ballot, value) && ballot >= promised)
-          yield sending(change(acceptor, [ballot, ballot, value]), '2b', acceptor, ballot, value)
+          yield withMessage(change(acceptor, [ballot, ballot, value]), '2b', acceptor, ballot, value)
     }
     for (const [acceptor, [promised, acceptedIn, accepted]] of state.acceptors.entries())
       if (isSent(state, '1a', ballot) && ballot > promised)
-        yield sending(
+        yield withMessage(
           change(acceptor, [ballot, acceptedIn, accepted]),
           '1b',
           acceptor,
@@ -82,29 +87,32 @@ function* next(spec: Spec, state: State): Generator<State> {
 }
 
 /** Whether quorums have accepted two values. */
-function disagrees({ quorums, acceptors, values, ballots }: Spec, state: State): boolean {
+function hasTwoChosenValues({ quorums, acceptors, values, ballots }: Spec, state: State): boolean {
   const isChosen = (value: number) =>
-    [...numbers(ballots)].some((ballot) =>
+    [...range(ballots)].some((ballot) =>
       isQuorum(
         quorums,
         2,
         acceptors.filter((_name, acceptor) => isSent(state, '2b', acceptor, ballot, value)),
       ),
     )
-  return [...numbers(values)].filter(isChosen).length > 1
+  return [...range(values)].filter(isChosen).length > 1
 }
 
-/** All states, breadth first: how many there are, or after how many steps two values are chosen. */
-export function searched(spec: Spec): { readonly states: number } | { readonly disagreesAfter: number } {
-  const keyOf = ({ acceptors, messages }: State) => `${acceptors.join('|')}#${[...messages].sort().join('|')}`
+/**
+ * Searches breadth-first. Returns the number of states, or the depth at which two values are
+ * chosen.
+ */
+export function searchStates(spec: Spec): { readonly states: number } | { readonly disagreesAfter: number } {
+  const toKey = ({ acceptors, messages }: State) => `${acceptors.join('|')}#${[...messages].sort().join('|')}`
   let level: State[] = [{ acceptors: spec.acceptors.map(() => [-1, -1, -1]), messages: new Set() }]
-  const seen = new Set(level.map(keyOf))
+  const seen = new Set(level.map(toKey))
   for (let depth = 0; level.length > 0; depth++) {
-    if (level.some((state) => disagrees(spec, state))) return { disagreesAfter: depth }
+    if (level.some((state) => hasTwoChosenValues(spec, state))) return { disagreesAfter: depth }
     const reached: State[] = []
     for (const state of level)
-      for (const after of next(spec, state)) {
-        const key = keyOf(after)
+      for (const after of generateSuccessors(spec, state)) {
+        const key = toKey(after)
         if (seen.has(key)) continue
         seen.add(key)
         reached.push(after)

@@ -6,18 +6,18 @@ import {
   hierarchical,
   isQuorum,
   listed,
+  listQuorumServers,
+  listQuorumVoters,
   majority,
   type Quorums,
-  serversOfQuorums,
-  votersOfQuorums,
   weighted,
 } from '../../../src/problems/quorums/quorums.ts'
-import { quorumsApart } from '../../../src/problems/quorums/validation.ts'
-import { searched } from './flexible-paxos.ts'
+import { findDisjointQuorums } from '../../../src/problems/quorums/validation.ts'
+import { searchStates } from './flexible-paxos.ts'
 
-/** All sets of servers, and those of them that are quorums. */
-function counted(quorums: Quorums, phase: 1 | 2) {
-  const servers = serversOfQuorums(quorums)
+/** Enumerates all subsets of the servers, and those that are quorums. */
+function enumerateQuorums(quorums: Quorums, phase: 1 | 2) {
+  const servers = listQuorumServers(quorums)
   const sets = Array.from({ length: 2 ** servers.length }, (_, bits) =>
     servers.filter((_server, place) => (bits >> place) & 1),
   )
@@ -42,26 +42,26 @@ function counted(quorums: Quorums, phase: 1 | 2) {
 const nine = ['a1', 'a2', 'a3', 'b1', 'b2', 'b3', 'c1', 'c2', 'c3']
 
 describe('quorums', () => {
-  it('of three zones of three have four servers at least, and half of all sets are some', () => {
-    const zones = counted(hierarchical([nine.slice(0, 3), nine.slice(3, 6), nine.slice(6)]), 2)
+  it('of three zones of three need at least four servers, and half of all subsets qualify', () => {
+    const zones = enumerateQuorums(hierarchical([nine.slice(0, 3), nine.slice(3, 6), nine.slice(6)]), 2)
     expect(zones).toMatchObject({ quorums: 256, smallest: 4 })
     expect(zones.minimal).toHaveLength(27)
-    const simple = counted(majority(nine), 2)
+    const simple = enumerateQuorums(majority(nine), 2)
     expect(simple).toMatchObject({ quorums: 256, smallest: 5 })
     expect(simple.minimal).toHaveLength(126)
   })
 
-  it('do not need who weighs nothing (HierarchicalQuorumTest)', () => {
+  it('do not need servers of weight 0 (HierarchicalQuorumTest)', () => {
     const quorums = hierarchical([
       { s1: 1, s2: 1, s3: 1 },
       { s4: 0, s5: 0 },
     ])
-    expect(counted(quorums, 1).minimal).toEqual([
+    expect(enumerateQuorums(quorums, 1).minimal).toEqual([
       ['s1', 's2'],
       ['s1', 's3'],
       ['s2', 's3'],
     ])
-    expect(votersOfQuorums(quorums)).toEqual(['s1', 's2', 's3'])
+    expect(listQuorumVoters(quorums)).toEqual(['s1', 's2', 's3'])
   })
 
   const four = [
@@ -86,15 +86,15 @@ describe('quorums', () => {
     ['a list', listed([['a', 'b'], ['c']], [['a', 'c']])],
     ['a list with a gap', listed([['a', 'b'], ['c']], [['a']])],
   ]
-  it.each(systems)('of %s meet as often as it is said of them', (_name, quorums) => {
+  it.each(systems)('of %s intersect exactly when validation says so', (_name, quorums) => {
     for (const phase of [1, 2] as const) {
-      const { sets } = counted(quorums, 1)
-      const servers = serversOfQuorums(quorums)
+      const { sets } = enumerateQuorums(quorums, 1)
+      const servers = listQuorumServers(quorums)
       const without = (some: readonly string[]) => servers.filter((server) => !some.includes(server))
       const isApart = sets.some(
         (some) => isQuorum(quorums, 1, some) && isQuorum(quorums, phase, without(some)),
       )
-      const apart = quorumsApart(quorums, phase)
+      const apart = findDisjointQuorums(quorums, phase)
       expect(apart !== null).toBe(isApart)
       if (apart === null) continue
       expect(isQuorum(quorums, 1, apart[0]) && isQuorum(quorums, phase, apart[1])).toBe(true)
@@ -104,13 +104,15 @@ describe('quorums', () => {
 
   const acceptors = ['a1', 'a2']
   const both = flexible({ servers: acceptors, phase1: 1, phase2: 2 })
-  it('give Flexible Paxos the states of its specification', () => {
-    expect(searched({ quorums: both, acceptors, values: 1, ballots: 2 })).toEqual({ states: 289 })
-    expect(searched({ quorums: both, acceptors, values: 2, ballots: 2 })).toEqual({ states: 721 })
+  it('give Flexible Paxos the state counts of its specification', () => {
+    expect(searchStates({ quorums: both, acceptors, values: 1, ballots: 2 })).toEqual({ states: 289 })
+    expect(searchStates({ quorums: both, acceptors, values: 2, ballots: 2 })).toEqual({ states: 721 })
   })
 
-  it('that do not meet let two values be chosen there, after 8 steps', () => {
-    const one = brokenOnPurpose(flexible({ servers: acceptors, phase1: 1, phase2: 1 }))
-    expect(searched({ quorums: one, acceptors, values: 2, ballots: 2 })).toEqual({ disagreesAfter: 8 })
+  it('that do not intersect let Flexible Paxos choose two values in 8 steps', () => {
+    const singleServerQuorums = brokenOnPurpose(flexible({ servers: acceptors, phase1: 1, phase2: 1 }))
+    expect(searchStates({ quorums: singleServerQuorums, acceptors, values: 2, ballots: 2 })).toEqual({
+      disagreesAfter: 8,
+    })
   })
 })

@@ -19,7 +19,7 @@ const rows = [
 const run = (nodes: ReturnType<typeof cluster>) =>
   simulate(scenario({ title: 'Four servers', nodes, until: seconds(1) }), { seed: 1 }).verdict
 
-describe('quorums that can not work', () => {
+describe('invalid quorums', () => {
   it.each<[string, Quorums, string]>([
     ['sizes', flexible({ servers, phase1: 2, phase2: 2 }), '[n1, n2] and [n3, n4] have no server in common'],
     ['a list', listed([['n1']], [['n2', 'n3']]), '[n1] and [n2, n3] have no server in common'],
@@ -31,25 +31,25 @@ describe('quorums that can not work', () => {
     ['a ragged grid', grid([['n1', 'n2'], ['n3']]), 'rows of one length, got one of 2 and one of 1'],
     ['a grid with an empty row', grid([[], ['n1']]), 'rows of one length, got one of 0 and one of 1'],
     ['an empty list', listed([[]], [['n1']]), 'none of them empty'],
-  ])('are told with a sentence: %s', (_name, quorums, sentence) => {
-    expect(() => run(cluster(4, paxos({ quorums })))).toThrow(sentence)
-    expect(() => run(cluster(4, multiPaxos({ quorums })))).toThrow(sentence)
-    expect(() => raft({ quorums })).toThrow(sentence)
+  ])('are rejected with an explanation: %s', (_name, quorums, message) => {
+    expect(() => run(cluster(4, paxos({ quorums })))).toThrow(message)
+    expect(() => run(cluster(4, multiPaxos({ quorums })))).toThrow(message)
+    expect(() => raft({ quorums })).toThrow(message)
   })
 
-  it('are taken when they are broken on purpose', () => {
+  it('are accepted when marked brokenOnPurpose', () => {
     const quorums = brokenOnPurpose(flexible({ servers, phase1: 2, phase2: 2 }))
     expect(run(cluster(4, paxos({ quorums })))).toBe('passed')
     expect(run(cluster(4, raft({ quorums })))).toBe('passed')
   })
 
-  it('elect two leaders in one term of Raft, where Paxos would tell them by their ballots', () => {
+  it('include disjoint election quorums for Raft, but not for Paxos', () => {
     expect(run(cluster(4, paxos({ quorums: grid(rows) })))).toBe('passed')
     expect(() => raft({ quorums: grid(rows) })).toThrow('each could elect a leader in the same term')
     expect(run(cluster(4, raft({ quorums: grid(rows, { crossed: true }) })))).toBe('passed')
   })
 
-  it('name others than the protocol does', () => {
+  it('include those that name other servers than the protocol options', () => {
     expect(() => raft({ quorums: majority(servers), members: servers })).toThrow('leave members out')
     expect(() => run(cluster(4, paxos({ quorums: majority(servers), acceptors: ['n1'] })))).toThrow(
       'to name the acceptors n1, got n1, n2, n3, n4',

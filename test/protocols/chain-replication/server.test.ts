@@ -22,9 +22,9 @@ import {
   seconds,
   simulate,
 } from '../../../src/index.ts'
-import { answersTo, append, asker, read, register } from '../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../problems/log-asker.ts'
 
-function world(
+function createSimulation(
   requests: readonly (readonly [time: number, server: string, request: LogRequest])[],
   faults: Scenario['faults'] = [],
   reads: 'tail' | 'any' = 'tail',
@@ -35,7 +35,7 @@ function world(
       nodes: {
         ...cluster(3, chainServer({ master: 'master', reads })),
         master: chainMaster({ servers: ['n1', 'n2', 'n3'] }),
-        asker: asker({ requests }),
+        asker: scriptedClient({ requests }),
       },
       network: { latency: constant(ms(1)) },
       faults: faults as never,
@@ -47,21 +47,21 @@ function world(
 
 const server = (run: Simulation, id: string) => run.states[id] as ChainServer
 const master = (run: Simulation) => run.states.master as ChainMaster
-const answers = (run: Simulation) => answersTo(run.states.asker)
+const responses = (run: Simulation) => getResponses(run.states.asker)
 
 describe('chain replication (van Renesse & Schneider 2004)', () => {
   it('answers an update from the tail, once it has gone down the chain, and a query at once (§3)', () => {
-    const run = world([
+    const run = createSimulation([
       [ms(100), 'n1', register],
       [ms(200), 'n3', read],
     ])
     run.runUntil(ms(103.999))
-    expect(answers(run)).toEqual([])
+    expect(responses(run)).toEqual([])
     run.runUntil(ms(104))
-    expect(answers(run)).toEqual([{ type: 'registered', session: 's1' }])
+    expect(responses(run)).toEqual([{ type: 'registered', session: 's1' }])
     expect(server(run, 'n1').sent).toHaveLength(1)
     run.runUntil(ms(202))
-    expect(answers(run)).toHaveLength(2)
+    expect(responses(run)).toHaveLength(2)
     expect(server(run, 'n1').sent).toEqual([])
   })
 
@@ -69,9 +69,9 @@ describe('chain replication (van Renesse & Schneider 2004)', () => {
     ['head', 'n1'],
     ['middle', 'n2'],
     ['tail', 'n3'],
-  ])('goes on without its %s, which comes back as the new tail (§3.2)', (_, dead) => {
+  ])('continues without its %s, which rejoins as the new tail (§3.2)', (_, dead) => {
     const others = ['n1', 'n2', 'n3'].filter((id) => id !== dead)
-    const run = world(
+    const run = createSimulation(
       [
         [ms(100), 'n1', register],
         [ms(110), 'n1', append(1)],
@@ -82,32 +82,32 @@ describe('chain replication (van Renesse & Schneider 2004)', () => {
     )
     run.runUntil(ms(700))
     expect(master(run).configuration.chain).toEqual(others)
-    expect(answers(run)).toHaveLength(3)
+    expect(responses(run)).toHaveLength(3)
     run.runUntil(seconds(2))
     expect(master(run).configuration.chain).toEqual([...others, dead])
-    expect(answers(run).at(-1)).toEqual({ type: 'result', output: [1, 2] })
+    expect(responses(run).at(-1)).toEqual({ type: 'result', output: [1, 2] })
   })
 })
 
-// The master finds a server that dies at 190 ms dead at 400 ms.
+// The master detects a crash at 190 ms at time 400 ms.
 it.each([
   ['tail', 'n3', 2],
   ['middle', 'n2', 5],
 ])(
-  'answers an update that its %s, %s, has held up %i message delays after the detection',
+  'answers an update held up by its crashed %s, %s, %i message delays after the detection',
   (_, dead, delays) => {
-    const run = world([[ms(200), 'n1', register]], [at(ms(190), crash(dead))])
+    const run = createSimulation([[ms(200), 'n1', register]], [at(ms(190), crash(dead))])
     run.runUntil(ms(399.999))
     expect(master(run).configuration.chain).toContain(dead)
     run.runUntil(ms(400 + delays) - 1)
-    expect(answers(run)).toEqual([])
+    expect(responses(run)).toEqual([])
     run.runUntil(ms(400 + delays))
-    expect(answers(run)).toHaveLength(1)
+    expect(responses(run)).toHaveLength(1)
   },
 )
 
-it('has an update past a dead middle 4 message delays after the detection (§4)', () => {
-  const run = world([[ms(200), 'n1', register]], [at(ms(190), crash('n2'))])
+it('gets an update past a crashed middle server 4 message delays after the detection (§4)', () => {
+  const run = createSimulation([[ms(200), 'n1', register]], [at(ms(190), crash('n2'))])
   run.runUntil(ms(404) - 1)
   expect(server(run, 'n3').applied).toBe(0)
   run.runUntil(ms(404))
@@ -117,28 +117,28 @@ it('has an update past a dead middle 4 message delays after the detection (§4)'
 it.each([
   ['head', 'n1', register],
   ['tail', 'n3', read],
-])('has a new %s serve what reaches it 1 message delay after the detection (§4)', (_, dead, request) => {
+])('lets a new %s serve requests 1 message delay after the detection (§4)', (_, dead, request) => {
   const answered = (sent: number) => {
-    const run = world([[sent, 'n2', request]], [at(ms(190), crash(dead))])
+    const run = createSimulation([[sent, 'n2', request]], [at(ms(190), crash(dead))])
     run.runUntil(ms(410))
-    return answers(run).filter(({ type }) => type !== 'notLeader').length
+    return responses(run).filter(({ type }) => type !== 'notLeader').length
   }
   expect([ms(400) - 1, ms(400) + 1].map(answered)).toEqual([0, 1])
 })
 
-it.each(['n1', 'n2'])('answers queries throughout while %s is taken out (§4)', (dead) => {
+it.each(['n1', 'n2'])('keeps answering queries while %s is removed (§4)', (dead) => {
   const times = [300, 399, 400, 401, 402, 403, 404].map(ms)
-  const run = world(
+  const run = createSimulation(
     times.map((time) => [time, 'n3', read]),
     [at(ms(190), crash(dead))],
   )
   for (const [earlier, time] of times.entries()) {
     run.runUntil(time + ms(2))
-    expect(answers(run)[earlier]).toEqual({ type: 'result', output: [] })
+    expect(responses(run)[earlier]).toEqual({ type: 'result', output: [] })
   }
 })
 
-it('RP1 is found at once where states are too large to compare after each update', () => {
+it('RP1 is detected immediately even if states are too large to compare after each update', () => {
   const machine = { ...keyValueStore, initial: () => ({ ballast: ['x'.repeat(200_000)] }) }
   const heavy = cluster(3, chainServer({ master: 'master', bug: 'sends-nothing-again', machine }))
   const [light] = simulate(forgetful, { seed: 1 }).violations
@@ -156,7 +156,7 @@ it.each([
   ['a dirty key by the version of the tail', 'k', 204],
 ])('CRAQ reads %s', (_, key, time) => {
   const query = { type: 'query', command: { f: 'read', key } } as const
-  const run = world(
+  const run = createSimulation(
     [
       [ms(100), 'n1', register],
       [ms(195), 'n1', append(1)],
@@ -166,31 +166,31 @@ it.each([
     'any',
   )
   run.runUntil(ms(time) - 1)
-  expect(answers(run)).toHaveLength(1)
+  expect(responses(run)).toHaveLength(1)
   run.runUntil(ms(time))
-  expect(answers(run)[1]).toEqual({ type: 'result', output: [] })
+  expect(responses(run)[1]).toEqual({ type: 'result', output: [] })
 })
 
 it('serves if the whole first chain starts late, once the master has confirmed it', () => {
-  const world = scenario({
+  const subject = scenario({
     title: 'Every server crashes before its first start is durable',
     nodes: {
       ...cluster(2, chainServer({ master: 'master' })),
       master: chainMaster({ servers: ['n1', 'n2'] }),
-      asker: asker({ requests: [[ms(100), 'n1', register]] }),
+      asker: scriptedClient({ requests: [[ms(100), 'n1', register]] }),
     },
     storage: { persist: ms(2) },
     faults: [at(ms(1), crash('n1', { lasts: ms(20) })), at(ms(1), crash('n2', { lasts: ms(20) }))],
     until: seconds(1),
   })
-  const run = new Simulation(world, { seed: 1 })
+  const run = new Simulation(subject, { seed: 1 })
   run.run()
   expect(server(run, 'n1').starts).toBe(1)
-  expect(answers(run)).toEqual([{ type: 'registered', session: 's1' }])
+  expect(responses(run)).toEqual([{ type: 'registered', session: 's1' }])
 })
 
 it('stops if all predecessors die before they admit the new tail, which may lack answered updates', () => {
-  const run = world(
+  const run = createSimulation(
     [[ms(1_500), 'n3', read]],
     [
       at(ms(100), crash('n1')),
@@ -200,7 +200,7 @@ it('stops if all predecessors die before they admit the new tail, which may lack
   )
   run.runUntil(seconds(2))
   expect(master(run).configuration.chain).toEqual(['n3'])
-  expect(answers(run)).toEqual([{ type: 'notLeader', leader: null }])
+  expect(responses(run)).toEqual([{ type: 'notLeader', leader: null }])
 })
 
 const silentMaster = at(0, delayMessages({ from: ['master'], to: ['n2'], by: seconds(1), lasts: seconds(1) }))
@@ -209,22 +209,22 @@ it.each([
   ['whose clock has an offset, even if the master is silent', { n2: { offset: ms(7) } }, [silentMaster]],
   ['that starts late and hears from the master', {}, [at(ms(1), crash('n2', { lasts: ms(20) }))]],
 ])('asks for no confirmation from a server %s', (_, clocks, faults) => {
-  const world = scenario({
+  const subject = scenario({
     title: 'A first start',
     nodes: {
       ...cluster(2, chainServer({ master: 'master' })),
       master: chainMaster({ servers: ['n1', 'n2'] }),
-      asker: asker({ requests: [[ms(100), 'n2', read]] }),
+      asker: scriptedClient({ requests: [[ms(100), 'n2', read]] }),
     },
     storage: { persist: ms(2) },
     clocks,
     faults,
     until: ms(500),
   })
-  const run = new Simulation(world, { seed: 1 })
+  const run = new Simulation(subject, { seed: 1 })
   run.run()
-  expect(answers(run)).toEqual([{ type: 'result', output: [] }])
-  const { trace } = simulate(world, { seed: 1, record: true })
+  expect(responses(run)).toEqual([{ type: 'result', output: [] }])
+  const { trace } = simulate(subject, { seed: 1, record: true })
   const heartbeats = [...trace.events]
     .map(({ detail }) => detail)
     .filter((detail) => detail?.type === 'alive')
@@ -235,12 +235,12 @@ it.each([
 it('gets Sent again from a predecessor that never heard of its removal', () => {
   // n2 starts late, and accepts n1's connection under the first chain before it learns of its
   // removal. It rejoins behind n3. When n3 dies, n1 sees n2 as its successor once more.
-  const world = scenario({
+  const subject = scenario({
     title: 'A predecessor skips every configuration without its successor',
     nodes: {
       ...cluster(3, chainServer({ master: 'master' })),
       master: chainMaster({ servers: ['n1', 'n2', 'n3'] }),
-      asker: asker({ requests: [[ms(900), 'n1', register]] }),
+      asker: scriptedClient({ requests: [[ms(900), 'n1', register]] }),
     },
     network: { latency: constant(ms(1)) },
     storage: { persist: ms(2) },
@@ -252,8 +252,8 @@ it('gets Sent again from a predecessor that never heard of its removal', () => {
     ],
     until: seconds(3),
   })
-  const run = new Simulation(world, { seed: 1 })
+  const run = new Simulation(subject, { seed: 1 })
   run.run()
   expect(master(run).configuration.chain).toEqual(['n1', 'n2'])
-  expect(answers(run)).toEqual([{ type: 'registered', session: 's1' }])
+  expect(responses(run)).toEqual([{ type: 'registered', session: 's1' }])
 })

@@ -13,11 +13,14 @@ import {
   type TimedMembershipChange,
   UsageError,
 } from '../../../src/lightcone.ts'
-import { viewOf, world } from './world.ts'
+import { createStoreSimulation, getView } from './world.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 
-function planned(changes: AdministratorOptions['changes'], seed: number): readonly TimedMembershipChange[] {
+function planChanges(
+  changes: AdministratorOptions['changes'],
+  seed: number,
+): readonly TimedMembershipChange[] {
   const drawn = scenario({
     title: 'changes',
     nodes: {
@@ -31,12 +34,12 @@ function planned(changes: AdministratorOptions['changes'], seed: number): readon
 }
 
 describe('an administrator', () => {
-  it('draws joins of who is outside and leaves of who is inside, never below the least', () => {
+  it('generates joins of non-members and leaves of members, never going below the minimum', () => {
     const random = { members, others: ['n5'], least: 3, count: 12, every: [ms(1), ms(9)] } as const
     let joins = 0
     for (let seed = 0; seed < 50; seed++) {
       const inside = new Set(members)
-      for (const change of planned(random, seed)) {
+      for (const change of planChanges(random, seed)) {
         expect(change.after).toBeGreaterThanOrEqual(ms(1))
         expect(change.after).toBeLessThanOrEqual(ms(9))
         if ('join' in change) {
@@ -50,26 +53,26 @@ describe('an administrator', () => {
     expect(joins).toBeGreaterThan(100)
   })
 
-  it('refuses to draw where nobody may join or leave', () => {
+  it('rejects random changes if no node may join or leave', () => {
     const random = { members, others: [], least: 4, count: 1, every: [0, 1] } as const
-    expect(() => planned(random, 1)).toThrow(UsageError)
+    expect(() => planChanges(random, 1)).toThrow(UsageError)
   })
 
   it('refuses to name a node that the scenario does not have', () => {
-    expect(() => planned([{ after: 0, leave: 'n9' }], 1)).toThrow(/got 'n9'/)
+    expect(() => planChanges([{ after: 0, leave: 'n9' }], 1)).toThrow(/got 'n9'/)
   })
 
-  it('asks again until the membership service has taken the change', () => {
-    const simulation = world({
+  it('retries until the membership service has accepted the change', () => {
+    const simulation = createStoreSimulation({
       members,
       changes: [{ after: ms(100), leave: 'n4' }],
       faults: [{ at: ms(50), fault: crash('membership', { lasts: seconds(2) }) }],
     })
     simulation.runUntil(seconds(4))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: true })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: true })
   })
 
-  it('is a client: generators of faults leave it alone', () => {
+  it('is a client, so fault generators skip it', () => {
     expect(administrator({ membership: 'membership', changes: [] }).definition.client).toBe(true)
   })
 })

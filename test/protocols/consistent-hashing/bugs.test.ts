@@ -6,7 +6,7 @@ import { storeRules } from '../../../src/protocols/consistent-hashing/rules.ts'
 const names = Object.keys(consistentHashingBugs) as ConsistentHashingBug[]
 
 describe('the planted bugs of consistent hashing', () => {
-  it('are those of placement and those of the store, each with a number of its own', () => {
+  it('are those of placement and of the store, each with a unique id', () => {
     expect(names).toEqual(expect.arrayContaining(Object.keys(placementBugs)))
     expect(names.map((name) => consistentHashingBugs[name].id).sort()).toEqual([
       'H1',
@@ -34,13 +34,13 @@ describe('the planted bugs of consistent hashing', () => {
 })
 
 describe('the rules', () => {
-  it('let a replica take writes of its own view only; H2 those of earlier views too', () => {
+  it('let a replica accept writes of its own view only; H2 accepts earlier views too', () => {
     const { takesWrites } = selectRules('write-during-handoff-is-lost')
     expect([1, 2, 3].map((view) => storeRules.takesWrites(2, view))).toEqual([false, true, false])
     expect([1, 2, 3].map((view) => takesWrites(2, view))).toEqual([true, true, false])
   })
 
-  it('have a read write back what fewer than W replicas have; Q1 never', () => {
+  it('make a read write back a value that fewer than W replicas have; Q1 never does', () => {
     const { writesBack } = selectRules('read-without-write-back')
     expect([1, 2, 3].map((holders) => storeRules.writesBack(holders, 2))).toEqual([true, false, false])
     expect([1, 2, 3].map((holders) => writesBack(holders, 2))).toEqual([false, false, false])

@@ -1,6 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { crash, ms, preferenceList, restart, seconds } from '../../../src/lightcone.ts'
-import { answersOf, cell, holdersOf, type Probe, storeOf, viewOf, world } from './world.ts'
+import {
+  cell,
+  createStoreSimulation,
+  findHolders,
+  getResponses,
+  getStore,
+  getView,
+  type Probe,
+} from './world.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 const keys = Array.from({ length: 24 }, (_, index) => `k${index + 1}`)
@@ -14,7 +22,7 @@ const written: readonly Probe[] = keys.map(
 const join = { join: { id: 'n5' } } as const
 const settings = { placement: 'ring', virtualNodes: 128, bug: null, replicas: 3 } as const
 
-function placedOn(nodes: readonly string[], key: string): readonly string[] {
+function getReplicasAmong(nodes: readonly string[], key: string): readonly string[] {
   return preferenceList(
     settings,
     nodes.map((id) => ({ id })),
@@ -22,11 +30,11 @@ function placedOn(nodes: readonly string[], key: string): readonly string[] {
   )
 }
 
-const moving = keys.filter((key) => placedOn([...members, 'n5'], key).includes('n5'))
+const moving = keys.filter((key) => getReplicasAmong([...members, 'n5'], key).includes('n5'))
 const [moved] = moving as [string]
 
 describe('a join', () => {
-  const simulation = world({
+  const simulation = createStoreSimulation({
     members,
     others: ['n5'],
     script: written,
@@ -34,20 +42,20 @@ describe('a join', () => {
   })
   simulation.runUntil(ms(900))
 
-  it('gives the joiner the keys whose preference list it is on, and takes them from who falls off it', () => {
-    for (const key of keys) expect(holdersOf(simulation, members, key)).toHaveLength(3)
+  it('gives the new node the keys whose preference list it is on, and removes them from displaced replicas', () => {
+    for (const key of keys) expect(findHolders(simulation, members, key)).toHaveLength(3)
     simulation.runUntil(seconds(2))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: true })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: true })
     expect(moving.length).toBeGreaterThan(0)
     for (const key of keys)
-      expect(holdersOf(simulation, [...members, 'n5'], key)).toEqual(
-        [...placedOn([...members, 'n5'], key)].sort(),
+      expect(findHolders(simulation, [...members, 'n5'], key)).toEqual(
+        [...getReplicasAmong([...members, 'n5'], key)].sort(),
       )
-    expect(storeOf(simulation, 'n5').received).toBe(moving.length)
+    expect(getStore(simulation, 'n5').received).toBe(moving.length)
   })
 
-  it('asks only for the joiner: no other node receives a range', () => {
-    expect(members.map((id) => storeOf(simulation, id).received)).toEqual([0, 0, 0, 0])
+  it('transfers keys only to the new node', () => {
+    expect(members.map((id) => getStore(simulation, id).received)).toEqual([0, 0, 0, 0])
     expect(simulation.run().stats.messages.pull?.sent).toBe(members.length)
   })
 })
@@ -56,22 +64,28 @@ describe('a handover', () => {
   const others = ['n5']
   const changes = [{ after: seconds(1), ...join }]
 
-  it('waits for all but min(R, W) − 1 of the nodes of before: one may be down, two may not', () => {
+  it('waits for all but min(R, W) − 1 of the previous members: one may be down, two may not', () => {
     const down = (nodes: readonly string[]) => nodes.map((id) => ({ at: ms(900), fault: crash(id) }))
-    const one = world({ members, others, script: written, changes, faults: down(['n2']) })
+    const one = createStoreSimulation({ members, others, script: written, changes, faults: down(['n2']) })
     one.runUntil(seconds(3))
-    // The one that is down gets nothing in this view, but has to say so.
-    expect(storeOf(one, 'n5')).toMatchObject({ transferred: true, received: moving.length })
-    const two = world({ members, others, script: written, changes, faults: down(['n2', 'n3']) })
+    // The crashed node receives nothing in this view, but still has to report that.
+    expect(getStore(one, 'n5')).toMatchObject({ transferred: true, received: moving.length })
+    const two = createStoreSimulation({
+      members,
+      others,
+      script: written,
+      changes,
+      faults: down(['n2', 'n3']),
+    })
     two.runUntil(seconds(3))
-    expect(storeOf(two, 'n5').transferred).toBe(false)
+    expect(getStore(two, 'n5').transferred).toBe(false)
     two.inject(restart('n2'))
     two.runUntil(seconds(4))
-    expect(storeOf(two, 'n5').transferred).toBe(true)
+    expect(getStore(two, 'n5').transferred).toBe(true)
   })
 
   const halted = () =>
-    world({
+    createStoreSimulation({
       members,
       others,
       changes,
@@ -86,33 +100,34 @@ describe('a handover', () => {
       ],
     })
 
-  it('leaves the joiner without a say until the view is complete, but what is written meanwhile is kept', () => {
+  it('excludes the new node from quorums until the view is complete, but keeps the writes that it gets meanwhile', () => {
     const simulation = halted()
     simulation.runUntil(seconds(5))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: false })
-    expect(answersOf(simulation).slice(-2)).toEqual([null, null])
-    expect(storeOf(simulation, 'n5').cells[moved]).toEqual(cell(2))
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: false })
+    expect(getResponses(simulation).slice(-2)).toEqual([null, null])
+    expect(getStore(simulation, 'n5').cells[moved]).toEqual(cell(2))
   })
 
-  it('merges what comes by version, so that it replaces nothing newer', () => {
+  it('merges transferred cells by version, so that nothing newer is overwritten', () => {
     const simulation = halted()
     simulation.runUntil(seconds(5))
     simulation.inject(restart('n2'))
     simulation.runUntil(seconds(6))
-    expect(viewOf(simulation).complete).toBe(true)
-    expect(storeOf(simulation, 'n5').cells[moved]).toEqual(cell(2))
+    expect(getView(simulation).complete).toBe(true)
+    expect(getStore(simulation, 'n5').cells[moved]).toEqual(cell(2))
   })
 
-  it('lets those of before keep what they hand over until the view is complete', () => {
+  it('lets previous replicas keep their keys until the view is complete', () => {
     const simulation = halted()
     simulation.runUntil(seconds(5))
     for (const key of moving)
-      for (const id of placedOn(members, key)) expect(storeOf(simulation, id).cells[key]).toBeDefined()
+      for (const id of getReplicasAmong(members, key))
+        expect(getStore(simulation, id).cells[key]).toBeDefined()
   })
 
-  it('ends the view of before: who has handed over takes no more of its writes', () => {
-    const owner = placedOn(members, moved).find((id) => id !== 'n2')!
-    const simulation = world({
+  it('fences the previous view: a node that has handed over accepts no more of its writes', () => {
+    const owner = getReplicasAmong(members, moved).find((id) => id !== 'n2')!
+    const simulation = createStoreSimulation({
       members,
       others,
       changes,
@@ -127,12 +142,12 @@ describe('a handover', () => {
       ],
     })
     simulation.runUntil(seconds(5))
-    expect(answersOf(simulation).at(-1)).toBeNull()
-    expect(storeOf(simulation, owner).cells[moved]).toEqual(cell(1))
+    expect(getResponses(simulation).at(-1)).toBeNull()
+    expect(getStore(simulation, owner).cells[moved]).toEqual(cell(1))
   })
 
   it('survives a crash of the joiner in the middle of it', () => {
-    const simulation = world({
+    const simulation = createStoreSimulation({
       members,
       others,
       script: written,
@@ -140,7 +155,7 @@ describe('a handover', () => {
       faults: [{ at: ms(1_008), fault: crash('n5', { lasts: ms(500) }) }],
     })
     simulation.runUntil(seconds(3))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: true })
-    for (const key of moving) expect(storeOf(simulation, 'n5').cells[key]).toEqual(cell(1))
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: true })
+    for (const key of moving) expect(getStore(simulation, 'n5').cells[key]).toEqual(cell(1))
   })
 })

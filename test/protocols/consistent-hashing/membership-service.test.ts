@@ -14,27 +14,27 @@ import {
   wipe,
 } from '../../../src/lightcone.ts'
 import { cases } from '../../cases.ts'
-import { serviceOf, storeOf, viewOf, world } from './world.ts'
+import { createStoreSimulation, getService, getStore, getView } from './world.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 
-function names(simulation: Parameters<typeof viewOf>[0]): string[] {
-  return viewOf(simulation).members.map(({ id }) => id)
+function names(simulation: Parameters<typeof getView>[0]): string[] {
+  return getView(simulation).members.map(({ id }) => id)
 }
 
 describe('the membership service', () => {
   it('begins with view 1, which nodes install as soon as they have said hello', () => {
-    const simulation = world({ members })
+    const simulation = createStoreSimulation({ members })
     simulation.runUntil(ms(50))
-    expect(viewOf(simulation)).toMatchObject({ number: 1, complete: true })
+    expect(getView(simulation)).toMatchObject({ number: 1, complete: true })
     for (const id of members) {
-      expect(storeOf(simulation, id).view?.number).toBe(1)
-      expect(storeOf(simulation, id).admitted).toBe(true)
+      expect(getStore(simulation, id).view?.number).toBe(1)
+      expect(getStore(simulation, id).admitted).toBe(true)
     }
   })
 
   it('makes one change at a time: the next view begins when the last is complete', () => {
-    const simulation = world({
+    const simulation = createStoreSimulation({
       members,
       others: ['n5', 'n6'],
       changes: [
@@ -45,16 +45,16 @@ describe('the membership service', () => {
       faults: [{ at: ms(400), fault: crash('n5') }],
     })
     simulation.runUntil(seconds(2))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: false })
-    expect(serviceOf(simulation).queue).toEqual([{ leave: 'n1' }, { join: { id: 'n6' } }])
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: false })
+    expect(getService(simulation).queue).toEqual([{ leave: 'n1' }, { join: { id: 'n6' } }])
     simulation.inject(restart('n5'))
     simulation.runUntil(seconds(4))
-    expect(viewOf(simulation)).toMatchObject({ number: 4, complete: true })
+    expect(getView(simulation)).toMatchObject({ number: 4, complete: true })
     expect(names(simulation)).toEqual(['n2', 'n3', 'n4', 'n5', 'n6'])
   })
 
-  it('ignores the join of a member and the leave of none, and refuses a leave that would undo the replication factor', () => {
-    const simulation = world({
+  it('ignores the join of a member, the leave of a non-member, and a leave that would break the replication factor', () => {
+    const simulation = createStoreSimulation({
       members,
       others: ['n5'],
       changes: [
@@ -65,12 +65,12 @@ describe('the membership service', () => {
       ],
     })
     simulation.runUntil(seconds(2))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: true })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: true })
     expect(names(simulation)).toEqual(['n1', 'n2', 'n3'])
   })
 
-  it('takes a request that is repeated, as its answer was lost, for the one it was', () => {
-    const simulation = world({
+  it('applies a retried request only once', () => {
+    const simulation = createStoreSimulation({
       members,
       others: ['n5'],
       script: [
@@ -89,58 +89,61 @@ describe('the membership service', () => {
     })
     simulation.runUntil(seconds(2))
     expect(names(simulation)).toEqual(['n1', 'n2', 'n3', 'n4'])
-    expect(viewOf(simulation).number).toBe(3)
+    expect(getView(simulation).number).toBe(3)
   })
 
-  it('may crash in the middle of a change, which goes on when it is back', () => {
-    const simulation = world({
+  it('resumes a change after crashing in the middle of it', () => {
+    const simulation = createStoreSimulation({
       members,
       others: ['n5'],
       changes: [{ after: ms(500), join: { id: 'n5' } }],
       faults: [{ at: ms(507), fault: crash('membership', { lasts: seconds(1) }) }],
     })
     simulation.runUntil(ms(1_400))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: false })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: false })
     simulation.runUntil(seconds(3))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: true })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: true })
   })
 
-  it('reaches with a new view, by and by, whom its messages missed', () => {
-    const simulation = world({
+  it('eventually delivers a new view to a node that missed it', () => {
+    const simulation = createStoreSimulation({
       members,
       changes: [{ after: ms(500), leave: 'n4' }],
       faults: [{ at: ms(400), fault: isolate('n4', { lasts: seconds(1) }) }],
     })
     simulation.runUntil(ms(1_300))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: true })
-    expect(storeOf(simulation, 'n4').view?.number).toBe(1)
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: true })
+    expect(getStore(simulation, 'n4').view?.number).toBe(1)
     simulation.runUntil(seconds(2))
-    expect(storeOf(simulation, 'n4').view).toMatchObject({ number: 2, complete: true })
+    expect(getStore(simulation, 'n4').view).toMatchObject({ number: 2, complete: true })
   })
 
-  it('readmits a member that lost its disk in a new view, in which it gets all its keys anew', () => {
-    const simulation = world({ members, faults: [{ at: ms(500), fault: wipe('n2', { lasts: ms(100) }) }] })
+  it('readmits a member that lost its disk in a new view, in which it gets all its keys again', () => {
+    const simulation = createStoreSimulation({
+      members,
+      faults: [{ at: ms(500), fault: wipe('n2', { lasts: ms(100) }) }],
+    })
     simulation.runUntil(ms(604))
-    expect(storeOf(simulation, 'n2').admitted).toBe(false)
+    expect(getStore(simulation, 'n2').admitted).toBe(false)
     simulation.runUntil(seconds(2))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: true, rebuilding: ['n2'] })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: true, rebuilding: ['n2'] })
     expect(names(simulation)).toEqual(members)
-    expect(storeOf(simulation, 'n2').admitted).toBe(true)
+    expect(getStore(simulation, 'n2').admitted).toBe(true)
   })
 
-  it('admits a node that lost its disk while it was no member as it is', () => {
-    const simulation = world({
+  it('admits without a rebuild a node that lost its disk while it was not a member', () => {
+    const simulation = createStoreSimulation({
       members,
       others: ['n5'],
       faults: [{ at: ms(500), fault: wipe('n5', { lasts: ms(100) }) }],
     })
     simulation.runUntil(seconds(2))
-    expect(viewOf(simulation).number).toBe(1)
-    expect(storeOf(simulation, 'n5').admitted).toBe(true)
+    expect(getView(simulation).number).toBe(1)
+    expect(getStore(simulation, 'n5').admitted).toBe(true)
   })
 
-  it('waits for nobody who lost its disk once more, and rebuilds it in the next view', () => {
-    const simulation = world({
+  it('does not wait for a node that lost its disk mid-change, and rebuilds it in the next view', () => {
+    const simulation = createStoreSimulation({
       members,
       others: ['n5'],
       changes: [{ after: ms(500), join: { id: 'n5' } }],
@@ -150,16 +153,17 @@ describe('the membership service', () => {
       ],
     })
     simulation.runUntil(seconds(2))
-    expect(viewOf(simulation)).toMatchObject({ number: 2, complete: false, rebuilding: [] })
+    expect(getView(simulation)).toMatchObject({ number: 2, complete: false, rebuilding: [] })
     simulation.inject(restart('n5'))
     simulation.runUntil(seconds(4))
-    expect(viewOf(simulation)).toMatchObject({ number: 3, complete: true, rebuilding: ['n2'] })
+    expect(getView(simulation)).toMatchObject({ number: 3, complete: true, rebuilding: ['n2'] })
   })
 
-  // Found by a seed that lost one disk twice within 2 ms: the words of the second life overtook those of the first.
-  it('does not mind in which order it first hears of two lives of a node', () => {
+  // Found by a seed that wiped one disk twice within 2 ms: the second incarnation's messages
+  // overtook the first's.
+  it('handles the first messages of two incarnations of a node in either order', () => {
     for (let seed = 0; seed < cases(200); seed++) {
-      const simulation = world({
+      const simulation = createStoreSimulation({
         members,
         seed,
         faults: [
@@ -168,15 +172,15 @@ describe('the membership service', () => {
         ],
       })
       simulation.runUntil(seconds(3))
-      expect(viewOf(simulation).complete).toBe(true)
-      expect(serviceOf(simulation).queue).toEqual([])
-      expect(storeOf(simulation, 'n4').admitted).toBe(true)
-      expect(storeOf(simulation, 'n4').view).toEqual(viewOf(simulation))
+      expect(getView(simulation).complete).toBe(true)
+      expect(getService(simulation).queue).toEqual([])
+      expect(getStore(simulation, 'n4').admitted).toBe(true)
+      expect(getStore(simulation, 'n4').view).toEqual(getView(simulation))
     }
   })
 
-  it('refuses fewer members than a key has replicas, and names that are none', () => {
-    const nodes = (list: readonly string[]) => () => world({ members: list })
+  it('rejects fewer members than replicas, and invalid names', () => {
+    const nodes = (list: readonly string[]) => () => createStoreSimulation({ members: list })
     expect(nodes(['n1', 'n2'])).toThrow(UsageError)
     expect(nodes(['n1', 'n1', 'n2'])).toThrow(UsageError)
   })

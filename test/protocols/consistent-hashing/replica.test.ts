@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ms } from '../../../src/index.ts'
-import { answersOf, cell, type Probe, storeOf, world } from './world.ts'
+import { cell, createStoreSimulation, getResponses, getStore, type Probe } from './world.ts'
 
 const members = ['n1', 'n2', 'n3']
 const started = ms(100)
@@ -14,9 +14,9 @@ function query(view = 1): Probe['message'] {
 }
 
 function answers(script: readonly Probe[], options: { others?: readonly string[] } = {}) {
-  const simulation = world({ members, ...options, script })
+  const simulation = createStoreSimulation({ members, ...options, script })
   simulation.runUntil(ms(1_000))
-  return { answers: answersOf(simulation), simulation }
+  return { answers: getResponses(simulation), simulation }
 }
 
 describe('a replica', () => {
@@ -39,7 +39,7 @@ describe('a replica', () => {
       { to: 'n1', message: store(1) },
     ])
     expect(found).toMatchObject([{ type: 'stored' }, { type: 'stored' }])
-    expect(storeOf(simulation, 'n1').cells.k).toEqual(cell(2))
+    expect(getStore(simulation, 'n1').cells.k).toEqual(cell(2))
   })
 
   it('takes part in operations of its own view only', () => {
@@ -50,7 +50,7 @@ describe('a replica', () => {
       { to: 'n1', message: store(2, 2) },
     ])
     expect(found).toEqual([null, null, null, null])
-    expect(storeOf(simulation, 'n1').cells).toEqual({})
+    expect(getStore(simulation, 'n1').cells).toEqual({})
   })
 
   it('is silent about keys that it does not hold', () => {

@@ -5,7 +5,7 @@ import { resolveStoreOptions, type StoreOptions } from '../../../src/protocols/c
 const membership = 'membership'
 
 describe('resolveStoreOptions', () => {
-  it('has three replicas on a hash ring and majorities as quorums unless told', () => {
+  it('defaults to three replicas on a hash ring, with majority quorums', () => {
     expect(resolveStoreOptions({ membership })).toMatchObject({
       replicas: 3,
       readQuorum: 2,
@@ -33,7 +33,7 @@ describe('resolveStoreOptions', () => {
     ['no virtual node', { membership, virtualNodes: 0 }],
     ['an unknown placement', { membership, placement: 'spiral' as never }],
     ['an unknown bug', { membership, bug: 'gremlin' }],
-    ['a bug named after what every object has', { membership, bug: 'toString' }],
+    ['a bug named after an Object.prototype property', { membership, bug: 'toString' }],
   ])('refuses %s', (_what, options) => {
     expect(() => storeNode(options)).toThrow(UsageError)
   })

@@ -1,38 +1,38 @@
 import { expect, test } from 'vitest'
-import { parts, StoreNews } from '../../../src/protocols/consistent-hashing/store-news.ts'
+import { dirtyBits, StoreChangeDetector } from '../../../src/protocols/consistent-hashing/store-news.ts'
 
 const view = { number: 1, members: [{ id: 'n1' }], base: [], rebuilding: [], complete: false }
 const store = { view, incarnation: 7, acknowledged: null }
 
-test('all is new of a node that is looked at for the first time, and nothing the second', () => {
-  const news = new StoreNews()
-  expect(news.of(store)).toBe(parts.view | parts.acknowledgements)
-  expect(news.of({ ...store, cells: { k: 1 } })).toBe(0)
+test('the first observation marks everything dirty, and an unrelated change marks nothing', () => {
+  const detector = new StoreChangeDetector()
+  expect(detector.of(store)).toBe(dirtyBits.view | dirtyBits.acknowledgements)
+  expect(detector.of({ ...store, cells: { k: 1 } })).toBe(0)
 })
 
-test('a view of another number is news, and so is none at all', () => {
-  const news = new StoreNews()
-  news.of(store)
-  expect(news.of({ ...store, view: { ...view, number: 2 } })).toBe(parts.view)
-  expect(news.of({ ...store, view: null })).toBe(parts.view)
+test('a different view number, or no view, sets the view bit', () => {
+  const detector = new StoreChangeDetector()
+  detector.of(store)
+  expect(detector.of({ ...store, view: { ...view, number: 2 } })).toBe(dirtyBits.view)
+  expect(detector.of({ ...store, view: null })).toBe(dirtyBits.view)
 })
 
-test('what bears on acknowledged writes is news: a view that is complete, another life of the disk, an acknowledgement', () => {
-  const news = new StoreNews()
-  news.of(store)
+test('a completed view, a new incarnation or an acknowledgement sets the acknowledgements bit', () => {
+  const detector = new StoreChangeDetector()
+  detector.of(store)
   const complete = { ...store, view: { ...view, complete: true } }
-  expect(news.of(complete)).toBe(parts.acknowledgements)
+  expect(detector.of(complete)).toBe(dirtyBits.acknowledgements)
   const reborn = { ...complete, incarnation: 8 }
-  expect(news.of(reborn)).toBe(parts.acknowledgements)
+  expect(detector.of(reborn)).toBe(dirtyBits.acknowledgements)
   const acknowledging = { ...reborn, acknowledged: { key: 'k', counter: 1, writer: 'c1' } }
-  expect(news.of(acknowledging)).toBe(parts.acknowledgements)
-  expect(news.of(acknowledging)).toBe(0)
+  expect(detector.of(acknowledging)).toBe(dirtyBits.acknowledgements)
+  expect(detector.of(acknowledging)).toBe(0)
 })
 
-test('of a membership service its view is news', () => {
-  const news = new StoreNews()
+test('for the membership service, only view changes count', () => {
+  const detector = new StoreChangeDetector()
   const service = { view, queue: [], transferred: [], admitted: {}, sequences: {} }
-  news.of(service)
-  expect(news.of({ ...service, transferred: ['n1'] })).toBe(0)
-  expect(news.of({ ...service, view: { ...view, complete: true } })).toBe(parts.acknowledgements)
+  detector.of(service)
+  expect(detector.of({ ...service, transferred: ['n1'] })).toBe(0)
+  expect(detector.of({ ...service, view: { ...view, complete: true } })).toBe(dirtyBits.acknowledgements)
 })

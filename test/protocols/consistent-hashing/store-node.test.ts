@@ -40,8 +40,8 @@ interface Options {
   readonly holds?: Scenario['holds']
 }
 
-/** Clients that read and write while nodes join and leave and things go wrong. */
-function storm({ store = {}, faults, changes = 5, loss = 0, holds }: Options): Scenario {
+/** Clients read and write during membership changes and faults. */
+function createStressScenario({ store = {}, faults, changes = 5, loss = 0, holds }: Options): Scenario {
   return scenario({
     title: 'a storm',
     nodes: {
@@ -69,28 +69,31 @@ function storm({ store = {}, faults, changes = 5, loss = 0, holds }: Options): S
   })
 }
 
-function failures(world: Scenario, seeds: number, from = 0): string[] {
+function findFailures(subject: Scenario, seeds: number, from = 0): string[] {
   const found: string[] = []
   for (let seed = from; seed < from + cases(seeds); seed++) {
-    const { verdict, violations } = simulate(world, { seed })
+    const { verdict, violations } = simulate(subject, { seed })
     if (verdict !== 'passed') found.push(`seed ${seed}: ${violations[0]?.property} ${violations[0]?.message}`)
   }
   return found
 }
 
-describe('the store, correct as it is,', () => {
-  it('keeps all its promises while nodes join, leave, crash and are cut off', () => {
-    expect(failures(storm({ faults: chaos() }), 60)).toEqual([])
+describe('the store without planted bugs', () => {
+  it('keeps its properties while nodes join, leave, crash and are partitioned', () => {
+    expect(findFailures(createStressScenario({ faults: chaos() }), 60)).toEqual([])
   })
 
-  it('keeps them while one disk after the other is lost and messages are', () => {
-    expect(failures(storm({ faults: disksLostOneByOne(servers), loss: 5 }), 30)).toEqual([])
+  it('keeps them with message loss and disks lost one at a time', () => {
+    expect(findFailures(createStressScenario({ faults: disksLostOneByOne(servers), loss: 5 }), 30)).toEqual(
+      [],
+    )
   })
 
-  // Here each step of the argument in handoff.ts is needed: a handover that waits for one answer less, receivers that
-  // answer before the view is complete, or disks lost unnoticed are each caught by several of 300 seeds.
-  it('keeps them while servers lose a third of their messages, disks are lost and the same keys written again and again', () => {
-    const world = scenario({
+  // This exercises each step of the argument in handoff.ts: a handoff that waits for one response
+  // fewer, receivers that serve before the view is complete, and unnoticed disk loss are each
+  // caught by several of 300 seeds.
+  it('keeps them with one third message loss, lost disks and hot keys', () => {
+    const subject = scenario({
       title: 'a stress',
       nodes: {
         membership: membershipService({ members }),
@@ -113,7 +116,8 @@ describe('the store, correct as it is,', () => {
       },
       faults: [
         at(0, degrade({ loss: percent(35) }, { from: ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'] })),
-        // Far enough apart for the repair, which loss slows down: of two disks lost at once nobody could recover.
+        // Far enough apart for repair under message loss: two disks lost at once would be
+        // unrecoverable.
         disksLostOneByOne(servers, [seconds(2), seconds(3)]),
       ],
       healAt: seconds(7),
@@ -124,10 +128,10 @@ describe('the store, correct as it is,', () => {
         everyKeyValueOperationReturns({ within: seconds(4) }),
       ],
     })
-    expect(failures(world, 40)).toEqual([])
+    expect(findFailures(subject, 40)).toEqual([])
   })
 
-  it('stays safe even if more disks are lost at once than it can make up for: it stops', () => {
+  it('stays safe by stopping if more disks are lost at once than it tolerates', () => {
     const faults = crashes({ every: ms(500), downFor: [ms(1), ms(300)], wipe: 1_000_000, atMost: 3 })
     const holds = storeSafety.filter((property) => property !== noAcknowledgedStoreWriteLost)
     const wiped = {
@@ -135,7 +139,7 @@ describe('the store, correct as it is,', () => {
       generate: (...of: Parameters<typeof faults.generate>) =>
         faults.generate(of[0], { ...of[1], nodes: [...servers] }),
     }
-    expect(failures(storm({ faults: wiped, holds }), 60)).toEqual([])
+    expect(findFailures(createStressScenario({ faults: wiped, holds }), 60)).toEqual([])
   })
 
   it.each<[string, Partial<StoreOptions>]>([
@@ -145,23 +149,25 @@ describe('the store, correct as it is,', () => {
     ['two replicas, both written', { replicas: 2 }],
     ['rendezvous hashing', { placement: 'rendezvous' }],
   ])('keeps them with %s', (_what, store) => {
-    expect(failures(storm({ store, faults: chaos({ atMost: 1 }) }), 25)).toEqual([])
+    expect(findFailures(createStressScenario({ store, faults: chaos({ atMost: 1 }) }), 25)).toEqual([])
   })
 
-  it('is linearizable with any placement, if it moves more keys than it must', () => {
+  it('is linearizable with any placement, even one that moves more keys than necessary', () => {
     for (const placement of ['jump', 'maglev', 'modulo'] as const) {
       const holds = storeSafety.filter(({ name }) => name !== 'bounded movement' && name !== 'load spread')
-      expect(failures(storm({ store: { placement }, faults: chaos(), holds }), 20)).toEqual([])
+      expect(
+        findFailures(createStressScenario({ store: { placement }, faults: chaos(), holds }), 20),
+      ).toEqual([])
     }
   })
 
-  it('runs the same plain, under immer and recorded', () => {
+  it('gives the same hash with plain, immutable and recorded states', () => {
     for (const faults of [chaos(), disksLostOneByOne(servers)]) {
-      const world = storm({ faults })
+      const subject = createStressScenario({ faults })
       for (let seed = 0; seed < 3; seed++) {
-        const { hash } = simulate(world, { seed })
-        expect(simulate(world, { seed, states: 'immutable' }).hash).toBe(hash)
-        expect(simulate(world, { seed, record: true }).hash).toBe(hash)
+        const { hash } = simulate(subject, { seed })
+        expect(simulate(subject, { seed, states: 'immutable' }).hash).toBe(hash)
+        expect(simulate(subject, { seed, record: true }).hash).toBe(hash)
       }
     }
   })

@@ -19,7 +19,7 @@ import {
 } from '../../../src/lightcone.ts'
 import { cell, probe } from './world.ts'
 
-/** Four members and a fifth that joins; a key that only two nodes are told of. */
+/** Four members and a fifth that joins, with a key written to only two nodes. */
 function run(property: Property, store: Partial<StoreOptions> = {}): Run {
   const nodes = {
     membership: membershipService({ members: ['n1', 'n2', 'n3', 'n4'] }),
@@ -54,10 +54,10 @@ function run(property: Property, store: Partial<StoreOptions> = {}): Run {
   return simulate(world, { seed: 1 })
 }
 
-const messageOf = ({ violations }: Run) => violations[0]?.message ?? null
+const getFirstMessage = ({ violations }: Run) => violations[0]?.message ?? null
 
 describe('the properties of the store', () => {
-  it('have the names that the planted bugs go by', () => {
+  it('have the names that the planted bugs refer to', () => {
     expect(storeSafety.map(({ name }) => name)).toEqual([
       'linearizability',
       'no acknowledged write lost',
@@ -73,24 +73,24 @@ describe('the properties of the store', () => {
   })
 
   it.each(storeSafety.slice(1).map((property) => [property.name, property] as const))(
-    '%s is looked at in a run and holds',
+    '%s is exercised in a run and holds',
     (_name, property) => {
       const done = run(property)
-      expect(messageOf(done)).toBeNull()
+      expect(getFirstMessage(done)).toBeNull()
       if (property.name !== 'no acknowledged write lost')
         expect(done.properties[0]!.exercised).toBeGreaterThan(10)
     },
   )
 
-  it('want every key on its replicas, which without anti-entropy it is not', () => {
-    expect(messageOf(run(everyKeyOnItsReplicas()))).toBeNull()
-    expect(messageOf(run(everyKeyOnItsReplicas(), { repairEvery: seconds(60) }))).toMatch(
-      /not so in the 2 s after healAt \(\d+ s\): n\d lacks what n[12] has of k/,
+  it('require every key on its replicas, which fails without anti-entropy', () => {
+    expect(getFirstMessage(run(everyKeyOnItsReplicas()))).toBeNull()
+    expect(getFirstMessage(run(everyKeyOnItsReplicas(), { repairEvery: seconds(60) }))).toMatch(
+      /not so in the 2 s after healAt \(\d+ s\): n\d lacks the version of k that n[12] has/,
     )
   })
 
-  it('want all nodes in the last view, and name those who have not reached it', () => {
-    expect(messageOf(run(allReachTheLastView()))).toBeNull()
+  it('require all nodes in the last view, and name those that have not reached it', () => {
+    expect(getFirstMessage(run(allReachTheLastView()))).toBeNull()
     const soon = scenario({
       title: 'too early for anybody to have heard of a view',
       nodes: {
@@ -101,11 +101,11 @@ describe('the properties of the store', () => {
       until: ms(1) / 10,
       holds: [allReachTheLastView()],
     })
-    expect(messageOf(simulate(soon, { seed: 1 }))).toMatch(/n1, n2, n3 have not reached view 1/)
+    expect(getFirstMessage(simulate(soon, { seed: 1 }))).toMatch(/n1, n2, n3 have not reached view 1/)
   })
 
-  it('judge the spread of load by what each placement publishes', () => {
+  it("check load spread against each placement's published bound", () => {
     for (const placement of ['ring', 'rendezvous', 'maglev', 'jump', 'modulo'] as const)
-      expect(messageOf(run(loadSpreadWithinBound, { placement }))).toBeNull()
+      expect(getFirstMessage(run(loadSpreadWithinBound, { placement }))).toBeNull()
   })
 })

@@ -23,20 +23,20 @@ import type { Cell } from '../../../src/problems/key-value.ts'
 import type { MembershipService } from '../../../src/protocols/consistent-hashing/membership-service.ts'
 import type { StoreMessage } from '../../../src/protocols/consistent-hashing/store-messages.ts'
 
-/** What a probe sends, and when, µs after what it sent before. */
+/** A scripted request, sent `after` µs after the previous one finished. */
 export interface Probe {
   readonly after?: Micros
   readonly to: NodeId
   readonly message: StoreMessage
 }
 
-export interface Probing {
-  /** The answers, in the order of the requests; `null` where none came within 100 ms. */
+export interface ProbeState {
+  /** The responses in request order; `null` if none arrived within 100 ms. */
   answers: (StoreMessage | null)[]
 }
 
-/** A node outside the store that says what it is told to, and writes down what it is answered. */
-export const probe = defineProgram<Probing, StoreMessage, { readonly script: readonly Probe[] }>('probe', {
+/** A client that sends scripted requests to the store and records the responses. */
+export const probe = defineProgram<ProbeState, StoreMessage, { readonly script: readonly Probe[] }>('probe', {
   client: true,
   initial: () => ({ answers: [] }),
   *run(state, ctx) {
@@ -47,7 +47,7 @@ export const probe = defineProgram<Probing, StoreMessage, { readonly script: rea
   },
 })
 
-export interface WorldOptions {
+export interface StoreSimulationOptions {
   readonly members: readonly NodeId[]
   /** Store nodes that are not members from the start. */
   readonly others?: readonly NodeId[]
@@ -60,8 +60,8 @@ export interface WorldOptions {
   readonly seed?: number
 }
 
-/** A store, a probe, and if asked an administrator and clients. */
-export function world(options: WorldOptions): Simulation {
+/** Creates a simulation of a store and a probe, optionally with an administrator and clients. */
+export function createStoreSimulation(options: StoreSimulationOptions): Simulation {
   const { members, others = [], store = {}, changes, script = [], clients = 0, seed = 1 } = options
   const servers = [...members, ...others]
   const nodes: Record<string, NodeSpec> = {
@@ -83,32 +83,32 @@ export function world(options: WorldOptions): Simulation {
   )
 }
 
-export function storeOf(simulation: Simulation, id: NodeId): StoreNode {
+export function getStore(simulation: Simulation, id: NodeId): StoreNode {
   return simulation.states[id] as StoreNode
 }
 
-export function serviceOf(simulation: Simulation): MembershipService {
+export function getService(simulation: Simulation): MembershipService {
   return simulation.states.membership as MembershipService
 }
 
-export function viewOf(simulation: Simulation): View {
-  return serviceOf(simulation).view
+export function getView(simulation: Simulation): View {
+  return getService(simulation).view
 }
 
-export function answersOf(simulation: Simulation): readonly (StoreMessage | null)[] {
-  return (simulation.states.probe as Probing).answers
+export function getResponses(simulation: Simulation): readonly (StoreMessage | null)[] {
+  return (simulation.states.probe as ProbeState).answers
 }
 
-/** Those of the nodes that have any cell of `key`, by name. */
-export function holdersOf(simulation: Simulation, ids: readonly NodeId[], key: string): string[] {
-  return ids.filter((id) => storeOf(simulation, id).cells[key] !== undefined)
+/** Returns the ids of the nodes that have a cell for `key`. */
+export function findHolders(simulation: Simulation, ids: readonly NodeId[], key: string): string[] {
+  return ids.filter((id) => getStore(simulation, id).cells[key] !== undefined)
 }
 
 export function cell(counter: number, value: unknown = `v${counter}`): Cell {
   return { counter, writer: 'probe', value }
 }
 
-/** One disk after the other is lost, a second apart or more: in that time a node usually has its data back. */
+/** Wipes one disk at a time, at least a second apart, which is usually enough for a rebuild. */
 export function disksLostOneByOne(
   nodes: readonly NodeId[],
   every: readonly [Micros, Micros] = [seconds(1), seconds(2)],

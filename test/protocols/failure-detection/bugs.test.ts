@@ -1,5 +1,5 @@
 import { heartbeatBugs, swimBugs } from '../../../src/entries/failure-detection.ts'
 import { rules } from '../../../src/protocols/failure-detection/rules.ts'
-import { plantedBugs } from '../../systems/planted-bugs.ts'
+import { itFindsPlantedBugs } from '../../systems/planted-bugs.ts'
 
-await plantedBugs('failure-detection', { ...swimBugs, ...heartbeatBugs }, rules)
+await itFindsPlantedBugs('failure-detection', { ...swimBugs, ...heartbeatBugs }, rules)

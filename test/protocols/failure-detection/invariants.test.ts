@@ -14,8 +14,8 @@ import {
 } from '../../../src/index.ts'
 import { rules } from '../../../src/protocols/failure-detection/rules.ts'
 
-it('the invariants fail if a member takes every different update for a newer one', () => {
-  const overrides = (news, held) => news.standing !== held.standing
+it('the invariants fail if a member treats every different update as newer', () => {
+  const overrides = (update, current) => update.standing !== current.standing
   const member = chaotic.nodes.n1!
   const credulous = { ...member, options: { ...member.options, rules: { ...rules, overrides } } }
   const nodes = Object.fromEntries(Object.keys(chaotic.nodes).map((id) => [id, credulous]))
@@ -34,7 +34,7 @@ const withDeadMember = (nodes, holds) =>
   })
 const member = swim({ period: ms(100), lifeguard: true })
 
-it('duplicate nacks do not lower the self-doubt of a member whose probe failed', () => {
+it('duplicate nacks do not lower the local health multiplier after a failed probe', () => {
   const doubtStays = alwaysStep(
     'a failed probe does not lower self-doubt',
     swim,

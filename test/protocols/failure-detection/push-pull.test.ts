@@ -14,18 +14,18 @@ import {
   seconds,
   simulate,
 } from '../../../src/index.ts'
-import { pushPullInterval } from '../../../src/protocols/failure-detection/push-pull.ts'
+import { scalePushPullInterval } from '../../../src/protocols/failure-detection/push-pull.ts'
 import { cases } from '../../cases.ts'
 
-it('lists go round more rarely beyond 32 members', () => {
-  expect([1, 32, 33, 64, 65, 1_000].map((size) => pushPullInterval(30, size))).toEqual([
+it('the push-pull interval grows beyond 32 members', () => {
+  expect([1, 32, 33, 64, 65, 1_000].map((size) => scalePushPullInterval(30, size))).toEqual([
     30, 30, 60, 60, 90, 180,
   ])
 })
 
-it('who was cut off while a member came and went hears of it by lists alone', () => {
+it('a member that was partitioned while another joined and left learns of it only by push-pull', () => {
   const opinion = (options: SwimOptions) => {
-    const world = scenario({
+    const subject = scenario({
       title: 'Missed news',
       nodes: { ...cluster(5, swim(options)), guest: later(swim(options)) },
       faults: [
@@ -35,7 +35,7 @@ it('who was cut off while a member came and went hears of it by lists alone', ()
       ],
       until: seconds(150),
     })
-    const run = new Simulation(world, { seed: 1 })
+    const run = new Simulation(subject, { seed: 1 })
     run.run()
     const { newcomers, opinions } = run.states.n1 as Swim
     return [newcomers, opinions.guest?.standing]
@@ -44,12 +44,12 @@ it('who was cut off while a member came and went hears of it by lists alone', ()
   expect(opinion({ pushPullEvery: seconds(30) })).toEqual([['guest'], 'faulty'])
 })
 
-it('members that exchange lists trust each other again after chaos', () => {
+it('members with push-pull consider each other alive again after chaos', () => {
   const nodes = cluster(7, swim({ period: ms(200), pushPullEvery: seconds(1) }))
   for (let seed = 1; seed <= cases(60); seed++)
     expect(simulate({ ...chaotic, nodes }, { seed }).violations).toEqual([])
 })
 
-it('an interval that is no time is refused', () => {
+it('an interval of 0 is rejected', () => {
   expect(() => swim({ pushPullEvery: 0 })).toThrow('swim({ pushPullEvery })')
 })

@@ -1,25 +1,25 @@
 import { expect, it } from 'vitest'
 import { nobodyIsGivenUp, swim } from '../../../src/entries/failure-detection.ts'
 import { ms, type Scenario, seconds, simulate } from '../../../src/index.ts'
-import { suspicionLasts } from '../../../src/protocols/failure-detection/suspicion.ts'
+import { computeSuspicionTimeout } from '../../../src/protocols/failure-detection/suspicion.ts'
 
-// The cases of memberlist's own test: 3 witnesses wanted, 2 s at least and 30 s at most; what is left after `elapsed` seconds.
+// The cases of memberlist's own test: 3 expected confirmations and a timeout of 2 to 30 s.
 it.each([
   [0, 0, 30],
   [1, 2, 14],
   [2, 3, 4.81],
   [3, 4, -2],
   [4, 5, -3],
-])('with %i further witnesses, after %i s, %f s are left', (further, elapsed, left) => {
-  const lasts = suspicionLasts(further, 3, seconds(2), seconds(30))
-  expect((lasts - seconds(elapsed)) / seconds(1)).toBeCloseTo(left, 1)
+])('with %i confirmations, after %i s, %f s remain', (confirmations, elapsed, remaining) => {
+  const lasts = computeSuspicionTimeout(confirmations, 3, seconds(2), seconds(30))
+  expect((lasts - seconds(elapsed)) / seconds(1)).toBeCloseTo(remaining, 1)
 })
 
-it('lasts the shortest time where there is nobody else to see it', () => {
-  expect(suspicionLasts(0, 0, seconds(2), seconds(30))).toBe(seconds(2))
+it('is the minimum if no confirmations are expected', () => {
+  expect(computeSuspicionTimeout(0, 0, seconds(2), seconds(30))).toBe(seconds(2))
 })
 
-it('is what keeps the living from being given up by the word of who hears nothing', async () => {
+it('keeps a member that receives nothing from getting live members declared faulty', async () => {
   const { default: scenario }: { default: Scenario } = await import(
     '../../../scenarios/failure-detection/who-hears-nothing-doubts-itself.ts'
   )

@@ -17,7 +17,7 @@ import {
   simulate,
 } from '../../../src/index.ts'
 
-/** Members that ask at the same moments, and lose so many just before one. */
+/** Members probe in lockstep, and `victims` of them are removed just before a probe. */
 function trial(size: number, victims: number, until: number): Scenario {
   const members = Array.from({ length: size }, (_, place) => `n${place + 1}`)
   return scenario({
@@ -31,7 +31,7 @@ function trial(size: number, victims: number, until: number): Scenario {
   })
 }
 
-it('asks who has crashed after e/(e − 1) periods in the mean, among a thousand members (§3.1)', () => {
+it('first probes a crashed member after e/(e − 1) periods on average, among a thousand members (§3.1)', () => {
   const periods = [1, 2].flatMap((seed) =>
     [...simulate(trial(1_000, 50, seconds(9)), { seed }).measures['time to suspicion']!.values].map((time) =>
       Math.round(time / seconds(1)),
@@ -49,25 +49,25 @@ it('suspects nobody falsely where no message is lost', () => {
   expect(notes).toEqual({})
 })
 
-it('misses an answer as often as the loss of messages says, (1 − p²)(1 − p⁴)^k (§3.1)', () => {
-  const world = scenario({
+it('probes fail with probability (1 − p²)(1 − p⁴)^k under message loss (§3.1)', () => {
+  const subject = scenario({
     title: 'One message of five is lost',
     nodes: cluster(200, swim({ helpers: 3 })),
     network: { latency: constant(ms(1)), loss: percent(20) },
     until: seconds(31),
   })
-  const { notes } = simulate(world, { seed: 1 }).stats
-  // Each has asked 30 or 31 times, and the first 30 were judged.
+  const { notes } = simulate(subject, { seed: 1 }).stats
+  // Each member has started 30 or 31 probes, and the first 30 have finished.
   const missed = notes['a member does not answer']! / (200 * 30)
   const expected = (1 - 0.8 ** 2) * (1 - 0.8 ** 4) ** 3
   expect(missed / expected).toBeGreaterThan(0.88)
   expect(missed / expected).toBeLessThan(1.12)
 })
 
-it('runs as a part of other nodes', () => {
+it('runs as a nested protocol', () => {
   const members = part('members', swim, { options: () => ({ period: ms(100) }) })
   const server = defineNode<object, never>('server', { initial: () => ({}), parts: [members], on: {} })
-  const world = scenario({
+  const subject = scenario({
     title: 'Servers know which of them has gone',
     nodes: cluster(5, server()),
     faults: [at(seconds(1), removeNode('n1'))],
@@ -81,7 +81,7 @@ it('runs as a part of other nodes', () => {
       ),
     ],
   })
-  expect(simulate(world, { seed: 1 }).verdict).toBe('passed')
+  expect(simulate(subject, { seed: 1 }).verdict).toBe('passed')
 })
 
 it('refuses invalid options', () => {

@@ -24,9 +24,9 @@ import {
 
 const ballot = (round: number, name: string) => ({ round, proposer: name })
 
-/** What a1 answers to messages that come one by one, 10 ms apart. */
-function answersOf(messages: readonly PaxosMessage[], faults: Scenario['faults'] = []): unknown[] {
-  const answers: unknown[] = []
+/** Returns a1's responses to messages sent 10 ms apart. */
+function collectResponses(messages: readonly PaxosMessage[], faults: Scenario['faults'] = []): unknown[] {
+  const responses: unknown[] = []
   const asker = defineNode<Record<never, never>, PaxosMessage, Record<never, never>, 'ask'>('asker', {
     initial: () => ({}),
     boot(_state, ctx) {
@@ -38,28 +38,28 @@ function answersOf(messages: readonly PaxosMessage[], faults: Scenario['faults']
       },
     },
     on: {
-      promise: (_state, message) => answers.push(message) as never,
-      rejected: (_state, message) => answers.push(message) as never,
-      accepted: (_state, message) => answers.push(message) as never,
+      promise: (_state, message) => responses.push(message) as never,
+      rejected: (_state, message) => responses.push(message) as never,
+      accepted: (_state, message) => responses.push(message) as never,
     },
   })
-  const world = scenario({
+  const createScenario = scenario({
     title: 'One acceptor is asked',
     nodes: { a1: acceptor({ learners: ['asker'] }), asker: asker() },
     network: { latency: constant(ms(1)) },
     faults: faults as never,
     until: seconds(1),
   })
-  expect(simulate(world, { seed: 1 }).verdict).toBe('passed')
-  return answers
+  expect(simulate(createScenario, { seed: 1 }).verdict).toBe('passed')
+  return responses
 }
 
 const apples = { ballot: ballot(1, 'p1'), value: 'apples' }
 
 describe('an acceptor (Paxos Made Simple, §2.2)', () => {
-  it('promises, and tells the highest-numbered proposal that it has accepted', () => {
+  it('promises, and reports the highest-numbered proposal that it has accepted', () => {
     expect(
-      answersOf([
+      collectResponses([
         { type: 'prepare', ballot: apples.ballot },
         { type: 'accept', ...apples },
         { type: 'prepare', ballot: ballot(2, 'p2') },
@@ -75,7 +75,7 @@ describe('an acceptor (Paxos Made Simple, §2.2)', () => {
     const high = ballot(3, 'p1')
     const low = ballot(2, 'p2')
     expect(
-      answersOf([
+      collectResponses([
         { type: 'prepare', ballot: high },
         { type: 'prepare', ballot: low },
         { type: 'accept', ballot: low, value: 'pears' },
@@ -86,9 +86,9 @@ describe('an acceptor (Paxos Made Simple, §2.2)', () => {
     ])
   })
 
-  it('accepts what it made no promise against, which is a promise too (P1a)', () => {
+  it('accepts a proposal that no promise forbids, which counts as a promise too (P1a)', () => {
     expect(
-      answersOf([
+      collectResponses([
         { type: 'accept', ballot: ballot(5, 'p2'), value: 'pears' },
         { type: 'prepare', ballot: ballot(4, 'p1') },
       ]).map((answer) => (answer as PaxosMessage).type),
@@ -96,11 +96,11 @@ describe('an acceptor (Paxos Made Simple, §2.2)', () => {
   })
 
   it('remembers both through a crash (§2.5)', () => {
-    const answers = answersOf(
+    const responses = collectResponses(
       [{ type: 'accept', ...apples }, { type: 'prepare', ballot: ballot(0, 'p1') }, { type: 'inquire' }],
       [at(ms(15), crash('a1', { lasts: ms(1) }))],
     )
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       { type: 'accepted', ...apples },
       { type: 'rejected', ballot: ballot(0, 'p1'), promised: apples.ballot },
       { type: 'accepted', ...apples },
@@ -109,9 +109,9 @@ describe('an acceptor (Paxos Made Simple, §2.2)', () => {
 })
 
 describe('ballots of the same round', () => {
-  it('are told apart by their proposers', () => {
+  it('are ordered by proposer', () => {
     expect(
-      answersOf([
+      collectResponses([
         { type: 'prepare', ballot: ballot(1, 'p2') },
         { type: 'prepare', ballot: ballot(1, 'p1') },
         { type: 'prepare', ballot: ballot(1, 'p3') },
@@ -121,7 +121,7 @@ describe('ballots of the same round', () => {
 })
 
 describe('three nodes that play all roles', () => {
-  const world = (options: PaxosOptions = {}, faults: Scenario['faults'] = []) =>
+  const createScenario = (options: PaxosOptions = {}, faults: Scenario['faults'] = []) =>
     scenario({
       title: 'Three nodes',
       nodes: cluster(3, paxos({ proposers: ['n1'], backOff: [ms(10), ms(10)], ...options })),
@@ -133,8 +133,8 @@ describe('three nodes that play all roles', () => {
     ['n1', 'n2', 'n3'].map((node) => (run.states[node] as PaxosNode).decided)
 
   it('decide four message delays after the first prepare (§2.2)', () => {
-    const run = new Simulation(world(), { seed: 1 })
-    // Prepare at 10 ms, promise at 11, accept at 12, accepted at 13; to oneself it takes no millisecond.
+    const run = new Simulation(createScenario(), { seed: 1 })
+    // Prepare at 10 ms, promise at 11, accept at 12, accepted at 13. Messages to self are instant.
     run.runUntil(ms(12.999))
     expect(decisions(run)).toEqual([null, null, null])
     run.runUntil(ms(14))
@@ -142,16 +142,16 @@ describe('three nodes that play all roles', () => {
   })
 
   it('decide with one of them down, and not with two', () => {
-    const one = new Simulation(world({}, [at(0, crash('n3'))]), { seed: 1 })
+    const one = new Simulation(createScenario({}, [at(0, crash('n3'))]), { seed: 1 })
     one.runUntil(seconds(2))
     expect(decisions(one)).toEqual(['n1', 'n1', null])
-    const two = new Simulation(world({}, [at(0, crash('n3')), at(0, crash('n2'))]), { seed: 1 })
+    const two = new Simulation(createScenario({}, [at(0, crash('n3')), at(0, crash('n2'))]), { seed: 1 })
     two.runUntil(seconds(2))
     expect(decisions(two)).toEqual([null, null, null])
   })
 
-  it('tell a node that was cut off what was decided, when it asks (§2.3)', () => {
-    const run = new Simulation(world({}, [at(0, isolate('n3', { lasts: ms(500) }))]), { seed: 1 })
+  it('inform a partitioned node of the decision when it inquires (§2.3)', () => {
+    const run = new Simulation(createScenario({}, [at(0, isolate('n3', { lasts: ms(500) }))]), { seed: 1 })
     run.runUntil(ms(499))
     expect(decisions(run)[2]).toBeNull()
     run.runUntil(ms(800))
@@ -161,14 +161,15 @@ describe('three nodes that play all roles', () => {
 
 describe('a learner', () => {
   it('that finds three acceptors in three ballots has a value proposed again, and learns it (§2.3)', () => {
-    // Of seeds 1 to 1,000, those in which learners depended on it when proposers fell silent once one had learned.
-    const world = scenario({
+    // The seeds from 1 to 1,000 in which a learner needs this, because proposers stop once one
+    // learner has decided.
+    const subject = scenario({
       title: 'A duel',
       nodes: cluster(3, paxos({ proposers: ['n1', 'n2'], backOff: [ms(5), ms(40)] })),
       network: { latency: { type: 'uniform', min: ms(4), max: ms(12) } },
       until: seconds(10),
     })
-    const run = new Simulation(world, { seed: 82 })
+    const run = new Simulation(subject, { seed: 82 })
     run.runUntil(seconds(10))
     const decided = ['n1', 'n2', 'n3'].map((node) => (run.states[node] as PaxosNode).decided)
     expect(new Set(decided).size).toBe(1)
@@ -176,12 +177,12 @@ describe('a learner', () => {
   })
 })
 
-describe('roles that stand alone', () => {
+describe('standalone roles', () => {
   it.each([
     ['acceptor', () => acceptor()],
     ['proposer', () => proposer()],
     ['learner', () => learner({ acceptors: ['a1'] })],
-  ] as const)('%s must be told whom it talks to', (name, make) => {
+  ] as const)('%s requires the roles that it talks to', (name, make) => {
     expect(make).toThrow(UsageError)
     expect(make).toThrow(`${name}({ `)
   })

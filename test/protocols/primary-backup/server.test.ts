@@ -18,16 +18,16 @@ import {
   scenario,
   seconds,
 } from '../../../src/index.ts'
-import { answersTo, append, asker, read, register } from '../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../problems/log-asker.ts'
 
-it('answers when all backups have an operation, and goes on with a backup that has all that was answered', () => {
+it('responds once all backups have an operation, and fails over to a backup with every acknowledged one', () => {
   const run = new Simulation(
     scenario({
       title: 'A primary and two backups',
       nodes: {
         ...cluster(3, primaryBackup({ master: 'master' })),
         master: primaryBackupMaster({ servers: ['n1', 'n2', 'n3'] }),
-        asker: asker({
+        asker: scriptedClient({
           requests: [
             [ms(100), 'n1', register],
             [ms(110), 'n1', append(1)],
@@ -43,24 +43,24 @@ it('answers when all backups have an operation, and goes on with a backup that h
     { seed: 1 },
   )
   run.runUntil(ms(103.999))
-  expect(answersTo(run.states.asker)).toEqual([])
+  expect(getResponses(run.states.asker)).toEqual([])
   run.runUntil(ms(104))
-  expect(answersTo(run.states.asker)).toEqual([{ type: 'registered', session: 's1' }])
+  expect(getResponses(run.states.asker)).toEqual([{ type: 'registered', session: 's1' }])
   run.runUntil(seconds(2))
-  expect(answersTo(run.states.asker).at(-1)).toEqual({ type: 'result', output: [1, 2] })
+  expect(getResponses(run.states.asker).at(-1)).toEqual({ type: 'result', output: [1, 2] })
   expect((run.states.master as PrimaryBackupMaster).roles).toMatchObject({
     primary: 'n2',
     backups: ['n3', 'n1'],
   })
 })
 
-/** A primary and a backup, of which each is asked for a session at 900 ms. */
-function pair(...faults: unknown[]) {
+/** Runs a primary and a backup, each of which gets a session request at 900 ms. */
+function runPair(...faults: unknown[]) {
   const servers = ['n1', 'n2']
   const nodes = {
     ...cluster(2, primaryBackup({ master: 'master' })),
     master: primaryBackupMaster({ servers }),
-    asker: asker({ requests: servers.map((server) => [ms(900), server, register]) }),
+    asker: scriptedClient({ requests: servers.map((server) => [ms(900), server, register]) }),
   }
   const network = { latency: constant(ms(1)) }
   const run = new Simulation(
@@ -71,8 +71,8 @@ function pair(...faults: unknown[]) {
   return run.states
 }
 
-it('takes a backup that was cut off for one again only when it has all that was answered meanwhile', () => {
-  const { master, n1, n2 } = pair(
+it('readmits a partitioned backup only once it has every operation acknowledged meanwhile', () => {
+  const { master, n1, n2 } = runPair(
     at(ms(190), isolate('n2', { lasts: ms(800) })),
     at(ms(950), clog(['n1'], ['n2'], { lasts: seconds(1) })),
   )
@@ -81,11 +81,11 @@ it('takes a backup that was cut off for one again only when it has all that was 
 })
 
 it('finishes a change of primary that a crash of the master has interrupted', () => {
-  const states = pair(
+  const states = runPair(
     at(ms(190), isolate('n1', { lasts: ms(220) })),
     at(ms(401.5), crash('master', { lasts: ms(10) })),
   )
-  expect(answersTo(states.asker)).toContainEqual({ type: 'registered', session: 's1' })
+  expect(getResponses(states.asker)).toContainEqual({ type: 'registered', session: 's1' })
 })
 
 it.each([
@@ -95,7 +95,7 @@ it.each([
   const nodes = {
     ...cluster(3, primaryBackup({ master: 'master' })),
     master: primaryBackupMaster({ servers: ['n1', 'n2', 'n3'] }),
-    asker: asker({ requests: [request] }),
+    asker: scriptedClient({ requests: [request] }),
   }
   const world = scenario({
     title: 'An outage',
@@ -107,9 +107,9 @@ it.each([
   const run = new Simulation(world, { seed: 1 })
   // It is found dead at 400 ms, and the answer takes a delay of its own.
   run.runUntil(ms(401 + delays) - 1)
-  expect(answersTo(run.states.asker)).toEqual([])
+  expect(getResponses(run.states.asker)).toEqual([])
   run.runUntil(ms(401 + delays))
-  expect(answersTo(run.states.asker)).toEqual([answer])
+  expect(getResponses(run.states.asker)).toEqual([answer])
 })
 
 it.each([
@@ -117,30 +117,30 @@ it.each([
   ['dies for good', crash('n2')],
 ])('reinstates a primary whose only backup %s during the takeover', (_, fault) => {
   // The master suspends n2 at 400 ms.
-  const { master, n1 } = pair(at(ms(190), isolate('n1', { lasts: ms(300) })), at(ms(400.5), fault))
+  const { master, n1 } = runPair(at(ms(190), isolate('n1', { lasts: ms(300) })), at(ms(400.5), fault))
   expect(master).toMatchObject({ roles: { primary: 'n1' }, suspended: null })
   expect((n1 as PrimaryBackupServer).reign).toBeGreaterThan(1)
 })
 
-it('does not promote a backup on the word of its next incarnation', () => {
+it('does not promote a backup based on a response from its next incarnation', () => {
   // n2's first heartbeat after the restart is held, and the master asks it before the second.
-  const states = pair(
+  const states = runPair(
     at(ms(190), isolate('n1', { lasts: ms(300) })),
     at(ms(380), crash('n2', { lasts: ms(10) })),
     at(ms(385), degrade({ latency: constant(ms(100)) }, { from: ['n2'], to: ['master'], lasts: ms(10) })),
   )
   expect((states.master as PrimaryBackupMaster).roles).toMatchObject({ primary: 'n1', backups: ['n2'] })
-  expect(answersTo(states.asker)).toContainEqual({ type: 'registered', session: 's1' })
+  expect(getResponses(states.asker)).toContainEqual({ type: 'registered', session: 's1' })
 })
 
 it('gains no time from a lease that was granted to its previous incarnation', () => {
   // The reply to the heartbeat of 100 ms is the last one, and arrives before or after the restart.
   const crashes = [at(ms(120), crash('master'))]
-  const kept = pair(...crashes).n1 as PrimaryBackupServer
-  const { n1 } = pair(
+  const withoutRestart = runPair(...crashes).n1 as PrimaryBackupServer
+  const { n1 } = runPair(
     ...crashes,
     at(ms(100), degrade({ latency: constant(seconds(1)) }, { from: ['master'], to: ['n1'], lasts: ms(10) })),
     at(ms(120), crash('n1', { lasts: ms(500) })),
   )
-  expect(n1).toMatchObject({ starts: 2, leaseUntil: kept.leaseUntil })
+  expect(n1).toMatchObject({ starts: 2, leaseUntil: withoutRestart.leaseUntil })
 })

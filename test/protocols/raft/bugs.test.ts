@@ -61,7 +61,7 @@ test('every planted bug has a scenario', () => {
   expect(Object.keys(scenarios).sort()).toEqual(Object.keys(raftBugs).sort())
 })
 
-test('a bug that nobody planted is refused, and those there are are named', () => {
+test('an unknown bug is rejected, and the error lists the known ones', () => {
   expect(() => raft({ bug: 'loses-everything' })).toThrow(UsageError)
   expect(() => raft({ bug: 'loses-everything' })).toThrow(
     /one of commits-older-term-by-count, .*got 'loses-everything'/,

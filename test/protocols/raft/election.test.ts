@@ -27,10 +27,10 @@ function downtimes(
   const heartbeat = Math.floor(electionTimeout[0] / 2)
   const options = { heartbeat, preVote: false, checkQuorum: false }
   const server = raft({ ...options, electionTimeout })
-  const world = scenario({
+  const subject = scenario({
     title: 'A leader crashes shortly after a heartbeat (§9.3)',
     nodes: {
-      // The leader to be waits least.
+      // The intended leader has the shortest timeout.
       leader: raft({ ...options, electionTimeout: [heartbeat + 1, heartbeat + 1] }),
       ...cluster(4, server),
     },
@@ -38,7 +38,7 @@ function downtimes(
     until: seconds(12),
   })
   return Array.from({ length: trials }, (_, seed) =>
-    downtime(new Simulation(world, { seed }), heartbeat),
+    downtime(new Simulation(subject, { seed }), heartbeat),
   ).sort((a, b) => a - b)
 }
 
@@ -86,16 +86,16 @@ test('without randomness an election takes longer than 10 s, as votes are split 
   expect(median(downtimes([ms(150), ms(150)], 20))).toBeGreaterThan(10_000)
 })
 
-/** When each seed's first leader is elected, in milliseconds, where every message takes `latency`; in order of size. */
+/** Returns the sorted times of each seed's first election, in ms, with a constant `latency`. */
 function firstElections(latency: Micros): number[] {
-  const world = scenario({
+  const subject = scenario({
     title: 'Five servers elect their first leader',
     nodes: cluster(5, raft()),
     network: { latency: constant(latency) },
     until: seconds(20),
   })
   return Array.from({ length: 101 }, (_, seed) => {
-    const simulation = new Simulation(world, { seed })
+    const simulation = new Simulation(subject, { seed })
     const servers = Object.values(simulation.states as Record<string, RaftServer>)
     while (!servers.some(({ role }) => role.type === 'leader') && simulation.step());
     return simulation.now / 1_000
@@ -112,8 +112,8 @@ test.each([
   expectAbout(median(firstElections(ms(latency))), expected)
 })
 
-test('a server that has granted a vote waits for an election timeout before it stands itself (Figure 2)', () => {
-  const world = scenario({
+test('a server that has granted a vote waits for an election timeout before it campaigns (Figure 2)', () => {
+  const subject = scenario({
     title: 'Servers that restart elect leaders over a slow network',
     nodes: cluster(5, raft()),
     network: { latency: uniform(ms(1), ms(150)), loss: percent(20) },
@@ -121,7 +121,7 @@ test('a server that has granted a vote waits for an election timeout before it s
     until: seconds(10),
   })
   for (let seed = 0; seed < 20; seed++) {
-    const simulation = new Simulation(world, { seed })
+    const simulation = new Simulation(subject, { seed })
     const granted: Record<string, Micros> = {}
     const votes: Record<string, string> = {}
     while (simulation.step())
@@ -138,7 +138,7 @@ test('a server that has granted a vote waits for an election timeout before it s
   }
 })
 
-test('who is left out of a configuration that is not committed is elected where nobody else can be (§4.2.2)', () => {
+test('a server removed by an uncommitted configuration is elected if no other server can be (§4.2.2)', () => {
   // Only n1 and n2 have that configuration, and so the longest logs.
   const simulation = new Simulation(joint, { seed: 5_063 })
   const { n1, n2 } = simulation.states as Record<string, RaftServer>

@@ -24,7 +24,7 @@ import {
 } from 'lightcone'
 import { expect, test } from 'vitest'
 
-test('a server that nobody knew of as the others started replaces one of them (§6)', () => {
+test('a server added after the others started replaces one of them (§6)', () => {
   const servers = ['n1', 'n2', 'n3', 'n4']
   const server = raft({ members: ['n1', 'n2', 'n3'] })
   const members = ['n2', 'n3', 'n4']
@@ -58,24 +58,19 @@ test('a server that nobody knew of as the others started replaces one of them (�
   for (let seed = 1; seed <= 10; seed++) expect(simulate(replaced, { seed }).violations).toEqual([])
 })
 
-test.each(['administrator', 'n7'])(
-  'an administrator is refused the member %s, which is no server',
-  (member) => {
-    const steps = [
-      { at: seconds(1), request: { type: 'changeMembership', members: ['n1', member] } },
-    ] as const
-    const asked = scenario({
-      title: 'No server',
-      nodes: {
-        ...cluster(3, raft()),
-        administrator: raftAdministrator({ servers: ['n1', 'n2', 'n3'], steps }),
-      },
-      until: seconds(2),
-      holds: [eventually('refused', raftAdministrator, (all) => all.every(({ refused }) => refused === 1))],
-    })
-    expect(simulate(asked, { seed: 1 }).violations).toEqual([])
-  },
-)
+test.each(['administrator', 'n7'])('a request to add %s, which is not a server, is refused', (member) => {
+  const steps = [{ at: seconds(1), request: { type: 'changeMembership', members: ['n1', member] } }] as const
+  const asked = scenario({
+    title: 'No server',
+    nodes: {
+      ...cluster(3, raft()),
+      administrator: raftAdministrator({ servers: ['n1', 'n2', 'n3'], steps }),
+    },
+    until: seconds(2),
+    holds: [eventually('refused', raftAdministrator, (all) => all.every(({ refused }) => refused === 1))],
+  })
+  expect(simulate(asked, { seed: 1 }).violations).toEqual([])
+})
 
 const three = ['n1', 'n2', 'n3']
 const four = [...three, 'n4']

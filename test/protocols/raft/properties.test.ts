@@ -19,7 +19,7 @@ import { newServer } from '../../../src/protocols/raft/raft.ts'
 import type { Role } from '../../../src/protocols/raft/state.ts'
 
 const noOps = (...terms: number[]): Entry[] => terms.map((term) => ({ term, type: 'noOp' }))
-const leads: Role = {
+const leaderRole: Role = {
   type: 'leader',
   noOpIndex: 1,
   progress: [],
@@ -31,7 +31,10 @@ const leads: Role = {
   mayUseLease: true,
 }
 
-/** What a property says of the last of a sequence of states, each of one server; it says nothing of those before. */
+/**
+ * Feeds a sequence of server states to a property, and returns its result for the last. The earlier
+ * ones must pass.
+ */
 function verdict(
   property: Property,
   ...steps: readonly (readonly [id: string, state: Partial<RaftServer>])[]
@@ -53,16 +56,16 @@ function verdict(
   return sentences.at(-1)
 }
 
-test('election safety: two leaders of one term are seen, those of two terms are none (Figure 3)', () => {
-  const first = ['n1', { currentTerm: 2, role: leads }] as const
-  expect(verdict(electionSafety, first, ['n2', { currentTerm: 2, role: leads }])).toBe(
+test('election safety: detects two leaders in one term, and allows them in different terms (Figure 3)', () => {
+  const first = ['n1', { currentTerm: 2, role: leaderRole }] as const
+  expect(verdict(electionSafety, first, ['n2', { currentTerm: 2, role: leaderRole }])).toBe(
     'n1 and n2 both became leader in term 2',
   )
-  expect(verdict(electionSafety, first, ['n2', { currentTerm: 3, role: leads }])).toBeNull()
+  expect(verdict(electionSafety, first, ['n2', { currentTerm: 3, role: leaderRole }])).toBeNull()
 })
 
-test('leader append-only: a leader that deletes or replaces an entry is seen, a follower may (Figure 3)', () => {
-  const before = ['n1', { currentTerm: 2, role: leads, log: noOps(1, 1, 2) }] as const
+test('leader append-only: detects a leader that deletes or replaces an entry, and allows a follower to (Figure 3)', () => {
+  const before = ['n1', { currentTerm: 2, role: leaderRole, log: noOps(1, 1, 2) }] as const
   expect(verdict(leaderAppendOnly, before, ['n1', { log: noOps(1, 1) }])).toMatch(
     /entries up to 3, and now up to 2/,
   )
@@ -74,7 +77,7 @@ test('leader append-only: a leader that deletes or replaces an entry is seen, a 
   expect(verdict(leaderAppendOnly, before, ['n1', { role: follower, log: noOps(1) }])).toBeNull()
 })
 
-test('log matching: same index and term with another entry, or with another one before it, is seen (Figure 3)', () => {
+test('log matching: detects different entries or predecessors at the same index and term (Figure 3)', () => {
   const before = ['n1', { log: noOps(1, 2) }] as const
   expect(verdict(logMatching, before, ['n2', { log: [...noOps(1), { term: 2, type: 'register' }] }])).toMatch(
     /^n2 has .* at index 2, where n1 has/,
@@ -85,9 +88,10 @@ test('log matching: same index and term with another entry, or with another one 
   expect(verdict(logMatching, before, ['n2', { log: noOps(1, 3) }])).toBeNull()
 })
 
-test('leader completeness: a later leader without a committed entry is seen, before and after the commit (Figure 3)', () => {
-  const commits = ['n1', { currentTerm: 2, role: leads, log: noOps(1, 2), commitIndex: 2 }] as const
-  const later = (...terms: number[]) => ['n2', { currentTerm: 3, role: leads, log: noOps(...terms) }] as const
+test('leader completeness: detects a later leader without a committed entry, before and after the commit (Figure 3)', () => {
+  const commits = ['n1', { currentTerm: 2, role: leaderRole, log: noOps(1, 2), commitIndex: 2 }] as const
+  const later = (...terms: number[]) =>
+    ['n2', { currentTerm: 3, role: leaderRole, log: noOps(...terms) }] as const
   expect(verdict(leaderCompleteness, commits, later(1, 1, 3))).toMatch(
     /n2 leads term 3 without entry 2 of term 2/,
   )
@@ -97,7 +101,7 @@ test('leader completeness: a later leader without a committed entry is seen, bef
   expect(verdict(leaderCompleteness, commits, later(1, 2, 3))).toBeNull()
 })
 
-test('state machine safety: another entry applied at the same index is seen (Figure 3)', () => {
+test('state machine safety: detects different entries applied at the same index (Figure 3)', () => {
   const first = ['n1', { log: noOps(1, 2), lastApplied: 2 }] as const
   expect(verdict(raftStateMachineSafety, first, ['n2', { log: noOps(1, 1), lastApplied: 2 }])).toMatch(
     /at index 2/,
@@ -121,7 +125,7 @@ test('state machine safety: entries are compared as data, whether or not they ar
 })
 
 test.each([commitsOlderTermByCount, countsVotesAsAList, matchIndexFromLastRequest])(
-  'where a server brings no news, the properties of Figure 3 have nothing to say: $title',
+  'skipping unchanged servers does not change the results of the Figure 3 properties: $title',
   (scenario) => {
     const watched: Scenario = { ...scenario, holds: [], violates: raftSafety }
     const always = raftSafety.map(({ news: _, ...property }) => property)
@@ -130,10 +134,11 @@ test.each([commitsOlderTermByCount, countsVotesAsAList, matchIndexFromLastReques
       const { violations, properties, events } = simulate(watched, { seed })
       const all = simulate({ ...watched, violates: always }, { seed })
       expect(all.violations).toEqual(violations)
-      // Where nothing that it reads is new a property is spared the look, and counted, or not, as if it had looked.
+      // A property whose inputs have not changed is skipped, but counted as if it had been
+      // evaluated.
       const looking = simulate({ ...watched, violates: atAnyNews }, { seed })
       expect(looking).toMatchObject({ violations, properties })
-      // Nothing is asked for nothing.
+      // Change detection avoids a substantial share of the evaluations.
       expect(properties[0]!.exercised).toBeLessThan(all.properties[0]!.exercised / 1.5)
       expect(all.properties[0]!.exercised).toBeLessThanOrEqual(events)
     }

@@ -15,14 +15,14 @@ import {
   UsageError,
   uniform,
 } from '../../../src/lightcone.ts'
-import { configurationOf } from '../../../src/protocols/raft/configuration.ts'
+import { createConfiguration } from '../../../src/protocols/raft/configuration.ts'
 import type { Entry, Message } from '../../../src/protocols/raft/messages.ts'
 
 interface Peer {
   answers: (Message | null)[]
 }
 
-/** A member of the cluster that says what it is told to, one message after the other. */
+/** A cluster member that sends scripted messages to n1, one at a time. */
 const peer = defineProgram<Peer, Message, { says: readonly Message[] }>('peer', {
   initial: () => ({ answers: [] }),
   *run(state, ctx) {
@@ -30,14 +30,17 @@ const peer = defineProgram<Peer, Message, { says: readonly Message[] }>('peer', 
   },
 })
 
-/** What a server of three, in a given state, answers to `n2`, and what becomes of it within 100 ms. */
-function told(
+/**
+ * Delivers messages from n2 to a server in a given state. Returns its responses and its state after
+ * 100 ms.
+ */
+function deliver(
   before: Partial<RaftServer>,
   says: readonly Message[],
   options: RaftOptions = {},
 ): { answers: (Message | null)[]; server: RaftServer } {
   const members = ['n1', 'n2', 'n3']
-  const world = scenario({
+  const subject = scenario({
     title: 'One server, and what it is told',
     nodes: {
       n1: raft({ members, electionTimeout: [seconds(5), seconds(6)], ...options }),
@@ -46,7 +49,7 @@ function told(
     },
     until: ms(100),
   })
-  const simulation = new Simulation(world, { seed: 1 })
+  const simulation = new Simulation(subject, { seed: 1 })
   Object.assign(simulation.hosts[0]!.state, before)
   simulation.run()
   const { n1, n2 } = simulation.states as { n1: RaftServer; n2: Peer }
@@ -91,7 +94,7 @@ const chunk = (lastIncludedIndex: number, offset: number, data: string, done: bo
   term: 3,
   lastIncludedIndex,
   lastIncludedTerm: 2,
-  configuration: configurationOf(['n1', 'n2', 'n3']),
+  configuration: createConfiguration(['n1', 'n2', 'n3']),
   offset,
   data,
   done,
@@ -100,77 +103,83 @@ const chunk = (lastIncludedIndex: number, offset: number, data: string, done: bo
 const whole = JSON.stringify({ machine: { k1: ['a'] }, sessions: {} })
 
 describe('votes', () => {
-  test('a server that sees a higher term takes it over and becomes a follower (§5.1)', () => {
-    const { server } = told({ currentTerm: 2, votedFor: 'n1', role: { type: 'candidate', votes: ['n1'] } }, [
-      { type: 'requestVoteResponse', term: 4, voteGranted: false },
-    ])
+  test('a server that sees a higher term adopts it and becomes a follower (§5.1)', () => {
+    const { server } = deliver(
+      { currentTerm: 2, votedFor: 'n1', role: { type: 'candidate', votes: ['n1'] } },
+      [{ type: 'requestVoteResponse', term: 4, voteGranted: false }],
+    )
     expect(server).toMatchObject({ currentTerm: 4, votedFor: null, role: { type: 'follower' } })
   })
 
-  test('a request of an older term is refused, and told the newer one (§5.1)', () => {
+  test('a request of an older term is refused with the current term (§5.1)', () => {
     const before = { currentTerm: 5 }
-    expect(told(before, [requestVote(4)]).answers).toEqual([vote(5, false)])
-    expect(told(before, [appendEntries(4, [0, 0])]).answers).toMatchObject([{ term: 5, success: false }])
+    expect(deliver(before, [requestVote(4)]).answers).toEqual([vote(5, false)])
+    expect(deliver(before, [appendEntries(4, [0, 0])]).answers).toMatchObject([{ term: 5, success: false }])
   })
 
   test('a server has one vote in a term, and gives it to the same candidate again (§5.2)', () => {
-    expect(told({ currentTerm: 1, votedFor: 'n3' }, [requestVote(1)]).answers).toEqual([vote(1, false)])
-    expect(told({}, [requestVote(1), requestVote(1)]).answers).toEqual([vote(1, true), vote(1, true)])
+    expect(deliver({ currentTerm: 1, votedFor: 'n3' }, [requestVote(1)]).answers).toEqual([vote(1, false)])
+    expect(deliver({}, [requestVote(1), requestVote(1)]).answers).toEqual([vote(1, true), vote(1, true)])
   })
 
   test('no vote for a log that is less up-to-date: first by the last term, then by length (§5.4.1)', () => {
     const before = { currentTerm: 2, log: noOps(1, 2) }
-    expect(told(before, [requestVote(3, 5, 1)]).answers).toEqual([vote(3, false)])
-    expect(told(before, [requestVote(3, 1, 2)]).answers).toEqual([vote(3, false)])
-    expect(told(before, [requestVote(3, 2, 2)]).answers).toEqual([vote(3, true)])
-    expect(told(before, [requestVote(3, 1, 3)]).answers).toEqual([vote(3, true)])
+    expect(deliver(before, [requestVote(3, 5, 1)]).answers).toEqual([vote(3, false)])
+    expect(deliver(before, [requestVote(3, 1, 2)]).answers).toEqual([vote(3, false)])
+    expect(deliver(before, [requestVote(3, 2, 2)]).answers).toEqual([vote(3, true)])
+    expect(deliver(before, [requestVote(3, 1, 3)]).answers).toEqual([vote(3, true)])
   })
 
-  test('who hears a leader neither votes nor takes over a term, unless the leader itself wants it (dissertation §4.2.3, §3.10)', () => {
+  test('a server that hears a leader ignores vote requests and their term, except in a transfer (dissertation §4.2.3, §3.10)', () => {
     const heard = appendEntries(1, [0, 0])
-    const { answers, server } = told({}, [heard, requestVote(2)])
+    const { answers, server } = deliver({}, [heard, requestVote(2)])
     expect(answers).toEqual([accepted(1, 0), null])
     expect(server.currentTerm).toBe(1)
-    expect(told({}, [heard, requestVote(2, 0, 0, true)]).answers).toEqual([accepted(1, 0), vote(2, true)])
-    expect(told({}, [heard, requestVote(2)], { checkQuorum: false }).answers[1]).toEqual(vote(2, true))
+    expect(deliver({}, [heard, requestVote(2, 0, 0, true)]).answers).toEqual([accepted(1, 0), vote(2, true)])
+    expect(deliver({}, [heard, requestVote(2)], { checkQuorum: false }).answers[1]).toEqual(vote(2, true))
   })
 
   test('a pre-vote changes neither term nor vote (dissertation §9.6)', () => {
-    const asks: Message = { type: 'preVote', term: 4, lastLogIndex: 0, lastLogTerm: 0 }
-    const { answers, server } = told({ currentTerm: 3 }, [asks])
+    const preVoteRequest: Message = { type: 'preVote', term: 4, lastLogIndex: 0, lastLogTerm: 0 }
+    const { answers, server } = deliver({ currentTerm: 3 }, [preVoteRequest])
     expect(answers).toEqual([{ type: 'preVoteResponse', term: 3, forTerm: 4, voteGranted: true }])
     expect(server).toMatchObject({ currentTerm: 3, votedFor: null })
-    expect(told({ log: noOps(1) }, [asks]).answers).toMatchObject([{ voteGranted: false }])
-    expect(told({}, [appendEntries(3, [0, 0]), asks]).answers[1]).toMatchObject({ voteGranted: false })
+    expect(deliver({ log: noOps(1) }, [preVoteRequest]).answers).toMatchObject([{ voteGranted: false }])
+    expect(deliver({}, [appendEntries(3, [0, 0]), preVoteRequest]).answers[1]).toMatchObject({
+      voteGranted: false,
+    })
   })
 
   test('a candidate that hears from a leader of its term follows it (§5.2)', () => {
     const before: Partial<RaftServer> = { currentTerm: 2, role: { type: 'candidate', votes: ['n1'] } }
-    expect(told(before, [appendEntries(2, [0, 0])]).server.role).toEqual({ type: 'follower', leader: 'n2' })
+    expect(deliver(before, [appendEntries(2, [0, 0])]).server.role).toEqual({
+      type: 'follower',
+      leader: 'n2',
+    })
   })
 })
 
 describe('entries', () => {
-  test('entries are refused where the one before them is missing, with where to go on from (§5.3)', () => {
+  test('entries are refused with a conflict hint if the preceding entry does not match (§5.3)', () => {
     const before = { currentTerm: 3, log: noOps(1, 2, 2, 2) }
-    expect(told(before, [appendEntries(3, [6, 3])]).answers).toEqual([refused(3, 6, null, 5)])
-    expect(told(before, [appendEntries(3, [4, 3])]).answers).toEqual([refused(3, 4, 2, 2)])
+    expect(deliver(before, [appendEntries(3, [6, 3])]).answers).toEqual([refused(3, 6, null, 5)])
+    expect(deliver(before, [appendEntries(3, [4, 3])]).answers).toEqual([refused(3, 4, 2, 2)])
   })
 
   test('an entry that conflicts is deleted with all that follow it (§5.3)', () => {
-    const { answers, server } = told({ log: noOps(1, 2, 2, 2) }, [appendEntries(3, [1, 1], noOps(3))])
+    const { answers, server } = deliver({ log: noOps(1, 2, 2, 2) }, [appendEntries(3, [1, 1], noOps(3))])
     expect(answers).toEqual([accepted(3, 2)])
     expect(server.log).toEqual(noOps(1, 3))
   })
 
   test('a request that was delayed deletes nothing that matches it (Figure 2)', () => {
-    const { answers, server } = told({ log: noOps(1, 1, 1) }, [appendEntries(1, [0, 0], noOps(1))])
+    const { answers, server } = deliver({ log: noOps(1, 1, 1) }, [appendEntries(1, [0, 0], noOps(1))])
     expect(answers).toEqual([accepted(1, 1)])
     expect(server.log).toEqual(noOps(1, 1, 1))
   })
 
-  test('a follower commits what the leader has, but not beyond what the leader has just vouched for (Figure 2)', () => {
-    const { server } = told({ log: noOps(1, 1, 1) }, [appendEntries(1, [1, 1], noOps(1), 3)])
+  test('a follower commits up to leaderCommit, but not beyond the last new entry (Figure 2)', () => {
+    const { server } = deliver({ log: noOps(1, 1, 1) }, [appendEntries(1, [1, 1], noOps(1), 3)])
     expect(server).toMatchObject({ commitIndex: 2, lastApplied: 2 })
   })
 
@@ -178,31 +187,31 @@ describe('entries', () => {
     const before: Partial<RaftServer> = { currentTerm: 1, role: { type: 'candidate', votes: ['n1'] } }
     const wins: Message = { type: 'requestVoteResponse', term: 1, voteGranted: true }
     const electionTimeout = [ms(20), ms(30)] as const
-    const { server } = told(before, [wins], { electionTimeout })
+    const { server } = deliver(before, [wins], { electionTimeout })
     expect(server.log).toEqual(noOps(1))
     expect(server.role.type).not.toBe('leader')
-    expect(told(before, [wins], { electionTimeout, checkQuorum: false }).server.role.type).toBe('leader')
+    expect(deliver(before, [wins], { electionTimeout, checkQuorum: false }).server.role.type).toBe('leader')
   })
 
-  test('heartbeats are for idle periods: entries put them off (§5.2)', () => {
+  test('sending entries postpones the next heartbeat (§5.2)', () => {
     const heartbeats = (operations: number) => {
       const servers = ['n1', 'n2', 'n3']
       const writer = logClient({ servers, operations, thinkTime: [ms(5), ms(15)], reads: 'command' })
-      const world = scenario({
+      const subject = scenario({
         title: 'A client that writes all the time',
         nodes: { ...cluster(3, raft()), writer },
         network: { latency: uniform(ms(1), ms(2)) },
         until: ms(1_500),
       })
-      const { sent } = simulate(world, { seed: 1, recordSent: true })
+      const { sent } = simulate(subject, { seed: 1, recordSent: true })
       return sent!.filter(({ at, message }) => at > seconds(1) && isHeartbeat(message as Message)).length
     }
     expect(heartbeats(0)).toBe(20)
     expect(heartbeats(100)).toBe(0)
   })
 
-  test('clients are sent on to the leader', () => {
-    const { answers } = told({}, [
+  test('clients are redirected to the leader', () => {
+    const { answers } = deliver({}, [
       { type: 'register' },
       appendEntries(1, [0, 0]),
       { type: 'query', command: {} },
@@ -213,8 +222,8 @@ describe('entries', () => {
 })
 
 describe('snapshots', () => {
-  test('a snapshot arrives in chunks; one out of order is not taken (Figure 13)', () => {
-    const { answers, server } = told({}, [
+  test('a snapshot arrives in chunks, and an out-of-order chunk is ignored (Figure 13)', () => {
+    const { answers, server } = deliver({}, [
       chunk(4, 0, whole.slice(0, 10), false),
       chunk(4, 20, whole.slice(20), true),
       chunk(4, 10, whole.slice(10), true),
@@ -229,19 +238,19 @@ describe('snapshots', () => {
   })
 
   test('entries that follow the last one of a snapshot are retained, those of another log discarded (Figure 13)', () => {
-    expect(told({ log: noOps(2, 2, 2) }, [chunk(2, 0, whole, true)]).server.log).toEqual(noOps(2))
-    expect(told({ log: noOps(1, 1, 1) }, [chunk(2, 0, whole, true)]).server.log).toEqual([])
+    expect(deliver({ log: noOps(2, 2, 2) }, [chunk(2, 0, whole, true)]).server.log).toEqual(noOps(2))
+    expect(deliver({ log: noOps(1, 1, 1) }, [chunk(2, 0, whole, true)]).server.log).toEqual([])
   })
 
-  test('a server of one takes a snapshot at the threshold, and begins again from it (§7)', () => {
+  test('a single server takes a snapshot at the threshold, and restarts from it (§7)', () => {
     const alone = raft({ snapshotThreshold: 5, electionTimeout: [ms(5), ms(6)] })
     const register = Array.from({ length: 7 }, (): Message => ({ type: 'register' }))
-    const world = scenario({
+    const subject = scenario({
       title: 'One server takes a snapshot, crashes and comes back',
       nodes: { n1: alone, client: peer({ says: [...register, ...register, ...register] }) },
       until: seconds(1),
     })
-    const simulation = new Simulation(world, { seed: 1 })
+    const simulation = new Simulation(subject, { seed: 1 })
     simulation.runUntil(ms(500))
     const { snapshot, log, replica } = simulation.states.n1 as RaftServer
     expect(snapshot.lastIndex).toBeGreaterThanOrEqual(15)
@@ -265,28 +274,28 @@ describe('late messages', () => {
   test.each([appendEntries(3, [0, 0]), chunk(4, 0, whole, true)])(
     'the refusal of a stale $type confirms no round, even if its sender leads again (dissertation §6.4)',
     (request) => {
-      const [refusal] = told({ currentTerm: 5 }, [request]).answers
+      const [refusal] = deliver({ currentTerm: 5 }, [request]).answers
       expect(refusal).toMatchObject({ term: 5 })
-      const { role } = told(candidate(), [elected, refusal!]).server
+      const { role } = deliver(candidate(), [elected, refusal!]).server
       expect(role).toMatchObject({ type: 'leader', progress: [{ round: 0 }, { round: 0 }] })
     },
   )
 
   test('a lease blocks votes even after a response has raised the term (dissertation §6.4.1)', () => {
     const says = [appendEntries(1, [0, 0]), vote(2, false) as Message, requestVote(2)]
-    expect(told({}, says, { reads: 'lease' }).answers[2]).toEqual(vote(2, false))
-    expect(told({}, says).answers[2]).toEqual(vote(2, true))
+    expect(deliver({}, says, { reads: 'lease' }).answers[2]).toEqual(vote(2, false))
+    expect(deliver({}, says).answers[2]).toEqual(vote(2, true))
   })
 
   test('a server that has just started may have granted a lease, and votes only in a transfer', () => {
     const says = [requestVote(2), requestVote(2, 0, 0, true)]
-    const { answers } = told({ currentTerm: 2 }, says, { reads: 'lease' })
+    const { answers } = deliver({ currentTerm: 2 }, says, { reads: 'lease' })
     expect(answers).toEqual([vote(2, false), vote(2, true)])
   })
 
   test('the snapshot chunks of two leaders are not mixed (Figure 13)', () => {
     const rest = { ...chunk(4, 10, whole.slice(10), true), term: 4 }
-    const { answers } = told({}, [chunk(4, 0, whole.slice(0, 10), false), rest])
+    const { answers } = deliver({}, [chunk(4, 0, whole.slice(0, 10), false), rest])
     expect(answers[1]).toMatchObject({ received: 0, isInstalled: false })
   })
 })
@@ -313,8 +322,8 @@ describe('options', () => {
     [{ driftBound: 1_000_000 }, /driftBound.*got 1000000/],
     [{ reads: 'lease', checkQuorum: false }, /leave checkQuorum out/],
     [{ members: ['n1', 'n1'] }, /members.*different names/],
-  ])('%j is refused with what to write instead', (options, sentence) => {
+  ])('%j is refused with what to write instead', (options, message) => {
     expect(() => raft(options)).toThrow(UsageError)
-    expect(() => raft(options)).toThrow(sentence)
+    expect(() => raft(options)).toThrow(message)
   })
 })

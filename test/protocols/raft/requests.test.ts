@@ -15,7 +15,7 @@ import {
   seconds,
 } from 'lightcone'
 import { expect, test } from 'vitest'
-import { currentConfiguration } from '../../../src/protocols/raft/log.ts'
+import { getCurrentConfiguration } from '../../../src/protocols/raft/log.ts'
 
 const three = ['n1', 'n2', 'n3']
 const four = [...three, 'n4']
@@ -44,7 +44,7 @@ function run(administrator, faults, options = {}) {
   )
   expect(simulation.run().violations).toEqual([])
   const { admin, n2 } = simulation.states as { admin: RaftAdministrator; n2: RaftServer }
-  return { ...admin, voters: currentConfiguration(n2).voters }
+  return { ...admin, voters: getCurrentConfiguration(n2).voters }
 }
 
 const replayFirstChange = at(
@@ -52,7 +52,7 @@ const replayFirstChange = at(
   delayMessages({ type: 'changeMembership', count: 1, duplicate: true, by: seconds(1) }),
 )
 
-test('a late request with a number does not undo a later change', () => {
+test('a late numbered request does not undo a later change', () => {
   const admin = raftAdministrator({
     servers: three,
     steps: [change(ms(300), four), change(ms(500), three)],
@@ -75,7 +75,7 @@ test.each([
   { numbered: true, voters: three },
   { numbered: false, voters: four },
 ])(
-  'only a number keeps a late request from undoing the change of another leader: %o',
+  "only a sequence number keeps a late request from undoing another leader's change: %o",
   ({ numbered, voters }) => {
     // The request for n4 reaches n1 again when it leads for the second time.
     const steps = [

@@ -8,11 +8,11 @@ import {
 } from 'lightcone/scheduling'
 import { expect, it } from 'vitest'
 import patience from '../../../scenarios/scheduling/a-little-patience-for-locality.ts'
-import { ended } from '../../systems/batch/ended.ts'
+import { runToEnd } from '../../systems/batch/ended.ts'
 
 function run(options: ResourceManagerOptions, cpus: number) {
   const nodes = { master: resourceManager(options), n1: nodeManager({ cpus }) }
-  return ended<{ master: ResourceManager }>(
+  return runToEnd<{ master: ResourceManager }>(
     { nodes },
     { until: seconds(5), holds: [capacityNeverExceeded()] },
   ).master
@@ -23,7 +23,7 @@ const long = (counts: number[], late = 0) =>
 
 it.each<[string, ResourceManagerOptions, number, number[]]>([
   ['FIFO serves the oldest job first', { jobs: long([30, 30, 30]) }, 40, [30, 10, 0]],
-  ['leftovers are shared out again', { policy: 'fair', jobs: long([100, 50, 11, 3]) }, 40, [13, 13, 11, 3]],
+  ['unused shares are redistributed', { policy: 'fair', jobs: long([100, 50, 11, 3]) }, 40, [13, 13, 11, 3]],
   [
     'weights count',
     { policy: 'fair', users: { a: { weight: 2 }, d: { weight: 0.5 } }, jobs: long([50, 50, 50, 50]) },
@@ -36,7 +36,7 @@ it.each<[string, ResourceManagerOptions, number, number[]]>([
     10,
     [2, 8],
   ],
-  ['who comes late waits', { policy: 'fair', jobs: long([50, 50], seconds(1)) }, 10, [10, 0]],
+  ['a late job waits', { policy: 'fair', jobs: long([50, 50], seconds(1)) }, 10, [10, 0]],
   [
     'the fair scheduler preempts',
     { policy: 'fair', preemptAfter: ms(500), jobs: long([100, 50, 11, 3], seconds(1)) },
@@ -61,7 +61,7 @@ it('small tasks do not starve one that needs a whole worker', () => {
   expect(run({ policy: 'fair', jobs: [small, large] }, 4).took.large).toBeLessThan(seconds(1))
 })
 
-it('a second of patience doubles locality, and jobs end sooner', () => {
+it('a one-second locality wait doubles locality, and jobs finish sooner', () => {
   const [hasty, patient] = [0, 1_000].map(
     (waitMs) => simulate(withParameters(patience, { waitMs }), { seed: 1 }).measures,
   )
@@ -72,7 +72,7 @@ it('a second of patience doubles locality, and jobs end sooner', () => {
 it.each<[object, string]>([
   [{ polcy: 'fair' }, "Did you mean 'policy'?"],
   [{ policy: 'lifo' }, 'one of fifo, fair, drf'],
-  [{ preemptAfter: 1 }, 'knows no shares'],
+  [{ preemptAfter: 1 }, 'has no shares'],
   [{ users: { a: { weight: 0 } } }, 'users.a.weight to be a number above 0'],
   [{ users: { z: { weight: 2 } }, jobs: long([1]) }, "got 'z'"],
   [{ jobs: [...long([1]), ...long([1])] }, "'a' twice"],

@@ -12,10 +12,10 @@ it.each<[number, Claim<number>[], number[]]>([
   expect(fairShares(total, claims)).toEqual(shares)
 })
 
-const tasksIn = (share: Resources, task: Resources) =>
+const countTasks = (share: Resources, task: Resources) =>
   Math.min(share.cpus / task.cpus, share.memory / task.memory)
 
-const sharesOf = (total: Resources, tasks: Resources[]) =>
+const computeShares = (total: Resources, tasks: Resources[]) =>
   dominantResourceShares(
     total,
     tasks.map(({ cpus, memory }) => ({ demand: { cpus: 1_000 * cpus, memory: 1_000 * memory } })),
@@ -26,9 +26,9 @@ it('DRF divides 9 CPUs and 18 GB into three tasks of ⟨1, 4⟩ and two of ⟨3,
     { cpus: 1, memory: 4 },
     { cpus: 3, memory: 1 },
   ]
-  expect(sharesOf({ cpus: 9, memory: 18 }, tasks).map((share, user) => tasksIn(share, tasks[user]!))).toEqual(
-    [expect.closeTo(3), expect.closeTo(2)],
-  )
+  expect(
+    computeShares({ cpus: 9, memory: 18 }, tasks).map((share, user) => countTasks(share, tasks[user]!)),
+  ).toEqual([expect.closeTo(3), expect.closeTo(2)])
 })
 
 it('DRF has the sharing incentive, and is envy-free, Pareto efficient and strategy-proof', () => {
@@ -43,14 +43,14 @@ it('DRF has the sharing incentive, and is envy-free, Pareto efficient and strate
       resources,
       fc.array(resources, { maxLength: 5 }),
       (total, task, lie, others) => {
-        const shares = sharesOf(total, [task, ...others])
-        const own = tasksIn(shares[0]!, task) + 1e-9
+        const shares = computeShares(total, [task, ...others])
+        const own = countTasks(shares[0]!, task) + 1e-9
         const usedOf = (name: keyof Resources) =>
           shares.reduce((sum, share) => sum + share[name], 0) / total[name]
-        expect(own).toBeGreaterThan(tasksIn(total, task) / shares.length)
-        for (const share of shares) expect(own).toBeGreaterThan(tasksIn(share, task))
+        expect(own).toBeGreaterThan(countTasks(total, task) / shares.length)
+        for (const share of shares) expect(own).toBeGreaterThan(countTasks(share, task))
         expect(Math.max(usedOf('cpus'), usedOf('memory'))).toBeCloseTo(1, 9)
-        expect(own).toBeGreaterThan(tasksIn(sharesOf(total, [lie, ...others])[0]!, task))
+        expect(own).toBeGreaterThan(countTasks(computeShares(total, [lie, ...others])[0]!, task))
       },
     ),
   )

@@ -11,8 +11,8 @@ import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { transactionClient } from '../../../src/workloads/transaction-client.ts'
 import { transfers } from '../../../src/workloads/transactions.ts'
 
-/** Transfers between three banks by two coordinators, with everything going wrong until it heals after 4 s. */
-export function bankWorld(bug?: TwoPhaseCommitBug) {
+/** Transfers between three banks through two coordinators, under chaos until healing at 4 s. */
+export function createBankScenario(bug?: TwoPhaseCommitBug) {
   const options = bug === undefined ? {} : { bug }
   const bank = (name: string) =>
     participant({ resource: ledger({ [`${name}1`]: 50, [`${name}2`]: 50 }), ...options })

@@ -17,10 +17,10 @@ import {
   seconds,
   UsageError,
 } from '../../../src/index.ts'
-import { answersTo, append, asker, read, register } from '../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../problems/log-asker.ts'
 
 /** n1 is the primary of view 0. */
-function world(
+function createSimulation(
   requests: readonly (readonly [time: number, server: string, request: LogRequest])[] = [],
   faults: Scenario['faults'] = [],
   checkpointEvery = 100,
@@ -28,7 +28,10 @@ function world(
   return new Simulation(
     scenario({
       title: 'Three replicas',
-      nodes: { ...cluster(3, viewstampedReplication({ checkpointEvery })), asker: asker({ requests }) },
+      nodes: {
+        ...cluster(3, viewstampedReplication({ checkpointEvery })),
+        asker: scriptedClient({ requests }),
+      },
       network: { latency: constant(ms(1)) },
       faults: faults as never,
       until: seconds(5),
@@ -38,27 +41,27 @@ function world(
 }
 
 const replica = (run: Simulation, id: string) => run.states[id] as ViewstampedReplica
-const answers = (run: Simulation) => answersTo(run.states.asker)
+const responses = (run: Simulation) => getResponses(run.states.asker)
 
 describe('viewstamped replication (Liskov & Cowling 2012)', () => {
   it('has a primary from the start, and answers after one round trip among replicas (§4.1)', () => {
-    const run = world([[ms(10), 'n1', register]])
+    const run = createSimulation([[ms(10), 'n1', register]])
     run.runUntil(ms(13.999))
-    expect(answers(run)).toEqual([])
+    expect(responses(run)).toEqual([])
     run.runUntil(ms(14))
-    expect(answers(run)).toEqual([{ type: 'registered', session: 's1' }])
+    expect(responses(run)).toEqual([{ type: 'registered', session: 's1' }])
   })
 
   it('has the next replica as the primary of the next view (§4)', () => {
-    const run = world([[ms(900), 'n3', register]], [at(ms(100), isolate('n1'))])
+    const run = createSimulation([[ms(900), 'n3', register]], [at(ms(100), isolate('n1'))])
     run.runUntil(seconds(1))
     expect(replica(run, 'n2').status.type).toBe('primary')
     expect(replica(run, 'n3').viewNumber).toBe(1)
-    expect(answers(run)).toEqual([{ type: 'notLeader', leader: 'n2' }])
+    expect(responses(run)).toEqual([{ type: 'notLeader', leader: 'n2' }])
   })
 
   it('answers a retried command from its client-table, and logs it once (§4.1, step 2)', () => {
-    const run = world([
+    const run = createSimulation([
       [ms(10), 'n1', register],
       [ms(20), 'n1', append(1)],
       [ms(21), 'n1', append(1)],
@@ -66,19 +69,19 @@ describe('viewstamped replication (Liskov & Cowling 2012)', () => {
       [ms(40), 'n1', read],
     ])
     run.runUntil(ms(60))
-    expect(answers(run).slice(1)).toEqual([
+    expect(responses(run).slice(1)).toEqual([
       ...Array.from({ length: 3 }, () => ({ type: 'result', output: null })),
       { type: 'result', output: [1] },
     ])
     expect(replica(run, 'n1').log).toHaveLength(2)
   })
 
-  it('recovers what a restart has lost from the others, with a checkpoint or without (§4.3, §5.1)', () => {
+  it('recovers a lost log from the others, with or without a checkpoint (§4.3, §5.1)', () => {
     const requests: [number, string, LogRequest][] = [[ms(10), 'n1', register]]
     for (let sequence = 1; sequence <= 10; sequence++)
       requests.push([ms(10 + 10 * sequence), 'n1', append(sequence)])
     for (const checkpointEvery of [100, 4]) {
-      const run = world(requests, [at(ms(150), crash('n3', { lasts: ms(10) }))], checkpointEvery)
+      const run = createSimulation(requests, [at(ms(150), crash('n3', { lasts: ms(10) }))], checkpointEvery)
       run.runUntil(ms(160))
       expect(replica(run, 'n3')).toMatchObject({ commitNumber: 0, status: { type: 'recovering' } })
       run.runUntil(ms(162))
@@ -88,12 +91,12 @@ describe('viewstamped replication (Liskov & Cowling 2012)', () => {
     }
   })
 
-  it('stops when most have lost their memories at once (§4.3)', () => {
+  it('stops if a majority loses its state at once (§4.3)', () => {
     const faults = ['n2', 'n3'].map((id) => at(ms(100), crash(id, { lasts: ms(10) })))
-    const run = world([[ms(1_000), 'n1', register]], faults)
+    const run = createSimulation([[ms(1_000), 'n1', register]], faults)
     run.runUntil(seconds(4))
     expect(['n2', 'n3'].map((id) => replica(run, id).status.type)).toEqual(['recovering', 'recovering'])
-    expect(answers(run)).toEqual([])
+    expect(responses(run)).toEqual([])
   })
 
   it.each([

@@ -3,7 +3,9 @@ import { BuiltCommand } from '../../cli/built-command.ts'
 
 let command: BuiltCommand
 
-/** A server that takes for repeated what it has had before: in its state, or in what outlives a run. */
+/**
+ * A server that deduplicates requests, using either its node state or state that outlives the run.
+ */
 const store = (seen: string, where: string) => `
 import { defineNode, defineProgram, eventually, ms, scenario, seconds } from 'lightcone'
 type Message = { type: 'put'; id: number } | { type: 'done' }
@@ -47,7 +49,7 @@ beforeAll(() => {
 afterAll(() => command.remove())
 
 it.each(['outlives', 'global', 'imports-ts', 'imports-mjs'])(
-  'a failure that comes of what an earlier run has left is told as such: %s',
+  'a failure caused by state left from an earlier run is reported as such: %s',
   async (name) => {
     const { code, out } = await command.run([
       'run',
@@ -61,12 +63,12 @@ it.each(['outlives', 'global', 'imports-ts', 'imports-mjs'])(
     expect(code).toBe(1)
     expect(out).toContain(`${name}, seed 2: all stored does not hold`)
     expect(out).toContain(
-      '  This does not replay: in a run by itself, all stored holds. So the protocol keeps something outside its state,',
+      '  This does not replay: in an isolated run, all stored holds. So the protocol keeps something outside its state,',
     )
   },
 )
 
-it('a failure that replays is told without a word about that', async () => {
+it('a reproducible failure gets no warning', async () => {
   const { code, out } = await command.run(['run', 'fails.ts', '--seeds', '3', '--no-corpus'])
   expect(code).toBe(1)
   expect(out).toContain('fails, seed 1: all stored does not hold')
@@ -77,6 +79,6 @@ it('--check-determinism compares the states of nodes, and names the first that d
   const { code, out } = await command.run(['run', 'outlives.ts', '--check-determinism', '--no-corpus'])
   expect(code).toBe(3)
   expect(out).toMatch(
-    /seed 1 went two ways: server differs in its state \(puts: 1 in one run, 0 in the other\), after event \d+, deliver at server from client/,
+    /seed 1 is nondeterministic: server differs in its state \(puts: 1 in one run, 0 in the other\), after event \d+, deliver at server from client/,
   )
 })

@@ -3,8 +3,8 @@ import { BuiltCommand } from '../../cli/built-command.ts'
 
 let command: BuiltCommand
 
-/** A bug that needs more than chance, in the world that people write first. */
-const raftWorld = `
+/** A typical first scenario, with a bug that random seeds rarely find. */
+const raftScenario = `
 import { chaos, cluster, logClient, ms, raft, raftSafety, scenario, seconds, uniform } from 'lightcone'
 export default scenario({
   title: 'A Raft cluster under chaos',
@@ -46,7 +46,7 @@ beforeAll(() => {
   command = new BuiltCommand()
   command.write('scenarios/lamps/blink.ts', lamps(100))
   command.write('scenarios/lamps/fall-behind.ts', lamps(15))
-  command.write('scenarios/raft/compares-length.ts', raftWorld)
+  command.write('scenarios/raft/compares-length.ts', raftScenario)
 })
 
 afterAll(() => command.remove())
@@ -54,7 +54,7 @@ afterAll(() => command.remove())
 const run = (...args: string[]) => command.run(['run', ...args, '--no-corpus', '--json'])
 
 describe('lightcone run --strategy', () => {
-  it('plays against the system after the seeds, with the same results on any number of threads', async () => {
+  it('runs the adversary after the seeds, with the same results on any number of threads', async () => {
     const outs = await Promise.all(
       ['1', '3'].map(async (jobs) => (await run('lamps', '--seeds', '20', '--jobs', jobs)).out),
     )
@@ -62,7 +62,7 @@ describe('lightcone run --strategy', () => {
     expect(new Set(outs).size).toBe(1)
   })
 
-  it('has the same results in the same order where threads take whole folders', {
+  it('gives the same results in the same order when work is split by folder', {
     tags: 'long',
   }, async () => {
     const folders = [...'abcdefgh'].map((letter) => `room-${letter}`)
@@ -74,16 +74,16 @@ describe('lightcone run --strategy', () => {
     expect(await run(...folders, '--seeds', '3', '--jobs', '2')).toEqual(alone)
   })
 
-  it('leaves it at the seeds when told, whose runs are the same', async () => {
-    const [random, usual] = await Promise.all([
+  it('random runs the same seeds without the adversary', async () => {
+    const [random, adversarial] = await Promise.all([
       run('lamps/blink', '--seeds', '20', '--strategy', 'random'),
       run('lamps/blink', '--seeds', '20'),
     ])
     expect(random.out).toContain('"games":0')
-    expect(usual.out.replace(/"games":\d+/, '"games":0')).toBe(random.out)
+    expect(adversarial.out.replace(/"games":\d+/, '"games":0')).toBe(random.out)
   })
 
-  it('saves what an adversary won with, and replays it from there', { tags: 'long' }, async () => {
+  it('saves a failure found by the adversary and replays it', { tags: 'long' }, async () => {
     const found = await command.run(['run', 'raft/compares-length', '--seeds', '300'])
     expect(found.code).toBe(1)
     expect(found.out).toMatch(/raft\/compares-length, game \d+: leader completeness does not hold/)
@@ -93,7 +93,7 @@ describe('lightcone run --strategy', () => {
     expect(replayed.out).toContain('leader completeness is violated')
   })
 
-  it('says which strategies there are when it is given another, and knows the names it had before', async () => {
+  it('lists the strategies for an unknown name, and accepts former names', async () => {
     const { code, err } = await run('--strategy', 'randm')
     expect(code).toBe(64)
     expect(err).toContain("Expected a strategy: adversary, random, got 'randm'. Did you mean")
@@ -102,7 +102,7 @@ describe('lightcone run --strategy', () => {
 })
 
 describe('lightcone run --until-quiet', () => {
-  it('stops once further seeds reach nothing new, after as many of them on any number of threads', {
+  it('stops when coverage saturates, after the same seeds on any number of threads', {
     tags: 'long',
   }, async () => {
     const outs = await Promise.all(
@@ -118,7 +118,7 @@ describe('lightcone run --until-quiet', () => {
     expect(asDeclared).toBe(true)
   })
 
-  it('says how likely something new is, in the report', async () => {
+  it('reports the probability of new coverage', async () => {
     const { err } = await run('lamps/blink', '--seeds', '100', '--until-quiet')
     expect(err).toMatch(
       /lamps\/blink: 100 seeds reached \d+ situations; a further seed would reach a new one with a probability of about [\d.]+%, any of the next 1,000 with at most [\d.]+%/,

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** A Redis of one's own on loopback (Debian's redis-server), which keeps nothing unless it is told to SAVE. */
+/** A private redis-server on loopback. It persists nothing except on SAVE. */
 export class RedisServer {
   readonly password = 'open-sesame'
   private readonly folder = mkdtempSync(join(tmpdir(), 'lightcone-redis-'))
@@ -16,7 +16,7 @@ export class RedisServer {
     return `redis://:${this.password}@127.0.0.1:${this.port}`
   }
 
-  /** On a free port, and on the same one again after it was killed. */
+  /** Starts on a free port. A restart reuses the same port. */
   async start(): Promise<void> {
     this.port ||= await freePort()
     const settings = {

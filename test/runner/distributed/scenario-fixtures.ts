@@ -2,8 +2,8 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BuiltCommand } from '../../cli/built-command.ts'
 
-/** A scenario whose runs cost next to nothing: two nodes that crash, of which none may start so often. */
-export function restarts(most: number, atBoot = ''): string {
+/** A cheap scenario: two crashing nodes, each of which must start fewer than `maxStarts` times. */
+export function restarts(maxStarts: number, atBoot = ''): string {
   return `
 import { always, cluster, crashes, defineNode, ms, scenario } from 'lightcone'
 const lamp = defineNode('lamp', {
@@ -17,13 +17,13 @@ export default scenario({
   nodes: cluster(2, lamp()),
   faults: [crashes({ every: ms(40), downFor: [ms(1), ms(5)] })],
   until: ms(100),
-  holds: [always('few starts', lamp, (all) => all.every(({ starts }) => starts < ${most}))],
+  holds: [always('few starts', lamp, (all) => all.every(({ starts }) => starts < ${maxStarts}))],
 })
 `
 }
 
-/** The texts of the saved failures, by their names. */
-export function corpusOf(command: BuiltCommand, folder: string): Record<string, string> {
+/** Returns the content of each saved failure, by file name. */
+export function readCorpusFiles(command: BuiltCommand, folder: string): Record<string, string> {
   const names = readdirSync(join(command.folder, folder), { recursive: true, encoding: 'utf8' })
   return Object.fromEntries(
     names
@@ -32,13 +32,13 @@ export function corpusOf(command: BuiltCommand, folder: string): Record<string, 
   )
 }
 
-/** Of the seeds 1 to 2,100, only 1536 fails: the games of the first thousand count, and no later ones. */
+/** Of seeds 1 to 2,100, only 1536 fails, so only the first generation's guided runs count. */
 export const failsLate = restarts(99, 'if (ctx.random.int(1, 7000) === 5) state.starts = 99')
 
-/** None of the seeds 1 to 2,100 fails, but game 314. */
+/** Seeds 1 to 2,100 pass, but guided run 314 fails. */
 export const failsInGame = restarts(99, 'if (ctx.random.int(1, 7000) === 6) state.starts = 99')
 
 export const measuring = restarts(99, `ctx.measure('start', ctx.now / 7, 'µs')`)
 
-/** Seed 38 is the first that never ends. */
+/** Seed 38 is the first that hangs. */
 export const looping = restarts(99, 'while (state.starts === 6) {}')

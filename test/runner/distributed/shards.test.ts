@@ -1,20 +1,20 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { parseShard } from '../../../src/cli/options/shard.ts'
-import { countOf, joined } from '../../../src/runner/campaign/seed-range.ts'
-import { type Division, dealt } from '../../../src/runner/distributed/shards.ts'
+import { countSeeds, mergeRanges } from '../../../src/runner/campaign/seed-range.ts'
+import { assignGenerations, type ShardingPlan } from '../../../src/runner/distributed/shards.ts'
 
-const slicesOf = (division: Division, scenario: number) =>
-  [...dealt(division, scenario)].flatMap(({ slices }) => slices)
+const getSlices = (division: ShardingPlan, scenario: number) =>
+  [...assignGenerations(division, scenario)].flatMap(({ slices }) => slices)
 
 it('gives every seed to exactly one shard', () => {
   const upTo = (max: number) => fc.integer({ min: 1, max })
   fc.assert(
     fc.property(upTo(5), upTo(5_000), upTo(9_000), upTo(40), (scenarios, first, count, shards) => {
       const seeds = { first, last: first + count - 1 }
-      const slices = slicesOf({ scenarios, seeds, shards }, scenarios - 1)
-      expect(joined(slices.map((slice) => slice.seeds))).toEqual([seeds])
-      expect(slices.reduce((sum, slice) => sum + countOf(slice.seeds), 0)).toBe(count)
+      const slices = getSlices({ scenarios, seeds, shards }, scenarios - 1)
+      expect(mergeRanges(slices.map((slice) => slice.seeds))).toEqual([seeds])
+      expect(slices.reduce((sum, slice) => sum + countSeeds(slice.seeds), 0)).toBe(count)
       expect(slices.filter(({ shard }) => shard < 1 || shard > shards)).toEqual([])
     }),
   )
@@ -25,14 +25,23 @@ it.each([
   [1, 100, 1],
   [32, 1_001, 0],
   [200, 15, 15],
-])('deals %i scenarios of %i seeds to 16 shards, which differ by %i seeds', (scenarios, last, apart) => {
-  const loads = Array.from({ length: 16 }, () => 0)
-  for (let scenario = 0; scenario < scenarios; scenario++)
-    for (const { shard, seeds } of slicesOf({ scenarios, seeds: { first: 1, last }, shards: 16 }, scenario))
-      loads[shard - 1]! += countOf(seeds)
-  expect(Math.max(...loads) - Math.min(...loads)).toBe(apart)
-})
+])(
+  'assigns %i scenarios of %i seeds to 16 shards whose loads differ by %i seeds',
+  (scenarios, last, maxDifference) => {
+    const loads = Array.from({ length: 16 }, () => 0)
+    for (let scenario = 0; scenario < scenarios; scenario++)
+      for (const { shard, seeds } of getSlices(
+        { scenarios, seeds: { first: 1, last }, shards: 16 },
+        scenario,
+      ))
+        loads[shard - 1]! += countSeeds(seeds)
+    expect(Math.max(...loads) - Math.min(...loads)).toBe(maxDifference)
+  },
+)
 
-it.each(['0/4', '5/4', '3', '/4', '1/0', '1.5/4', '1/99999999999'])('takes %s for no shard', (text) => {
-  expect(() => parseShard(text)).toThrow(`got '${text}'`)
-})
+it.each(['rejects the shard %s', '5/4', '3', '/4', '1/0', '1.5/4', '1/99999999999'])(
+  'takes %s for no shard',
+  (text) => {
+    expect(() => parseShard(text)).toThrow(`got '${text}'`)
+  },
+)

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { SourceLines } from '../../../src/runner/loader/function-locations.ts'
+import { SourceLocator } from '../../../src/runner/loader/function-locations.ts'
 import { loadScenario } from '../../../src/runner/loader/scenario-loader.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'lightcone-lines-'))
@@ -39,10 +39,10 @@ export default scenario({ title: 'Echo', nodes: { n1: echo() }, until: seconds(1
 )
 afterAll(() => rmSync(folder, { recursive: true }))
 
-describe('SourceLines', () => {
-  it("knows where the handlers of a user's TypeScript are written", async () => {
+describe('SourceLocator', () => {
+  it("locates the handlers in a user's TypeScript file", async () => {
     const { nodes } = await loadScenario({ name: 'echo', path })
-    const lines = new SourceLines()
+    const lines = new SourceLocator()
     const { on } = nodes.n1!.definition
     const text = readFileSync(path, 'utf8').split('\n')
     for (const [type, begin] of [
@@ -51,14 +51,14 @@ describe('SourceLines', () => {
     ] as const) {
       const line = text.findIndex((one) => one.startsWith(begin)) + 1
       expect(line).toBeGreaterThan(0)
-      expect(basename(lines.of(on.get(type))!)).toBe(`echo.ts:${line}`)
+      expect(basename(lines.locate(on.get(type))!)).toBe(`echo.ts:${line}`)
     }
     lines.close()
   })
 
-  it('knows nothing of what is no function of a file', () => {
-    const lines = new SourceLines()
-    for (const thing of [null, 7, 'text', {}, Math.max]) expect(lines.of(thing)).toBeNull()
+  it('returns null for anything but a function defined in a file', () => {
+    const lines = new SourceLocator()
+    for (const thing of [null, 7, 'text', {}, Math.max]) expect(lines.locate(thing)).toBeNull()
     lines.close()
   })
 })

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { Planting, switchName } from '../../../src/runner/mutation/instrumentation.ts'
+import { Instrumenter, MUTANT_SWITCH_NAME } from '../../../src/runner/mutation/instrumentation.ts'
 
-/** What is changed in a file, as `original → changed`; `undefined` stands for what is left out. */
-function changesIn(text: string): string[] {
-  const planting = new Planting()
-  planting.plant('lock.ts', text)
+/** Lists a file's mutations as `original → changed`. `undefined` means removed. */
+function listMutations(text: string): string[] {
+  const planting = new Instrumenter()
+  planting.instrument('lock.ts', text)
   return planting.mutants.map(({ original, changed }) => `${original} → ${changed}`)
 }
 
@@ -18,21 +18,24 @@ it.each([
   ['xs.every(f)', ['xs.every(f) → xs.some(f)']],
   ['xs.filter(f)', ['xs.filter(f) → xs']],
   ['{ granted: true as const }', ['true → false']],
-])('the expression %s is changed in the ways of its kind', (expression, changes) => {
-  expect(changesIn(`const f = (a, b, xs) => (${expression})`)).toEqual(changes)
+])('the expression %s has the mutations of its kind', (expression, changes) => {
+  expect(listMutations(`const f = (a, b, xs) => (${expression})`)).toEqual(changes)
 })
 
-it('leaves out what a node does, but not what it only tells its watchers', () => {
+it('removes statements, but not ctx.note calls', () => {
   const text =
     "function f(state, ctx) { state.term++; ctx.reply({ type: 'yes' }); ctx.note('voted'); if (state.term > 1) ctx.note('again') }"
-  expect(changesIn(text)).toEqual(['state.term++; → undefined', "ctx.reply({ type: 'yes' }); → undefined"])
+  expect(listMutations(text)).toEqual([
+    'state.term++; → undefined',
+    "ctx.reply({ type: 'yes' }); → undefined",
+  ])
 })
 
-it('changes neither types nor what runs once, as a file is loaded', () => {
-  expect(changesIn('const quorum = 2 + 1; type Vote = true; function f(vote: true) {}')).toEqual([])
+it('does not mutate types or top-level code', () => {
+  expect(listMutations('const quorum = 2 + 1; type Vote = true; function f(vote: true) {}')).toEqual([])
 })
 
-it('plants code that does what it did, but for the one mutant that is on', () => {
+it('instrumented code behaves like the original except for the enabled mutant', () => {
   const code = `
     const spec = { persistent: ['term', 'log'] }
     function run(a, xs) {
@@ -41,11 +44,11 @@ it('plants code that does what it did, but for the one mutant that is on', () =>
       return [a, xs?.filter((x) => x).length, spec.persistent.length]
     }
     run`
-  const planting = new Planting()
-  const planted = planting.plant('lock.js', code)
+  const planting = new Instrumenter()
+  const planted = planting.instrument('lock.js', code)
   const outcomes = [0, ...planting.mutants.keys()].map((_, on) => {
     const isOn = (mutant: number) => mutant === on
-    const run = new Function(switchName, `${planted.replace(/run$/, 'return run')}`)(isOn)
+    const run = new Function(MUTANT_SWITCH_NAME, `${planted.replace(/run$/, 'return run')}`)(isOn)
     return JSON.stringify([run(1), run(2, [1, 0]), run(3, [0])])
   })
   expect(outcomes[0]).toBe('[[1,null,2],[20,1,2],[10,0,2]]')

@@ -19,7 +19,7 @@ afterAll(() => command.remove())
 
 const read = (path: string) => readFileSync(join(command.folder, path), 'utf8')
 
-/** Runs a seed with `--export`, and gives the file that it wrote. */
+/** Runs a seed with `--export` and returns the file's content. */
 async function exported(path: string, ...args: string[]): Promise<string> {
   const { err } = await command.run(['run', 'ball.ts', '--seed', '7', '--export', path, ...args])
   expect(err).toMatch(/^Exported seed 7 of ball \(\d+ events\) as \w+: /m)
@@ -36,7 +36,7 @@ describe('run --export', () => {
     expect(JSON.parse(lines[0]!)).toMatchObject({ index: 0, at: 0, kind: 'boot', node: 'n1' })
   })
 
-  it('writes a log for ShiViz, of which its default parser reads every event', async () => {
+  it('writes a ShiViz log whose every event the default parser reads', async () => {
     const [parser, delimiter, ...log] = (await exported('run.log')).trim().split('\n')
     expect(delimiter).toBe('')
     const matches = [...log.join('\n').matchAll(new RegExp(parser!, 'g'))]
@@ -60,7 +60,7 @@ describe('run --export', () => {
     expect(JSON.parse((await command.run(args)).out)).toMatchObject({ verdict: 'invalid' })
   })
 
-  it('refuses a history that Jepsen has no form for, and leaves the file as it was', async () => {
+  it('rejects a history that Jepsen cannot represent, and leaves the file unchanged', async () => {
     command.write('kept.edn', 'before')
     const { code, err } = await command.run([
       'replay',
@@ -74,7 +74,7 @@ describe('run --export', () => {
     expect(err).toContain('cannot be exported for Jepsen')
   })
 
-  it('draws what was measured', async () => {
+  it('writes the metrics as an SVG chart', async () => {
     command.write(
       'dice.ts',
       `import { defineNode, ms, scenario } from 'lightcone'
@@ -123,13 +123,13 @@ describe('a file that cannot be written', () => {
     [['--export', 'ball.ts/run.log'], 'run.log'],
     [['--format', 'edn'], 'Expected --export with the file to write, got --format alone'],
     [['--seed', 'x'], "Expected --seed to be a whole number, such as 17, got 'x'"],
-  ])('%j is refused before anything is run', async (args, sentence) => {
+  ])('%j is refused before anything is run', async (args, message) => {
     const { code, out, err } = await command.run(['run', 'ball.ts', ...args])
-    expect(err).toContain(sentence)
+    expect(err).toContain(message)
     expect([code, out]).toEqual([64, ''])
   })
 
-  it('as there is nothing to draw, is one, too', async () => {
+  it('an SVG export without metrics is a usage error', async () => {
     const { code, err } = await command.run(['replay', 'ball.ts', '--seed', '1', '--export', 'run.svg'])
     expect([code, err]).toEqual([
       64,
@@ -137,7 +137,7 @@ describe('a file that cannot be written', () => {
     ])
   })
 
-  it('as its system will not have it, is a mistake of the user', async () => {
+  it('a file system error is a usage error', async () => {
     const path = `${'x'.repeat(300)}.log`
     const { code, err } = await command.run(['replay', 'ball.ts', '--seed', '1', '--export', path])
     expect(code).toBe(64)

@@ -2,20 +2,20 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { portableModules } from '../../../src/runner/package-paths.ts'
-import { packScenario } from '../../../src/runner/reports/scenario-bundle.ts'
+import { browserModules } from '../../../src/runner/package-paths.ts'
+import { bundleScenario } from '../../../src/runner/reports/scenario-bundle.ts'
 
-async function problemOf(code: string): Promise<string | null> {
+async function getBundleError(code: string): Promise<string | null> {
   const folder = mkdtempSync(join(tmpdir(), 'lightcone-pack-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const path = join(folder, 'world.ts')
   writeFileSync(path, code)
-  return (await packScenario(path, null)).problem
+  return (await bundleScenario(path, null)).problem
 }
 
-it('packs every protocol and system into a page', async () => {
-  const lines = Object.keys(portableModules).map((id, index) => `export * as entry${index} from '${id}'`)
-  expect(await problemOf(lines.join('\n'))).toBeNull()
+it('bundles every protocol and system for the browser', async () => {
+  const lines = Object.keys(browserModules).map((id, index) => `export * as entry${index} from '${id}'`)
+  expect(await getBundleError(lines.join('\n'))).toBeNull()
 })
 
 it.each([
@@ -25,6 +25,6 @@ it.each([
     "\nexport { nothing } from 'lightcone/raft'",
     /page: in world\.ts: "nothing" is not exported .*\(line 2, column 10\)\.$/,
   ],
-])('says why %j cannot be packed', async (code, sentence) => {
-  expect(await problemOf(code)).toMatch(sentence)
+])('explains why %j cannot be bundled', async (code, message) => {
+  expect(await getBundleError(code)).toMatch(message)
 })

@@ -1,24 +1,24 @@
 import { expect, it } from 'vitest'
 import { UsageError } from '../../../src/kernel/errors.ts'
-import { doneHere } from '../../../src/runner/threads/main-thread.ts'
-import { withoutAmbient } from '../../../src/simulation/ambient-guard.ts'
+import { runWithTimeout } from '../../../src/runner/threads/main-thread.ts'
+import { withDeterminismGuard } from '../../../src/simulation/ambient-guard.ts'
 
-it('what is done in the thread that waits for it comes as it is, a mistake too', () => {
-  expect(doneHere(() => [7])).toEqual({ answer: [7] })
-  const mistaken = () => {
+it('work on the main thread returns its result and propagates its errors', () => {
+  expect(runWithTimeout(() => [7])).toEqual({ answer: [7] })
+  const throwing = () => {
     throw new UsageError('Expected a node.')
   }
-  expect(() => doneHere(mistaken)).toThrow(UsageError)
+  expect(() => runWithTimeout(throwing)).toThrow(UsageError)
 })
 
-it('a run that never ends is cut off there, and leaves clock, timers and chance as they were', () => {
+it('an endless run times out and restores the real clock, timers and Math.random', () => {
   const ambient = () => [Math.random, Date, Date.now, setTimeout, process.hrtime, queueMicrotask]
   const before = ambient()
   const endless = () => {
     for (;;);
   }
-  expect(doneHere(() => withoutAmbient(() => withoutAmbient(endless)))).toBeNull()
+  expect(runWithTimeout(() => withDeterminismGuard(() => withDeterminismGuard(endless)))).toBeNull()
   expect(ambient()).toEqual(before)
-  expect(() => withoutAmbient(() => Date.now())).toThrow('ctx.now')
+  expect(() => withDeterminismGuard(() => Date.now())).toThrow('ctx.now')
   expect(ambient()).toEqual(before)
 })

@@ -1,13 +1,21 @@
 import { expect, it } from 'vitest'
-import { isTimeForThreads } from '../../../src/runner/threads/thread-policy.ts'
+import { shouldUseWorkerThreads } from '../../../src/runner/threads/thread-policy.ts'
 
 it.each([
-  ['a long campaign goes to threads at once', { spent: 100, left: 200_000, scenarios: 1 }, true],
-  ['slow first seeds start no threads', { spent: 100, left: 10_000, scenarios: 1 }, false],
-  ['the same pace does once the code is compiled', { spent: 2_000, left: 10_000, scenarios: 1 }, true],
-  ['a short rest stays where the code is compiled', { spent: 2_000, left: 1_000, scenarios: 1 }, false],
-  ['games that go on and on go to threads', { spent: 5_000, left: 0, scenarios: 1 }, true],
-  ['so do many short scenarios', { spent: 1_500, left: 10, scenarios: 9 }, true],
-])('%s', (_, stint, expected) => {
-  expect(isTimeForThreads(stint)).toBe(expected)
+  ['a long campaign goes to threads at once', { elapsedMs: 100, remainingMs: 200_000, scenarios: 1 }, true],
+  ['slow first seeds start no threads', { elapsedMs: 100, remainingMs: 10_000, scenarios: 1 }, false],
+  [
+    'the same rate starts threads after warm-up',
+    { elapsedMs: 2_000, remainingMs: 10_000, scenarios: 1 },
+    true,
+  ],
+  [
+    'little remaining work stays on the main thread',
+    { elapsedMs: 2_000, remainingMs: 1_000, scenarios: 1 },
+    false,
+  ],
+  ['long adversarial runs move to threads', { elapsedMs: 5_000, remainingMs: 0, scenarios: 1 }, true],
+  ['many short scenarios move to threads', { elapsedMs: 1_500, remainingMs: 10, scenarios: 9 }, true],
+])('%s', (_, usage, expected) => {
+  expect(shouldUseWorkerThreads(usage)).toBe(expected)
 })

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createPulse, watchPulse } from '../../../src/runner/threads/watchdog.ts'
+import { createWatchdogBuffer, startWatchdog } from '../../../src/runner/threads/watchdog.ts'
 import { BuiltCommand } from '../../cli/built-command.ts'
 
 let command: BuiltCommand
@@ -38,7 +38,7 @@ describe('a run that did not finish is never green', () => {
     ['through a saved reference', ticking('quit(0)', '', 'const quit = process.exit'), '1', 64],
   ])('with process.exit %s', async (_where, text, jobs, code) => {
     command.write('exit.ts', text)
-    const ended = await command.runAlone(['run', 'exit.ts', '--jobs', jobs, '--no-corpus'])
+    const ended = await command.runInNewProcess(['run', 'exit.ts', '--jobs', jobs, '--no-corpus'])
     expect(ended.out).not.toContain('✓')
     expect(ended.out + ended.err).toContain('process.exit')
     expect(ended.code).toBe(code)
@@ -47,7 +47,7 @@ describe('a run that did not finish is never green', () => {
   it('with Ctrl-C before any run has finished', async () => {
     command.write('slow.ts', ticking("writeSync(2, '.'); block(60_000)"))
     const args = ['run', 'slow.ts', '--seeds', '2', '--jobs', '2', '--no-corpus']
-    const { code, out } = await command.run(args, { onError: (kill) => kill('SIGINT') })
+    const { code, out } = await command.run(args, { onStderr: (kill) => kill('SIGINT') })
     expect(out).toMatch(/^\? slow +0 seeds +stopped\n\n0 of 1 scenarios/)
     expect(code).toBe(130)
   })
@@ -68,7 +68,7 @@ describe('a run that did not finish is never green', () => {
     const echo = "on: { echo(_state, message, ctx) { for (let i = 0; i < 9; i++) ctx.send('n1', message) } },"
     const text = ticking("ctx.send('n2', { type: 'echo' })").replace('boot:', `${echo} boot:`)
     command.write('storm.ts', text.replace('n1: clock()', 'n1: clock(), n2: clock()'))
-    const { code, out } = await command.runAlone(['run', 'storm.ts', '--seed', '1'])
+    const { code, out } = await command.runInNewProcess(['run', 'storm.ts', '--seed', '1'])
     expect(out).toMatch(/^✗ storm .*seed 1: Message storm: \d+ 'echo' messages/)
     expect(code).toBe(1)
   })
@@ -78,10 +78,10 @@ describe('the watchdog', () => {
   const watched = ['--seeds', '2', '--jobs', '2', '--stall', '500ms', '--strategy', 'random', '--no-corpus']
 
   it("does not count lightcone's own work after an event", async () => {
-    const pulse = createPulse()
-    new Int32Array(pulse).set([7, 0, 1])
+    const watchdogBuffer = createWatchdogBuffer()
+    new Int32Array(watchdogBuffer).set([7, 0, 1])
     const stalls: unknown[] = []
-    const stop = watchPulse(pulse, 0, ['n1'], (stall) => stalls.push(stall))
+    const stop = startWatchdog(watchdogBuffer, 0, ['n1'], (stall) => stalls.push(stall))
     await sleep(800)
     stop()
     expect(stalls).toEqual([])
@@ -101,7 +101,7 @@ describe('the watchdog', () => {
     const options = name === 'run' ? watched : ['--seed', '1']
     let isFirst = true
     const { out, err } = await command.run([name, 'pauses.ts', ...options, '--stall', '2s'], {
-      async onError(kill) {
+      async onStderr(kill) {
         if (!isFirst) return
         isFirst = false
         await sleep(400)

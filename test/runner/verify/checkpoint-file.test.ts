@@ -6,7 +6,7 @@ import {
   type CheckpointHeader,
   readCheckpoint,
   readCheckpointHeader,
-  requireSame,
+  requireSameSearch,
   writeCheckpoint,
 } from '../../../src/runner/verify/checkpoint-file.ts'
 import type { SearchState } from '../../../src/runner/verify/parallel-search.ts'
@@ -50,7 +50,7 @@ const state: SearchState = {
       parentLow: ints(4),
       waiting: [
         {
-          // What JSON has no words for.
+          // Values that JSON cannot represent.
           definitions: [
             { numbers: [2], values: [{ bytes: new Uint8Array([1, 2]), none: undefined, least: -0 }] },
             { numbers: [], values: [] },
@@ -75,17 +75,17 @@ function changed(change: (bytes: Buffer) => Buffer): string {
 }
 
 describe('checkpoints', () => {
-  it('bring back what was written, and say what they are about', () => {
+  it('round-trip the search state and header', () => {
     writeCheckpoint(path, header, state)
     expect(readCheckpoint(path)).toEqual(state)
     expect(readCheckpointHeader(path)).toMatchObject(header)
     expect(existsSync(`${path}.unfinished`)).toBe(false)
   })
 
-  it('leave the one before as it was when they cannot be written', () => {
+  it('keep the previous file if writing fails', () => {
     const nowhere = join(folder, 'nowhere', 'search.checkpoint')
     expect(() => writeCheckpoint(nowhere, header, state)).toThrow(
-      /but its folder is gone after 0 bytes \(ENOENT: .*nothing is kept there/,
+      /but its folder does not exist after 0 bytes \(ENOENT: .*no file was written/,
     )
     writeCheckpoint(path, header, state)
     const cyclic = { ...state, levels: { ...state.levels, violations: [() => 0] as never } }
@@ -93,14 +93,14 @@ describe('checkpoints', () => {
     expect(readCheckpoint(path)).toEqual(state)
   })
 
-  it('are refused when they are cut short, changed, of another layout, or none', () => {
-    const cut = changed((bytes) => bytes.subarray(0, bytes.length - 5))
-    expect(() => readCheckpoint(cut)).toThrow(/as it was written, but it is cut short/)
-    const bitten = changed((bytes) => {
+  it('are rejected if truncated, corrupt, of another layout, or not a checkpoint', () => {
+    const truncated = changed((bytes) => bytes.subarray(0, bytes.length - 5))
+    expect(() => readCheckpoint(truncated)).toThrow(/as it was written, but it is truncated/)
+    const corrupted = changed((bytes) => {
       bytes[bytes.length - 40]! ^= 1
       return bytes
     })
-    expect(() => readCheckpoint(bitten)).toThrow(/but its checksum is another/)
+    expect(() => readCheckpoint(corrupted)).toThrow(/but its checksum does not match/)
     const newer = changed((bytes) =>
       Buffer.from(bytes.toString('latin1').replace('"version":2', '"version":9'), 'latin1'),
     )
@@ -112,13 +112,13 @@ describe('checkpoints', () => {
   })
 
   it.each([
-    ['engine', /the version of lightcone was another: '0\.1\.0', not 'other'/],
-    ['scenario', /the scenario was another: 'raft\/large', not 'other'/],
-    ['source', /the code of the scenario and what it imports, its bounds included, was another/],
-    ['reductions', /the set of reductions was another: 'symmetry, idle', not 'other'/],
-    ['seed', /the seed was another: '1', not 'other'/],
-  ] as const)('are refused for a search with another %s', (name, message) => {
-    expect(() => requireSame(path, header, { ...header, [name]: 'other' })).toThrow(message)
-    expect(() => requireSame(path, header, { ...header })).not.toThrow()
+    ['engine', /the version of lightcone differs: '0\.1\.0', not 'other'/],
+    ['scenario', /the scenario differs: 'raft\/large', not 'other'/],
+    ['source', /the code of the scenario and what it imports, its bounds included, differs/],
+    ['reductions', /the set of reductions differs: 'symmetry, idle', not 'other'/],
+    ['seed', /the seed differs: '1', not 'other'/],
+  ] as const)('are rejected for a search with a different %s', (name, message) => {
+    expect(() => requireSameSearch(path, header, { ...header, [name]: 'other' })).toThrow(message)
+    expect(() => requireSameSearch(path, header, { ...header })).not.toThrow()
   })
 })

@@ -2,7 +2,7 @@ import { type Scenario, simulate, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { correctTwin } from '../correct-twin.ts'
 
-async function told(name: string): Promise<Scenario> {
+async function loadScenario(name: string): Promise<Scenario> {
   const url = new URL(`../../../scenarios/consistent-hashing/verify/${name}.ts`, import.meta.url)
   return ((await import(/* @vite-ignore */ url.href)) as { default: Scenario }).default
 }
@@ -18,7 +18,7 @@ describe('small stores', () => {
   it.each(bugs)(
     '%s %s violates %s after %i steps, and not in any of %i states without the bug',
     async (_, name, property, depth, states) => {
-      const scenario = await told(name)
+      const scenario = await loadScenario(name)
       const { verdict, violations } = verify(scenario)
       expect(verdict).toBe('shown')
       expect(violations).toMatchObject([{ property, depth, replays: true }])
@@ -27,7 +27,7 @@ describe('small stores', () => {
   )
 
   it.each(bugs)('%s %s: some seed of the first 50 shows it, too', async (_, name) => {
-    const scenario = await told(name)
+    const scenario = await loadScenario(name)
     const seeds = Array.from({ length: 50 }, (_none, seed) => seed + 1)
     expect(seeds.some((seed) => simulate(scenario, { seed }).violations.length > 0)).toBe(true)
   })

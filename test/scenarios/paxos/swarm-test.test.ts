@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import swarm from '../../../scenarios/paxos/swarm-test.ts'
-import { passing } from '../passing.ts'
+import { itPassesScenarios } from '../passing.ts'
 import { findPlantedBug } from '../planted-in-swarm.ts'
 
-passing('paxos', { 'swarm-test': 60, 'single-decree-swarm-test': 60 })
+itPassesScenarios('paxos', { 'swarm-test': 60, 'single-decree-swarm-test': 60 })
 
 test('the swarm finds leader-learns-from-a-late-catch-up', { tags: 'long' }, () => {
   const property = 'a leader learns only its own proposals'

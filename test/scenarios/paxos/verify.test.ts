@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { cases } from '../../cases.ts'
 import { correctTwin } from '../correct-twin.ts'
 
-async function told(name: string): Promise<Scenario> {
+async function loadScenario(name: string): Promise<Scenario> {
   const url = new URL(`../../../scenarios/paxos/verify/${name}.ts`, import.meta.url)
   return ((await import(/* @vite-ignore */ url.href)) as { default: Scenario }).default
 }
@@ -21,8 +21,8 @@ const bugs = [
 const quick = 4
 
 describe('Paxos of three acceptors', () => {
-  it('chooses one value of two proposers in all of its 18,276 states (but for the names of acceptors)', async () => {
-    const all = await told('two-proposers-three-acceptors')
+  it('chooses one value of two proposers in all 18,276 states (up to acceptor symmetry)', async () => {
+    const all = await loadScenario('two-proposers-three-acceptors')
     expect(verify(all)).toMatchObject({ verdict: 'verified', states: 18_276, depth: 19 })
     // The same, where messages that change nothing are delivered, too.
     expect(verify(all, { reductions: { idle: false } })).toMatchObject({
@@ -35,14 +35,14 @@ describe('Paxos of three acceptors', () => {
   it.each(bugs.slice(0, cases(bugs.length, quick)))(
     '%s %s: two values are chosen after %i steps',
     async (_, name, depth) => {
-      const { verdict, violations } = verify(await told(name))
+      const { verdict, violations } = verify(await loadScenario(name))
       expect(verdict).toBe('shown')
       expect(violations).toMatchObject([{ property: 'one value is chosen', depth, replays: true }])
     },
   )
 
   it.each(bugs)('%s %s: some seed of the first 50 shows it, too', async (_, name) => {
-    const scenario = await told(name)
+    const scenario = await loadScenario(name)
     const seeds = Array.from({ length: 50 }, (_none, seed) => seed + 1)
     expect(seeds.some((seed) => simulate(scenario, { seed }).violations.length > 0)).toBe(true)
   })
@@ -50,11 +50,14 @@ describe('Paxos of three acceptors', () => {
 
 describe('Multi-Paxos, without a clock', () => {
   it('keeps its invariants with two leaders and two commands', { tags: 'long' }, async () => {
-    expect(verify(await told('two-leaders-of-a-log'))).toMatchObject({ verdict: 'verified', states: 73_090 })
+    expect(verify(await loadScenario('two-leaders-of-a-log'))).toMatchObject({
+      verdict: 'verified',
+      states: 73_090,
+    })
   })
 
   it('P6 is found after 21 steps, and not without the bug', async () => {
-    const scenario = await told('leader-learns-from-a-late-catch-up')
+    const scenario = await loadScenario('leader-learns-from-a-late-catch-up')
     const property = 'a leader learns only its own proposals'
     expect(verify(scenario).violations).toMatchObject([{ property, depth: 21, replays: true }])
     expect(verify(correctTwin(scenario)).verdict).toBe('verified')

@@ -5,8 +5,8 @@ import { cases } from '../../cases.ts'
 
 const seeds = cases(150, 30)
 
-/** How often what happened in a batch. */
-function counted(runs: readonly Run[], of: 'notes' | 'faults'): Map<string, number> {
+/** Counts each note or fault over a batch of runs. */
+function countEvents(runs: readonly Run[], of: 'notes' | 'faults'): Map<string, number> {
   const sums = new Map<string, number>()
   for (const { stats } of runs)
     for (const [label, count] of Object.entries(stats[of])) sums.set(label, (sums.get(label) ?? 0) + count)
@@ -16,22 +16,22 @@ function counted(runs: readonly Run[], of: 'notes' | 'faults'): Map<string, numb
 test(`${seeds} seeds of everything at once: Figure 3, linearizability and liveness after healing`, () => {
   const runs = Array.from({ length: seeds }, (_, seed) => simulate(everythingAtOnce, { seed: seed + 1 }))
   expect(runs.filter(({ verdict }) => verdict !== 'passed').map(({ violations }) => violations)).toEqual([])
-  const notes = counted(runs, 'notes')
+  const notes = countEvents(runs, 'notes')
   for (const { name } of everythingAtOnce.reaches) expect(notes.get(name), name).toBeGreaterThan(0)
-  const faults = counted(runs, 'faults')
+  const faults = countEvents(runs, 'faults')
   for (const kind of ['crash', 'pause', 'partition', 'clog', 'clockJump', 'clockDrift', 'fsync-fails'])
     expect(faults.get(kind), kind).toBeGreaterThan(0)
 })
 
-test('seeds that once left clients and administrators with a leader long gone: a server forgets a leader it hears no more', () => {
+test('regression seeds: a server stops redirecting clients to a leader that it no longer hears', () => {
   for (const seed of [59, 68, 69, 155, 209])
     expect(simulate(everythingAtOnce, { seed }).violations).toEqual([])
 })
 
-test('a seed is one run for ever, states and messages included', () => {
+test("the hash of a seed's run is stable, including states and messages", () => {
   expect([1, 2, 3].map((seed) => simulate(everythingAtOnce, { seed, deepHash: true }).hash)).toEqual([
-    // Changed when a server that is being removed began to stand for election where nobody else could (seed 5063 of
-    // joint-configuration-needs-both-majorities): here one does.
+    // Changed when servers that are being removed were allowed to campaign if no other could win
+    // (seed 5063 of joint-configuration-needs-both-majorities), which happens here.
     'b0e925bf4b16555f',
     'a0699b49b5780474',
     'e06745770db0f85e',

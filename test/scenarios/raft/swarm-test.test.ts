@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import swarm from '../../../scenarios/raft/swarm-test.ts'
-import { passing } from '../passing.ts'
+import { itPassesScenarios } from '../passing.ts'
 import { findPlantedBug } from '../planted-in-swarm.ts'
 
-passing('raft', { 'swarm-test': 60 })
+itPassesScenarios('raft', { 'swarm-test': 60 })
 
 test.each([
   ['echoes-rounds-of-older-terms', 'confirmed rounds were sent'],

@@ -4,7 +4,7 @@ import { rules } from '../../../src/protocols/raft/rules.ts'
 import { cases } from '../../cases.ts'
 import { correctTwin } from '../correct-twin.ts'
 
-async function told(name: string): Promise<Scenario> {
+async function loadScenario(name: string): Promise<Scenario> {
   const url = new URL(`../../../scenarios/raft/verify/${name}.ts`, import.meta.url)
   return ((await import(/* @vite-ignore */ url.href)) as { default: Scenario }).default
 }
@@ -22,7 +22,7 @@ describe('small clusters of Raft', () => {
   it.each(bugs.slice(0, cases(bugs.length, quick)))(
     '%s %s violates %s after %i steps, and not without the bug',
     async (_, name, property, depth) => {
-      const scenario = await told(name)
+      const scenario = await loadScenario(name)
       const { verdict, violations } = verify(scenario)
       expect(verdict).toBe('shown')
       expect(violations).toMatchObject([{ property, depth, replays: true }])
@@ -31,7 +31,7 @@ describe('small clusters of Raft', () => {
   )
 
   it.each(bugs)('%s %s: some seed of the first 50 shows it, too', async (_, name) => {
-    const scenario = await told(name)
+    const scenario = await loadScenario(name)
     const seeds = Array.from({ length: 50 }, (_none, seed) => seed + 1)
     expect(seeds.some((seed) => simulate(scenario, { seed }).violations.length > 0)).toBe(true)
   })
@@ -43,14 +43,14 @@ describe('small clusters of Raft', () => {
     '%s violates %s after %i steps, and not without the bug',
     { tags: 'long' },
     async (name, property, depth) => {
-      const scenario = await told(name)
+      const scenario = await loadScenario(name)
       expect(verify(scenario).violations).toMatchObject([{ property, depth, replays: true }])
       expect(verify(correctTwin(scenario, rules), { bounds: { depth: depth + 2 } }).violations).toEqual([])
     },
   )
 
   it('without a bug breaks none of the properties of Figure 3 in two elections and one command', async () => {
-    const scenario = await told('three-servers-two-terms-two-commands')
+    const scenario = await loadScenario('three-servers-two-terms-two-commands')
     const timeouts = { n1: 1, n2: 1, client: 1 }
     expect(verify(scenario, { bounds: { timeouts } })).toMatchObject({ verdict: 'verified', states: 29_730 })
   })

@@ -1,6 +1,6 @@
 import { simulate, withParameters } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { costOf, outageOf } from '../../../bench/replication/costs.ts'
+import { measureOperationCost, measureOutage } from '../../../bench/replication/costs.ts'
 import oneCopy from '../../../scenarios/replicas/one-copy-by-any-protocol.ts'
 import { cases } from '../../cases.ts'
 
@@ -13,25 +13,25 @@ describe.each([
   ['craq', 6, 2],
   ['primary-backup', 4, 2],
 ])('%s', (protocol, write, read) => {
-  it('shows clients one copy while servers crash', () => {
-    const told = withParameters(oneCopy, { protocol })
+  it('is linearizable while servers crash', () => {
+    const subject = withParameters(oneCopy, { protocol })
     for (let seed = 1; seed <= cases(30, 4); seed++) {
-      const { verdict, violations } = simulate(told, { seed })
+      const { verdict, violations } = simulate(subject, { seed })
       expect([verdict, ...violations]).toEqual(['passed'])
     }
   })
 
   it(`answers a write after ${write} message delays, and a read after ${read}`, () => {
-    const [messagesOfWrite, delaysOfWrite] = costOf(protocol, 'write')
-    const [messagesOfRead, delaysOfRead] = costOf(protocol, 'read')
+    const [messagesOfWrite, delaysOfWrite] = measureOperationCost(protocol, 'write')
+    const [messagesOfRead, delaysOfRead] = measureOperationCost(protocol, 'read')
     expect([delaysOfWrite, delaysOfRead]).toEqual([write, read])
-    // Who answers reads without asking others needs a question and an answer.
+    // A read that involves no other server needs only a request and a response.
     if (read === 2) expect(messagesOfRead).toBe(2)
     else expect(messagesOfRead).toBe(messagesOfWrite)
     expect(messagesOfWrite).toBeLessThanOrEqual(10)
   })
 })
 
-it('reads stop for less long where any server answers them', () => {
-  expect(outageOf('craq', 'read', 2)).toBeLessThan(outageOf('chain-replication', 'read', 2) / 2)
+it('read outages are shorter if any server can serve reads', () => {
+  expect(measureOutage('craq', 'read', 2)).toBeLessThan(measureOutage('chain-replication', 'read', 2) / 2)
 })

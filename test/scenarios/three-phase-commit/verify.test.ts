@@ -14,7 +14,7 @@ import timeoutsFirst from '../../../scenarios/three-phase-commit/verify/timeouts
 import { cases } from '../../cases.ts'
 
 describe('three-phase commit without a bug', () => {
-  it('T5: splits the decision after 7 steps where any timeout may come before any message, and nobody fails', () => {
+  it('T5: splits the decision in 7 steps without failures if timeouts may overtake messages', () => {
     const { verdict, violations } = verify(timeoutsFirst)
     expect(verdict).toBe('shown')
     expect(violations).toMatchObject([{ property: 'AC1 agreement', depth: 7, replays: true }])
@@ -41,7 +41,7 @@ const bugs = [
 
 describe('the bugs of three-phase commit, in a synchronous system of three sites that all may crash', () => {
   const { agreement, noReversal, commitOnlyIfAllVotedYes } = threePhaseCommitProperties
-  const told = (restarts: number, bug?: ThreePhaseCommitBug) => {
+  const createScenario = (restarts: number, bug?: ThreePhaseCommitBug) => {
     const options = { sendingTime: ms(1), ...(bug && { bug }) }
     return scenario({
       title: 'All sites may crash',
@@ -57,15 +57,17 @@ describe('the bugs of three-phase commit, in a synchronous system of three sites
   }
 
   it.each(bugs)('%s %s violates %s after %i steps', (_, bug, property, depth, restarts) => {
-    expect(verify(told(restarts, bug)).violations).toMatchObject([{ property, depth, replays: true }])
+    expect(verify(createScenario(restarts, bug)).violations).toMatchObject([
+      { property, depth, replays: true },
+    ])
   })
 
-  it('are none of the protocol itself, whether sites come back or not', () => {
+  it('do not occur in the correct protocol, with or without restarts', () => {
     const states = [
       [0, 879],
       [3, 368_526],
     ] as const
     for (const [restarts, count] of states.slice(0, cases(2, 1)))
-      expect(verify(told(restarts))).toMatchObject({ verdict: 'verified', states: count })
+      expect(verify(createScenario(restarts))).toMatchObject({ verdict: 'verified', states: count })
   })
 })

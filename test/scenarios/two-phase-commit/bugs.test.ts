@@ -21,16 +21,16 @@ const bugs = [
 describe('the bugs of two-phase commit', () => {
   it.each(bugs)('%s %s violates AC1 after %i steps, and not without the bug', async (_, name, depth) => {
     const url = new URL(`../../../scenarios/two-phase-commit/bugs/${name}.ts`, import.meta.url)
-    const { default: told } = (await import(/* @vite-ignore */ url.href)) as { default: Scenario }
-    const { verdict, violations } = verify(told)
+    const { default: subject } = (await import(/* @vite-ignore */ url.href)) as { default: Scenario }
+    const { verdict, violations } = verify(subject)
     expect(verdict).toBe('shown')
     expect(violations).toMatchObject([{ property: 'AC1 agreement', depth, replays: true }])
-    expect(verify(correctTwin(told)).verdict).toBe('verified')
+    expect(verify(correctTwin(subject)).verdict).toBe('verified')
   })
 })
 
 describe('two-phase commit without a bug', () => {
-  const told = (crashes: number, restarts?: number) =>
+  const createScenario = (crashes: number, restarts?: number) =>
     scenario({
       title: 'The coordinator may die for ever',
       nodes: {
@@ -50,16 +50,16 @@ describe('two-phase commit without a bug', () => {
     })
 
   it('T4: blocks for ever when its coordinator dies, and never does anything unsafe (Bernstein et al. 1987, §7.4)', () => {
-    const { verdict, violations } = verify(told(1, 0))
+    const { verdict, violations } = verify(createScenario(1, 0))
     expect(verdict).toBe('violated')
     expect(violations.map(({ property }) => property)).toEqual(['deadlock'])
     expect(violations[0]!.steps.some(({ type }) => type === 'crash')).toBe(true)
-    const { mayEnd: _, ...unending } = told(1, 0).verify!
-    expect(verify({ ...told(1, 0), verify: unending }).verdict).toBe('verified')
+    const { mayEnd: _, ...unending } = createScenario(1, 0).verify!
+    expect(verify({ ...createScenario(1, 0), verify: unending }).verdict).toBe('verified')
   })
 
   it('does not block while the coordinator lives, or comes back', () => {
-    expect(verify(told(0)).verdict).toBe('verified')
-    expect(verify(told(1)).verdict).toBe('verified')
+    expect(verify(createScenario(0)).verdict).toBe('verified')
+    expect(verify(createScenario(1)).verdict).toBe('verified')
   })
 })

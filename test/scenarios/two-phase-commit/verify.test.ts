@@ -5,13 +5,13 @@ import whileDown from '../../../scenarios/two-phase-commit/verify/blocks-while-t
 import decides from '../../../scenarios/two-phase-commit/verify/decides-if-who-crashes-recovers.ts'
 
 describe('two-phase commit of two participants', () => {
-  it('decides some time if nobody fails, and if whoever crashes recovers', () => {
+  it('eventually decides if no node fails, or if crashed nodes recover', () => {
     expect(verify(decides, { bounds: { crashes: 0 } })).toMatchObject({ verdict: 'verified', states: 237 })
     expect(verify(decides)).toMatchObject({ verdict: 'verified', states: 1_700 })
     expect(verify(decides, { bounds: { crashes: 2 } })).toMatchObject({ verdict: 'verified', states: 6_024 })
   })
 
-  it('T4: blocks if the coordinator is gone for good, the participants asking each other for ever', () => {
+  it('T4: blocks if the coordinator fails permanently, with the participants asking each other forever', () => {
     const { verdict, violations } = verify(blocks)
     expect(verdict).toBe('shown')
     expect(violations).toMatchObject([{ property: 'every participant decides', replays: true }])
@@ -42,7 +42,7 @@ describe('two-phase commit of two participants', () => {
     expect(verify(decides, { bounds: { mayCrash: ['coordinator'] } }).verdict).toBe('verified')
   })
 
-  it('is seen to block by every seed in which the coordinator dies without a decision', () => {
+  it('blocks in every seed in which the coordinator crashes before deciding', () => {
     const runs = Array.from({ length: 20 }, (_, seed) => simulate(blocks, { seed: seed + 1 }))
     expect(
       runs.every(({ violations }) =>

@@ -1,71 +1,71 @@
 import { expect, it } from 'vitest'
 import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
-import { pinOf } from '../../../src/simulation/pinned-network.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
+import { toPin } from '../../../src/simulation/pinned-network.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import {
+  applyChanges,
   type Change,
-  changedPlan,
-  delayed,
+  delayPin,
   describeChange,
-  dropped,
+  dropPin,
 } from '../../../src/studio/model/changes.ts'
-import { partingOf } from '../../../src/studio/model/parting.ts'
-import { pinOfSent } from '../../../src/studio/model/pins.ts'
+import { findDivergence } from '../../../src/studio/model/parting.ts'
+import { pinSentMessage } from '../../../src/studio/model/pins.ts'
 import { Timeline } from '../../../src/studio/model/timeline.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
 const plan = planOf(rumourWorld, 4)
-const original = recordingOf(rumourWorld, plan)
+const original = recordRun(rumourWorld, plan)
 const live = liveScenario(rumourWorld, null)
-const changed = (...changes: Change[]) => live.record(changedPlan(plan, changes, live))
+const changed = (...changes: Change[]) => live.record(applyChanges(plan, changes, live))
 
-it('without a change is the same run', () => {
+it('gives the same run without changes', () => {
   const same = changed()
   expect(same.hash).toBe(original.hash)
-  expect(partingOf(new Timeline(original), new Timeline(same))).toBeNull()
+  expect(findDivergence(new Timeline(original), new Timeline(same))).toBeNull()
 })
 
-it('injects a fault: the runs have all before it in common', () => {
+it('injects a fault, with identical runs before it', () => {
   const at = 500_001
   const branch = changed({ type: 'inject', timed: { at, fault: { type: 'crash', node: 'n1' } } })
-  const parting = partingOf(new Timeline(original), new Timeline(branch))!
-  expect(branch.journal.at[parting]).toBe(at)
+  const divergence = findDivergence(new Timeline(original), new Timeline(branch))!
+  expect(branch.journal.at[divergence]).toBe(at)
   expect(branch.hash).not.toBe(original.hash)
 })
 
-it('leaves a fault of the plan out', () => {
+it('removes a fault from the plan', () => {
   const branch = changed({ type: 'without', fault: 0 })
   expect(branch.plan.faults).toEqual(plan.faults.slice(1))
-  expect(partingOf(new Timeline(original), new Timeline(branch))).not.toBeNull()
+  expect(findDivergence(new Timeline(original), new Timeline(branch))).not.toBeNull()
 })
 
-it('drops and delays single messages, and all sent before them stay as they were', () => {
+it('drops and delays single messages without affecting earlier ones', () => {
   const index = original.sent.at.findIndex(
-    (at, place) => at > 300_000 && original.sent.arrivals[place]!.length === 1,
+    (at, position) => at > 300_000 && original.sent.arrivals[position]!.length === 1,
   )
-  const pin = pinOfSent(original, index)
+  const pin = pinSentMessage(original, index)
   const sent = simulate(rumourWorld, { plan, recordSent: true }).sent!
-  expect(pin).toEqual(pinOf(sent[index]!))
-  for (const other of [dropped(pin), delayed(pin, 70_000)]) {
+  expect(pin).toEqual(toPin(sent[index]!))
+  for (const other of [dropPin(pin), delayPin(pin, 70_000)]) {
     const branch = changed({ type: 'pin', pin: other })
     expect(branch.sent.arrivals[index]).toEqual(other.arrivals)
     expect(branch.sent.at.slice(0, index)).toEqual(original.sent.at.slice(0, index))
     expect(branch.hash).not.toBe(original.hash)
   }
-  expect(changed({ type: 'pin', pin: dropped(pin) }, { type: 'pin', pin }).hash).toBe(original.hash)
+  expect(changed({ type: 'pin', pin: dropPin(pin) }, { type: 'pin', pin }).hash).toBe(original.hash)
 })
 
-it('pins messages of a network without chance among its other pins', () => {
+it('adds to the existing pins of a fully pinned network', () => {
   const pin = { from: 'n1', to: 'n2', nth: 1, arrivals: [] }
   const calm = { ...plan, network: { latency: 3_000, pins: [{ ...pin, nth: 2 }] } }
-  const { network, pins } = changedPlan(calm, [{ type: 'pin', pin }], live)
+  const { network, pins } = applyChanges(calm, [{ type: 'pin', pin }], live)
   expect(network!.pins).toHaveLength(2)
   expect(pins).toBeUndefined()
 })
 
-it('takes another seed, and all changes with it', () => {
+it('applies all changes to the plan of a new seed', () => {
   const fault = { type: 'crash', node: 'n1' } as const
   const branch = changed({ type: 'inject', timed: { at: 9, fault } }, { type: 'seed', seed: '5' })
   expect(branch.plan.seed).toBe('5')
@@ -73,13 +73,13 @@ it('takes another seed, and all changes with it', () => {
   expect(changed({ type: 'seed', seed: '5' }).hash).toBe(simulate(rumourWorld, { seed: 5 }).hash)
 })
 
-it('takes the shrunk plan of a failure, where the page has one', () => {
+it('uses the shrunk plan if the page has one', () => {
   const shrunk = { ...plan, faults: [] }
-  expect(changedPlan(plan, [{ type: 'shrunk' }], live, shrunk).faults).toEqual([])
-  expect(changedPlan(plan, [{ type: 'shrunk' }], live)).toEqual(plan)
+  expect(applyChanges(plan, [{ type: 'shrunk' }], live, shrunk).faults).toEqual([])
+  expect(applyChanges(plan, [{ type: 'shrunk' }], live)).toEqual(plan)
 })
 
-it('reads in plain words', () => {
+it('describes each change', () => {
   const pin = { from: 'n1', to: 'n2', nth: 3, arrivals: [] }
   const fault = { type: 'crash', node: 'n1' } as const
   const words = (change: Change) => describeChange(change, plan)

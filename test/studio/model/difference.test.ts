@@ -5,23 +5,26 @@ import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
 import { ms } from '../../../src/kernel/time.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import type { Scenario } from '../../../src/simulation/scenario.ts'
-import { type Change, changedPlan } from '../../../src/studio/model/changes.ts'
-import { differenceInWords } from '../../../src/studio/model/difference.ts'
-import { marksOf, type Standing, usualStanding } from '../../../src/studio/model/marks.ts'
-import { shownRun } from '../../../src/studio/model/shown-run.ts'
+import { applyChanges, type Change } from '../../../src/studio/model/changes.ts'
+import { describeDifference } from '../../../src/studio/model/difference.ts'
+import { computeLaneMarks, inferStatus, type NodeStatus } from '../../../src/studio/model/marks.ts'
+import { createShownRun } from '../../../src/studio/model/shown-run.ts'
 
-function differenceAfter(scenario: Scenario, change: Change, parting: number): string[] {
+function differenceAfter(scenario: Scenario, change: Change, divergedAt: number): string[] {
   const live = liveScenario(scenario, null)
   const plan = planOf(scenario, 1)
-  const [after, before] = [changedPlan(plan, [change], live), plan].map((one) => {
-    const run = shownRun('', live.record(one), live)
-    return { run, marks: marksOf(run, (_node, state) => usualStanding(state) ?? ofTransaction(state)) }
+  const [after, before] = [applyChanges(plan, [change], live), plan].map((one) => {
+    const run = createShownRun('', live.record(one), live)
+    return {
+      run,
+      marks: computeLaneMarks(run, (_node, state) => inferStatus(state) ?? getFirstTransactionStatus(state)),
+    }
   })
-  return differenceInWords(after!, before!, parting)
+  return describeDifference(after!, before!, divergedAt)
 }
 
-/** What became of the first transaction that a participant has part in. */
-function ofTransaction(state: unknown): Standing {
+/** The status of a participant's first transaction. */
+function getFirstTransactionStatus(state: unknown): NodeStatus {
   const { transactions = {} } = state as { transactions?: Record<string, { status: string }> }
   return { role: Object.values(transactions)[0]?.status ?? 'idle', epoch: '', strong: false }
 }
@@ -31,14 +34,14 @@ const crash = (node: string, at: number): Change => ({
   timed: { at, fault: { type: 'crash', node } },
 })
 
-it('tells that a property holds now, and who leads instead of whom', () => {
+it('reports that a property now holds, and the change of leader', () => {
   expect(differenceAfter(raftWorld, crash('n1', ms(230)), ms(230)).slice(0, 2)).toEqual([
     'Nothing is violated any more.',
     'n3 becomes leader in term 3 instead of n1.',
   ])
 })
 
-it('tells what is violated now, and what nodes end up as where nobody leads', () => {
+it("reports a new violation and, without a leader, the nodes' final roles", () => {
   const [violated, ends, ...more] = differenceAfter(commitWorld, crash('alice', 1), 1)
   expect(violated).toMatch(/^Now non-blocking is violated, at 200 ms: no decision within 30 ms: carol is/)
   expect(ends).toBe(

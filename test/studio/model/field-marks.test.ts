@@ -2,22 +2,22 @@ import { expect, it } from 'vitest'
 import raftWorld from '../../../scenarios/raft/leader-crashes.ts'
 import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { fieldChanges } from '../../../src/studio/model/field-changes.ts'
-import { fieldMarks } from '../../../src/studio/model/field-marks.ts'
-import { shownRun } from '../../../src/studio/model/shown-run.ts'
+import { listFieldChanges } from '../../../src/studio/model/field-changes.ts'
+import { computeFieldMarks } from '../../../src/studio/model/field-marks.ts'
+import { createShownRun } from '../../../src/studio/model/shown-run.ts'
 
 const live = liveScenario(raftWorld, null)
-const run = shownRun('original', live.record(planOf(raftWorld, 1)), live)
-const marks = fieldMarks(run, { node: 0, path: ['votedFor'] })
+const run = createShownRun('original', live.record(planOf(raftWorld, 1)), live)
+const marks = computeFieldMarks(run, { node: 0, path: ['votedFor'] })
 
-it('mark the lanes of all nodes that have the field, and no others', () => {
+it('marks exactly the lanes of nodes that have the field', () => {
   for (const [node, { kind }] of run.recording.nodes.entries())
     expect(marks[node]!.length > 0).toBe(kind === 'raft')
-  const changes = fieldChanges(run, { node: 1, path: ['votedFor'] })
+  const changes = listFieldChanges(run, { node: 1, path: ['votedFor'] })
   expect(marks[1]!.map(({ entry }) => entry)).toEqual(changes.map(({ entry }) => entry))
 })
 
-it('give equal values one colour, whatever node they are at', () => {
+it('gives equal values the same colour at every node', () => {
   const colours = new Map<string, Set<number | undefined>>()
   for (const { role, colour } of marks.flat()) colours.set(role, (colours.get(role) ?? new Set()).add(colour))
   expect(colours.size).toBeGreaterThan(1)

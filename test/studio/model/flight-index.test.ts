@@ -1,18 +1,18 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { FlightIndex } from '../../../src/studio/model/flight-index.ts'
-import { flightsOf } from '../../../src/studio/model/messages.ts'
+import { reconstructFlights } from '../../../src/studio/model/messages.ts'
 import { Timeline } from '../../../src/studio/model/timeline.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
-const timeline = new Timeline(recordingOf(rumourWorld, planOf(rumourWorld, 1)))
-const flights = flightsOf(timeline)
+const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 1)))
+const flights = reconstructFlights(timeline)
 const index = new FlightIndex(flights)
 const aTime = fc.nat(timeline.end)
 
-it('finds the very messages that one finds by looking at all', () => {
+it('finds the same messages as a linear scan', () => {
   expect(flights.length).toBeGreaterThan(300)
   fc.assert(
     fc.property(aTime, aTime, (a, b) => {
@@ -25,6 +25,6 @@ it('finds the very messages that one finds by looking at all', () => {
   )
 })
 
-it('of no messages finds none', () => {
+it('finds nothing in an empty index', () => {
   expect(new FlightIndex([]).at(0)).toEqual([])
 })

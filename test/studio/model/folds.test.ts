@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest'
 import cutWorld from '../../../scenarios/raft/old-leader-answers-reads.ts'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { Axis } from '../../../src/studio/model/axis.ts'
 import { type Folding, foldFlights } from '../../../src/studio/model/folds.ts'
-import { flightsOf } from '../../../src/studio/model/messages.ts'
+import { reconstructFlights } from '../../../src/studio/model/messages.ts'
 import { Timeline } from '../../../src/studio/model/timeline.ts'
 
-const timeline = new Timeline(recordingOf(cutWorld, planOf(cutWorld, 4)))
+const timeline = new Timeline(recordRun(cutWorld, planOf(cutWorld, 4)))
 const axis = new Axis(timeline, 'time')
-const flights = flightsOf(timeline)
-/** What is folded when so many µs have the room of the whole picture. */
+const flights = reconstructFlights(timeline)
+/** The folding when `span` µs fill the diagram's width. */
 const foldedAt = (span: number): Folding => foldFlights(timeline, axis, flights, 900 / span)
 
-it('hold every message once, and nothing that is drawn by itself', () => {
+it('folds contain each folded message once, and no other', () => {
   for (const span of [20_000, 200_000, timeline.end]) {
     const { folds, isFolded } = foldedAt(span)
     const inFolds = folds.flatMap((fold) => fold.flights)
@@ -22,7 +22,7 @@ it('hold every message once, and nothing that is drawn by itself', () => {
   }
 })
 
-it('of one sender do not overlap, and open as one zooms in', () => {
+it("one sender's folds do not overlap, and expand on zooming in", () => {
   const sizes = [timeline.end * 10, timeline.end, 200_000, 20_000].map((span) => {
     const { folds } = foldedAt(span)
     for (const { id } of timeline.recording.nodes) {
@@ -38,7 +38,7 @@ it('of one sender do not overlap, and open as one zooms in', () => {
   expect(sizes.at(-1)).toBe(0)
 })
 
-it('begin anew where messages begin to be lost, and count what is lost', () => {
+it('a fold ends where messages start being lost, and counts the losses', () => {
   const { folds } = foldedAt(timeline.end)
   const counted = folds.map(({ types, lost, flights: own }) => [
     types.reduce((sum, [, count]) => sum + count, 0),
@@ -52,7 +52,7 @@ it('begin anew where messages begin to be lost, and count what is lost', () => {
   expect(counted.some(([, lost]) => lost! > 0)).toBe(true)
 })
 
-it('leave to each event what it does besides', () => {
+it('an event that also sends an unfolded message is not folded', () => {
   const { entries, isFolded } = foldedAt(300_000)
   for (const flight of flights)
     if (!isFolded(flight) && flight.origin >= 0) expect(entries[flight.origin]).toBe(0)

@@ -6,41 +6,46 @@ import { defineNode } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
-import { fieldChanges } from '../../../src/studio/model/field-changes.ts'
-import { markAt, marksOf, standingByFields, usualStanding } from '../../../src/studio/model/marks.ts'
-import { shownRun } from '../../../src/studio/model/shown-run.ts'
+import { listFieldChanges } from '../../../src/studio/model/field-changes.ts'
+import {
+  computeLaneMarks,
+  findMarkAt,
+  getStatusFromFields,
+  inferStatus,
+} from '../../../src/studio/model/marks.ts'
+import { createShownRun } from '../../../src/studio/model/shown-run.ts'
 
 const live = liveScenario(raftWorld, null)
 const plan = planOf(raftWorld, 1)
-const run = shownRun('original', live.record(plan), live)
-const marks = marksOf(run, (_node, state) => usualStanding(state))
+const run = createShownRun('original', live.record(plan), live)
+const marks = computeLaneMarks(run, (_node, state) => inferStatus(state))
 
-it('tell what each node is at any time', () => {
+it("marks give each node's role at any time", () => {
   const simulation = new Simulation(raftWorld, { plan })
   for (const time of [0, 100_000, 400_000, 1_000_000, 3_000_000, 7_000_000]) {
     simulation.runUntil(time)
     for (const { id, index, state } of simulation.hosts) {
       const { role, currentTerm } = state as { role?: { type: string }; currentTerm?: number }
-      const mark = markAt(marks[index]!, time)
+      const mark = findMarkAt(marks[index]!, time)
       expect([id, mark?.role, mark?.epoch]).toEqual([id, role?.type, currentTerm?.toString()])
     }
   }
 })
 
-it('are strong where a node leads', () => {
+it("a leader's marks are emphasized", () => {
   for (const mark of marks.flat()) expect(mark.strong).toBe(mark.role === 'leader')
 })
 
-it('of a single field are its values, from when on', () => {
-  const terms = fieldChanges(run, { node: 0, path: ['currentTerm'] }).map(({ value }) => value)
+it("a field's changes list its values over time", () => {
+  const terms = listFieldChanges(run, { node: 0, path: ['currentTerm'] }).map(({ value }) => value)
   expect(terms.length).toBeGreaterThan(1)
   expect(terms).toEqual([...new Set(terms)].sort())
-  const last = run.rewinder!.after(run.recording.steps.length - 1)[0]!.state
+  const last = run.rewinder!.getSnapshots(run.recording.steps.length - 1)[0]!.state
   expect(terms.at(-1)).toBe((last as { currentTerm: number }).currentTerm)
-  expect(fieldChanges(run, { node: 0, path: ['none'] })).toEqual([])
+  expect(listFieldChanges(run, { node: 0, path: ['none'] })).toEqual([])
 })
 
-it('go by the fields that a protocol names', () => {
+it("marks use the fields that a node's definition names", () => {
   const lamp = defineNode<
     { light: 'off' | 'on'; turns: number },
     { type: 'turn' },
@@ -60,8 +65,8 @@ it('go by the fields that a protocol names', () => {
   })
   const world = scenario({ title: 'A lamp', nodes: { n1: lamp() }, until: ms(35) })
   const lit = liveScenario(world, null)
-  const shown = shownRun('original', lit.record(planOf(world, 1)), lit)
-  const seen = marksOf(shown, ({ lane }, state) => standingByFields(lane!, state))[0]!.map(
+  const shown = createShownRun('original', lit.record(planOf(world, 1)), lit)
+  const seen = computeLaneMarks(shown, ({ lane }, state) => getStatusFromFields(lane!, state))[0]!.map(
     ({ from, role, epoch }) => [from, role, epoch],
   )
   expect(seen).toEqual([

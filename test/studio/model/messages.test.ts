@@ -12,11 +12,11 @@ import {
   seconds,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import type { TimedFault } from '../../../src/faults/fault.ts'
 import type { NetworkOptions } from '../../../src/network/network.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { flightsOf } from '../../../src/studio/model/messages.ts'
+import { reconstructFlights } from '../../../src/studio/model/messages.ts'
 import { Timeline } from '../../../src/studio/model/timeline.ts'
 
 type Message = { type: 'ping'; count: number }
@@ -48,10 +48,10 @@ function flights(network: NetworkOptions, ...faults: TimedFault<'a' | 'b'>[]) {
     faults,
     until: seconds(1),
   })
-  return flightsOf(new Timeline(recordingOf(world, planOf(world, 1))))
+  return reconstructFlights(new Timeline(recordRun(world, planOf(world, 1))))
 }
 
-it('has a message from where it was sent to where it was delivered', () => {
+it('a flight runs from its send to its delivery', () => {
   const [first] = flights({})
   expect(first).toMatchObject({
     from: 0,
@@ -59,57 +59,57 @@ it('has a message from where it was sent to where it was delivered', () => {
     sentAt: ms(10),
     due: ms(13),
     endedAt: ms(13),
-    fate: 'delivered',
+    status: 'delivered',
   })
   expect(first!.message).toEqual({ type: 'ping', count: 1 })
 })
 
-it('tells what the network lost at once, and what was lost at the door of a node that was down', () => {
-  const lost = flights({ loss: percent(30) }).filter(({ fate }) => fate === 'lost')
+it('reports messages dropped on sending, and those lost at a crashed receiver', () => {
+  const lost = flights({ loss: percent(30) }).filter(({ status }) => status === 'lost')
   expect(lost.length).toBeGreaterThan(10)
   expect(lost.every(({ sentAt, endedAt }) => sentAt === endedAt)).toBe(true)
-  const down = flights({}, at(ms(500), crash('b'))).filter(({ fate }) => fate === 'lost')
+  const down = flights({}, at(ms(500), crash('b'))).filter(({ status }) => status === 'lost')
   expect(down.length).toBeGreaterThan(40)
   expect(down.every(({ sentAt, endedAt }) => endedAt - sentAt === ms(3))).toBe(true)
 })
 
-it('tells both copies of what was sent twice', () => {
+it('reports both copies of a duplicated message', () => {
   const copies = flights({ duplication: percent(50) }).filter(({ duplicated }) => duplicated)
   const messages = new Set(copies.map(({ sent }) => sent))
   expect(messages.size).toBeGreaterThan(20)
   expect(copies).toHaveLength(2 * messages.size)
 })
 
-it('tells what was held on a clogged link, and until when', () => {
+it('reports messages held on a clogged link, and until when', () => {
   const held = flights({}, at(ms(100), clog(['a'], ['b'], { lasts: ms(200) }))).filter(
-    ({ fate }) => fate === 'late',
+    ({ status }) => status === 'late',
   )
   expect(held.length).toBe(20)
   expect(held.every(({ due, endedAt }) => due < endedAt && endedAt === ms(300))).toBe(true)
 })
 
-it('tells what was damaged, whether the damage was noticed or not', () => {
+it('reports corrupted messages, whether detected or silent', () => {
   for (const corruptionIs of ['detected', 'silent'] as const) {
     const damaged = flights({ corruption: percent(30), corruptionIs }).filter(
-      ({ fate }) => fate === 'damaged',
+      ({ status }) => status === 'damaged',
     )
     expect(damaged.length).toBeGreaterThan(10)
   }
 })
 
-it('tells what was cut on its way, and how far it had come', () => {
+it('reports messages cut in flight, and how far they got', () => {
   const cut = flights({ inFlight: 'lost' }, at(ms(101), isolate('b'))).filter(
     ({ sentAt, endedAt }) => endedAt > sentAt && endedAt === ms(101),
   )
-  expect(cut).toMatchObject([{ fate: 'lost', sentAt: ms(100), due: ms(103) }])
+  expect(cut).toMatchObject([{ status: 'lost', sentAt: ms(100), due: ms(103) }])
 })
 
-it('has what is still on its way when the run ends', () => {
-  const flying = flights({}).filter(({ fate }) => fate === 'flying')
+it('includes messages still in flight when the run ends', () => {
+  const flying = flights({}).filter(({ status }) => status === 'flying')
   expect(flying).toMatchObject([{ sentAt: seconds(1), end: -1 }])
 })
 
-it('tells messages over connections from others, and no message of what nobody sent', () => {
+it('distinguishes messages over connections, and omits locally generated ones', () => {
   type Both = Message | Disconnected | { type: 'word'; word: number }
   const talker = defineNode<object, Both, Record<never, never>, 'ping'>('talker', {
     initial: () => ({}),
@@ -134,9 +134,9 @@ it('tells messages over connections from others, and no message of what nobody s
     faults: [at(ms(100), isolate('a'))],
     until: seconds(3),
   })
-  const all = flightsOf(new Timeline(recordingOf(world, planOf(world, 1))))
-  const words = all.filter(({ message, fate }) => message.type === 'word' && fate === 'delivered')
-  const pings = all.filter(({ message, fate }) => message.type === 'ping' && fate === 'delivered')
+  const all = reconstructFlights(new Timeline(recordRun(world, planOf(world, 1))))
+  const words = all.filter(({ message, status }) => message.type === 'word' && status === 'delivered')
+  const pings = all.filter(({ message, status }) => message.type === 'ping' && status === 'delivered')
   expect(words.length).toBeGreaterThan(80)
   expect(words.every(({ sent, message }) => sent === -1 && 'word' in message)).toBe(true)
   expect(words.slice(10).every(({ sentAt, endedAt }) => endedAt - sentAt === ms(3))).toBe(true)

@@ -1,28 +1,28 @@
 import { expect, it } from 'vitest'
 import cutWorld from '../../../scenarios/raft/old-leader-answers-reads.ts'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { nextMoment } from '../../../src/studio/model/moments.ts'
+import { findNextPlaybackStep } from '../../../src/studio/model/moments.ts'
 import { Timeline } from '../../../src/studio/model/timeline.ts'
 
-const timeline = new Timeline(recordingOf(cutWorld, planOf(cutWorld, 4)))
+const timeline = new Timeline(recordRun(cutWorld, planOf(cutWorld, 4)))
 
-/** Where playing stops, from the first entry to the end. */
+/** The entries at which playback stops. */
 function stops(folded: Uint8Array | null): number[] {
   const visited = [0]
   for (;;) {
-    const next = nextMoment(timeline, visited.at(-1)!, folded)
+    const next = findNextPlaybackStep(timeline, visited.at(-1)!, folded)
     if (next === visited.at(-1)) return visited
     visited.push(next)
   }
 }
 
-it('shows every moment at which something happens once, and skips the silence between', () => {
+it('stops once at every instant that has an event', () => {
   const times = stops(null).map((entry) => timeline.times[entry])
   expect(times).toEqual([...new Set(timeline.times)])
 })
 
-it('passes what is folded in one stop', () => {
+it('stops only once for a fold', () => {
   const folded = new Uint8Array(timeline.length)
   folded.fill(1, 50, 150)
   folded[50] = 2

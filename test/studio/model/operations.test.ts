@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest'
 import raftWorld from '../../../scenarios/raft/leader-crashes.ts'
 import type { Operation } from '../../../src/checkers/history.ts'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { describeOperation, operationsOf } from '../../../src/studio/model/operations.ts'
+import { describeOperation, listOperations } from '../../../src/studio/model/operations.ts'
 import { Timeline } from '../../../src/studio/model/timeline.ts'
 
-it('stand at their clients, from invocation to return', () => {
-  const timeline = new Timeline(recordingOf(raftWorld, planOf(raftWorld, 1)))
+it('operations are placed at their clients, from invocation to return', () => {
+  const timeline = new Timeline(recordRun(raftWorld, planOf(raftWorld, 1)))
   const { history, nodes } = timeline.recording
-  const shown = operationsOf(timeline)
+  const shown = listOperations(timeline)
   expect(shown.map(({ operation }) => operation)).toEqual(history)
   for (const { operation, node, from, to, returned } of shown) {
     expect(operation.process.split('#')[0]).toBe(nodes[node]!.id)
@@ -18,7 +18,7 @@ it('stand at their clients, from invocation to return', () => {
   }
 })
 
-it('read in few words', () => {
+it('operations are described briefly', () => {
   const words = (input: unknown, output?: unknown, outcome: Operation['outcome'] = 'ok') =>
     describeOperation({ process: 'c', input, output, outcome, invoked: 0, returned: 1 })
   expect(words({ f: 'append', key: 'k1', value: 'c.2' })).toBe('append "k1" "c.2" → ok')

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest'
-import { recordingOf } from '../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulation/plan.ts'
-import { entriesWith } from '../../../src/studio/model/search.ts'
+import { searchEntries } from '../../../src/studio/model/search.ts'
 import { Timeline } from '../../../src/studio/model/timeline.ts'
 import { describeEvent } from '../../../src/trace/transcript.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 
-const timeline = new Timeline(recordingOf(rumourWorld, planOf(rumourWorld, 4)))
+const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 4)))
 const lines = (query: string) =>
-  entriesWith(timeline, query).map((entry) => describeEvent(timeline.event(entry)))
+  searchEntries(timeline, query).map((entry) => describeEvent(timeline.event(entry)))
 
-it('finds the events that say all words, in any order and of any case', () => {
+it('finds events that contain all words, in any order and case', () => {
   const found = lines('LOST rumour n3')
   expect(found.length).toBeGreaterThan(0)
   expect(found).toEqual(lines('n3 lost Rumour'))
@@ -18,7 +18,7 @@ it('finds the events that say all words, in any order and of any case', () => {
   expect(lines('lost nobody')).toEqual([])
 })
 
-it('keeps words between quotes together', () => {
+it('matches a quoted phrase as a whole', () => {
   const crash = '✂ crash n2 for 150 ms'
   expect(lines('"crash n2"')).toContain(crash)
   expect(lines('"n2 crash"')).not.toContain(crash)

@@ -1,5 +1,5 @@
 import { authenticationBugs } from '../../../src/entries/authentication.ts'
 import { rules } from '../../../src/systems/authentication/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('authentication', authenticationBugs, rules)
+await itFindsPlantedBugs('authentication', authenticationBugs, rules)

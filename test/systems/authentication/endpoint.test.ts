@@ -17,7 +17,7 @@ function orders(count: number): Sealed[] {
   return Array.from({ length: count }, () => seal(alice, 'bob', order))
 }
 
-it('a window of 64 takes each number once, and none that is 64 behind (RFC 4303, §3.4.3)', () => {
+it('a window of 64 accepts each number once, and none that is 64 behind (RFC 4303, §3.4.3)', () => {
   const [bob, sent] = [endpoint('bob'), orders(70)]
   const verdicts = [1, 2, 5, 3, 5, 70, 6, 7, 7].map((number) => unseal(bob, sent[number - 1]!))
   expect(verdicts.join()).toBe(
@@ -39,13 +39,13 @@ it.each<object>([
   { content: null },
   { tag: '' },
   { tag: 7 },
-])('a message with %o is forged, and leaves no trace', (change) => {
+])('a message with %o is rejected as forged and changes no state', (change) => {
   const bob = endpoint('bob')
   expect(unseal(bob, { ...orders(1)[0]!, ...change })).toBe('forged')
   expect(bob).toEqual(endpoint('bob'))
 })
 
-it('after a change of keys, the old one counts only for numbers from before it', () => {
+it('after a key change, the old key is valid only for earlier numbers', () => {
   const [alice, bob] = [endpoint('alice'), endpoint('bob')]
   const late = seal(alice, 'bob', order)
   changeKey(alice)
@@ -58,7 +58,7 @@ it('after a change of keys, the old one counts only for numbers from before it',
   expect(() => changeKey(alice)).toThrow('list more')
 })
 
-it('options that make no sense are refused', () => {
+it('invalid options are rejected', () => {
   expect(() => newEndpoint('alice', { secrets: [] })).toThrow('newEndpoint.secrets')
   expect(() => correspondent({ secret: 'one' } as never)).toThrow("Did you mean 'secrets'?")
   expect(() => meddler({ tricks: ['drop' as never] })).toThrow('some of replay, renumber')

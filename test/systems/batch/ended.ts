@@ -1,13 +1,15 @@
 import { type Scenario, Simulation, scenario, seconds } from 'lightcone'
 import { expect } from 'vitest'
 
-/** Runs a world in which all properties must hold; the states of its nodes at the end, and what was noted. */
-export function ended<States>(
+/**
+ * Runs a cluster and asserts that all properties hold. Returns the final node states and the notes.
+ */
+export function runToEnd<States>(
   { nodes, machines = {} }: Pick<Scenario, 'nodes'> & Partial<Pick<Scenario, 'machines'>>,
-  more: Partial<Pick<Scenario, 'holds' | 'faults' | 'until'>> = {},
+  overrides: Partial<Pick<Scenario, 'holds' | 'faults' | 'until'>> = {},
 ) {
   const simulation = new Simulation(
-    scenario({ title: 'A test', nodes, machines, until: seconds(20), ...more }),
+    scenario({ title: 'A test', nodes, machines, until: seconds(20), ...overrides }),
     { seed: 1 },
   )
   const { violations, stats } = simulation.run()

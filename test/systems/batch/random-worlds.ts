@@ -18,10 +18,10 @@ import {
 
 type Row = Pair<number, number>
 
-const rowsOf = (random: Random) =>
+const randomRows = (random: Random) =>
   Array.from({ length: random.int(0, 12) }, (): Row => [random.int(0, 5), random.int(0, 9)])
 
-function clusterOf(random: Random): BatchClusterOptions {
+function randomCluster(random: Random): BatchClusterOptions {
   const policy = random.pick(['fifo', 'fair', 'drf'] as const)
   return {
     policy,
@@ -34,7 +34,7 @@ function clusterOf(random: Random): BatchClusterOptions {
     localityWait: random.pick([0, ms(200)]),
     workerTimeout: random.pick([ms(600), seconds(30)]),
     taskOverhead: random.pick([ms(30), ms(300)]),
-    files: { '/in/a': rowsOf(random), '/in/b': rowsOf(random) },
+    files: { '/in/a': randomRows(random), '/in/b': randomRows(random) },
     hdfs: {
       blockSize: 100,
       packetSize: 100,
@@ -45,14 +45,17 @@ function clusterOf(random: Random): BatchClusterOptions {
   }
 }
 
-const submissionOf = (random: Random, index: number) => ({
+const randomSubmission = (random: Random, index: number) => ({
   name: `job${index}`,
   at: ms(random.int(0, 1_000)),
   demand: { cpus: 1, memory: random.int(0, 3) },
 })
 
-/** All but the master crash, any number at once, and the master is cut off and stands still like the others. */
-function worldOf(
+/**
+ * Any number of nodes except the master crash. The master is partitioned and paused like the
+ * others.
+ */
+function createScenario(
   random: Random,
   { nodes, machines }: Pick<Scenario, 'nodes' | 'machines'>,
   holds: Scenario['holds'],
@@ -84,7 +87,7 @@ export function randomMapReduce(seed: number): Scenario {
   const random = new Random(`mapreduce/${seed}`)
   const jobs = Array.from({ length: random.int(1, 3) }, (_, index) =>
     mapReduceJob<Row, number, number>({
-      ...submissionOf(random, index),
+      ...randomSubmission(random, index),
       input: index > 0 && random.chance(1, 2) ? [`/out/${index - 1}`, '/in/a'] : '/in',
       output: `/out/${index}`,
       reducers: random.int(0, 4),
@@ -103,11 +106,11 @@ export function randomMapReduce(seed: number): Scenario {
       }),
     }),
   )
-  const hadoop = mapReduceCluster({ ...clusterOf(random), slowStart: random.pick([0, 0.5, 1]), jobs })
-  return worldOf(random, hadoop, [...mapReduceSafety(hadoop), everyJobSucceeds])
+  const hadoop = mapReduceCluster({ ...randomCluster(random), slowStart: random.pick([0, 0.5, 1]), jobs })
+  return createScenario(random, hadoop, [...mapReduceSafety(hadoop), everyJobSucceeds])
 }
 
-function* retried<Result>(action: () => Action<Result>): Action<Result> {
+function* retry<Result>(action: () => Action<Result>): Action<Result> {
   for (;;)
     try {
       return yield* action()
@@ -119,7 +122,7 @@ function* retried<Result>(action: () => Action<Result>): Action<Result> {
 function* randomProgram(sc: SparkContext, name: string): Action<unknown> {
   const random = new Random(name)
   const seen = sc.accumulator()
-  const rdds = [sc.textFile<Row>('/in'), sc.parallelize(rowsOf(random), 3)]
+  const rdds = [sc.textFile<Row>('/in'), sc.parallelize(randomRows(random), 3)]
   const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0)
   for (let step = 0; step < 6; step++) {
     const [last, other, partitions] = [rdds.at(-1)!, random.pick(rdds), random.int(1, 3)]
@@ -136,30 +139,30 @@ function* randomProgram(sc: SparkContext, name: string): Action<unknown> {
       () => last.repartition(partitions),
     ])()
     rdds.push(random.chance(1, 3) ? rdd.cache() : rdd)
-    const what = random.int(0, 11)
-    if (what === 0) yield* retried(() => rdd.checkpoint())
-    if (what === 1) yield* retried(() => rdd.count())
-    if (what === 2) other.unpersist()
-    if (what === 3) rdds.push(yield* retried(() => rdd.sortByKey()))
-    if (what !== 4) continue
-    yield* retried(() => rdd.save(`/${name}/${step}`))
+    const choice = random.int(0, 11)
+    if (choice === 0) yield* retry(() => rdd.checkpoint())
+    if (choice === 1) yield* retry(() => rdd.count())
+    if (choice === 2) other.unpersist()
+    if (choice === 3) rdds.push(yield* retry(() => rdd.sortByKey()))
+    if (choice !== 4) continue
+    yield* retry(() => rdd.save(`/${name}/${step}`))
     rdds.push(sc.textFile(`/${name}/${step}`))
   }
-  return yield* retried(() => rdds.at(-1)!.collect())
+  return yield* retry(() => rdds.at(-1)!.collect())
 }
 
 export function randomSpark(seed: number): Scenario {
   const random = new Random(`spark/${seed}`)
   const applications = Array.from({ length: random.int(1, 2) }, (_, index) => ({
-    ...submissionOf(random, index),
+    ...randomSubmission(random, index),
     program: (sc: SparkContext) => randomProgram(sc, `${seed}-${index}`),
   }))
   const spark = sparkCluster({
-    ...clusterOf(random),
+    ...randomCluster(random),
     parallelism: 2,
     cacheSize: random.pick([100, 10_000]),
     shuffleService: random.chance(1, 2),
     applications,
   })
-  return worldOf(random, spark, [...sparkSafety(spark), everyApplicationSucceeds])
+  return createScenario(random, spark, [...sparkSafety(spark), everyApplicationSucceeds])
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { splitsOf } from '../../../src/systems/batch/splits.ts'
+import { computeSplits } from '../../../src/systems/batch/splits.ts'
 
 it.each([
   [
@@ -17,5 +17,5 @@ it.each([
   [[], [0]],
 ])('blocks of %j make splits of %j', (blocks, splits) => {
   const located = blocks.map((bytes) => ({ bytes, length: bytes, locations: [] }))
-  expect(splitsOf('/file', located).map(({ length }) => length)).toEqual(splits)
+  expect(computeSplits('/file', located).map(({ length }) => length)).toEqual(splits)
 })

@@ -1,5 +1,5 @@
 import { cachingBugs } from '../../../src/entries/caching.ts'
 import { rules } from '../../../src/systems/caching/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('caching', cachingBugs, rules)
+await itFindsPlantedBugs('caching', cachingBugs, rules)

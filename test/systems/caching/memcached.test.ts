@@ -2,8 +2,11 @@ import { expect, test } from 'vitest'
 import { type CachingMessage, type MemcachedOptions, memcached } from '../../../src/entries/caching.ts'
 import { defineProgram, minutes, ms, scenario, seconds, simulate } from '../../../src/index.ts'
 
-/** What a cache answers to a get each second; the client fills what it is leased, if it `fills`. */
-function answers(options: MemcachedOptions, keys: string, fills = true): string[] {
+/**
+ * A cache's responses to one get per second. If `fills` is set, the client fills each key that it
+ * gets a lease for.
+ */
+function collectResponses(options: MemcachedOptions, keys: string, fills = true): string[] {
   const types: string[] = []
   const client = defineProgram<object, CachingMessage>('client', {
     initial: () => ({}),
@@ -29,18 +32,20 @@ test.each([
   [3, 10],
   [4, 8],
   [5, 5],
-])("with %i places, Belady's sequence misses %i times", (capacity, misses) => {
-  expect(answers({ capacity }, 'abcdabeabcde').filter((type) => type === 'lease')).toHaveLength(misses)
+])("with capacity %i, Belady's sequence misses %i times", (capacity, misses) => {
+  expect(collectResponses({ capacity }, 'abcdabeabcde').filter((type) => type === 'lease')).toHaveLength(
+    misses,
+  )
 })
 
 test('a token whose holder has died blocks its key for ten seconds', () => {
-  expect(answers({}, 'a'.repeat(12), false).join(' ')).toBe(`lease ${'wait '.repeat(9)}lease wait`)
+  expect(collectResponses({}, 'a'.repeat(12), false).join(' ')).toBe(`lease ${'wait '.repeat(9)}lease wait`)
 })
 
-test('hits do not prolong the life of an item', () => {
-  expect(answers({ ttl: ms(2_500) }, 'aaaa')).toEqual(['lease', 'hit', 'hit', 'lease'])
+test("hits do not extend an item's lifetime", () => {
+  expect(collectResponses({ ttl: ms(2_500) }, 'aaaa')).toEqual(['lease', 'hit', 'hit', 'lease'])
 })
 
-test('a bug of another kind of node is refused', () => {
+test('a bug of another kind of node is rejected', () => {
   expect(() => memcached({ bug: 'deletes-before-writing' })).toThrow('memcached.bug to be one of stores-')
 })

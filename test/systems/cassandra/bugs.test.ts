@@ -1,5 +1,5 @@
 import { cassandraBugs } from '../../../src/systems/cassandra/bugs.ts'
 import { rules } from '../../../src/systems/cassandra/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('cassandra', cassandraBugs, rules)
+await itFindsPlantedBugs('cassandra', cassandraBugs, rules)

@@ -16,7 +16,7 @@ const writer = defineNode<object, Message>('writer', {
 })
 
 it.each([true, false])(
-  'ANY is met without a replica only by a hint that is kept; hints: %s',
+  'without a live replica, ANY succeeds only if a hint is stored; hints: %s',
   (hintedHandoff) => {
     const nodes = { ...cluster(2, cassandra({ replication: 1, hintedHandoff })), writer: writer() }
     const world = scenario({ title: 'One is down', nodes, faults: [at(1, crash('n2'))], until: seconds(3) })

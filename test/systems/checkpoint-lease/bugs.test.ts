@@ -1,5 +1,5 @@
 import { checkpointLeaseBugs } from '../../../src/entries/checkpoint-lease.ts'
 import { rules } from '../../../src/systems/checkpoint-lease/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('checkpoint-lease', checkpointLeaseBugs, rules)
+await itFindsPlantedBugs('checkpoint-lease', checkpointLeaseBugs, rules)

@@ -1,5 +1,5 @@
 import { chubbyBugs } from '../../../src/entries/chubby.ts'
 import { rules } from '../../../src/systems/chubby/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('chubby', chubbyBugs, rules)
+await itFindsPlantedBugs('chubby', chubbyBugs, rules)

@@ -12,7 +12,7 @@ import {
   seconds,
 } from '../../../src/index.ts'
 
-/** What a client asks for, by the time in ms. */
+/** A client's requests, by time in ms. */
 type Script = Record<number, FileRequest>
 
 const session = part('session', chubbyClient, {
@@ -31,8 +31,8 @@ const user = defineNode<{ heard: unknown[] }, never, { script: Script }, 'ask'>(
   timeout: { ask: (state, ctx, time) => session.ask(state, ctx, ctx.options.script[Number(time)]!) },
 })
 
-/** What each client hears. */
-function play(scripts: Record<string, Script>, ...faults: unknown[]) {
+/** Runs the scripts and returns each client's responses and events. */
+function runScripts(scripts: Record<string, Script>, ...faults: unknown[]) {
   const cell = chubby({
     lease: seconds(2),
     longLease: seconds(2),
@@ -67,26 +67,29 @@ const failOver = at(seconds(2), crash('c1', { lasts: ms(10) }))
 
 describe('a client', () => {
   it('creates a file whose absence it has cached (§2.7)', () => {
-    expect(play({ ann: { 1000: open, 1100: create } }).ann).toEqual([`there is no ${path}`, 2])
+    expect(runScripts({ ann: { 1000: open, 1100: create } }).ann).toEqual([`there is no ${path}`, 2])
   })
 
-  it('neither writes nor locks by a handle for reading (§2.4)', () => {
-    const why = `${path} is open for reading only`
-    const { ann } = play(
+  it('cannot write or lock through a read-only handle (§2.4)', () => {
+    const reason = `${path} is open for reading only`
+    const { ann } = runScripts(
       { ann: { 1000: { ...create, mode: 'read' }, 1100: write, 1200: acquire, 5000: write } },
       failOver,
     )
-    expect(ann!.filter((heard) => heard === why)).toHaveLength(3)
+    expect(ann!.filter((heard) => heard === reason)).toHaveLength(3)
   })
 
-  it('reads a change once it has heard of it (§2.5)', () => {
-    const { ann } = play({ ann: { 1000: create, 1100: read, 1310: read }, bob: { 1200: open, 1300: write } })
+  it('reads the new contents after a modified event (§2.5)', () => {
+    const { ann } = runScripts({
+      ann: { 1000: create, 1100: read, 1310: read },
+      bob: { 1200: open, 1300: write },
+    })
     expect(ann).toMatchObject([2, { contents: '' }, 'modified', { contents: 'new' }])
   })
 
-  it('can only close a file once the sequencer that it has set is valid no more (§2.6)', () => {
+  it('can only close a file once its sequencer is no longer valid (§2.6)', () => {
     const sequencer = { path, mode: 'exclusive', lockGeneration: 1 } as const
-    const { bob } = play({
+    const { bob } = runScripts({
       ann: { 1000: create, 1100: acquire, 1600: release },
       bob: {
         1200: open,
@@ -98,12 +101,12 @@ describe('a client', () => {
         1900: { type: 'close', path },
       },
     })
-    const why = 'the lock is held no more'
-    expect(bob).toMatchObject([2, null, 2, { contents: 'new' }, why, why, null])
+    const reason = 'the lock is held no more'
+    expect(bob).toMatchObject([2, null, 2, { contents: 'new' }, reason, reason, null])
   })
 
-  it('gets a lock in its turn', () => {
-    const { eve, bob } = play({
+  it('gets a lock in request order', () => {
+    const { eve, bob } = runScripts({
       ann: { 1000: create, 1100: acquire, 1200: release },
       bob: { 1010: open, 1120: acquire },
       eve: { 1010: open, 1110: acquire, 1220: release, 1230: acquire },
@@ -113,7 +116,7 @@ describe('a client', () => {
 
   it('is refused more than 256 kB, and a lock-delay of more than a minute (§2.4, §4.5)', () => {
     const full = 'x'.repeat(256 * 1_024)
-    const { ann } = play({
+    const { ann } = runScripts({
       ann: {
         1000: create,
         1100: { ...write, contents: full },
@@ -126,14 +129,14 @@ describe('a client', () => {
 })
 
 describe('after a change of master (§2.9)', () => {
-  it('clients hear that events may be lost, and of later changes', () => {
-    const { ann } = play({ ann: { 1000: create }, bob: { 1100: open, 5000: write } }, failOver)
+  it('clients get a failover event, and events for later changes', () => {
+    const { ann } = runScripts({ ann: { 1000: create }, bob: { 1100: open, 5000: write } }, failOver)
     expect(ann).toEqual([2, 'failOver', 'modified'])
   })
 
-  it('the lock of who has died is free after its lease and its lock-delay', () => {
+  it("a crashed client's lock is free after its lease and its lock-delay", () => {
     const attempt = { type: 'tryAcquire', path } as const
-    const { bob } = play(
+    const { bob } = runScripts(
       {
         ann: { 1000: create, 1100: { ...acquire, lockDelay: seconds(3) } },
         bob: { 5500: open, 6000: attempt, 9000: attempt },
@@ -146,14 +149,16 @@ describe('after a change of master (§2.9)', () => {
 
   it('a handle does not pass to another file of the same name', () => {
     const bob = { 1100: open, 1200: { type: 'delete', path }, 1300: create } as const
-    expect(play({ ann: { 1000: create, 5000: read }, bob }, failOver).ann!.at(-1)).toBe(`${path} is gone`)
+    expect(runScripts({ ann: { 1000: create, 5000: read }, bob }, failOver).ann!.at(-1)).toBe(
+      `${path} is gone`,
+    )
   })
 
   it.each([
     ['stays while its owner lives', 'bob', 2],
-    ['goes if its owner has died', 'ann', `there is no ${path}`],
+    ['is deleted if its owner has crashed', 'ann', `there is no ${path}`],
   ])('an ephemeral file %s', (_, dead, found) => {
-    const { eve } = play(
+    const { eve } = runScripts(
       { ann: { 1000: ephemeral }, bob: {}, eve: { 9000: open } },
       failOver,
       at(seconds(2), crash(dead)),

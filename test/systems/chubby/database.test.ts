@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import {
   type Change,
-  childrenOf,
   chubbyDatabase,
   type Database,
+  listChildren,
 } from '../../../src/systems/chubby/database.ts'
 import type { FileRequest } from '../../../src/systems/chubby/messages.ts'
 
@@ -26,7 +26,7 @@ const path = '/ls/local/file'
 const lockDelay = 5
 
 describe('a file', () => {
-  it('is made in a directory that is there, and goes when it has no children', () => {
+  it('is created in an existing directory, and can be deleted only without children', () => {
     const { ask, ann } = cell()
     const child = `${path}/child`
     expect(ask(ann, { type: 'open', path: '/ls/local/a/b', create: {} })).toEqual({
@@ -41,14 +41,14 @@ describe('a file', () => {
   it('is listed in its own directory, until it is deleted or discarded', () => {
     const { database, apply, ask, ann } = cell()
     for (const name of ['/a', '/b', '2']) ask(ann, { type: 'open', path: path + name, create: {} })
-    expect(childrenOf(database, '/ls/local')).toEqual(['file', 'file2'])
-    expect(childrenOf(database, path)).toEqual(['a', 'b'])
+    expect(listChildren(database, '/ls/local')).toEqual(['file', 'file2'])
+    expect(listChildren(database, path)).toEqual(['a', 'b'])
     apply({ f: 'discard', path: `${path}/a`, instance: 3 })
     ask(ann, { type: 'delete', path: `${path}/b` })
-    expect(childrenOf(database, path)).toEqual([])
+    expect(listChildren(database, path)).toEqual([])
   })
 
-  it('is written only in the generation that was asked for (§2.6)', () => {
+  it('is written only if it has the requested generation (§2.6)', () => {
     const { ask, ann } = cell()
     const write = (ifGeneration: number) =>
       ask(ann, { type: 'setContents', path, contents: 'new', ifGeneration })
@@ -56,7 +56,7 @@ describe('a file', () => {
     expect(write(1)).toEqual({ refused: `${path} is of generation 2` })
   })
 
-  it('is written once by a request that is repeated, and never by one that was answered long ago', () => {
+  it('is written once by a retried request, and never by an outdated one', () => {
     const { apply, ask, ann, database } = cell()
     const request = { type: 'setContents', path, contents: 'new' } as const
     expect(ask(ann, request, 7)).toEqual({ value: 2 })
@@ -67,7 +67,7 @@ describe('a file', () => {
     expect(database.files[path]!.contents).toBe('newer')
   })
 
-  it('is opened by those whom its lists name (§2.3)', () => {
+  it('can be opened only by the clients on its ACLs (§2.3)', () => {
     const { ask, ann, bob } = cell()
     ask(ann, { type: 'open', path: '/ls/local/acl', create: {} })
     ask(ann, { type: 'open', path: '/ls/local/acl/writers', create: { contents: 'ann\ncarl' } })
@@ -79,7 +79,7 @@ describe('a file', () => {
 })
 
 describe('a lock', () => {
-  it('has one writer or many readers, and a number for each time that it was taken (§2.4)', () => {
+  it('has one writer or many readers, and a new generation each time it is acquired (§2.4)', () => {
     const { ask, ann, bob } = cell()
     const shared = { type: 'tryAcquire', path, mode: 'shared' } as const
     const exclusive = { type: 'tryAcquire', path } as const
@@ -91,7 +91,7 @@ describe('a lock', () => {
     expect(ask(bob, exclusive)).toEqual({ value: { path, mode: 'exclusive', lockGeneration: 2 } })
   })
 
-  it('stays closed for a while when its holder vanishes, and its sequencer is void', () => {
+  it('stays unavailable for its lock-delay when the holder expires, and the sequencer becomes invalid', () => {
     const { apply, ask, ann, bob } = cell()
     const { value: sequencer } = ask(ann, { type: 'acquire', path, lockDelay }) as { value: never }
     const write = () => ask(bob, { type: 'setContents', path, contents: 'x', sequencer })

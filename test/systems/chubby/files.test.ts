@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest'
 import { type Change, chubbyDatabase } from '../../../src/systems/chubby/database.ts'
-import { made } from '../../../src/systems/chubby/files.ts'
-import { newMaster } from '../../../src/systems/chubby/mastership.ts'
-import { cellSettings } from '../../../src/systems/chubby/options.ts'
+import { handleCommitted } from '../../../src/systems/chubby/files.ts'
+import { createMaster } from '../../../src/systems/chubby/mastership.ts'
+import { resolveCellSettings } from '../../../src/systems/chubby/options.ts'
 import type { Ctx } from '../../../src/systems/chubby/state.ts'
 import { RecordingContext } from '../../../src/verify/states/recording-context.ts'
 
-it('an ephemeral file goes whose session has ended while the log created it (§2.3)', () => {
+it('an ephemeral file is deleted if its session ended while it was being created (§2.3)', () => {
   const database = chubbyDatabase.initial()
   chubbyDatabase.apply(database, { f: 'openSession', client: 'ann' })
   const request = { type: 'open', path: '/ls/local/file', create: { ephemeral: true } } as const
   const change = { f: 'call', session: 'session1', number: 1, waiting: 1, instance: 0, request } as const
-  const nodes = { c1: { kind: 'chubby', options: cellSettings({}) }, ann: { kind: 'client' } }
+  const nodes = { c1: { kind: 'chubby', options: resolveCellSettings({}) }, ann: { kind: 'client' } }
   const ctx = new RecordingContext('c1', nodes, []) as unknown as Ctx
   const proposed: Change[] = []
-  const cell = { master: newMaster(1), database, ctx, propose: (next: Change) => proposed.push(next) }
-  made(cell, chubbyDatabase.apply(database, change), {
+  const cell = { master: createMaster(1), database, ctx, propose: (next: Change) => proposed.push(next) }
+  handleCommitted(cell, chubbyDatabase.apply(database, change), {
     type: 'call',
     call: { caller: { node: 'ann', call: 0 }, change },
   })

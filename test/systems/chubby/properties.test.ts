@@ -8,7 +8,7 @@ it.each<[string, Scenario]>([
   ['one master at a time', answersLate],
   ['a lease is never shortened', shortens],
 ])('"%s" finds a planted bug by its cause', (name, world) => {
-  const judged = { ...world, holds: chubbySafety, violates: [] }
-  const shows = (seed: number) => simulate(judged, { seed }).violations[0]?.property === name
+  const checked = { ...world, holds: chubbySafety, violates: [] }
+  const shows = (seed: number) => simulate(checked, { seed }).violations[0]?.property === name
   expect([1, 2, 3, 4, 5, 6, 7, 8].some(shows)).toBe(true)
 })

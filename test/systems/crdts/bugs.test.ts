@@ -1,5 +1,5 @@
 import { crdtBugs } from '../../../src/entries/crdts.ts'
 import { rules } from '../../../src/systems/crdts/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('crdts', crdtBugs, rules)
+await itFindsPlantedBugs('crdts', crdtBugs, rules)

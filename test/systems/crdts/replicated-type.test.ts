@@ -29,7 +29,7 @@ const types: readonly (readonly [ReplicatedType<unknown, unknown, unknown>, fc.A
 describe.each(types.map(([type, update]) => [type.name, type, update] as const))(
   '%s',
   (_name, type, update) => {
-    /** Three states of replicas that have made updates and heard of each other. */
+    /** The states of three replicas after random updates and merges. */
     const states = fc.array(fc.tuple(fc.nat(2), fc.nat(2), update), { maxLength: 12 }).map((steps) => {
       const all = [type.initial, type.initial, type.initial]
       for (const [place, from, made] of steps) {
@@ -40,7 +40,7 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
     })
     const valueIn = (...merged: unknown[]) => type.value(merged.reduce((a, b) => type.merge(a, b)))
 
-    it('has the value that its updates mean, told all at once or as they come', () => {
+    it('matches its specification, evaluated in one batch or incrementally', () => {
       fc.assert(
         fc.property(
           fc.array(fc.tuple(fc.nat(2), fc.nat(2), fc.nat(5), update), { size: 'medium' }),
@@ -71,7 +71,7 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
       )
     })
 
-    it('is merged in any order, any grouping, any number of times', () => {
+    it('merging is commutative, associative and idempotent', () => {
       fc.assert(
         fc.property(states, ([a, b, c]) => {
           expect(valueIn(a, b)).toEqual(valueIn(b, a))
@@ -93,7 +93,7 @@ it('a counter has an entry for each replica: +3 +4 at n1, +2 +7 +1 at n2 are 7 a
   expect(value(both)).toBe(17)
 })
 
-it('of two writes of one time the one by the first name wins, whichever side merges', () => {
+it('of two writes with equal timestamps, the lower replica id wins in either merge order', () => {
   const { initial, delta, merge, value } = lwwRegister()
   const a = delta(initial, { f: 'write', value: 'a' }, by('n1', 5))
   const b = delta(initial, { f: 'write', value: 'b' }, by('n2', 5))

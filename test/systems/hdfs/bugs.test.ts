@@ -1,5 +1,5 @@
 import { hdfsBugs } from '../../../src/entries/hdfs.ts'
 import { rules } from '../../../src/systems/hdfs/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('hdfs', hdfsBugs, rules)
+await itFindsPlantedBugs('hdfs', hdfsBugs, rules)

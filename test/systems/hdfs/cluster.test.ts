@@ -79,7 +79,7 @@ function run(
 type Nodes = Record<string, NodeSpec>
 
 it.each([false, true])(
-  'each change of the namespace takes effect once, whatever befalls the NameNodes (standby: %s)',
+  'each namespace change takes effect once despite NameNode faults (standby: %s)',
   (standby) => {
     const steps: [HdfsStep, unknown][] = [
       [{ type: 'put', path: '/a/__proto__', records: [] }, 'done'],
@@ -168,7 +168,7 @@ it('a pipeline of three takes little longer than one copy, and the writer reads 
   })
 })
 
-it('a node that stands still at the end of a pipeline is the only one to be blamed', () => {
+it('only the paused node at the end of a pipeline is reported as failed', () => {
   const { stats, answers } = run({ heartbeat: ms(500) }, [{ type: 'put', path, records: [1] }], {
     faults: [at(1, pause('d4'))],
   })
@@ -190,7 +190,7 @@ it('safe mode ends 30 s after the blocks are reported', () => {
   expect(removal!.returnedAt).toBeLessThan(seconds(46))
 })
 
-it('a wiped disk has lost the files of the start, and only an order ends the safe mode that waits for them', () => {
+it('a wiped disk loses the initial files, and only a command ends the safe mode that waits for them', () => {
   const faults = [at(1, wipe('d2', { lasts: 1 })), at(1, crash('nn1', { lasts: 1 }))]
   const script: HdfsStep[] = [
     { type: 'read', path },
@@ -202,7 +202,7 @@ it('a wiped disk has lost the files of the start, and only an order ends the saf
   expect(after([{ type: 'leaveSafeMode' }, ...script])).toEqual(['done', 'blockMissing', 'done'])
 })
 
-it('blocks that are down to one replica are copied first, by four streams of a node at most', () => {
+it('blocks with one replica left are copied first, with at most four streams per node', () => {
   const inOrder = always('by urgency', nameNode, ([nn1]) => {
     const copied = nn1!.audit.flatMap((entry) =>
       entry.type === 'copied' ? [nn1!.namespace.blocks[entry.id]!.file] : [],
@@ -222,7 +222,7 @@ it('blocks that are down to one replica are copied first, by four streams of a n
   })
 })
 
-it('the scanner finds rot that no reader has met', () => {
+it('the scanner finds bit rot that no reader has hit', () => {
   const { stats } = run({ files: { [path]: blocks(2, 4) }, scanEvery: seconds(5) }, [], {
     faults: [at(seconds(4), diskFault('d2', 'bit-rot', { lasts: seconds(2) }))],
   })
@@ -239,14 +239,14 @@ it.each<[object, string]>([
   [{ files: { '/a': ['line'] } }, "hdfsCluster({ files./a }) to be an object, got ['line']."],
   [{ files: { '/a': blocks(1), '/a/b': blocks(1) } }, 'above or below another'],
   [{ bug: 'none' }, 'skips-safe-mode'],
-])('%j is refused', (options, sentence) => {
-  expect(() => hdfsCluster({ racks, ...options })).toThrow(sentence)
+])('%j is refused', (options, message) => {
+  expect(() => hdfsCluster({ racks, ...options })).toThrow(message)
 })
 
 it.each<[HdfsStep, string]>([
   [{ type: 'delete', path: '/a/' }, "path of the request 'delete'"],
   [{ type: 'rename', path: '/a', to: '/a/b' }, "outside '/a'"],
   [{ type: 'read', path, block: -1 }, '0 or more'],
-])('the request %j is refused', (step, sentence) => {
-  expect(() => run({}, [step])).toThrow(sentence)
+])('the request %j is refused', (step, message) => {
+  expect(() => run({}, [step])).toThrow(message)
 })

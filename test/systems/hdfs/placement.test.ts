@@ -3,13 +3,17 @@ import { type DataNode, hdfsCluster, hdfsLiveness, hdfsUser } from '../../../src
 import { at, ms, type Scenario, Simulation, scenario, seconds, wipe } from '../../../src/index.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { resolveHdfsOptions } from '../../../src/systems/hdfs/options.ts'
-import { chooseTargets, maxReplicasPerRack, type Wanted } from '../../../src/systems/hdfs/placement.ts'
+import {
+  chooseTargets,
+  maxReplicasPerRack,
+  type PlacementRequest,
+} from '../../../src/systems/hdfs/placement.ts'
 
 const topology = resolveHdfsOptions({
   racks: { a: ['a1', 'a2', 'a3'], b: ['b1', 'b2', 'b3'], c: ['c1', 'c2', 'c3'] },
 })
 
-function placements(wanted: Partial<Wanted>, draws = 50): string[][] {
+function placements(wanted: Partial<PlacementRequest>, draws = 50): string[][] {
   const random = new Random('placement')
   return Array.from({ length: draws }, () =>
     chooseTargets({ count: 3, existing: [], isEligible: () => true, ...wanted }, topology, random),
@@ -25,7 +29,7 @@ it('a block that lies on one rack gets its next replica on another', () => {
   for (const [node] of placements({ count: 1, existing: ['a1', 'a2'] })) expect(node).toMatch(/^[bc]/)
 })
 
-it('where one rack is left, its nodes do', () => {
+it('if only one rack is left, its nodes are used', () => {
   for (const nodes of placements({ count: 4, isEligible: (node) => node < 'b' }))
     expect(nodes.sort()).toEqual(['a1', 'a2', 'a3'])
 })
@@ -84,6 +88,6 @@ it('blocks of a copyset that has lost a node regain their replicas outside it', 
   expect(fatalSets([at(seconds(8), wipe('d1'))]).size).toBeGreaterThan(6)
 })
 
-it.each([[['d1', 'd6']], [['d1', 'd0']], [['d1', 'd2', 'd2']]])('%j is no copyset', (nodes) => {
+it.each([[['d1', 'd6']], [['d1', 'd0']], [['d1', 'd2', 'd2']]])('%j is not a valid copyset', (nodes) => {
   expect(() => hdfsCluster({ racks, copysets: [nodes] })).toThrow(`got ${JSON.stringify(nodes)}`)
 })

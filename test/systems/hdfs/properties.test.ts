@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest'
 import { hdfsReads } from '../../../src/entries/hdfs.ts'
 
-/** The properties that steps such as `a write 12` violate, one after the other on one file; each digit is a record. */
+/**
+ * Runs steps such as `a write 12` (client, operation, one digit per record) on one file, and
+ * returns the violated properties.
+ */
 function violated(steps: string): string[] {
   const history = steps.split(', ').map((step, index) => {
     const [user, type, digits = ''] = step.split(' ')

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { wantsReplacement } from '../../../src/systems/hdfs/client/writing.ts'
-import { synchronized } from '../../../src/systems/hdfs/data-node/block-recovery.ts'
+import { chooseRecoveredVersion } from '../../../src/systems/hdfs/data-node/block-recovery.ts'
 import type { ReplicaState } from '../../../src/systems/hdfs/messages.ts'
 import { bestSegment } from '../../../src/systems/hdfs/name-node/failover.ts'
-import { priorityOf } from '../../../src/systems/hdfs/name-node/redundancy.ts'
+import { redundancyPriority } from '../../../src/systems/hdfs/name-node/redundancy.ts'
 import { rules } from '../../../src/systems/hdfs/rules.ts'
 
 it.each([
@@ -19,7 +19,7 @@ it.each([
       { id: 'blk_1', generationStamp: 1, length: +records, bytes: 0, state, isCorrupt: false },
     ]
   })
-  expect(synchronized(Object.fromEntries(replicas), rules)).toMatchObject({
+  expect(chooseRecoveredVersion(Object.fromEntries(replicas), rules)).toMatchObject({
     version: { length },
     participants,
   })
@@ -34,7 +34,12 @@ it('of three nodes in a pipeline the first to fail is replaced only after an hfl
 })
 
 it('a last replica is the most urgent, a lacking rack the least (LowRedundancyBlocks)', () => {
-  expect([priorityOf(1, 3), priorityOf(2, 7), priorityOf(2, 6), priorityOf(3, 3)]).toEqual([0, 1, 2, 3])
+  expect([
+    redundancyPriority(1, 3),
+    redundancyPriority(2, 7),
+    redundancyPriority(2, 6),
+    redundancyPriority(3, 3),
+  ]).toEqual([0, 1, 2, 3])
 })
 
 it('a finalized segment beats a later one, and that a longer one (SegmentRecoveryComparator)', () => {

@@ -43,7 +43,7 @@ function run(
   return simulate(scenario({ title: 'Clients', nodes, until: seconds(2), ...rest }), { seed: 1 })
 }
 
-/** How many records each consumer has got in the end. */
+/** The number of records that each consumer has read at the end. */
 function consumed(clients: Scenario['nodes']): number[] {
   let counts: number[] = []
   const counting = always('counted', kafkaConsumer, (states) => {
@@ -60,7 +60,7 @@ const producer = kafkaProducer({
 })
 
 it.each(['eager', 'cooperative', 'kip-848'] as const)(
-  'a member (%s) goes on where the one that left has committed',
+  'a member (%s) resumes from the offsets committed by the member that left',
   (protocol) => {
     const member = { topics, group: 'billing', protocol }
     expect(
@@ -73,13 +73,13 @@ it.each(['eager', 'cooperative', 'kip-848'] as const)(
   },
 )
 
-it('who begins at the latest offset gets only what comes then', () => {
+it('a consumer that starts at the latest offset gets only later records', () => {
   expect(
     consumed({ producer, reader: kafkaConsumer({ topics, offsetReset: 'latest', startAt: seconds(1) }) }),
   ).toEqual([1])
 })
 
-it('a transaction that stays open is aborted, which only read_committed heeds', () => {
+it('a transaction that stays open is aborted, and only read_committed skips its records', () => {
   const till = kafkaTransactionalProducer({
     topic,
     transactionalId: 'till',
@@ -96,7 +96,7 @@ it('a transaction that stays open is aborted, which only read_committed heeds', 
   ).toEqual([5, 3])
 })
 
-it('a node of your own sends by a producer, and gets records from a consumer', () => {
+it('an application node sends through a producer and receives from a consumer', () => {
   const heard: unknown[] = []
   const shop = defineNode<object, KafkaApplicationMessage>('shop', {
     initial: () => ({}),
@@ -128,7 +128,7 @@ it('processors of two groups make each result twice, which exactlyOnce finds', (
   expect(violations[0]?.message).toMatch(/came to 200, which was read at \d of invoices-0 and \d/)
 })
 
-it('what nobody has read is missed at the end of a run, and not in one that is cut short', () => {
+it('unread records are a violation at the end of a run, but not in one that is cut short', () => {
   const violates = [exactlyOnce(pipeline), intactLogs({ drained: true })]
   const unread = scenario({
     title: 'Nobody reads',
@@ -141,7 +141,7 @@ it('what nobody has read is missed at the end of a run, and not in one that is c
   ])
 })
 
-it('without a broker, no property of progress holds', () => {
+it('without a broker, no liveness property holds', () => {
   const violates = [everySendReturns, everyTransactionEnds, partitionsRecover, groupsConverge]
   const clients = {
     producer,
@@ -175,8 +175,8 @@ it.each<[string, () => unknown]>([
   ["idempotence to have acks: 'all'", () => kafkaProducer({ topic, acks: 1, idempotence: true })],
   ['to have a group', () => kafkaConsumer({ topics, protocol: 'eager' })],
   ['either replicas or a leader', () => kafkaAdmin({ commands: [{ at: 0, partition: 'orders-0' }] })],
-])('a wrong option is told: %s', (sentence, make) => {
-  expect(make).toThrow(sentence)
+])('an invalid option is reported: %s', (message, make) => {
+  expect(make).toThrow(message)
 })
 
 it.each<[string, Scenario['nodes']]>([
@@ -193,6 +193,6 @@ it.each<[string, Scenario['nodes']]>([
       b: kafkaConsumer({ topics, group: 'g', protocol: 'kip-848' }),
     },
   ],
-])('a client that does not fit its cluster is told: %s', (sentence, clients) => {
-  expect(run(clients).violations[0]?.message).toContain(sentence)
+])('a client that does not fit its cluster is reported: %s', (message, clients) => {
+  expect(run(clients).violations[0]?.message).toContain(message)
 })

@@ -29,7 +29,11 @@ import {
 import { expect, it } from 'vitest'
 import lateRegistration from '../../../scenarios/kafka/bugs/trusts-a-late-registration.ts'
 import { successorBackoff } from '../../../src/systems/kafka/controller/election.ts'
-import { changed, reassignmentTo, type Wish } from '../../../src/systems/kafka/controller/partition-change.ts'
+import {
+  applyPartitionChange,
+  type PartitionChange,
+  startReassignment,
+} from '../../../src/systems/kafka/controller/partition-change.ts'
 import { rules } from '../../../src/systems/kafka/rules.ts'
 import { findViolation, itDetects } from '../../protocols/invariants.ts'
 import { correctTwin } from '../../scenarios/correct-twin.ts'
@@ -49,11 +53,11 @@ const whole: PartitionState = {
 
 function change(
   before: Partial<PartitionState>,
-  wish: Wish,
+  wish: PartitionChange,
   unfenced = '1234',
   uncleanLeaderElection = false,
 ) {
-  return changed({ ...whole, ...before }, wish, {
+  return applyPartitionChange({ ...whole, ...before }, wish, {
     isUnfenced: (broker) => unfenced.includes(broker),
     hasEligibleLeaders: true,
     uncleanLeaderElection,
@@ -61,7 +65,7 @@ function change(
   })
 }
 
-it('who leaves an ISR below its minimum is eligible until it is large enough again (PartitionChangeBuilderTest)', () => {
+it('a replica that leaves an ISR below its minimum stays eligible until the ISR recovers (PartitionChangeBuilderTest)', () => {
   const shrunk = change({}, { isr: ['1', '2'] })
   expect(shrunk).toMatchObject({ elr: ['3', '4'], leaderEpoch: 1, partitionEpoch: 3 })
   expect(change(shrunk, { isr: ['1', '2', '3'] }).elr).toEqual([])
@@ -84,7 +88,7 @@ it('the ISR is elected first, then the ELR, then the last known leader, and othe
 
 it('a reassignment grows the replicas, and ends in a new leader epoch when the new one is in sync', () => {
   const before = { ...whole, replicas: ['1', '2', '3'], isr: ['1', '2'], minIsr: 2 }
-  const grown = change(before, reassignmentTo(['1', '2', '4'], before))
+  const grown = change(before, startReassignment(['1', '2', '4'], before))
   expect(grown).toMatchObject({ replicas: all, leaderEpoch: 1 })
   expect(change(grown, { isr: ['1', '2', '4'] })).toMatchObject({
     replicas: ['1', '2', '4'],
@@ -95,10 +99,10 @@ it('a reassignment grows the replicas, and ends in a new leader epoch when the n
 })
 
 it('three successors wait 0, 250 and 500 ms', () => {
-  expect([0, 1, 2].map((place) => successorBackoff(place, 3, 1_000))).toEqual([0, 250, 500])
+  expect([0, 1, 2].map((rank) => successorBackoff(rank, 3, 1_000))).toEqual([0, 250, 500])
 })
 
-it('a controller that hears no fetches resigns, and another is elected', () => {
+it('a controller that receives no fetches resigns, and another is elected', () => {
   const controllers = ['c1', 'c2', 'c3'] as const
   const world = scenario({
     title: 'No controller hears another',

@@ -4,13 +4,13 @@ import {
   rangeAssignment,
   stickyAssignment,
 } from '../../../src/systems/kafka/assignors.ts'
-import { reconciled } from '../../../src/systems/kafka/coordinators/consumer-groups.ts'
+import { reconcileMember } from '../../../src/systems/kafka/coordinators/consumer-groups.ts'
 import { groupPartition } from '../../../src/systems/kafka/partitions.ts'
 import { rules } from '../../../src/systems/kafka/rules.ts'
 
 const owning = (...owned: string[]) => ({ topics: ['t', 'u'], owned, generation: 1 })
 
-it("a group is coordinated where Java's hash code of its name says", () => {
+it("a group's coordinator partition follows the Java hash code of its name", () => {
   expect(['test', 'my-group'].map(groupPartition)).toEqual(['__consumer_offsets-48', '__consumer_offsets-12'])
 })
 
@@ -30,7 +30,7 @@ it('the first assignment of KIP-848 is uniform over two topics (OptimizedUniform
   })
 })
 
-it('ranges are even within each topic, sticky shares over all, and nobody gets what it does not want', () => {
+it('range assignment balances each topic, sticky assignment all topics, and both respect subscriptions', () => {
   const members = { a: owning(), b: owning(), c: { topics: ['v'], owned: [] } }
   const counts = { t: 3, u: 1, v: 1, w: 1 }
   expect(rangeAssignment(members, counts)).toEqual({ a: ['t-0', 't-1', 'u-0'], b: ['t-2'], c: ['v-0'] })
@@ -42,12 +42,12 @@ it('a member of KIP-848 stays in its epoch until it has revoked (CurrentAssignme
   const assigned = [...kept, 't1-1', 't2-4']
   const member = { topics: [], epoch: 10, assigned, revoking: [] }
   const more = [...assigned, 't1-4', 't2-7']
-  expect(reconciled(member, assigned, 11, more, () => [])).toMatchObject({ epoch: 11, assigned: more })
+  expect(reconcileMember(member, assigned, 11, more, () => [])).toMatchObject({ epoch: 11, assigned: more })
   const target = [...kept, 't1-4', 't2-7']
-  const revoking = reconciled(member, assigned, 11, target, () => [])
+  const revoking = reconcileMember(member, assigned, 11, target, () => [])
   expect(revoking).toMatchObject({ epoch: 10, assigned: kept, revoking: ['t1-1', 't2-4'] })
-  expect(reconciled(revoking, assigned, 11, target, () => [])).toBe(revoking)
-  expect(reconciled(revoking, kept, 11, target, () => ['t2-7'])).toMatchObject({
+  expect(reconcileMember(revoking, assigned, 11, target, () => [])).toBe(revoking)
+  expect(reconcileMember(revoking, kept, 11, target, () => ['t2-7'])).toMatchObject({
     epoch: 11,
     assigned: [...kept, 't1-4'],
     revoking: [],

@@ -1,18 +1,24 @@
 import { expect, it } from 'vitest'
 import { compact, deleteBefore } from '../../../src/systems/kafka/log/cleaner.ts'
-import { type Entry, endOfEpoch, entriesOf, read, type Stamp } from '../../../src/systems/kafka/log/log.ts'
+import {
+  createEntries,
+  type Entry,
+  endOfEpoch,
+  type ProducerStamp,
+  read,
+} from '../../../src/systems/kafka/log/log.ts'
 import {
   appendAll,
+  createPartitionLog,
   flush,
   type PartitionLog,
-  partitionLog,
   recover,
   setHighWatermark,
   truncateTo,
 } from '../../../src/systems/kafka/log/partition-log.ts'
 import { admission, lastStableOffset, sequenceAfter } from '../../../src/systems/kafka/log/producers.ts'
 
-const stamp = (sequence: number, rest: Partial<Stamp> = {}): Stamp => ({
+const stamp = (sequence: number, rest: Partial<ProducerStamp> = {}): ProducerStamp => ({
   producerId: 'p',
   producerEpoch: 1,
   sequence,
@@ -24,13 +30,13 @@ const stamp = (sequence: number, rest: Partial<Stamp> = {}): Stamp => ({
 function write(
   log: PartitionLog,
   values: Record<string, unknown>,
-  by: Stamp | null = null,
+  by: ProducerStamp | null = null,
   kind: Entry['kind'] = 'data',
   epoch = 0,
 ): void {
   appendAll(
     log,
-    entriesOf(
+    createEntries(
       log,
       epoch,
       Object.entries(values).map(([key, value]) => ({ key, value, timestamp: log.endOffset })),
@@ -42,7 +48,7 @@ function write(
 }
 
 function sixBatches(): PartitionLog {
-  const log = partitionLog()
+  const log = createPartitionLog()
   for (let sequence = 0; sequence < 6; sequence++) write(log, { a: sequence }, stamp(sequence))
   setHighWatermark(log, 6)
   return log
@@ -62,13 +68,13 @@ it.each([
 })
 
 it('a fetch never ends within a batch', () => {
-  const log = partitionLog()
+  const log = createPartitionLog()
   write(log, { a: 1, b: 1, c: 1 })
   write(log, { d: 1 })
   expect(read(log, 0, 4, 2).map(({ key }) => key)).toEqual(['a', 'b', 'c'])
 })
 
-it('a partition knows the last five batches of a producer, and takes only the next', () => {
+it("a partition deduplicates a producer's last five batches and accepts only the next sequence", () => {
   const { producers } = sixBatches()
   expect([0, 1, 5, 6, 7].map((sequence) => admission(producers, stamp(sequence)))).toEqual([
     'outOfOrderSequence',
@@ -100,7 +106,7 @@ it('a batch that retention has deleted is still known after a truncation', () =>
 })
 
 it('the last stable offset stays at a transaction until its marker is committed', () => {
-  const log = partitionLog()
+  const log = createPartitionLog()
   write(log, { a: 1 })
   write(log, { a: 2 }, stamp(0, { isTransactional: true }))
   write(log, { b: 1 })
@@ -123,7 +129,7 @@ it('a tombstone stays until its horizon, and a copy of the compacted log has all
   expect(held(log)).toEqual(['6 b=1', '7 a=null'])
   compact(log, 10, 20)
   expect(held(log)).toEqual(['6 b=1'])
-  const copy = partitionLog()
+  const copy = createPartitionLog()
   appendAll(copy, read(log, 0, 8), false)
   expect([copy.endOffset, copy.epochs, copy.producers]).toEqual([8, log.epochs, log.producers])
 })

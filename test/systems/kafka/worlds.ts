@@ -31,17 +31,23 @@ import {
   readersEndWithLatestValues,
 } from 'lightcone/kafka'
 
-const patience = { requestTimeout: ms(700), retryBackoff: ms(30) }
+const timeouts = { requestTimeout: ms(700), retryBackoff: ms(30) }
 const orders = { partitions: 2, minInsyncReplicas: 2 }
-const producer = { topic: 'orders', records: 30, thinkTime: [0, ms(400)], ...patience } as const
-const consumer = { topics: ['orders'], ...patience }
+const producer = { topic: 'orders', records: 30, thinkTime: [0, ms(400)], ...timeouts } as const
+const consumer = { topics: ['orders'], ...timeouts }
 const drained = intactLogs({ drained: true })
 
-/** A client that fault generators strike too. */
-const mortal = (spec: NodeSpec): NodeSpec => ({ ...spec, definition: { ...spec.definition, client: false } })
+/** Makes fault generators target a client too. */
+const withFaults = (spec: NodeSpec): NodeSpec => ({
+  ...spec,
+  definition: { ...spec.definition, client: false },
+})
 
-/** Brokers that flush every write may all crash; of others only b2 does, which may lose its disk too. */
-function world(
+/**
+ * If every write is flushed, all brokers may crash. Otherwise only b2 does, and it may also lose
+ * its disk.
+ */
+function createScenario(
   options: Partial<KafkaOptions>,
   clients: Record<string, NodeSpec>,
   holds: Scenario['holds'],
@@ -76,19 +82,19 @@ function world(
   })
 }
 
-function moves(options: Partial<KafkaOptions>): Scenario {
+function reassignmentScenario(options: Partial<KafkaOptions>): Scenario {
   const commands = [
     ['b4', 'b2', 'b3'],
     ['b1', 'b2'],
     ['b3', 'b4', 'b1'],
-  ].map((replicas, place) => ({ at: ms(1_500 * (place + 1)), partition: 'orders-0', replicas }))
+  ].map((replicas, index) => ({ at: ms(1_500 * (index + 1)), partition: 'orders-0', replicas }))
   const clients = {
-    steady: mortal(kafkaProducer(producer)),
+    steady: withFaults(kafkaProducer(producer)),
     hasty: kafkaProducer({ ...producer, batchSize: 2, linger: ms(50) }),
-    consumer: mortal(kafkaConsumer({ ...consumer, fetchFrom: 'b3' })),
+    consumer: withFaults(kafkaConsumer({ ...consumer, fetchFrom: 'b3' })),
     operator: kafkaAdmin({ commands }),
   }
-  return world({ brokers: 4, controllers: 3, ...options }, clients, [
+  return createScenario({ brokers: 4, controllers: 3, ...options }, clients, [
     drained,
     producerOrder,
     everySendReturns,
@@ -99,10 +105,10 @@ function group(protocol: GroupProtocol): Scenario {
   const member = { ...consumer, group: 'billing', protocol }
   const clients = {
     producer: kafkaProducer({ ...producer, records: 20 }),
-    ...cluster(2, mortal(kafkaConsumer(member)), 'member'),
-    guest: mortal(kafkaConsumer({ ...member, startAt: seconds(2), stopAt: seconds(4) })),
+    ...cluster(2, withFaults(kafkaConsumer(member)), 'member'),
+    guest: withFaults(kafkaConsumer({ ...member, startAt: seconds(2), stopAt: seconds(4) })),
   }
-  return world({ topics: { orders: { ...orders, partitions: 3 } } }, clients, [
+  return createScenario({ topics: { orders: { ...orders, partitions: 3 } } }, clients, [
     drained,
     oneOwnerForEachPartition,
     groupsConverge,
@@ -112,14 +118,14 @@ function group(protocol: GroupProtocol): Scenario {
 function pipeline(protocol: GroupProtocol, flushInterval = 0): Scenario {
   const topics = { from: 'orders', to: 'invoices' }
   const processor = (transactionalId: string) =>
-    kafkaProcessor({ ...topics, group: 'billing', protocol, transactionalId, openFor: ms(100), ...patience })
+    kafkaProcessor({ ...topics, group: 'billing', protocol, transactionalId, openFor: ms(100), ...timeouts })
   const clients = {
     producer: kafkaProducer({ ...producer, records: 20 }),
     left: processor('left'),
     right: processor('right'),
     auditor: kafkaConsumer({ ...consumer, topics: ['invoices'], isolation: 'read_committed' }),
   }
-  return world({ topics: { orders, invoices: orders }, flushInterval }, clients, [
+  return createScenario({ topics: { orders, invoices: orders }, flushInterval }, clients, [
     drained,
     exactlyOnce(topics),
     atomicTransactions,
@@ -128,23 +134,23 @@ function pipeline(protocol: GroupProtocol, flushInterval = 0): Scenario {
   ])
 }
 
-const till = {
+const transactionalOptions = {
   topic: 'orders',
   transactionalId: 'till',
   transactions: 10,
   size: 3,
   abortEvery: 3,
   openFor: ms(100),
-  ...patience,
+  ...timeouts,
 }
-const changes = Array.from({ length: 40 }, (_, place) => ({
-  at: ms(150 * place),
-  key: `k${place % 7}`,
-  value: place % 3 === 0 ? null : place,
+const changes = Array.from({ length: 40 }, (_, index) => ({
+  at: ms(150 * index),
+  key: `k${index % 7}`,
+  value: index % 3 === 0 ? null : index,
 }))
 
-/** Where records may be lost, the cluster and its clients still have to get going again. */
-function reckless(options: Partial<KafkaOptions>): Scenario {
+/** Even where records may be lost, the cluster and its clients must recover. */
+function lossyScenario(options: Partial<KafkaOptions>): Scenario {
   const topics = { orders: { partitions: 2, uncleanLeaderElection: true, retention: seconds(2) } }
   const clients = {
     none: kafkaProducer({ ...producer, acks: 0 }),
@@ -153,36 +159,36 @@ function reckless(options: Partial<KafkaOptions>): Scenario {
     ...cluster(2, kafkaConsumer({ ...consumer, group: 'billing' }), 'member'),
   }
   return {
-    ...world({ topics, flushInterval: seconds(2), ...options }, clients, []),
+    ...createScenario({ topics, flushInterval: seconds(2), ...options }, clients, []),
     faults: [chaos({ atMost: 3, every: ms(500), include: ['clockDrift'] })],
     holds: [partitionsRecover, everySendReturns, groupsConverge],
   }
 }
 
-/** Worlds that are harsher than the scenarios: clients fail too, and several brokers at once. */
-export const worlds: Readonly<Record<string, Scenario>> = {
-  moves: moves({}),
-  'lost-tails': moves({ flushInterval: seconds(2) }),
-  'kip-320': moves({ replication: 'kip-320' }),
-  transactions: world(
+/** Harsher than the published scenarios: clients fail too, and so do several brokers at once. */
+export const chaosScenarios: Readonly<Record<string, Scenario>> = {
+  moves: reassignmentScenario({}),
+  'lost-tails': reassignmentScenario({ flushInterval: seconds(2) }),
+  'kip-320': reassignmentScenario({ replication: 'kip-320' }),
+  transactions: createScenario(
     {},
     {
-      first: mortal(kafkaTransactionalProducer(till)),
-      second: mortal(kafkaTransactionalProducer({ ...till, startAt: seconds(2) })),
-      other: kafkaTransactionalProducer({ ...till, transactionalId: 'other' }),
+      first: withFaults(kafkaTransactionalProducer(transactionalOptions)),
+      second: withFaults(kafkaTransactionalProducer({ ...transactionalOptions, startAt: seconds(2) })),
+      other: kafkaTransactionalProducer({ ...transactionalOptions, transactionalId: 'other' }),
       consumer: kafkaConsumer({ ...consumer, isolation: 'read_committed' }),
     },
     [drained, atomicTransactions, everyTransactionEnds],
   ),
-  compaction: world(
+  compaction: createScenario(
     {
       topics: { orders: { ...orders, cleanupPolicy: 'compact', deleteRetention: seconds(10) } },
       flushInterval: seconds(2),
     },
     {
       producer: kafkaProducer({ ...producer, records: changes }),
-      till: kafkaTransactionalProducer(till),
-      consumer: mortal(kafkaConsumer({ ...consumer, isolation: 'read_committed' })),
+      till: kafkaTransactionalProducer(transactionalOptions),
+      consumer: withFaults(kafkaConsumer({ ...consumer, isolation: 'read_committed' })),
       late: kafkaConsumer({ ...consumer, startAt: seconds(12), isolation: 'read_committed' }),
     },
     [
@@ -192,18 +198,18 @@ export const worlds: Readonly<Record<string, Scenario>> = {
       everySendReturns,
     ],
   ),
-  retention: world(
+  retention: createScenario(
     { topics: { orders: { ...orders, retention: ms(500) } }, flushInterval: seconds(2) },
     {
-      producer: mortal(kafkaProducer(producer)),
-      till: kafkaTransactionalProducer(till),
+      producer: withFaults(kafkaProducer(producer)),
+      till: kafkaTransactionalProducer(transactionalOptions),
       consumer: kafkaConsumer({ ...consumer, isolation: 'read_committed' }),
     },
     [intactLogs({ allow: ['lost-write', 'poll-skip'] }), producerOrder, everySendReturns],
   ),
-  unclean: reckless({}),
-  'high-watermark': reckless({ replication: 'high-watermark' }),
-  'kip-101': reckless({ replication: 'kip-101' }),
+  unclean: lossyScenario({}),
+  'high-watermark': lossyScenario({ replication: 'high-watermark' }),
+  'kip-101': lossyScenario({ replication: 'kip-101' }),
   'eager-group': group('eager'),
   'cooperative-group': group('cooperative'),
   'kip-848-group': group('kip-848'),

@@ -1,5 +1,5 @@
 import { leaseLockBugs } from '../../../src/entries/lease-lock.ts'
 import { rules } from '../../../src/systems/lease-lock/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('lease-lock', leaseLockBugs, rules)
+await itFindsPlantedBugs('lease-lock', leaseLockBugs, rules)

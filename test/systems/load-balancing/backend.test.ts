@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type BackendOptions, backend, traffic } from '../../../src/entries/load-balancing.ts'
 import { constant, evenly, type Micros, ms, scenario, seconds, simulate } from '../../../src/index.ts'
 
-function measured(options: BackendOptions, rate: number, until: Micros) {
+function measure(options: BackendOptions, rate: number, until: Micros) {
   const nodes = {
     users: traffic({ to: ['n1'], arrivals: evenly(rate), deadline: ms(200) }),
     n1: backend({ work: ms(10), ...options }),
@@ -15,16 +15,16 @@ function measured(options: BackendOptions, rate: number, until: Micros) {
 }
 
 test('at twice its capacity a backend that sheds keeps its goodput, and one that queues has none', () => {
-  const goodput = (options: BackendOptions) => measured(options, 200, seconds(2)).goodput!.values.at(-1)
+  const goodput = (options: BackendOptions) => measure(options, 200, seconds(2)).goodput!.values.at(-1)
   expect([goodput({ queue: 5 }), goodput({ dropsExpired: false })]).toEqual([100, 0])
 })
 
-test('dropping what has expired clears the backlog of a cold start', () => {
+test('dropping expired requests clears the backlog of a cold start', () => {
   const success = (dropsExpired: boolean) =>
-    measured({ coldFor: seconds(1), dropsExpired }, 90, seconds(3)).success!.between(seconds(2)).mean
+    measure({ coldFor: seconds(1), dropsExpired }, 90, seconds(3)).success!.between(seconds(2)).mean
   expect([success(true), success(false)]).toEqual([100, 0])
 })
 
-test('calls follow the work, one after the other', () => {
-  expect(measured({ calls: ['n2', 'n3'] }, 10, seconds(1)).latency!.mean).toBe(ms(17))
+test('downstream calls follow the work, in sequence', () => {
+  expect(measure({ calls: ['n2', 'n3'] }, 10, seconds(1)).latency!.mean).toBe(ms(17))
 })

@@ -25,8 +25,8 @@ import {
 type Request = Extract<ServingMessage, { type: 'request' }>
 type Treatment = (server: string, now: Micros, nth: number) => 'answers' | 'fails' | 'is silent'
 
-/** What servers get that treat requests so, while users send a hundred a second. */
-function heard(
+/** The requests that servers with the given behaviour receive while users send 100 per second. */
+function collectRequests(
   options: BalancerOptions,
   treat: Treatment,
   until: Micros,
@@ -62,52 +62,68 @@ function heard(
 }
 
 const servers = [...'abc']
-const those =
+const treatServers =
   (names: string, treatment: ReturnType<Treatment>): Treatment =>
   (server) =>
     names.includes(server) ? treatment : 'answers'
 const order = (requests: { server: string }[]) => requests.map(({ server }) => server).join('')
-const usedAfter = (from: Micros, requests: ReturnType<typeof heard>) =>
+const usedAfter = (from: Micros, requests: ReturnType<typeof collectRequests>) =>
   [...new Set(order(requests.filter(({ now }) => now > from)))].sort().join('')
 
 test('weights 5, 1, 1 give the sequence of nginx', () => {
-  expect(order(heard({ servers, policy: 'weighted', weights: { a: 5 } }, () => 'answers', ms(140)))).toBe(
-    'aabacaaaabacaa',
-  )
+  expect(
+    order(collectRequests({ servers, policy: 'weighted', weights: { a: 5 } }, () => 'answers', ms(140))),
+  ).toBe('aabacaaaabacaa')
 })
 
 test('least load fills servers in proportion to their weights', () => {
-  const requests = heard({ servers, policy: 'least-load', weights: { a: 3 } }, () => 'is silent', ms(100))
+  const requests = collectRequests(
+    { servers, policy: 'least-load', weights: { a: 3 } },
+    () => 'is silent',
+    ms(100),
+  )
   expect([...order(requests)].sort().join('')).toBe('aaaaaabbcc')
 })
 
 test('one key fills its server to ⌈1.25 × 10 / 3⌉ and no further', () => {
-  const requests = heard({ servers, policy: 'bounded-hash' }, () => 'is silent', ms(100), { keys: 1 })
+  const requests = collectRequests({ servers, policy: 'bounded-hash' }, () => 'is silent', ms(100), {
+    keys: 1,
+  })
   expect(requests.filter(({ server }) => server === requests[0]!.server)).toHaveLength(5)
 })
 
 test('a key keeps its server while another one is out', () => {
   const options = { servers, policy: 'bounded-hash', outliers: { failures: 1 } } as const
-  const homes = new Map(heard(options, () => 'answers', seconds(2)).map(({ key, server }) => [key, server]))
-  const moved = heard(options, those('a', 'fails'), seconds(2)).filter(
+  const homes = new Map(
+    collectRequests(options, () => 'answers', seconds(2)).map(({ key, server }) => [key, server]),
+  )
+  const moved = collectRequests(options, treatServers('a', 'fails'), seconds(2)).filter(
     ({ key, server }) => homes.get(key) !== server,
   )
   expect(new Set(moved.map(({ key }) => homes.get(key)))).toEqual(new Set('a'))
 })
 
 test.each(policies)('with %s a retry goes to another server', (policy) => {
-  const requests = heard({ servers: [...'ab'], policy, retry: { backoff: 0 } }, () => 'fails', ms(200))
+  const requests = collectRequests(
+    { servers: [...'ab'], policy, retry: { backoff: 0 } },
+    () => 'fails',
+    ms(200),
+  )
   expect(order(requests)).toMatch(/^(aba|bab){20}$/)
 })
 
 test('the fifth failure in a row is not retried (gRPC A6), and successes earn retries again', () => {
   const treat: Treatment = (_server, _now, nth) => (nth <= 5 || nth > 16 ? 'fails' : 'answers')
-  const requests = heard({ servers: ['a'], retry: { attempts: 9, backoff: 0 }, budget: {} }, treat, ms(140))
+  const requests = collectRequests(
+    { servers: ['a'], retry: { attempts: 9, backoff: 0 }, budget: {} },
+    treat,
+    ms(140),
+  )
   expect(requests.map(({ attempt }) => attempt).join('')).toBe(`12345${'1'.repeat(11)}121`)
 })
 
 test('backoff is jittered, doubles, and stops at its maximum', () => {
-  const requests = heard(
+  const requests = collectRequests(
     { servers, retry: { attempts: 4, backoff: 1_000, backoffMax: 3_000 } },
     () => 'fails',
     seconds(2),
@@ -125,8 +141,8 @@ test('backoff is jittered, doubles, and stops at its maximum', () => {
   ])
 })
 
-test('attempts get what is left of the deadline, and none comes after it', () => {
-  const requests = heard(
+test('attempts get the remaining deadline, and none starts after it', () => {
+  const requests = collectRequests(
     { servers, timeout: ms(40), retry: { attempts: 9, backoff: 0 } },
     () => 'is silent',
     ms(1_900),
@@ -135,16 +151,16 @@ test('attempts get what is left of the deadline, and none comes after it', () =>
   expect(requests.map(({ timeLeft }) => timeLeft)).toEqual([ms(40), ms(40), ms(20)])
 })
 
-test('a silent server is taken out, but with most of them silent all are used', () => {
+test('an unresponsive server is removed, but if most are unresponsive all are used', () => {
   const options = { servers, healthChecks: { every: ms(50) } }
-  expect(usedAfter(ms(100), heard(options, those('a', 'is silent'), ms(300)))).toBe('bc')
-  expect(usedAfter(ms(100), heard(options, those('ab', 'is silent'), ms(300)))).toBe('abc')
+  expect(usedAfter(ms(100), collectRequests(options, treatServers('a', 'is silent'), ms(300)))).toBe('bc')
+  expect(usedAfter(ms(100), collectRequests(options, treatServers('ab', 'is silent'), ms(300)))).toBe('abc')
 })
 
 test('each ejection lasts longer than the last', () => {
-  const requests = heard(
+  const requests = collectRequests(
     { servers, outliers: { failures: 1, ejectFor: seconds(1) } },
-    those('a', 'fails'),
+    treatServers('a', 'fails'),
     seconds(7),
   )
   expect(
@@ -152,13 +168,15 @@ test('each ejection lasts longer than the last', () => {
   ).toEqual([0, 1, 3, 6])
 })
 
-test('the cap keeps a second outlier in', () => {
-  expect(usedAfter(ms(500), heard({ servers, outliers: {} }, those('ab', 'fails'), seconds(1)))).toBe('bc')
+test('the ejection cap keeps a second outlier in rotation', () => {
+  expect(
+    usedAfter(ms(500), collectRequests({ servers, outliers: {} }, treatServers('ab', 'fails'), seconds(1))),
+  ).toBe('bc')
 })
 
 test('a server that fails every other request is ejected by its success rate', () => {
   const treat: Treatment = (server, _now, nth) => (server === 'a' && nth % 2 === 0 ? 'fails' : 'answers')
-  const requests = heard(
+  const requests = collectRequests(
     { servers: [...'abcde'], outliers: { every: seconds(1), volume: 10 } },
     treat,
     seconds(2),
@@ -166,15 +184,17 @@ test('a server that fails every other request is ejected by its success rate', (
   expect([ms(900), seconds(1)].map((from) => usedAfter(from, requests))).toEqual(['abcde', 'bcde'])
 })
 
-test('an open breaker sends one request for each pause', () => {
-  expect(heard({ servers, breaker: { openFor: seconds(1) } }, () => 'fails', ms(3_500))).toHaveLength(5 + 3)
+test('an open breaker sends one probe per open period', () => {
+  expect(
+    collectRequests({ servers, breaker: { openFor: seconds(1) } }, () => 'fails', ms(3_500)),
+  ).toHaveLength(5 + 3)
 })
 
 test('throttling sends about twice what a server accepts', () => {
   let accepted = 0
   const tenASecond: Treatment = (_server, now) =>
     accepted < now / ms(100) && ++accepted ? 'answers' : 'fails'
-  const { length } = heard({ servers, throttling: {} }, tenASecond, seconds(30))
+  const { length } = collectRequests({ servers, throttling: {} }, tenASecond, seconds(30))
   expect(length / accepted).toBeCloseTo(2, 0)
 })
 
@@ -189,12 +209,12 @@ test.each<[() => unknown, string]>([
   [() => balancer({ servers, weights: { a: 2 } }), "such as 'weighted'"],
   [() => balancer({ servers, policy: 'weighted', weights: { d: 2 } }), "got 'd'"],
   [() => balancer({ servers, budget: {} }), 'add retry: {}'],
-  [() => heard({ servers, sites: ['east'] }, () => 'answers', 1), "got 'east'"],
+  [() => collectRequests({ servers, sites: ['east'] }, () => 'answers', 1), "got 'east'"],
   [() => backend({ errors: 0.1 }), 'such as percent(10), got 0.1'],
   [() => traffic({ to: servers, arrivals: 100 as never }), 'such as poisson(100), got 100'],
   [() => mesh({ services: { web: { calls: ['bd'] }, db: {} } }), 'one of web, db'],
   [() => mesh({ services: { a: { calls: ['b'] }, b: { calls: ['a'] } } }), 'a → b → a'],
   [() => autoscaler({ servers, spare: [], balancers: ['lb'], target: percent(95) }), 'never grow'],
-])('options that make no sense are refused (%#)', (make, sentence) => {
-  expect(make).toThrow(sentence)
+])('invalid options are rejected (%#)', (make, message) => {
+  expect(make).toThrow(message)
 })

@@ -1,5 +1,5 @@
 import { loadBalancingBugs } from '../../../src/entries/load-balancing.ts'
 import { rules } from '../../../src/systems/load-balancing/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('load-balancing', loadBalancingBugs, rules)
+await itFindsPlantedBugs('load-balancing', loadBalancingBugs, rules)

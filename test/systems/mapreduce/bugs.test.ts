@@ -1,4 +1,4 @@
 import { mapReduceBugs } from 'lightcone/mapreduce'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('mapreduce', mapReduceBugs)
+await itFindsPlantedBugs('mapreduce', mapReduceBugs)

@@ -18,7 +18,7 @@ import {
 } from 'lightcone/mapreduce'
 import { expect, it } from 'vitest'
 import slowDisk from '../../../scenarios/mapreduce/one-slow-disk.ts'
-import { ended } from '../batch/ended.ts'
+import { runToEnd } from '../batch/ended.ts'
 
 const paths = { input: '/in', output: '/out' }
 
@@ -29,7 +29,7 @@ function run(options: MapReduceOptions, faults: Scenario['faults'] = []) {
     ...mapReduceSafety(hadoop),
     outputAtEnd('is read', hadoop, '/out', (records) => output.push(...records) >= 0),
   ]
-  const { master, notes } = ended<{ master: MapReduceMaster }>(hadoop, { holds, faults })
+  const { master, notes } = runToEnd<{ master: MapReduceMaster }>(hadoop, { holds, faults })
   return {
     output,
     notes,
@@ -64,7 +64,7 @@ it('a sort by four reducers is in order and keeps its check sum', () => {
   expect(teraValidate(output)).toEqual({ ...teraValidate(rows), isSorted: true })
 })
 
-it('words that objects have as fields are keys like any other, and an empty file is an input', () => {
+it('names of Object.prototype members are ordinary keys, and an empty file is a valid input', () => {
   const files = { '/in/1': ['__proto__ constructor __proto__'], '/in/2': [] }
   expect(run({ files, jobs: [wordCount(paths)] }).output.join(' ')).toBe('__proto__,2 constructor,1')
 })
@@ -77,7 +77,7 @@ const parse = mapReduceJob<string, number, null>({
 })
 const damaged = { '/in': ['3', '{', '1', '}', ']'] }
 
-it('bad records are skipped once two attempts have thrown at them (§4.6)', () => {
+it('bad records are skipped once two attempts have thrown on them (§4.6)', () => {
   const { output, counters } = run({
     files: damaged,
     jobs: [{ ...parse, skipBadRecords: true }],
@@ -100,7 +100,7 @@ it('a master that crashes aborts its jobs (§3.3)', () => {
   expect(run({ files: damaged, jobs: [wordCount(paths)] }, faults).errors).toEqual(['the master has crashed'])
 })
 
-it('a reducer that holds the last worker gives way to the map that it waits for', () => {
+it('a reducer on the last worker is preempted for the map that it waits for', () => {
   const files = { '/in/1': ['a'], '/in/2': ['b'] }
   const { notes, errors } = run({ files, racks: 1, cpus: 1, jobs: [wordCount(paths)] }, [
     at(ms(180), crash('w1')),
@@ -109,9 +109,9 @@ it('a reducer that holds the last worker gives way to the map that it waits for'
 })
 
 it('with one slow disk, a job without backup tasks takes more than twice as long (§3.6)', () => {
-  const timeOf = (backups: string) =>
+  const measureJobTime = (backups: string) =>
     simulate(withParameters(slowDisk, { backups }), { seed: 1 }).measures['job time']!.mean
-  expect(timeOf('off')).toBeGreaterThan(2 * timeOf('on'))
+  expect(measureJobTime('off')).toBeGreaterThan(2 * measureJobTime('on'))
 })
 
 it.each<[object, string]>([

@@ -10,10 +10,10 @@ it.each([
     'rangeStore({ reportEvery }) to be a time in whole µs, 1 or more, such as ms(100), got 0.5.',
   ],
   [{ driver: 'd', bug: 'none' }, 'to be one of reads-whatever-the-epoch'],
-])('says what is wrong with %o', (options, sentence) => {
-  expect(() => rangeStore(options)).toThrow(sentence)
+])('reports what is wrong with %o', (options, message) => {
+  expect(() => rangeStore(options)).toThrow(message)
 })
 
-it('has a driver name its stores', () => {
+it('requires a driver to name its stores', () => {
   expect(() => placementDriver({ stores: [] })).toThrow('placementDriver({ stores })')
 })

@@ -1,23 +1,23 @@
 import { describe, expect, it } from 'vitest'
 import type { DataInput } from '../../../src/systems/ranges/data.ts'
-import { newRange, type Range, rangeMachine } from '../../../src/systems/ranges/range.ts'
+import { createRange, type Range, rangeMachine } from '../../../src/systems/ranges/range.ts'
 import { rules } from '../../../src/systems/ranges/rules.ts'
 
 const machine = rangeMachine(rules)
 
-/** A client's command, by the version that it knows. */
-const asked = (range: Range, version: number, sequence: number, input: DataInput) =>
+/** Applies a client command whose route has `version`. */
+const applyClientCommand = (range: Range, version: number, sequence: number, input: DataInput) =>
   machine.apply(range, { type: 'client', client: 'c1', version, sequence, input })
 
 const append = (key: string, value: string): DataInput => ({ f: 'append', key, value })
 const read = (range: Range, version: number, key: string) =>
   machine.read(range, { type: 'client', client: 'c1', version, sequence: 9, input: { f: 'read', key } })
 
-/** One range of the keys a and m, that has split at m. */
+/** A range with the keys a and m, after a split at m. */
 function halves(): [Range, Range] {
-  const range = newRange('r1', '', null)
-  asked(range, 1, 1, append('a', 'x'))
-  asked(range, 1, 2, append('m', 'y'))
+  const range = createRange('r1', '', null)
+  applyClientCommand(range, 1, 1, append('a', 'x'))
+  applyClientCommand(range, 1, 2, append('m', 'y'))
   expect(machine.apply(range, { type: 'split', version: 1, at: 'm' })).toEqual({
     type: 'changed',
     isChanged: true,
@@ -26,7 +26,7 @@ function halves(): [Range, Range] {
 }
 
 describe('a range', () => {
-  it('splits once at an entry of its log, and both parts are of the next version', () => {
+  it('splits once at a log entry, and both halves get the next version', () => {
     const [left, right] = halves()
     expect(left).toMatchObject({ id: 'r1', start: '', end: 'm', version: 2 })
     expect(right).toMatchObject({ id: 'r1.2', start: 'm', end: null, version: 2 })
@@ -36,25 +36,25 @@ describe('a range', () => {
     expect(left.version).toBe(2)
   })
 
-  it('refuses whoever knows it by another version, and says what it is now', () => {
+  it('refuses a request with another version and returns its current bounds', () => {
     const [left] = halves()
     const current = { id: 'r1', start: '', end: 'm', version: 2 }
     expect(read(left, 1, 'm')).toEqual({ type: 'epochNotMatch', current })
-    expect(asked(left, 1, 3, append('a', 'z'))).toEqual({ type: 'epochNotMatch', current })
+    expect(applyClientCommand(left, 1, 3, append('a', 'z'))).toEqual({ type: 'epochNotMatch', current })
   })
 
   it('applies a retry once, also after a split and a merge', () => {
     const [left, right] = halves()
-    asked(right, 2, 2, append('m', 'y'))
+    applyClientCommand(right, 2, 2, append('m', 'y'))
     expect(read(right, 2, 'm')).toEqual({ type: 'done', output: ['y'] })
     machine.apply(right, { type: 'prepareMerge', version: 2, into: 'r1', intoVersion: 2 })
     machine.apply(left, { type: 'commitMerge', version: 2, source: right })
     expect(left).toMatchObject({ start: '', end: null, version: 4, absorbed: ['r1.2'] })
-    asked(left, 4, 2, append('m', 'y'))
+    applyClientCommand(left, 4, 2, append('m', 'y'))
     expect(read(left, 4, 'm')).toEqual({ type: 'done', output: ['y'] })
   })
 
-  it('serves nobody while it is merged, and again when its neighbour has changed first', () => {
+  it('serves no requests during a merge, and resumes if its neighbour changed first', () => {
     const [left, right] = halves()
     machine.apply(right, { type: 'prepareMerge', version: 2, into: 'r1', intoVersion: 2 })
     for (const version of [2, 3]) expect(read(right, version, 'm').type).toBe('epochNotMatch')
@@ -65,7 +65,7 @@ describe('a range', () => {
     expect(read(right, 4, 'm')).toEqual({ type: 'done', output: ['y'] })
   })
 
-  it('is taken over once, however often that is asked', () => {
+  it('is absorbed once, even if the merge is retried', () => {
     const [left, right] = halves()
     machine.apply(right, { type: 'prepareMerge', version: 2, into: 'r1', intoVersion: 2 })
     for (let times = 0; times < 2; times++)

@@ -11,7 +11,7 @@ const route = (
   configuration: number,
 ): Route => ({ id, start, end, version, configuration, members, leader: 's1' })
 
-it('takes the range of the later version for newer, whatever became of its members (TiKV, PR 8558)', () => {
+it('orders routes by version before membership changes (TiKV, PR 8558)', () => {
   const [one, other] = [route('r1', '', null, 5, 1), route('r2', '', null, 3, 2)]
   expect([rules.isNewer(one, other), rules.isNewer(other, one)]).toEqual([true, false])
   const routes = [other]
@@ -20,7 +20,7 @@ it('takes the range of the later version for newer, whatever became of its membe
   expect(routes).toEqual([one])
 })
 
-it('replaces what it knew of a range by the same name, though it had other keys', () => {
+it('replaces a cached route with the same id, even if its keys differ', () => {
   const routes = [route('r1', '', 'k', 2, 1), route('r2', 'k', null, 2, 1)]
   learnRoute(routes, route('r2', 'm', null, 3, 1), rules)
   expect(routes.map(({ id, start }) => [id, start])).toEqual([

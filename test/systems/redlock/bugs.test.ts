@@ -1,5 +1,5 @@
 import { redlockBugs } from '../../../src/entries/redlock.ts'
 import { rules } from '../../../src/systems/redlock/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('redlock', redlockBugs, rules)
+await itFindsPlantedBugs('redlock', redlockBugs, rules)

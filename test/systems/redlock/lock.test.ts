@@ -16,7 +16,7 @@ import {
   seconds,
 } from '../../../src/index.ts'
 
-it('a lock of 10 s that took 180 ms to get is valid for 9,800 ms, where two clocks may part by 20', () => {
+it('a 10 s lock that took 180 ms to acquire is valid for 9,800 ms, allowing 20 ms for clock drift', () => {
   const lock = part('lock', redlock, {
     options: () => ({ instances: ['n1', 'n2', 'n3'], timeout: seconds(1), driftBound: 1_000 }),
     answered(times: Record<string, number>, { type }: LockAnswer, ctx: Context<never>) {

@@ -1,5 +1,5 @@
 import { searchBugs } from '../../../src/entries/search.ts'
 import { rules } from '../../../src/systems/search/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('search', searchBugs, rules)
+await itFindsPlantedBugs('search', searchBugs, rules)

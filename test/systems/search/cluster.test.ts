@@ -45,7 +45,7 @@ it.each([
   ['without hedges', null, 1 - 0.99 ** 100],
   ['with a second try', { after: ms(10) }, 1 - 0.9999 ** 100],
 ])(
-  'over 100 leaves, each slow once in 100, the share of slow searches %s is the formula’s',
+  'over 100 leaves, each slow once in 100, the share of slow searches %s matches the formula',
   (_how, hedge, expected) => {
     const work = bimodal({ usual: constant(ms(1)), tail: constant(ms(100)), rarely: percent(1) })
     const { values } = run({ shards: 100, work, hedge }, evenly(1), { until: seconds(cases(10_000, 150)) })
@@ -93,6 +93,6 @@ it.each<[object, string]>([
   [{ hedge: { budget: 0.1 } }, 'such as percent(10)'],
   [{ probation: {} }, 'probation.slowerThan'],
   [{ documents: ['a red fox'] }, 'a text and an id of its own'],
-])('%j is refused', (options, sentence) => {
-  expect(() => searchCluster({ documents, ...options })).toThrow(sentence)
+])('%j is refused', (options, message) => {
+  expect(() => searchCluster({ documents, ...options })).toThrow(message)
 })

@@ -1,4 +1,4 @@
 import { sparkBugs } from 'lightcone/spark'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('spark', sparkBugs)
+await itFindsPlantedBugs('spark', sparkBugs)

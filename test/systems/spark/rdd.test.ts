@@ -11,8 +11,8 @@ import {
   sparkSafety,
 } from 'lightcone/spark'
 import { expect, it } from 'vitest'
-import { webOf } from '../../../scenarios/big-data/sample-data.ts'
-import { ended } from '../batch/ended.ts'
+import { generateWebGraph } from '../../../scenarios/big-data/sample-data.ts'
+import { runToEnd } from '../batch/ended.ts'
 
 type Program = SparkApplication['program']
 
@@ -22,7 +22,10 @@ function run(program: Program) {
     parallelism: 2,
     applications: [{ name: 'test', program }],
   })
-  const { driver } = ended<{ driver: SparkDriver }>(spark, { holds: sparkSafety(spark), until: seconds(10) })
+  const { driver } = runToEnd<{ driver: SparkDriver }>(spark, {
+    holds: sparkSafety(spark),
+    until: seconds(10),
+  })
   return { ...driver.outcomes[0]!, actions: driver.actions }
 }
 
@@ -131,20 +134,20 @@ it('a join shuffles only the sides that lack its partitioner', () => {
   expect(actions.slice(2).map(({ stages }) => stages)).toEqual([1, 2, 3])
 })
 
-it('a cache spares the work until it is unpersisted, and a checkpoint for good', () => {
+it('a cache avoids recomputation until it is unpersisted, and a checkpoint permanently', () => {
   const { actions } = run(function* (sc) {
-    const dear = numbers(sc).costing(ms(500)).cache()
-    yield* dear.count()
-    yield* dear.count()
-    yield* dear.unpersist().checkpoint()
-    yield* dear.checkpoint()
-    yield* dear.count()
+    const expensive = numbers(sc).costing(ms(500)).cache()
+    yield* expensive.count()
+    yield* expensive.count()
+    yield* expensive.unpersist().checkpoint()
+    yield* expensive.checkpoint()
+    yield* expensive.count()
   })
   expect(actions.map(({ took }) => took > seconds(1))).toEqual([true, false, true, false, false])
 })
 
 it('PageRank is the same as on MapReduce', () => {
-  const web = webOf(12, 2)
+  const web = generateWebGraph(12, 2)
   let records: readonly unknown[] = web
   for (const job of pageRankJobs({ input: '/in', output: '/out', iterations: 4 }))
     records = runSequentially(job, records).output
@@ -202,6 +205,6 @@ it.each<[string, Program]>([
         .collect(),
   ],
   ['the partitions of repartition', (sc) => numbers(sc).repartition(0).count()],
-])('a mistake is told: %s', (message, program) => {
+])('a misuse is reported: %s', (message, program) => {
   expect(() => run(program)).toThrow(message)
 })

@@ -2,15 +2,15 @@ import { ms, rewind, Simulation, seconds, simulate } from 'lightcone'
 import type { SparkContext } from 'lightcone/spark'
 import { expect, it } from 'vitest'
 import world from '../../../scenarios/spark/lineage-rebuilds-what-was-lost.ts'
-import { sessionAfter } from '../../../src/systems/spark/session.ts'
+import { getSessionAfter } from '../../../src/systems/spark/session.ts'
 
-it('a program that has gone on is run anew for who is behind', () => {
+it('a program that has advanced is replayed for an earlier point', () => {
   function* program(sc: SparkContext) {
     for (;;) yield* sc.parallelize([1]).count()
   }
   const resumptions = [null, 1, 1].map((value) => ({ value, error: null, sums: [] }))
   const made = [1, 2, 3, 1, 3, 2].map(
-    (count) => sessionAfter({ name: 'loop', program }, 1, resumptions, count).graph.rdds.length,
+    (count) => getSessionAfter({ name: 'loop', program }, 1, resumptions, count).graph.rdds.length,
   )
   expect(made).toEqual([2, 4, 6, 2, 6, 4])
 })

@@ -1,5 +1,5 @@
 import { zookeeperBugs } from '../../../src/entries/zookeeper.ts'
 import { rules } from '../../../src/systems/zookeeper/rules.ts'
-import { plantedBugs } from '../planted-bugs.ts'
+import { itFindsPlantedBugs } from '../planted-bugs.ts'
 
-await plantedBugs('zookeeper', zookeeperBugs, rules)
+await itFindsPlantedBugs('zookeeper', zookeeperBugs, rules)

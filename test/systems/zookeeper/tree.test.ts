@@ -1,25 +1,30 @@
 import { expect, it } from 'vitest'
 import type { WriteRequest } from '../../../src/systems/zookeeper/messages.ts'
-import { apply, childrenOf, newTree, type Tree } from '../../../src/systems/zookeeper/tree.ts'
+import { applyTransaction, createTree, listChildren, type Tree } from '../../../src/systems/zookeeper/tree.ts'
 
-/** What requests of the session `s1` come to, one after the other. */
+/** Applies requests of session `s1` in order and returns their outcomes. */
 function outcomes(tree: Tree, ...requests: readonly WriteRequest[]): unknown[] {
   return requests.map((request, index) => {
-    const { outcome } = apply(tree, [2, index + 1], { type: 'request', session: 's1', xid: index, request })
+    const { outcome } = applyTransaction(tree, [2, index + 1], {
+      type: 'request',
+      session: 's1',
+      xid: index,
+      request,
+    })
     return 'value' in outcome ? outcome.value : outcome.refused
   })
 }
 
 function withSession(): Tree {
-  const tree = newTree()
-  apply(tree, [1, 1], { type: 'createSession', session: 's1', timeout: 1 })
+  const tree = createTree()
+  applyTransaction(tree, [1, 1], { type: 'createSession', session: 's1', timeout: 1 })
   return tree
 }
 
 const create = (path: string, kind: { ephemeral?: boolean; sequential?: boolean } = {}) =>
   ({ type: 'create', path, data: 'a', ...kind }) as const
 
-it('a sequential name ends with how many children were ever created, in ten digits', () => {
+it('a sequential name ends with the number of children ever created, in ten digits', () => {
   const created = outcomes(
     withSession(),
     create('/q'),
@@ -30,7 +35,7 @@ it('a sequential name ends with how many children were ever created, in ten digi
   expect(created).toEqual(['/q', '/q/lock-0000000000', null, '/q/lock-0000000001'])
 })
 
-it('what can not be done is refused, and says why', () => {
+it('an invalid operation is refused with a reason', () => {
   const tree = withSession()
   expect(
     outcomes(
@@ -56,7 +61,7 @@ it('what can not be done is refused, and says why', () => {
   ])
 })
 
-it('of a multi all takes effect, or nothing', () => {
+it('a multi is atomic', () => {
   const tree = withSession()
   outcomes(tree, create('/a'))
   const before = structuredClone(tree)
@@ -66,13 +71,13 @@ it('of a multi all takes effect, or nothing', () => {
   expect(tree).toEqual(before)
   outcomes(tree, { type: 'multi', operations })
   expect(tree.znodes['/a']).toMatchObject({ data: 'b', stat: { version: 1 } })
-  expect(childrenOf(tree, '/')).toEqual(['a', 'b'])
+  expect(listChildren(tree, '/')).toEqual(['a', 'b'])
 })
 
-it('ephemeral znodes go with their session, which can ask for nothing more', () => {
+it('ephemeral znodes are deleted with their session, whose later requests are refused', () => {
   const tree = withSession()
   outcomes(tree, create('/a'), create('/a/b', { ephemeral: true }))
-  const { changes } = apply(tree, [3, 1], { type: 'closeSession', session: 's1' })
+  const { changes } = applyTransaction(tree, [3, 1], { type: 'closeSession', session: 's1' })
   expect(changes).toEqual([
     { type: 'deleted', path: '/a/b' },
     { type: 'childrenChanged', path: '/a' },
@@ -86,18 +91,18 @@ it.each([
   { type: 'create', path: '//a', data: '' },
   { type: 'delete', path: '/' },
 ] as const)('$type of $path is refused', (request) => {
-  const tree = { ...newTree(), sessions: { s: 1 } }
-  expect(apply(tree, [1, 1], { type: 'request', session: 's', xid: 1, request }).outcome).toEqual({
+  const tree = { ...createTree(), sessions: { s: 1 } }
+  expect(applyTransaction(tree, [1, 1], { type: 'request', session: 's', xid: 1, request }).outcome).toEqual({
     refused: 'badArguments',
   })
 })
 
-it('a session takes along the znodes that are its own at its end, whatever was undone or replaced', () => {
+it('closing a session deletes exactly the znodes it owns, even after rollbacks and replacements', () => {
   const tree = withSession()
   const ephemeral = { ephemeral: true }
   const undone = [{ type: 'delete', path: '/a' }, create('/b', ephemeral), create('/no/parent')] as const
   outcomes(tree, create('/a', ephemeral), { type: 'multi', operations: undone }, create('/b'))
   outcomes(tree, create('/c', ephemeral), { type: 'delete', path: '/c' }, create('/c'))
-  apply(tree, [3, 1], { type: 'closeSession', session: 's1' })
-  expect([childrenOf(tree, '/'), tree.ephemerals]).toEqual([['b', 'c'], {}])
+  applyTransaction(tree, [3, 1], { type: 'closeSession', session: 's1' })
+  expect([listChildren(tree, '/'), tree.ephemerals]).toEqual([['b', 'c'], {}])
 })

@@ -26,19 +26,19 @@ const usual = (scenario: typeof lock) =>
   })
 
 describe('check', () => {
-  it('explains what fails, in the smallest script', async () => {
+  it('explains a failure with a minimal script', async () => {
     const text = messageOf(() => check(lock, { seed: 1, runs: 100, budget }))
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-check.txt')
   })
 
-  it('passes when every run does, and runs as many as it was told', () => {
+  it('passes when every run does, and runs the requested number of plans', () => {
     let runs = 0
     check(persistentLock, { runs: 7, assert: () => ++runs > 0 })
     expect(runs).toBe(7)
     check(persistentLock, { runs: 20, assert: mutualExclusion })
   })
 
-  it('asks by a property alone, or of each run, and goes on from where it failed', () => {
+  it('checks a single property or a function of each run, and resumes from a failing path', () => {
     const byProperty = messageOf(() => check(lock, { seed: 1, budget, assert: mutualExclusion }))
     expect(byProperty).toMatch(/^✗ mutual exclusion is violated at c\d after /)
     const [, path] = /path: '([^']+)'/.exec(byProperty)!
@@ -46,11 +46,11 @@ describe('check', () => {
       check(lock, { seed: 1, path: path!, assert: (run) => run.violations.length === 0 }),
     )
     expect(byRun).toMatch(
-      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nThe plan fails again; to begin/,
+      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nThe plan fails again; to start/,
     )
   })
 
-  it('tells what the assertion said, beside what is violated in the run', () => {
+  it('reports the message of the assertion along with the violation', () => {
     const assert = (run: Run) => expect(run.violations, 'what is violated').toEqual([])
     const text = messageOf(() => check(lock, { seed: 1, assert }))
     expect(text).toMatch(
@@ -62,7 +62,7 @@ describe('check', () => {
     )
   })
 
-  it('gives the smallest script of an assertion that is about something else, and how to see its run', () => {
+  it('gives a minimal script and a replay command for an assertion that no property expresses', () => {
     const assert = ({ stats }: Run) => {
       if ((stats.faults.crash ?? 0) > 2) throw new Error('too many crashes')
     }
@@ -76,7 +76,7 @@ describe('check', () => {
 
   it('fails where a run is undecided', () => {
     expect(messageOf(() => check({ ...persistentLock, events: 9 }, { seed: 1 }))).toMatch(
-      /^✗ The assertion fails: it answers false\./,
+      /^✗ The assertion fails: it returned false\./,
     )
   })
 
@@ -123,14 +123,14 @@ describe('check', () => {
     expect(() => check(lock, { numRuns: 5 } as never)).toThrow("Did you mean 'runs'?")
   })
 
-  it('fails where nothing could be asked', () => {
+  it('fails if fc.pre rejects every plan', () => {
     expect(() => check(persistentLock, { runs: 1, assert: () => fc.pre(false) })).toThrow(
       /too many pre-condition failures/,
     )
   })
 })
 
-it('names the file of the scenario that the test imports, or the one it is told', () => {
+it('names the scenario file that the test imports, or the one in the file option', () => {
   const scenarioOf = (options: CheckOptions) =>
     parseToken(/replay (lc1_\S+)/.exec(messageOf(() => check(lock, { seed: 1, ...options })))![1]!).scenario
   expect(scenarioOf({})).toBe('test/testing/lock-server')
@@ -141,7 +141,7 @@ describe('the corpus', () => {
   const corpus = mkdtempSync(join(tmpdir(), 'lightcone-corpus-'))
   afterAll(() => rmSync(corpus, { recursive: true }))
 
-  it('gets a new failure when it is asked for, and is replayed before any plan', () => {
+  it('saves a new failure on request, and is replayed before any plan', () => {
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
     const saving = messageOf(() => check(lock, { seed: 1, corpus, file: 'lock', save: true }))
     const [{ path }] = readCorpus(corpus).saved as [SavedFailure]
@@ -156,19 +156,19 @@ describe('the corpus', () => {
     check({ ...lock, holds: [], violates: lock.holds }, { runs: 1, corpus, file: 'lock' })
   })
 
-  it('takes no failure of a scenario that has no file', () => {
+  it('refuses to save a failure of a scenario that has no file', () => {
     const unnamed = { ...lock, title: 'In no file' }
     expect(() => check(unnamed, { save: true, corpus })).toThrow(/^Expected the name of a file/)
     expect(() => check(lock, { save: true, corpus: false })).toThrow(/^Expected a corpus to save failures in/)
   })
 })
 
-it('raises no alarm where a scenario is as it declares', () => {
+it('passes if a scenario behaves as it declares', () => {
   check(allVoteYes, { seed: 1, runs: 20 })
   check(leaderCrashes, { seed: 1, runs: 5 })
 })
 
-describe('the usual faults find', () => {
+describe('the default faults find', () => {
   it('voters that forget their vote when they crash', { tags: 'long' }, () => {
     const text = messageOf(() =>
       check(forgetfulVoters, {

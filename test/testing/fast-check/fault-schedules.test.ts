@@ -1,12 +1,12 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { withinBudget } from '../../../src/faults/budget.ts'
+import { filterByBudget } from '../../../src/faults/budget.ts'
 import type { Fault } from '../../../src/faults/fault.ts'
 import { faultLabel } from '../../../src/faults/label.ts'
 import { validateFault } from '../../../src/faults/validate.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { diskFaultKinds } from '../../../src/storage/disk.ts'
-import { chosenKinds } from '../../../src/testing/fast-check/faults.ts'
+import { selectFaultKinds } from '../../../src/testing/fast-check/faults.ts'
 import { faultSchedules } from '../../../src/testing/fast-check.ts'
 
 const nodes = ['a', 'b', 'c', 'd', 'e'] as const
@@ -20,16 +20,16 @@ const everything = [
 ] as const
 const all = { until: seconds(4), include: everything, upgradeTo: ['next'] }
 
-it('schedules keep within their budget, and strike in time', () => {
+it('schedules stay within their budget and their time limit', () => {
   fc.assert(
     fc.property(faultSchedules(nodes, { until: ms(900), budget: { atMost: 1 } }), (schedule) => {
-      expect(withinBudget(schedule, nodes, { atMost: 1 })).toEqual(schedule)
+      expect(filterByBudget(schedule, nodes, { atMost: 1 })).toEqual(schedule)
       expect(schedule.every(({ at }) => at < ms(900))).toBe(true)
     }),
   )
 })
 
-it('every kind of fault is drawn, valid, and for as long as it was told', () => {
+it('every kind of fault is generated, is valid and has a duration in the requested range', () => {
   const drawn = fc.sample(faultSchedules(nodes, { ...all, lastFor: [ms(2), ms(90)] }), 60).flat()
   const labels = new Set(drawn.map(({ fault }) => faultLabel(fault)))
   const shapes = ['partition', 'partition-oneWay', 'partition-isolate', 'partition-bridge', 'partition-ring']
@@ -44,15 +44,15 @@ it('every kind of fault is drawn, valid, and for as long as it was told', () => 
   }
 })
 
-it('only the victims are struck', () => {
+it('only the victims are targeted', () => {
   const drawn = fc.sample(
     faultSchedules(nodes, { until: seconds(1), victims: ['b'], exclude: ['partition', 'clog', 'degrade'] }),
   )
-  const struck = drawn.flat().map(({ fault }) => ('node' in fault ? fault.node : 'all'))
-  expect(new Set(struck)).toEqual(new Set(['b']))
+  const targets = drawn.flat().map(({ fault }) => ('node' in fault ? fault.node : 'all'))
+  expect(new Set(targets)).toEqual(new Set(['b']))
 })
 
-it('some schedules are of few faults, and some are dense', () => {
+it('some schedules are sparse and some are dense', () => {
   const lengths = fc.sample(faultSchedules(nodes, { until: seconds(4) }), 100).map(({ length }) => length)
   expect(lengths.filter((length) => length <= 8).length).toBeGreaterThan(10)
   expect(lengths.filter((length) => length >= 64).length).toBeGreaterThan(10)
@@ -60,7 +60,7 @@ it('some schedules are of few faults, and some are dense', () => {
   expect(few.every((schedule) => schedule.length <= 3)).toBe(true)
 })
 
-it('a schedule that fails shrinks to the one fault it takes, early and short', () => {
+it('a failing schedule shrinks to the one necessary fault, early and short', () => {
   const crashesB = ({ fault }: { fault: Fault }) => fault.type === 'crash' && fault.node === 'b'
   const { counterexample } = fc.check(
     fc.property(faultSchedules(nodes, { until: seconds(4) }), (schedule) => !schedule.some(crashesB)),
@@ -70,8 +70,8 @@ it('a schedule that fails shrinks to the one fault it takes, early and short', (
 })
 
 describe('a choice of kinds', () => {
-  it('leaves out what takes two nodes, where there is one', () => {
-    expect(chosenKinds({}, 1)).toEqual(['crash', 'pause', 'slow', 'degrade'])
+  it('omits kinds that need two nodes if there is only one', () => {
+    expect(selectFaultKinds({}, 1)).toEqual(['crash', 'pause', 'slow', 'degrade'])
   })
 
   it.each([
@@ -81,7 +81,7 @@ describe('a choice of kinds', () => {
       { exclude: ['crash', 'pause', 'slow', 'partition', 'clog', 'degrade'] as const },
       /Expected chaos\(\{ exclude \}\) to leave/,
     ],
-  ])('that makes no sense is told', (choice, sentence) => {
-    expect(() => faultSchedules(nodes, { until: seconds(1), ...choice })).toThrow(sentence)
+  ])('that is invalid is reported', (choice, message) => {
+    expect(() => faultSchedules(nodes, { until: seconds(1), ...choice })).toThrow(message)
   })
 })

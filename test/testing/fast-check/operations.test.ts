@@ -22,8 +22,8 @@ import { logClient } from '../../../src/workloads/replicated-log-client.ts'
 
 const clients = Object.keys(planOf(leaderCrashes, 1).operations)
 
-describe('what a scenario draws', () => {
-  it('is drawn as a whole, or in part and in order', () => {
+describe("a scenario's own operations", () => {
+  it('are generated in full or as a subsequence', () => {
     const client = clients[0]!
     const drawn = fc.sample(drawnOperations(leaderCrashes, client), 40)
     const whole = planOf(leaderCrashes, 1).operations[client]!.length
@@ -31,7 +31,7 @@ describe('what a scenario draws', () => {
     expect(drawn.some(({ length }) => length < whole)).toBe(true)
   })
 
-  it('shrinks to the operations it takes', () => {
+  it('shrink to the necessary operations', () => {
     const isWrite = (operation: unknown) => (operation as { input: { f: string } }).input.f !== 'read'
     const failing = fc.check(
       fc.property(drawnOperations(leaderCrashes, clients[0]!), (all) => all.filter(isWrite).length < 2),
@@ -53,7 +53,7 @@ describe('operations', () => {
       )
   })
 
-  it('come after pauses, and are as many as they were told to be', () => {
+  it('respect the pause and length limits', () => {
     fc.assert(
       fc.property(operations(fc.constant('x'), { maxLength: 4, pause: ms(9) }), (all) => {
         expect(all.length).toBeLessThanOrEqual(4)
@@ -76,7 +76,7 @@ describe('operations', () => {
     )
   })
 
-  it('are what clients of a plan do', () => {
+  it('are executed by the clients of a plan', () => {
     const servers = ['n1', 'n2', 'n3']
     const world = scenario({
       title: 'Three servers and a client',

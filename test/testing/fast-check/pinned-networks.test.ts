@@ -7,7 +7,7 @@ import { persistentLock } from '../lock-server.ts'
 
 const nodes = ['server', 'c1', 'c2']
 
-it('give some messages a fate of their own: dropped, delayed, or twice', () => {
+it('drop, delay or duplicate some messages', () => {
   const networks = fc.sample(pinnedNetworks(nodes, { latencyMax: ms(5), delayMax: ms(50), messages: 9 }), 50)
   const pins = networks.flatMap((network) => network.pins)
   expect(new Set(pins.map(({ arrivals }) => arrivals.length))).toEqual(new Set([0, 1, 2]))
@@ -16,7 +16,7 @@ it('give some messages a fate of their own: dropped, delayed, or twice', () => {
   expect(Math.max(...networks.map(({ latency }) => latency))).toBeLessThanOrEqual(ms(5))
 })
 
-it('are networks of plans, which run without chance', () => {
+it('make plans run deterministically', () => {
   const arbitrary = plans(persistentLock, { network: pinnedNetworks(nodes) })
   fc.assert(
     fc.property(arbitrary, (plan) => {
@@ -26,7 +26,7 @@ it('are networks of plans, which run without chance', () => {
   )
 })
 
-it('shrink to the one message it takes', () => {
+it('shrink to the one necessary message', () => {
   const { counterexample } = fc.check(
     fc.property(pinnedNetworks(nodes), ({ pins }) => pins.every(({ arrivals }) => arrivals.length > 0)),
     { seed: 1 },

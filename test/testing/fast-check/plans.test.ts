@@ -23,12 +23,10 @@ it('plans run, and the same way each time', () => {
 
 it('print as scripts', () => {
   const [plan] = fc.sample(plans(short, { faults: fc.constant([]) }), { numRuns: 1, seed: 1 })
-  expect(fc.stringify(plan)).toBe(
-    `nodes n1 n2 n3\nthe network is the scenario's, drawn from seed ${plan!.seed}`,
-  )
+  expect(fc.stringify(plan)).toBe(`nodes n1 n2 n3\nthe scenario's random network, with seed ${plan!.seed}`)
 })
 
-it('are plain data, and as tokens carry them', () => {
+it('are plain data that survives serialization', () => {
   const [plan] = fc.sample(plans(short), 1)
   expect(JSON.parse(JSON.stringify(plan))).toEqual(plan)
 })
@@ -50,12 +48,12 @@ describe('faults', () => {
       expect(plan.faults.at(-1)).toEqual(faults[1])
   })
 
-  it('of a scenario that has none are none', () => {
+  it('are empty for a scenario without faults', () => {
     const drawn = fc.sample(plans({ ...short, faults: [] }), 20)
     expect(drawn.every(({ faults }) => faults.length === 0)).toBe(true)
   })
 
-  it('can be had otherwise', () => {
+  it('can come from a custom arbitrary', () => {
     const faults = faultSchedules(['n1'], { until: ms(5) })
     const times = fc.sample(plans(short, { faults }), 20).flatMap((plan) => plan.faults.map(({ at }) => at))
     expect(Math.max(...times)).toBeLessThan(ms(5))
@@ -73,9 +71,9 @@ it('conditional faults are armed, or left out', () => {
   expect(new Set(armed)).toEqual(new Set(['', '0', '1', '0,1']))
 })
 
-it('clients that the scenario does not have are told', () => {
+it('unknown clients are reported', () => {
   expect(() => plans(short, { operations: { client: fc.constant([]) } })).toThrow(
-    "Expected plans({ operations }) to name clients that plan what they do (there are none), got 'client'.",
+    "Expected plans({ operations }) to name clients with planned operations (there are none), got 'client'.",
   )
   expect(planOf(short, 0).operations).toEqual({})
 })

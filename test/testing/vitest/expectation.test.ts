@@ -9,7 +9,7 @@ const failing = simulate(lock, { seed: 1 })
 const passing = simulate({ ...persistentLock, until: ms(100) }, { seed: 1 })
 
 describe('a matcher', () => {
-  it('is a part of what others compare with, and of what they do not', () => {
+  it('works as an asymmetric matcher, also when negated', () => {
     expect({ run: passing }).toEqual({ run: expect.toUphold(mutualExclusion) })
     expect({ run: failing }).toEqual({ run: expect.not.toUphold(mutualExclusion) })
     expect({ run: failing }).not.toEqual({ run: expect.toUphold(mutualExclusion) })
@@ -17,7 +17,7 @@ describe('a matcher', () => {
     expect([failing, passing]).toEqual([expect.toHaveExercised('crash'), expect.anything()])
   })
 
-  it('says first what its user says', () => {
+  it("puts the user's custom message first", () => {
     expect(messageOf(() => expect(passing, 'at first').not.toUphold(mutualExclusion))).toBe(
       "at first: Expected the run not to uphold 'mutual exclusion', but it does.",
     )

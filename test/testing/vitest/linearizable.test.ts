@@ -16,7 +16,7 @@ type Message =
   | { type: 'copy'; value: string }
   | { type: 'value'; value: string | null }
 
-/** A register with a copy: the backup answers reads by what it has, which may be old. */
+/** A register with a backup that serves reads from its possibly stale copy. */
 const replica = defineNode<{ value: string | null }, Message>('replica', {
   initial: () => ({ value: null }),
   on: {
@@ -45,7 +45,7 @@ const writer = defineProgram<Record<never, never>, Message>('writer', {
   },
 })
 
-const world = (toBackup: number) =>
+const createScenario = (toBackup: number) =>
   scenario({
     title: 'A backup that answers reads',
     nodes: { primary: replica(), backup: replica(), client: writer() },
@@ -57,11 +57,11 @@ const world = (toBackup: number) =>
   })
 
 it('a run whose clients saw one register is linearizable', () => {
-  expect(simulate(world(1), { seed: 1 })).toBeLinearizable(register())
+  expect(simulate(createScenario(1), { seed: 1 })).toBeLinearizable(register())
 })
 
 it('a run whose client read what it had overwritten is not, and is explained', async () => {
-  const run = simulate(world(10), { seed: 1 })
+  const run = simulate(createScenario(10), { seed: 1 })
   expect(run).not.toBeLinearizable(register())
   const text = messageOf(() => expect(run).toBeLinearizable(register(), { budget: seconds(60) }))
   await expect(withoutTokens(text)).toMatchFileSnapshot('stale-read.txt')
@@ -72,16 +72,16 @@ const history: History<RegisterInput, string | null> = [
   { process: 'c2', input: { f: 'read' }, outcome: 'ok', output: null, invoked: 2, returned: 3 },
 ]
 
-it('a history is judged by itself', () => {
+it('a plain history can be checked', () => {
   expect(history.slice(0, 1)).toBeLinearizable(register())
   expect(messageOf(() => expect(history).toBeLinearizable(register()))).toMatch(
     /^Not linearizable \(register/,
   )
   expect(messageOf(() => expect(history.slice(1)).not.toBeLinearizable(register()))).toBe(
-    'Expected a history that is not linearizable (register), but its 1 operations can be explained one by one.',
+    'Expected a history that is not linearizable (register), but its 1 operations have a valid sequential order.',
   )
 })
 
-it('what is no history is told', () => {
+it('a value that is not a history is refused', () => {
   expect(messageOf(() => expect('read').toBeLinearizable(register()))).toMatch(/^Expected a run or a history/)
 })

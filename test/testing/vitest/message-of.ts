@@ -1,6 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
 
-/** What an expectation that is not met says, without colours. @throws Error when it is met. */
+/**
+ * The message of a failing expectation, without colours.
+ * @throws Error if the expectation passes.
+ */
 export function messageOf(expectation: () => void): string {
   try {
     expectation()
@@ -10,7 +13,7 @@ export function messageOf(expectation: () => void): string {
   throw new Error('The expectation is met.')
 }
 
-/** A text with all its tokens cut off: they change with the engine. */
+/** Replaces all tokens with a placeholder, because they change between versions of lightcone. */
 export function withoutTokens(text: string): string {
   return text.replace(/lc1_[\w-]+/g, 'lc1_…')
 }

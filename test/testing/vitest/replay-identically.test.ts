@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import '../../../src/testing/vitest.ts'
 import { explain } from '../../../src/explore/explain/explain.ts'
 import { failureFormat } from '../../../src/explore/replay/failure-record.ts'
-import { tokenOf } from '../../../src/explore/replay/token.ts'
+import { encodeToken } from '../../../src/explore/replay/token.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
@@ -24,31 +24,29 @@ const leaky = defineNode<{ count: number }, { type: 'x' }, Record<never, never>,
 })
 const leaking = scenario({ title: 'State leaks from run to run', nodes: cluster(1, leaky()), until: ms(9) })
 
-it('a run takes its seed from the source of random numbers that a test has, and is told by it', () => {
+it("a run draws its seed from a test's random source, and that seed reproduces it", () => {
   const taken = simulate(lock, { seed: new Random('a test') })
   expect(taken.plan.seed).toBe(String(new Random('a test').int(0, 4_294_967_295)))
   expect(simulate(lock, { seed: Number(taken.plan.seed) }).hash).toBe(taken.hash)
   expect({ scenario: lock, seed: new Random('a test') }).toReplayIdentically()
 })
 
-it('a run is the same again, and so is a scenario with a seed or a plan', () => {
+it('a run replays identically, and so does a scenario with a seed or a plan', () => {
   expect(simulate(lock, { seed: 3 })).toReplayIdentically()
   expect(simulate(persistentLock, { seed: 3, until: ms(300) })).toReplayIdentically()
   expect({ scenario: lock, seed: 3 }).toReplayIdentically()
   expect({ scenario: lock, plan: planOf(lock, 3) }).toReplayIdentically()
 })
 
-it('what leaks from run to run is found, and where the runs part', () => {
+it('state that leaks between runs is detected, with the first divergence', () => {
   const text = messageOf(() => expect({ scenario: leaking, seed: 1 }).toReplayIdentically())
   expect(text).toMatch(/^Expected the same run again, with the hash \w{16} of the first run, got:\n/)
-  expect(text).toMatch(
-    / plain, which is another\n.* immutable, which is another\n.* recorded, which is another\n/,
-  )
+  expect(text).toMatch(/ plain, which differs\n.* immutable, which differs\n.* recorded, which differs\n/)
   expect(text).toMatch(/After \d shared events?, another time: .*wake/)
   expect({ scenario: leaking, seed: 1 }).not.toReplayIdentically()
 })
 
-it('a saved failure is the run that was saved, until the code changes', () => {
+it('a saved failure replays identically until the code changes', () => {
   const { plan, hash } = explain(lock, planOf(lock, 1), 'mutual exclusion')
   const record = {
     format: failureFormat,
@@ -57,9 +55,9 @@ it('a saved failure is the run that was saved, until the code changes', () => {
     property: 'mutual exclusion',
     plan,
   } as const
-  expect({ scenario: lock, token: tokenOf({ ...record, hash }) }).toReplayIdentically()
-  const drifted = tokenOf({ ...record, hash: '0123456789abcdef' })
+  expect({ scenario: lock, token: encodeToken({ ...record, hash }) }).toReplayIdentically()
+  const drifted = encodeToken({ ...record, hash: '0123456789abcdef' })
   expect(messageOf(() => expect({ scenario: lock, token: drifted }).toReplayIdentically())).toMatch(
-    /hash 0123456789abcdef of the token \(lightcone 0\.0\.1\), got:[\s\S]*Two runs of now are the same: the code has changed since/,
+    /hash 0123456789abcdef of the token \(lightcone 0\.0\.1\), got:[\s\S]*Two fresh runs are identical: the code has changed since/,
   )
 })

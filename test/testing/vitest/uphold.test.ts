@@ -35,19 +35,19 @@ describe('a scenario', () => {
     )
   })
 
-  it('is judged by properties that it does not declare', () => {
+  it('can be checked against properties that it does not declare', () => {
     const nobody = always('nobody holds', client, (clients) => clients.every(({ holds }) => !holds))
     expect(messageOf(() => expect(persistentLock).toUphold(nobody, { seeds: 1 }))).toMatch(
       /^✗ nobody holds is/,
     )
   })
 
-  it('does not pass by what no seed put at risk', () => {
+  it('does not pass a property that no seed exercised', () => {
     const idle = defineNode<{ on: boolean }, { type: 'x' }>('idle', { initial: () => ({ on: false }) })
     const quiet = scenario({ title: 'Nobody comes', nodes: cluster(2, idle()), until: ms(1) })
     const never = { ...mutualExclusion, name: 'never asked', kinds: [] }
     expect(messageOf(() => expect(quiet).toUphold(never, { seeds: 3 }))).toBe(
-      "'never asked' was never put at risk in 3 seeds of 'Nobody comes': that it held says nothing.",
+      "'never asked' was never exercised in 3 seeds of 'Nobody comes', so it held only vacuously.",
     )
   })
 
@@ -83,7 +83,7 @@ describe('a run', () => {
     await expect(withoutTokens(text)).toMatchFileSnapshot('lock-run.txt')
   })
 
-  it('that upholds says so', () => {
+  it('that upholds a property passes, and fails with .not', () => {
     const run = simulate(persistentLock, { seed: 1 })
     expect(run).toUphold(mutualExclusion)
     expect(messageOf(() => expect(run).not.toUphold(mutualExclusion))).toBe(
@@ -91,7 +91,7 @@ describe('a run', () => {
     )
   })
 
-  it('that ended at the violation of another property is judged to its own end', () => {
+  it("that ended at another property's violation is checked to its full length", () => {
     const early = always('nobody holds', client, (clients) => clients.every(({ holds }) => !holds))
     const run = simulate({ ...lock, holds: [early, mutualExclusion] }, { seed: 1 })
     expect(run.violations.map(({ property }) => property)).toEqual(['nobody holds'])
@@ -103,7 +103,7 @@ describe('a run', () => {
     expect(messageOf(() => expect(run).toUphold(mutualExclusion))).toMatch(/^The run could not be decided/)
   })
 
-  it('is explained only when somebody reads why: fast-check tries many that fail', () => {
+  it('is explained only when the message is read, because fast-check tries many failing runs', () => {
     const failing = fc.check(
       fc.property(fc.nat(), (seed) => {
         expect(simulate(lock, { seed })).toUphold(mutualExclusion)
@@ -116,14 +116,14 @@ describe('a run', () => {
 })
 
 describe('a saved failure', () => {
-  it('is that of the explanation, shrunk', () => {
+  it('is the shrunk failure from the explanation', () => {
     expect(parseToken(token)).toMatchObject({
       scenario: 'test/testing/lock-server',
       property: 'mutual exclusion',
     })
   })
 
-  it('fails as long as the bug is there, and passes when it is mended', () => {
+  it('fails while the bug exists, and passes once it is fixed', () => {
     expect(lock).not.toUphold('mutual exclusion', { token })
     expect(persistentLock).toUphold('mutual exclusion', { token })
     expect(messageOf(() => expect(lock).toUphold('mutual exclusion', { token }))).toMatch(
@@ -131,13 +131,13 @@ describe('a saved failure', () => {
     )
   })
 
-  it('that is mended is told to be', () => {
+  it('that is fixed is reported as such with .not', () => {
     expect(messageOf(() => expect(persistentLock).not.toUphold('mutual exclusion', { token }))).toBe(
       "Expected the saved run to violate 'mutual exclusion' still, but the property holds in it now.",
     )
   })
 
-  it('is of one property', () => {
+  it('applies to one property only', () => {
     const other = always('other', client, () => true)
     expect(messageOf(() => expect(lock).toUphold(other, { token }))).toBe(
       "Expected the token of a run that violated 'other', got one of 'mutual exclusion'.",
@@ -155,7 +155,7 @@ describe('the corpus', () => {
     return only!.path
   }
 
-  it('gets a new failure, shrunk, when it is asked for', () => {
+  it('saves a new failure, shrunk, on request', () => {
     expect(messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file }))).not.toContain(
       corpus,
     )
@@ -177,12 +177,12 @@ describe('the corpus', () => {
     expect(lock).not.toUphold(mutualExclusion, { seeds: 1, corpus: false, file })
   })
 
-  it('is of one property', () => {
+  it('applies to one property only', () => {
     const other = always('other', client, () => true)
     expect(lock).toUphold(other, { seeds: 1, corpus, file })
   })
 
-  it('holds nothing that is dropped in silence', () => {
+  it('never skips a saved failure silently', () => {
     const fits = readFileSync(path(), 'utf8')
     const upheld = () => expect(persistentLock).toUphold(mutualExclusion, { seeds: 1, corpus, file })
     writeFileSync(path(), fits.replaceAll('"server"', '"waiter"'))
@@ -195,13 +195,13 @@ describe('the corpus', () => {
     )
   })
 
-  it('takes no failure of a property that the scenario does not have', () => {
+  it('refuses to save a failure of a property that the scenario does not declare', () => {
     const other = always('other', client, () => false)
     const saving = () => expect(lock).toUphold(other, { save: true, corpus, file })
-    expect(messageOf(saving)).toMatch(/^Expected a property that 'A lock server .*' has among what it holds/)
+    expect(messageOf(saving)).toMatch(/^Expected a property that 'A lock server .*' lists under holds/)
   })
 
-  it('takes no failure of a scenario that has no file', () => {
+  it('refuses to save a failure of a scenario that has no file', () => {
     const unnamed = { ...lock, title: 'In no file' }
     expect(messageOf(() => expect(unnamed).toUphold(mutualExclusion, { save: true, corpus }))).toMatch(
       /^Expected the name of a file that exports 'In no file' by default/,
@@ -209,7 +209,7 @@ describe('the corpus', () => {
   })
 })
 
-describe('what cannot be judged', () => {
+describe('invalid use', () => {
   it.each([
     ['a mistyped name', () => expect(lock).toUphold('mutual exlcusion'), /Did you mean 'mutual exclusion'\?/],
     [
@@ -234,8 +234,8 @@ describe('what cannot be judged', () => {
       () => expect(simulate(lock, { seed: 1 })).toUphold(mutualExclusion, { seeds: 3 }),
       /a single run/,
     ],
-  ])('%s is told', (_what, expectation, sentence) => {
-    expect(messageOf(expectation)).toMatch(sentence)
+  ])('%s is reported', (_what, expectation, message) => {
+    expect(messageOf(expectation)).toMatch(message)
   })
 })
 
@@ -256,7 +256,7 @@ describe('a distribution', () => {
     )
   })
 
-  it('is not asked of one run', () => {
+  it('cannot be checked on a single run', () => {
     const run = simulate(world, { seed: 1 })
     expect(() => expect(run).toUphold(mean('near 100', 'value', { near: 100 }))).toThrow(
       "write expect(scenario).toUphold('near 100')",

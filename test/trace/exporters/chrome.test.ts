@@ -22,7 +22,7 @@ const trace = JSON.parse([...chromeTrace(events, nodes)].join('\n')) as {
 }
 const phase = (ph: string) => trace.traceEvents.filter((entry) => entry.ph === ph)
 
-it('every entry is as the Trace Event Format has it', () => {
+it('every entry conforms to the Trace Event Format', () => {
   expect(trace.traceEvents.flatMap((entry) => formatComplaints({ ...entry }))).toEqual([])
   expect(Object.keys(trace).sort()).toEqual(['displayTimeUnit', 'traceEvents'])
   expect(['ms', 'ns']).toContain(trace.displayTimeUnit)
@@ -43,8 +43,9 @@ it('each node has a track, and each event a slice', () => {
   expect(phase('X').map(({ ts }) => Math.floor(ts))).toEqual(events.map(({ at }) => at))
 })
 
-it('every arrow begins at the event that sent the message, and ends at the one that handled it', () => {
-  // As Perfetto reads it: by time, what stands first first; an arrow is bound to the slice of its track begun last.
+it('every flow starts at the sending event and ends at the handling event', () => {
+  // Interpret it as Perfetto does: in stable time order, binding a flow to the latest slice started
+  // on its track.
   const ofTime = trace.traceEvents.filter(({ ph }) => ph !== 'M').sort((a, b) => a.ts - b.ts)
   const open = new Map<number, Entry[]>()
   const bound = { s: new Map<number, number>(), f: new Map<number, number>() }

@@ -7,7 +7,7 @@ import { Journal } from '../../../src/trace/journal.ts'
 import { forgetfulVoters } from '../../explore/shrink/forgetful-voters.ts'
 import { events, nodes } from './recorded.ts'
 
-/** What Mermaid itself reads: who takes part, and each arrow and note with its text. */
+/** Parses a diagram with Mermaid itself, into participants, arrows and notes. */
 async function read(lines: Iterable<string>) {
   const text = [...lines].join('\n')
   await mermaid.parse(text)
@@ -38,7 +38,7 @@ it('Mermaid reads a diagram with all nodes and all events, in order', async () =
   }
 })
 
-it('of a run that is longer than Mermaid takes, it has what led to the end, the faults, and what came last', () => {
+it("a run that is too long is reduced to the violation's causes, the faults and the last events", () => {
   const { trace } = simulate({ ...forgetfulVoters, until: seconds(10) }, { seed: 1, record: true })
   const events = [...trace!.events]
   const lines = [...mermaidDiagram(events, nodes)]
@@ -52,7 +52,7 @@ it('of a run that is longer than Mermaid takes, it has what led to the end, the 
   expect(lines.at(-1)).toContain(formatTime(events.at(-1)!.at))
 })
 
-it('Mermaid reads what looks like its own as text', async () => {
+it('Mermaid parses text that resembles its syntax as plain text', async () => {
   const journal = new Journal(['a', 'b'])
   journal.add('note', 0, 0, -1, -1, 'end')
   journal.add('note', 0, 0, -1, -1, 'x: y ; z # %% <b> "c" \\ -->> \n loop for ever')
@@ -61,7 +61,7 @@ it('Mermaid reads what looks like its own as text', async () => {
   expect(messages.map(({ type }) => type)).toEqual(['NOTE', 'NOTE', 'SOLID'])
 })
 
-it('what the grammar would take for its own is written as entity codes', () => {
+it('special characters are written as entity codes', () => {
   const journal = new Journal(['a', 'b'])
   journal.add('deliver', 1_500, 1, 0, -1, { type: 'set', to: 'x;#<y>%%' })
   journal.add('note', 2_000, 0, -1, -1, 'two\nlines')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { placeOf } from '../../../src/trace/exporters/place.ts'
+import { getLane } from '../../../src/trace/exporters/place.ts'
 import { shivizLog } from '../../../src/trace/exporters/shiviz.ts'
 import { events, nodes } from './recorded.ts'
 
@@ -18,10 +18,10 @@ function read(text: string): { event: string; host: string; clock: Record<string
 const parsed = read([...shivizLog(events, nodes)].join('\n'))
 
 it('the parser in the first line finds every event', () => {
-  expect(parsed.map(({ host }) => host)).toEqual(events.map(placeOf))
+  expect(parsed.map(({ host }) => host)).toEqual(events.map(getLane))
 })
 
-it('the clock of each host counts its events from one on', () => {
+it("each host's clock counts its events from 1", () => {
   const counts: Record<string, number> = {}
   for (const { host, clock } of parsed) {
     counts[host] = (counts[host] ?? 0) + 1
@@ -29,7 +29,7 @@ it('the clock of each host counts its events from one on', () => {
   }
 })
 
-it('the clock of what happens is past that of its cause', () => {
+it("an event's clock is after that of its cause", () => {
   const caused = events.filter(({ cause }) => cause !== null)
   expect(caused.length).toBeGreaterThan(0)
   for (const { index, cause } of caused)

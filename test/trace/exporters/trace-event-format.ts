@@ -13,7 +13,7 @@ type Fields = Readonly<Record<string, (value: unknown) => boolean>>
 const everywhere: Fields = { ph: string, name: string, pid: integer, tid: integer }
 const metadata = ['process_name', 'process_labels', 'process_sort_index', 'thread_name', 'thread_sort_index']
 
-/** The fields of each phase: all of them must be there, but for `args`. */
+/** The fields of each phase. All are required except `args`. */
 const phases: Readonly<Record<string, Fields>> = {
   X: { ...everywhere, cat: string, ts: time, dur: time, args: object },
   s: { ...everywhere, cat: string, ts: time, id: integer },
@@ -21,7 +21,7 @@ const phases: Readonly<Record<string, Fields>> = {
   M: { ...everywhere, name: (value) => metadata.includes(value as string), args: object },
 }
 
-/** What an entry of `traceEvents` has that the format does not allow. */
+/** Lists the format violations of a `traceEvents` entry. */
 export function formatComplaints(entry: Readonly<Record<string, unknown>>): string[] {
   const fields = phases[String(entry.ph)]
   if (fields === undefined) return [`the phase ${JSON.stringify(entry.ph)}`]

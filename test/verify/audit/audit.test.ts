@@ -15,10 +15,10 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { describeLayout } from '../../../src/verify/audit/layouts.ts'
-import { searchOf } from '../../../src/verify/verify.ts'
+import { createShardedSearch } from '../../../src/verify/verify.ts'
 import { Shards } from '../shards/in-process.ts'
 
-const world = (parts) =>
+const createScenario = (parts) =>
   scenario({
     title: 'A world',
     network: { latency: uniform(ms(1), ms(10)) },
@@ -59,15 +59,15 @@ const offers = (count) => cluster(count, sender('collector', { type: 'offer' }))
 function resume(subject, depth) {
   const follow = ({ shard }, course) => {
     let next = course.next()
-    while (!next.done) next = course.next([shard.obey(next.value[0])])
+    while (!next.done) next = course.next([shard.execute(next.value[0])])
     return next.value
   }
-  const before = searchOf(subject, { bounds: { depth } })
+  const before = createShardedSearch(subject, { bounds: { depth } })
   before.shard.begin()
   follow(before, before.levels.rounds())
-  const parts = [follow(before, before.levels.part())]
+  const parts = [follow(before, before.levels.snapshot())]
   const saved = structuredClone({ parts, levels: before.levels.save() })
-  const after = searchOf(subject, {})
+  const after = createShardedSearch(subject, {})
   after.levels.restore(saved.levels, saved.parts)
   follow(after, after.levels.rounds())
   return after.conclude()
@@ -89,13 +89,13 @@ describe('a search in which the order of keys matters', () => {
     it.each(Object.entries(firstKeys))('where a handler uses %s', (_how, firstKey) => {
       const kind = collector(2, (state) => (state.result = firstKey(state.seen)))
       const holds = [always('not first', kind, ([{ result }]) => result !== first)]
-      expectViolated(world({ nodes: { ...offers(2), collector: kind() }, holds }))
+      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind() }, holds }))
     })
 
     it.each(['breadth', 'depth', 'deepening'])('in the order %s', (order) => {
       const kind = collector(2, (state) => (state.result = Object.keys(state.seen)[0]))
       const holds = [always('not first', kind, ([{ result }]) => result !== first)]
-      expectViolated(world({ nodes: { ...offers(2), collector: kind() }, holds }), { order })
+      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind() }, holds }), { order })
     })
 
     const isFine = ({ seen, count }) => count < 2 || Object.keys(seen)[0] !== first
@@ -114,7 +114,7 @@ describe('a search in which the order of keys matters', () => {
       ],
     ])('where only a property made by %s reads the order', (_name, property) => {
       const kind = collector(2)
-      expectViolated(world({ nodes: { ...offers(2), collector: kind() }, holds: [property(kind)] }))
+      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind() }, holds: [property(kind)] }))
     })
 
     it('where the order travels in a message', () => {
@@ -127,7 +127,7 @@ describe('a search in which the order of keys matters', () => {
         on: { list: (state, { seen }) => (state.result = Object.keys(seen)[0]) },
       })
       const holds = [always('not first', judge, ([{ result }]) => result !== first)]
-      expectViolated(world({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }))
+      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }))
     })
 
     it.each([
@@ -145,7 +145,7 @@ describe('a search in which the order of keys matters', () => {
         on: { list: (state, { content }) => (state.result = Object.keys(unpack(content))[0]) },
       })
       const holds = [always('not first', judge, ([{ result }]) => result !== first)]
-      expectViolated(world({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }))
+      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind(), judge: judge() }, holds }))
     })
 
     it('where only a guard reads the order in a message', () => {
@@ -157,43 +157,54 @@ describe('a search in which the order of keys matters', () => {
       const holds = [always('nothing admitted', judge, ([{ got }]) => got === 0)]
       const receives = { judge: (_state, { seen }) => Object.keys(seen)[0] === first }
       const nodes = { ...offers(2), collector: kind(), judge: judge() }
-      expect(verify(world({ nodes, holds, verify: { receives } })).verdict).toBe('violated')
+      expect(verify(createScenario({ nodes, holds, verify: { receives } })).verdict).toBe('violated')
     })
 
     it.each([2, 3])(
-      'where the layouts are met before a checkpoint at depth %i, and matter after it',
+      'where the layouts are seen before a checkpoint at depth %i, and matter after it',
       (depth) => {
         const kind = collector(depth, (state) => (state.result = Object.keys(state.seen).join()))
         const ids = Object.keys(offers(depth))
         const order = (first === 'n1' ? ids : ids.toReversed()).join()
         const holds = [always('not that order', kind, ([{ result }]) => result !== order)]
-        const subject = world({ nodes: { ...offers(depth), collector: kind() }, holds })
+        const subject = createScenario({ nodes: { ...offers(depth), collector: kind() }, holds })
         expect(resume(subject, depth)).toMatchObject({ verdict: 'violated', violations: [{ replays: true }] })
       },
     )
   })
 
-  it.each([0, 2, 4])('finds any key at position %i of more orders than are all kept', (position) => {
-    const kind = collector(5, (state) => (state.result = Object.keys(state.seen)[position]))
-    for (const key of ['n1', 'n5']) {
-      const holds = [always('not there', kind, ([{ result }]) => result !== key)]
-      expect(verify(world({ nodes: { ...offers(5), collector: kind() }, holds })).verdict).toBe('violated')
-    }
-  })
+  it.each([0, 2, 4])(
+    'finds any key at position %i when there are too many orders to keep them all',
+    (position) => {
+      const kind = collector(5, (state) => (state.result = Object.keys(state.seen)[position]))
+      for (const key of ['n1', 'n5']) {
+        const holds = [always('not there', kind, ([{ result }]) => result !== key)]
+        expect(verify(createScenario({ nodes: { ...offers(5), collector: kind() }, holds })).verdict).toBe(
+          'violated',
+        )
+      }
+    },
+  )
 
   it.each(['n4,n3,n2,n1', 'n3,n1,n4,n2'])('finds %s if only one of two threads lists keys', (order) => {
     const kind = collector(4, (state) => (state.result = Object.keys(state.seen).join()))
     const holds = [always('not that order', kind, ([{ result }]) => result !== order)]
-    const shards = new Shards(2, world({ nodes: { ...offers(4), collector: kind() }, holds }), {}, {}, [])
-    shards.levels.pace = 1
-    shards.follow(shards.levels.rounds())
+    const shards = new Shards(
+      2,
+      createScenario({ nodes: { ...offers(4), collector: kind() }, holds }),
+      {},
+      {},
+      [],
+    )
+    shards.levels.statesPerRound = 1
+    shards.run(shards.levels.rounds())
     expect(shards.conclude().verdict).toBe('violated')
   })
 
   it.each(['n2,n4,n1,n5,n3', 'n4,n5,n2,n3,n1'])('finds the one order %s among 120', (order) => {
     const kind = collector(5, (state) => (state.result = Object.keys(state.seen).join()))
     const holds = [always('another order', kind, ([{ result }]) => result !== order)]
-    expect(verify(world({ nodes: { ...offers(5), collector: kind() }, holds }))).toMatchObject({
+    expect(verify(createScenario({ nodes: { ...offers(5), collector: kind() }, holds }))).toMatchObject({
       verdict: 'violated',
       violations: [{ replays: true }],
     })
@@ -202,7 +213,7 @@ describe('a search in which the order of keys matters', () => {
   const unordered = (count, close = (state) => (state.result = Object.keys(state.seen).length)) => {
     const kind = collector(count, close)
     const holds = [always('few', kind, ([state]) => state.count <= count)]
-    return verify(world({ nodes: { ...offers(count), collector: kind() }, holds }))
+    return verify(createScenario({ nodes: { ...offers(count), collector: kind() }, holds }))
   }
 
   it('assumes nothing if a second search can try all orders, and keeps the counts of the first', () => {
@@ -234,18 +245,18 @@ describe('a search in which the order of keys matters', () => {
       return seen.n1 !== 2 || seen.n2 !== 2 || Object.keys(seen)[0] !== first
     }
     const holds = [alwaysWithMemory('not first', kind, () => ({}), observe)]
-    const subject = world({ nodes: cluster(2, kind()), holds })
+    const subject = createScenario({ nodes: cluster(2, kind()), holds })
     expectViolated(subject)
     const shards = new Shards(2, subject, {}, {}, [])
-    shards.levels.pace = 1
-    shards.follow(shards.levels.rounds())
+    shards.levels.statesPerRound = 1
+    shards.run(shards.levels.rounds())
     expect(shards.conclude().verdict).toBe('violated')
   })
 
   it('states its assumption if a large search was resumed', { tags: 'long' }, () => {
     const kind = collector(14, undefined, () => {})
     const holds = [always('few', kind, ([{ count }]) => count <= 14)]
-    expect(resume(world({ nodes: { ...offers(14), collector: kind() }, holds }), 2)).toMatchObject({
+    expect(resume(createScenario({ nodes: { ...offers(14), collector: kind() }, holds }), 2)).toMatchObject({
       verdict: 'verified',
       assumptions: [expect.stringContaining('before the checkpoint')],
     })
@@ -255,10 +266,10 @@ describe('a search in which the order of keys matters', () => {
     const search = (pick) => {
       const kind = collector(4, (state) => (state.result = pick(Object.keys(state.seen))))
       const holds = [always('not n4', kind, ([{ result }]) => result !== 'n4')]
-      const subject = world({ nodes: { ...offers(4), collector: kind() }, holds })
+      const subject = createScenario({ nodes: { ...offers(4), collector: kind() }, holds })
       const shards = new Shards(count, subject, {}, {}, [])
-      shards.levels.pace = 1
-      shards.follow(shards.levels.rounds())
+      shards.levels.statesPerRound = 1
+      shards.run(shards.levels.rounds())
       expect(shards.sizes.filter((size) => size > 0).length).toBeGreaterThan(1)
       return shards.conclude()
     }
@@ -275,7 +286,9 @@ describe('a search in which the order of keys matters', () => {
       }
       const kind = collector(5, close, add)
       const holds = [always('at most five', kind, ([{ count }]) => count <= 5)]
-      const { verdict, handlerRuns } = verify(world({ nodes: { ...offers(5), collector: kind() }, holds }))
+      const { verdict, handlerRuns } = verify(
+        createScenario({ nodes: { ...offers(5), collector: kind() }, holds }),
+      )
       expect(verdict).toBe('verified')
       return runs / handlerRuns
     }
@@ -284,7 +297,7 @@ describe('a search in which the order of keys matters', () => {
     expect(runsPerStep((state) => (state.result = Object.keys(state.seen).length))).toBeGreaterThan(3)
   })
 
-  it('tells a field that is undefined from an absent one', () => {
+  it('distinguishes an undefined field from an absent one', () => {
     const kind = collector(
       2,
       (state) => (state.result = 'n1' in state.seen),
@@ -292,14 +305,16 @@ describe('a search in which the order of keys matters', () => {
     )
     for (const result of [true, false]) {
       const holds = [always('not that', kind, ([state]) => state.result !== result)]
-      expectViolated(world({ nodes: { ...offers(2), collector: kind() }, holds }))
+      expectViolated(createScenario({ nodes: { ...offers(2), collector: kind() }, holds }))
     }
   })
 
   it('verifies a protocol that is correct in every order, and says that it searched twice', () => {
     const kind = collector(2, (state) => (state.result = Object.keys(state.seen)[0]))
     const holds = [always('an offer wins', kind, ([{ result, seen }]) => result === null || result in seen)]
-    const { verdict, repeated } = verify(world({ nodes: { ...offers(2), collector: kind() }, holds }))
+    const { verdict, repeated } = verify(
+      createScenario({ nodes: { ...offers(2), collector: kind() }, holds }),
+    )
     expect(verdict).toBe('verified')
     expect(repeated).toContain('order of keys')
   })
@@ -307,7 +322,7 @@ describe('a search in which the order of keys matters', () => {
   it('merges the orders where nothing depends on them', () => {
     const kind = collector(3, (state) => (state.result = Object.keys(state.seen).sort()[0]))
     const holds = [always('the least wins', kind, ([{ result }]) => result === null || result === 'n1')]
-    const verification = verify(world({ nodes: { ...offers(3), collector: kind() }, holds }))
+    const verification = verify(createScenario({ nodes: { ...offers(3), collector: kind() }, holds }))
     // One state for each subset of the offers, and one after `close`.
     expect(verification).toMatchObject({ verdict: 'verified', states: 9 })
     expect(verification.repeated).toBeUndefined()
@@ -333,7 +348,7 @@ describe('a search in which objects are shared', () => {
       },
     })
     const holds = [always('no dirty write', store, ([{ committed }]) => committed.x === 0)]
-    expectViolated(world({ nodes: { ...offers(2), collector: store() }, holds }))
+    expectViolated(createScenario({ nodes: { ...offers(2), collector: store() }, holds }))
   })
 
   /** Stores the list of a message, and appends to it in a later step. */
@@ -354,13 +369,16 @@ describe('a search in which objects are shared', () => {
     ['is broadcast', (_state, ctx) => ctx.broadcast({ type: 'list', list: [] }, ['n1', 'n2'])],
     ['stays in the state of its sender', ({ list }, ctx) => ctx.send('n1', { type: 'list', list })],
   ])('refuses a handler that mutates a received list that %s', (_how, boot) => {
-    const subject = world({ nodes: { source: source(boot), ...cluster(2, appender()) }, holds: [ownOnly] })
+    const subject = createScenario({
+      nodes: { source: source(boot), ...cluster(2, appender()) },
+      holds: [ownOnly],
+    })
     expect(() => verify(subject)).toThrow(/mutated state\.list, which is shared/)
   })
 
   it('accepts that a node mutates a list that was made for it, unless that can arrive twice', () => {
     const boot = (_state, ctx) => ctx.send('n1', { type: 'list', list: [] })
-    const subject = world({ nodes: { source: source(boot), n1: appender() }, holds: [ownOnly] })
+    const subject = createScenario({ nodes: { source: source(boot), n1: appender() }, holds: [ownOnly] })
     expect(verify(subject).verdict).toBe('verified')
     expect(() => verify(subject, { bounds: { duplicates: 1 } })).toThrow(/which is shared/)
   })
@@ -374,7 +392,7 @@ describe('a search in which objects are shared', () => {
       },
       timeout: { add: (state) => state.set.add(1) },
     })
-    const subject = world({ nodes: { source: eager(), n1: appender() }, holds: [ownOnly] })
+    const subject = createScenario({ nodes: { source: eager(), n1: appender() }, holds: [ownOnly] })
     expect(() => verify(subject)).toThrow(/source mutated state\.set/)
   })
 
@@ -393,7 +411,9 @@ describe('a search in which objects are shared', () => {
       timeout: { append: (state, ctx) => state.list.push(ctx.self) },
     })
     const holds = [always('own entries only', kind, (all) => all.every(({ list }) => !(list?.length > 1)))]
-    expect(() => verify(world({ nodes: cluster(2, kind({ list: [] })), holds }))).toThrow(/which is shared/)
+    expect(() => verify(createScenario({ nodes: cluster(2, kind({ list: [] })), holds }))).toThrow(
+      /which is shared/,
+    )
   })
 
   it('refuses handlers that agree through a module variable', () => {
@@ -409,7 +429,7 @@ describe('a search in which objects are shared', () => {
       },
     })
     const holds = [always('one holder', kind, (all) => all.filter((one) => one.holds).length <= 1)]
-    expect(() => verify(world({ nodes: cluster(2, kind()), holds }))).toThrow(/module variable/)
+    expect(() => verify(createScenario({ nodes: cluster(2, kind()), holds }))).toThrow(/module variable/)
   })
 
   const idle = { name: 'idle' }
@@ -423,7 +443,10 @@ describe('a search in which objects are shared', () => {
       boot: ({ jobs }, ctx) => ctx.send(ctx.self, { type: 'run', job: jobs[0] }),
       on: { run: (state, message) => (state.isSame = compare(state, message)) },
     })
-    const subject = world({ nodes: { n1: kind() }, holds: [always('fine', kind, ([one]) => isFine(one))] })
+    const subject = createScenario({
+      nodes: { n1: kind() },
+      holds: [always('fine', kind, ([one]) => isFine(one))],
+    })
     expect(simulate(subject, { seed: 1 }).verdict).toBe('violated')
     expect(() => verify(subject)).toThrow(/depends on the identity of an object/)
   })
@@ -434,20 +457,23 @@ describe('a search in which objects are shared', () => {
       boot: ({ request }, ctx) => ctx.send(ctx.self, { type: 'echo', request }),
       on: { echo: (state, { request }) => (state.isLost = request !== state.request) },
     })
-    const subject = world({ nodes: { n1: kind() }, holds: [always('found', kind, ([one]) => !one.isLost)] })
+    const subject = createScenario({
+      nodes: { n1: kind() },
+      holds: [always('found', kind, ([one]) => !one.isLost)],
+    })
     expect(simulate(subject, { seed: 1 }).verdict).toBe('passed')
     expect(() => verify(subject)).toThrow(/depends on the identity of an object/)
   })
 })
 
-it('takes healAt 0 to ask for a goal once, as a run does', () => {
+it('with healAt 0, requires a goal only once, as a run does', () => {
   const kind = collector(1, (state) => state.count++)
   const holds = [eventually('in passing', kind, ([{ count }]) => count === 1)]
-  const subject = world({ nodes: { ...offers(1), collector: kind() }, healAt: 0, holds })
+  const subject = createScenario({ nodes: { ...offers(1), collector: kind() }, healAt: 0, holds })
   expect([simulate(subject, { seed: 1 }).verdict, verify(subject).verdict]).toEqual(['passed', 'verified'])
 })
 
-it('says so if it leaves out a third copy of a message from a node to itself', () => {
+it('reports the assumption if it drops a third copy of a self-addressed message', () => {
   const kind = defineNode('collector', {
     initial: () => ({ isDone: false }),
     on: {
@@ -455,7 +481,7 @@ it('says so if it leaves out a third copy of a message from a node to itself', (
       work: (state) => (state.isDone = true),
     },
   })
-  const subject = world({
+  const subject = createScenario({
     nodes: { ...offers(1), collector: kind() },
     holds: [always('any', kind, () => true)],
   })
@@ -486,7 +512,7 @@ describe.each(['c1', 'c2'])('a search under a symmetry that singles out %s', (id
     on: { grant: (state) => (state.isGranted = true) },
   })
   const symmetric = (property, bounds = {}) =>
-    world({
+    createScenario({
       nodes: { server: server(), ...cluster(2, client(), 'c') },
       holds: [property],
       verify: { symmetry: [['c1', 'c2']], ...bounds },

@@ -1,11 +1,11 @@
 import type { Scenario } from 'lightcone'
 import { requireBounds } from '../../../src/verify/requirements.ts'
 import { actions } from '../../../src/verify/states/action.ts'
-import type { NextState, Successors } from '../../../src/verify/states/next-state.ts'
+import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
-import { type NodeStates, nodeStates } from '../../../src/verify/visited-state.ts'
+import { decodeNodeStates, type NodeStates } from '../../../src/verify/visited-state.ts'
 
-interface Place {
+interface GraphState {
   readonly vector: Int32Array
   readonly high: number
   readonly low: number
@@ -14,12 +14,12 @@ interface Place {
 interface Choice {
   readonly name: string
   readonly isFair: boolean
-  readonly place: Place
+  readonly state: GraphState
 }
 
-/** A place that a walk has come to, what is possible there, and how it went on. */
-interface Passed {
-  readonly place: Place
+/** One step of a walk: its source state, the fair actions enabled there, and the step taken. */
+interface WalkStep {
+  readonly state: GraphState
   readonly possible: ReadonlySet<string>
   readonly taken: Choice
 }
@@ -31,71 +31,71 @@ export interface LassoLength {
 }
 
 /**
- * How long the shortest run is that never comes to what must hold though it is weakly fair, and of those the shortest
- * cycle: looked for in the plainest way, among all walks of at most so many steps. `null` when none is so short.
+ * Brute force over all walks of up to `stepsMax` steps: the length of the shortest weakly fair
+ * lasso that violates the goal, preferring shorter cycles. Returns `null` if there is none.
  */
-export function shortestLasso(
+export function findShortestLassoByDefinition(
   scenario: Scenario,
   holds: (states: NodeStates) => boolean,
-  most: number,
+  stepsMax: number,
   type: 'reach' | 'stay' | 'progress' = 'reach',
 ): LassoLength | null {
-  const places = new Places(scenario, type === 'progress')
+  const graph = new StateGraph(scenario, type === 'progress')
   const isOnceEnough = type === 'reach' && scenario.healAt === null
   let cycle = Number.POSITIVE_INFINITY
-  const walk = (passed: readonly Passed[], place: Place, left: number) => {
-    const choices = places.after(place)
+  const walk = (path: readonly WalkStep[], state: GraphState, left: number) => {
+    const choices = graph.after(state)
     if (left === 0) {
-      const truth = [...passed, { place }].map((one) => holds(places.statesOf(one.place)))
+      const truth = [...path, { state }].map((one) => holds(graph.decodeStates(one.state)))
       if (truth.at(-1)) return
-      // The stretch at the start in which it holds does not count.
+      // An initial stretch in which the goal holds does not count.
       if (isOnceEnough && truth.includes(true, truth.indexOf(false))) return
-      const possible = fairOf(choices)
-      for (const [begin, { place: other }] of [...passed, { place }].entries()) {
-        if (other.high !== place.high || other.low !== place.low) continue
+      const possible = listFairActions(choices)
+      for (const [begin, { state: other }] of [...path, { state }].entries()) {
+        if (other.high !== state.high || other.low !== state.low) continue
         if (type !== 'stay' && truth.includes(true, begin)) continue
-        const round = passed.slice(begin)
-        const isDone = (name: string) =>
-          round.some((one) => one.taken.name === name || !one.possible.has(name))
-        if ([...possible].every(isDone)) cycle = Math.min(cycle, round.length)
+        const cycleSteps = path.slice(begin)
+        const isTreatedFairly = (name: string) =>
+          cycleSteps.some((one) => one.taken.name === name || !one.possible.has(name))
+        if ([...possible].every(isTreatedFairly)) cycle = Math.min(cycle, cycleSteps.length)
       }
       return
     }
     for (const taken of choices)
-      walk([...passed, { place, possible: fairOf(choices), taken }], taken.place, left - 1)
+      walk([...path, { state, possible: listFairActions(choices), taken }], taken.state, left - 1)
   }
-  for (let steps = 0; steps <= most; steps++) {
-    walk([], places.first, steps)
+  for (let steps = 0; steps <= stepsMax; steps++) {
+    walk([], graph.first, steps)
     if (cycle < Number.POSITIVE_INFINITY) return { steps, cycle }
   }
   return null
 }
 
-function fairOf(choices: readonly Choice[]): ReadonlySet<string> {
+function listFairActions(choices: readonly Choice[]): ReadonlySet<string> {
   return new Set(choices.filter(({ isFair }) => isFair).map(({ name }) => name))
 }
 
-class Places implements Successors {
-  readonly first: Place
+class StateGraph implements SuccessorVisitor {
+  readonly first: GraphState
   private readonly system: TransitionSystem
-  private readonly isLasting: boolean
+  private readonly areCrashesPermanent: boolean
   private choices: Choice[] = []
 
-  constructor(scenario: Scenario, isLasting: boolean) {
-    this.isLasting = isLasting
+  constructor(scenario: Scenario, areCrashesPermanent: boolean) {
+    this.areCrashesPermanent = areCrashesPermanent
     this.system = new TransitionSystem(scenario, requireBounds(scenario), {}, scenario.holds)
-    this.system.initial(this)
-    this.first = this.choices[0]!.place
+    this.system.visitInitial(this)
+    this.first = this.choices[0]!.state
   }
 
-  after({ vector, high, low }: Place): readonly Choice[] {
+  after({ vector, high, low }: GraphState): readonly Choice[] {
     this.choices = []
     this.system.expand(vector, 0, high, low, this)
     return this.choices
   }
 
-  statesOf({ vector }: Place): NodeStates {
-    return nodeStates(this.system, vector)
+  decodeStates({ vector }: GraphState): NodeStates {
+    return decodeNodeStates(this.system, vector)
   }
 
   found({ vector, length, high, low }: NextState): void {
@@ -104,11 +104,11 @@ class Places implements Successors {
     const isFailure = !isRestart && type !== actions.deliver && type !== actions.timeout
     this.choices.push({
       name: `${type} ${node} ${detail}`,
-      isFair: !isFailure && !(isRestart && this.isLasting),
-      place: { vector: vector.slice(0, length), high, low },
+      isFair: !isFailure && !(isRestart && this.areCrashesPermanent),
+      state: { vector: vector.slice(0, length), high, low },
     })
   }
 
-  /** What leads back to the same state is done there as often as one likes. */
+  /** Self-loops can be taken any number of times, so they are ignored. */
   stayed(): void {}
 }

@@ -21,17 +21,17 @@ import {
 import { describe, expect, it } from 'vitest'
 import { cases } from '../../cases.ts'
 import { type RandomProtocol, randomProtocol, tableNode } from '../random-protocol.ts'
-import { shortestLasso } from './lassos-by-definition.ts'
+import { findShortestLassoByDefinition } from './lassos-by-definition.ts'
 
 type Token = { readonly type: 'token' }
 
 interface RingOptions {
-  /** To whom the token may go on, by the name of the timer that sends it there. */
+  /** The possible next holders of the token, by the name of the timer that sends it. */
   readonly next: Readonly<Record<string, string>>
   readonly begins?: true
 }
 
-/** Has the token, or has had it; gives it on when one of its timers fires. */
+/** A token ring member. It passes the token on when one of its timers fires. */
 const ring = defineNode<{ hadIt: boolean }, Token, RingOptions, 'give'>('ring', {
   initial: () => ({ hadIt: false }),
   boot(state, ctx) {
@@ -73,7 +73,7 @@ function tokenRing(next: Readonly<Record<string, readonly string[]>>, bounds: Ve
   })
 }
 
-/** Goes when it is told to; one that is not open yet does not listen. */
+/** Goes when it receives a message, but ignores messages until it is open. */
 interface Door {
   isOpen: boolean
   hasGone: boolean
@@ -142,7 +142,7 @@ const forgetful = defineNode<{ knows: boolean }, Talk>('forgetful', {
   },
 })
 
-/** Goes from place to place, wherever it may. */
+/** Moves through a graph along any edge. */
 const walker = defineNode<
   { at: string },
   never,
@@ -171,12 +171,12 @@ function look(
   for (const to of ctx.options.ways[at]!) ctx.after(ms(1), 'go', to)
 }
 
-/** How a walker who never comes home may go: the stem, and then the cycle. */
-function lassoOf(
+/** Returns the stem and cycle of a walker that never reaches home. */
+function findLasso(
   ways: Readonly<Record<string, readonly string[]>>,
   others: readonly NodeSpec<unknown>[] = [],
 ) {
-  const told = scenario({
+  const model = scenario({
     title: 'Someone walks about',
     nodes: {
       n1: walker({ ways }),
@@ -186,7 +186,7 @@ function lassoOf(
     holds: [eventually('comes home', walker, ([one]) => one!.at === 'home')],
     verify: {},
   })
-  const [{ steps, cycle, replays, depth }] = verify(told).violations as [Counterexample]
+  const [{ steps, cycle, replays, depth }] = verify(model).violations as [Counterexample]
   expect(replays).toBe(true)
   const names = steps.filter(({ type }) => type !== 'begin').map(({ timer }) => timer!.replace('go\n', ''))
   return { stem: names.slice(0, cycle! - steps.length), cycle: names.slice(cycle! - steps.length), depth }
@@ -207,17 +207,17 @@ function doors(n1: DoorOptions, n2: DoorOptions, bounds: DoorBounds = {}, parts:
   })
 }
 
-describe('what must come to hold', () => {
-  it('does in a ring that loses nothing', () => {
+describe('a liveness property', () => {
+  it('holds in a ring that loses nothing', () => {
     expect(verify(tokenRing({ n1: ['n2'], n2: ['n3'], n3: ['n1'] }))).toMatchObject({
       verdict: 'verified',
       unsettled: {},
     })
   })
 
-  it('does not where the token may circle among two of three for ever', () => {
-    const told = tokenRing({ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] })
-    const { verdict, violations } = verify(told)
+  it('is violated if the token can circle between two of three nodes forever', () => {
+    const model = tokenRing({ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] })
+    const { verdict, violations } = verify(model)
     expect(verdict).toBe('violated')
     const [violation] = violations
     expect(violation).toMatchObject({
@@ -228,21 +228,21 @@ describe('what must come to hold', () => {
     const { steps, cycle } = violation!
     expect(steps.slice(cycle!).map(({ type, node }) => `${type} ${node}`)).toHaveLength(4)
     expect(new Set(steps.slice(cycle!).map(({ node }) => node))).toEqual(new Set(['n1', 'n2']))
-    // Three turns.
-    const { stats } = simulate(told, { plan: violation!.plan })
+    // The plan runs the cycle three times.
+    const { stats } = simulate(model, { plan: violation!.plan })
     expect(stats.timeouts).toBe(
       [...steps, ...steps.slice(cycle!), ...steps.slice(cycle!)].filter(({ type }) => type === 'timeout')
         .length,
     )
   })
 
-  it('does though steps can be repeated for ever, if only by withholding a message', () => {
+  it('holds if steps can repeat forever only by withholding a message', () => {
     expect(verify(doors({ spins: true, tells: 'n2' }, {})).verdict).toBe('verified')
-    // Two that spin can take turns, and do no justice to the message either.
+    // Two spinning nodes can alternate, which is just as unfair to the message.
     expect(verify(doors({ spins: true, tells: 'n2' }, { spins: true })).verdict).toBe('verified')
   })
 
-  it('does not where nothing more happens before', () => {
+  it('is violated if the run stops first', () => {
     const { verdict, violations } = verify(doors({}, {}))
     expect(verdict).toBe('violated')
     expect(violations).toMatchObject([
@@ -257,15 +257,15 @@ describe('what must come to hold', () => {
     expect(spinning).toMatchObject([{ cycle: 2, depth: 1, replays: true }])
   })
 
-  it('does not where the message it needs comes too early', () => {
+  it('is violated if the message that it needs arrives too early', () => {
     const { verdict, violations } = verify(doors({ tells: 'n2' }, { opens: true }))
     expect(verdict).toBe('violated')
     expect(violations).toMatchObject([{ depth: 2, cycle: null, replays: true }])
-    // One that stays is there when it is needed.
+    // A message that stays in the network is delivered again when it is needed.
     expect(verify(doors({ tells: 'n2' }, { opens: true }, { network: 'set' })).verdict).toBe('verified')
   })
 
-  it('does not where the message is lost, or comes to a node that is down', () => {
+  it('is violated if the message is lost or reaches a crashed node', () => {
     for (const bounds of [{ drops: 1 }, { crashes: 1, mayCrash: ['n2'] }] as const) {
       const { verdict, violations } = verify(doors({ tells: 'n2' }, {}, bounds))
       expect(verdict).toBe('violated')
@@ -273,27 +273,27 @@ describe('what must come to hold', () => {
     }
   })
 
-  it('does where what is lost is told again and again, until it is heard', () => {
+  it('holds if a lost message is resent until it is received', () => {
     const bounds = { network: 'duplicating', drops: 2, crashes: 1 } as const
     expect(verify(doors({ tells: 'n2', repeats: true }, {}, bounds)).verdict).toBe('verified')
-    // Unless the one to hear it is down for good.
+    // Unless the receiver stays down forever.
     const forGood = { ...bounds, restarts: 0, mayCrash: ['n2'] } as const
     expect(verify(doors({ tells: 'n2', repeats: true }, {}, forGood)).verdict).toBe('violated')
   })
 
-  it('is undecided where a bound ran out before', () => {
+  it('is undecided if a bound is reached first', () => {
     const onlyLater = { title: 'Doors', until: seconds(1), holds: [someoneGoes] }
     for (const [bounds, exhausted] of [
       [{ timeouts: 0 }, 'timeouts'],
       [{ within: ({ n2 }: { n2: Door }) => !n2.isOpen }, 'within'],
       [{ depth: 1 }, 'depth'],
     ] as const) {
-      const told = scenario({
+      const model = scenario({
         ...onlyLater,
         nodes: { n1: door({ tells: 'n2' }), n2: door({ opens: true }) },
         verify: { ...bounds, network: 'set' } as DoorBounds,
       })
-      expect(verify(told)).toMatchObject({
+      expect(verify(model)).toMatchObject({
         verdict: 'undecided',
         exhausted,
         unsettled: { 'someone goes': exhausted },
@@ -302,13 +302,13 @@ describe('what must come to hold', () => {
     }
   })
 
-  it('is decided where what a bound hinders would not have to happen', () => {
-    // n1 need not spin any more for n2 to hear of it.
+  it('is decided if a bound blocks only steps that need not happen', () => {
+    // n2 receives the message even if n1 stops spinning.
     expect(verify(doors({ tells: 'n2', spins: true }, {}, { timeouts: 1 })).verdict).toBe('verified')
   })
 
-  it('may have held before the last failure alone, unless the scenario heals', () => {
-    const told = (parts: { healAt?: number }) =>
+  it('may hold only before the last fault, unless the scenario heals', () => {
+    const model = (parts: { healAt?: number }) =>
       scenario({
         title: 'One asks again when it has forgotten, and is answered until it has thanked',
         nodes: { n1: helper(), n2: forgetful() },
@@ -317,23 +317,23 @@ describe('what must come to hold', () => {
         verify: { crashes: 1, mayCrash: ['n2'] },
         ...parts,
       })
-    expect(verify(told({})).verdict).toBe('verified')
-    const { violations } = verify(told({ healAt: ms(500) }))
+    expect(verify(model({})).verdict).toBe('verified')
+    const { violations } = verify(model({ healAt: ms(500) }))
     expect(violations).toMatchObject([{ property: 'n2 knows', cycle: null, replays: true }])
     const types = violations[0]!.steps.map(({ type }) => type)
-    // It thanks, crashes, asks again, and is not heard.
+    // It thanks, crashes, asks again, and is ignored.
     expect(types.slice(-5)).toEqual(['deliver', 'deliver', 'crash', 'restart', 'deliver'])
   })
 
-  it('is no reason to think of a cycle where it is declared to be violated, and is', () => {
-    const told = tokenRing({ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] })
-    const declared: Scenario = { ...told, holds: [], violates: told.holds }
+  it('gives the verdict shown if it is violated as expected', () => {
+    const model = tokenRing({ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] })
+    const declared: Scenario = { ...model, holds: [], violates: model.holds }
     expect(verify(declared)).toMatchObject({ verdict: 'shown', notShown: [] })
-    const never: Scenario = { ...tokenRing({ n1: ['n2'], n2: ['n1'] }), holds: [], violates: told.holds }
+    const never: Scenario = { ...tokenRing({ n1: ['n2'], n2: ['n1'] }), holds: [], violates: model.holds }
     expect(verify(never)).toMatchObject({ verdict: 'violated', notShown: ['everyone has had the token'] })
   })
 
-  it('does not where it does from all initial states but one', () => {
+  it('is violated if it fails from just one initial state', () => {
     const lamp = defineNode<{ broken: boolean; lit: boolean }, never, Record<never, never>, 'light'>('lamp', {
       initial: () => ({ broken: false, lit: false }),
       boot: (_state, ctx) => ctx.after(ms(1), 'light'),
@@ -343,7 +343,7 @@ describe('what must come to hold', () => {
         },
       },
     })
-    const told = (initial: NonNullable<VerifyBounds['initial']>) =>
+    const model = (initial: NonNullable<VerifyBounds['initial']>) =>
       verify(
         scenario({
           title: 'A lamp',
@@ -353,8 +353,8 @@ describe('what must come to hold', () => {
           verify: { initial },
         }),
       )
-    expect(told([{}, { lamp: { lit: true } }]).verdict).toBe('verified')
-    expect(told([{}, { lamp: { broken: true } }]).violations).toMatchObject([
+    expect(model([{}, { lamp: { lit: true } }]).verdict).toBe('verified')
+    expect(model([{}, { lamp: { broken: true } }]).violations).toMatchObject([
       {
         property: 'there is light',
         cycle: null,
@@ -364,30 +364,30 @@ describe('what must come to hold', () => {
     ])
   })
 
-  it('is refused with symmetry, which mixes up whose turn it is', () => {
-    const told = scenario({
+  it('is rejected with symmetry, which breaks per-node fairness', () => {
+    const model = scenario({
       title: 'Doors',
       nodes: cluster(2, door({})),
       until: seconds(1),
       holds: [someoneGoes],
       verify: { symmetry: [['n1', 'n2']] },
     })
-    expect(() => verify(told)).toThrow(/no symmetry where something must come to hold .*'someone goes'/)
-    expect(verify(told, { reductions: { symmetry: false } }).verdict).toBe('violated')
+    expect(() => verify(model)).toThrow(/no symmetry with a liveness property .*'someone goes'/)
+    expect(verify(model, { reductions: { symmetry: false } }).verdict).toBe('violated')
   })
 
-  it('does not by lassos that keep to the definition of weak fairness, step by step', () => {
+  it('has counterexamples that satisfy the definition of weak fairness', () => {
     let cycles = 0
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
-        const told = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
-        const { violations } = verify(told, { bounds: { states: 1_000 } })
+        const model = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
+        const { violations } = verify(model, { bounds: { states: 1_000 } })
         fc.pre(violations.length > 0)
         const [{ steps, cycle, replays }] = violations as [(typeof violations)[0]]
-        // Healing restarts who is down for good.
+        // Healing restarts nodes that the lasso leaves down.
         if (!heals) expect(replays).toBe(true)
         if (cycle !== null) cycles++
-        const walk = new Stepper(told)
+        const walk = new Stepper(model)
         let isInitialStretch = true
         const along: { fair: Set<string>; taken: string; state: string }[] = []
         for (const [index, step] of steps.entries()) {
@@ -396,8 +396,8 @@ describe('what must come to hold', () => {
           // It may hold at the start and, in a scenario that heals, anywhere before the cycle.
           if (heals ? index >= (cycle ?? steps.length) : !isInitialStretch)
             expect(isReached(walk, sum)).toBe(false)
-          if (cycle !== null && index >= cycle!) along.push({ ...glance(walk), taken: nameOf(step) })
-          const choice = walk.choices.findIndex((one) => nameOf(one) === nameOf(step))
+          if (cycle !== null && index >= cycle!) along.push({ ...glance(walk), taken: formatStep(step) })
+          const choice = walk.choices.findIndex((one) => formatStep(one) === formatStep(step))
           expect(walk.take(choice)).toBe(true)
         }
         const last = glance(walk)
@@ -417,7 +417,7 @@ describe('what must come to hold', () => {
     expect(cycles).toBeGreaterThan(cases(10))
   })
 
-  it('does not by the shortest stem and cycle together, though another place to stay is nearer', () => {
+  it('has the lasso with the shortest stem plus cycle, even if another cycle is nearer', () => {
     const ways = {
       a: ['b', 'x'],
       b: ['c'],
@@ -429,26 +429,26 @@ describe('what must come to hold', () => {
       z: ['y'],
       home: [],
     }
-    expect(lassoOf(ways)).toEqual({ stem: ['x', 'y'], cycle: ['z', 'y'], depth: 4 })
+    expect(findLasso(ways)).toEqual({ stem: ['x', 'y'], cycle: ['z', 'y'], depth: 4 })
   })
 
-  it('does not by the shortest cycle, though the way round from where its place is entered is longer', () => {
+  it("has the shortest cycle, even if the cycle from the component's entry is longer", () => {
     const ways = { a: ['b'], b: ['c', 'f'], c: ['b', 'd'], d: ['e'], e: ['a'], f: ['g'], g: ['h'], h: ['b'] }
-    expect(lassoOf(ways)).toEqual({ stem: ['b'], cycle: ['c', 'b'], depth: 3 })
-    // Of two that are as long, the one that repeats less.
+    expect(findLasso(ways)).toEqual({ stem: ['b'], cycle: ['c', 'b'], depth: 3 })
+    // Of two lassos of equal length, the one with the shorter cycle wins.
     const square = { a: ['b'], b: ['c'], c: ['d'], d: ['a', 'c'] }
-    expect(lassoOf(square)).toEqual({ stem: ['b', 'c'], cycle: ['d', 'c'], depth: 4 })
+    expect(findLasso(square)).toEqual({ stem: ['b', 'c'], cycle: ['d', 'c'], depth: 4 })
   })
 
-  it('does not by the shortest cycle that does justice to all', () => {
+  it('has the shortest cycle that is fair to all actions', () => {
     // The timer of n2 is set all along.
-    const { cycle, depth } = lassoOf({ a: ['b'], b: ['a'] }, [door({ spins: true })])
+    const { cycle, depth } = findLasso({ a: ['b'], b: ['a'] }, [door({ spins: true })])
     expect(depth).toBe(3)
     expect(cycle.toSorted()).toEqual(['a', 'b', 'spin'])
   })
 
-  it('does where a timer waits for messages and for shorter ones, as far as it is not hindered for ever', () => {
-    const told = (n1: NodeSpec<unknown>, n2: NodeSpec<unknown>, goal: Property) =>
+  it('holds if a synchronous timer waits for messages and shorter timers, but not forever', () => {
+    const model = (n1: NodeSpec<unknown>, n2: NodeSpec<unknown>, goal: Property) =>
       verify(
         scenario({
           title: 'A synchronous system',
@@ -461,15 +461,15 @@ describe('what must come to hold', () => {
     const isHome = eventually('comes home', walker, ([one]) => one!.at === 'home')
     // Between two messages it can go.
     const telling = door({ tells: 'n2', repeats: true })
-    expect(told(telling, walker({ ways: { a: ['home'], home: [] } }), isHome).verdict).toBe('verified')
+    expect(model(telling, walker({ ways: { a: ['home'], home: [] } }), isHome).verdict).toBe('verified')
     const isOpen = eventually('all are open', door, (all) => all.every((one) => one.isOpen))
-    expect(told(door({ spins: true }), door({ opens: true }), isOpen)).toMatchObject({
+    expect(model(door({ spins: true }), door({ opens: true }), isOpen)).toMatchObject({
       verdict: 'undecided',
       exhausted: 'synchronous',
     })
   })
 
-  it('does not by lassos of which none is shorter, by definition', () => {
+  it('has lassos as short as those found by brute force', () => {
     const seen = new Set<string>()
     fc.assert(
       fc.property(
@@ -479,11 +479,11 @@ describe('what must come to hold', () => {
         fc.constantFrom('reach' as const, 'stay' as const, 'progress' as const),
         (protocol, sum, heals, type) => {
           const goal = type === 'progress' ? modesAreAgain(sum) : modesAre(sum, type === 'stay')
-          const told = tableScenario(protocol, goal, heals ? { healAt: ms(900) } : {})
-          const { verdict, violations, exhausted } = verify(told, { bounds: { states: 500 } })
+          const model = tableScenario(protocol, goal, heals ? { healAt: ms(900) } : {})
+          const { verdict, violations, exhausted } = verify(model, { bounds: { states: 500 } })
           fc.pre(exhausted === null)
           const shortest = (most: number) =>
-            shortestLasso(told, (states) => modesIn(states) === sum, most, type)
+            findShortestLassoByDefinition(model, (states) => modesIn(states) === sum, most, type)
           if (verdict === 'verified') {
             expect(shortest(3)).toBe(null)
             return
@@ -502,12 +502,12 @@ describe('what must come to hold', () => {
     for (const length of lengths.slice(0, cases(6, 4))) expect(seen).toContain(length)
   })
 
-  it('does or does not in whatever order the states are looked at', () => {
+  it('has the same verdict in every search order', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
-        const told = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
+        const model = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
         const [broad, ...others] = (['breadth', 'depth', 'deepening'] as const).map((order) => {
-          const { verdict, exhausted, violations } = verify(told, { order, bounds: { states: 500 } })
+          const { verdict, exhausted, violations } = verify(model, { order, bounds: { states: 500 } })
           const lengths = violations.map(({ depth, steps, cycle }) => [depth, steps.length - (cycle ?? 0)])
           return { verdict, exhausted, lengths }
         })
@@ -518,15 +518,15 @@ describe('what must come to hold', () => {
     )
   })
 
-  it('does not where it does not with fewer timeouts, and with fewer is at most undecided where it does', () => {
+  it('can become undecided with fewer timeouts, but never gets the opposite verdict', () => {
     const seen = new Set<string>()
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
-        const told = tableScenario(protocol, modesAre(sum))
-        const { verdict } = verify(told, { bounds: { states: 1_000 } })
+        const model = tableScenario(protocol, modesAre(sum))
+        const { verdict } = verify(model, { bounds: { states: 1_000 } })
         fc.pre(verdict !== 'undecided')
         const { timeouts } = protocol.bounds
-        const { verdict: bounded } = verify(told, { bounds: { timeouts } })
+        const { verdict: bounded } = verify(model, { bounds: { timeouts } })
         if (verdict === 'verified') expect(['verified', 'undecided']).toContain(bounded)
         seen.add(`${verdict}, ${bounded} with fewer`)
       }),
@@ -537,13 +537,13 @@ describe('what must come to hold', () => {
     expect(seen).toContain('violated, violated with fewer')
   })
 
-  it('does in all runs that chance drives, where a search says that it does', () => {
+  it('holds in all random runs if it is verified', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.nat(1_000), (protocol, sum, seed) => {
-        const told = tableScenario(protocol, modesAre(sum))
-        fc.pre(verify(told, { bounds: { states: 500 } }).verdict === 'verified')
+        const model = tableScenario(protocol, modesAre(sum))
+        fc.pre(verify(model, { bounds: { states: 500 } }).verdict === 'verified')
         const random = new Random(`${seed}`)
-        const walk = new Stepper(told)
+        const walk = new Stepper(model)
         for (let step = 0; !isReached(walk, sum); step++) {
           expect(walk.choices.some((one) => isFair(one.type))).toBe(true)
           expect(step).toBeLessThan(5_000)
@@ -565,7 +565,7 @@ function modesAre(sum: number, mustStay = false): Property {
   )
 }
 
-/** The same, again and again. */
+/** The same goal, required infinitely often. */
 function modesAreAgain(sum: number): Property {
   const { rule, ...once } = modesAre(sum)
   if (rule?.type !== 'state') throw new Error('a state decides')
@@ -609,12 +609,12 @@ interface Named {
   readonly timer?: string
 }
 
-function nameOf({ type, node, from, message, timer }: Named): string {
+function formatStep({ type, node, from, message, timer }: Named): string {
   return JSON.stringify([type, node, from, message, timer])
 }
 
 function glance(walk: Stepper) {
-  const fair = new Set(walk.choices.filter(({ type }) => isFair(type)).map(nameOf))
-  const messages = walk.choices.map(nameOf).sort()
+  const fair = new Set(walk.choices.filter(({ type }) => isFair(type)).map(formatStep))
+  const messages = walk.choices.map(formatStep).sort()
   return { fair, state: JSON.stringify([walk.states, messages]) }
 }

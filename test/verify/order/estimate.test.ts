@@ -8,38 +8,38 @@ import {
   verify,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { estimatedStates } from '../../../src/verify/order/estimate.ts'
+import { estimateStateCount } from '../../../src/verify/order/estimate.ts'
 import { cases } from '../../cases.ts'
 
-// The number of states by number of steps.
+// The number of states at each depth.
 const twoPhaseCommitOf8 = [
   1, 17, 136, 688, 2_500, 7_056, 16_408, 32_972, 59_254, 96_816, 143_840, 192_656, 230_412, 244_342, 228_712,
   188_304, 135_833, 85_377, 46_392, 21_560, 8_456, 2_758, 736, 156, 24,
 ]
 
-describe('the estimate of how many states there are', () => {
-  it('goes on as levels do, from a quarter of the states on', () => {
+describe('the state count estimate', () => {
+  it('is close once a quarter of the states have been seen', () => {
     const all = twoPhaseCommitOf8.reduce((sum, size) => sum + size, 0)
     const factors: number[] = []
     for (const part of [0.25, 0.5, 0.75]) {
       let seen = 0
       const levels = twoPhaseCommitOf8.filter((size) => (seen += size) <= part * all)
-      factors.push(estimatedStates(levels)! / all)
+      factors.push(estimateStateCount(levels)! / all)
     }
     expect(factors.map((factor) => Math.round(factor * 100) / 100)).toEqual([1.17, 1.12, 1.02])
   })
 
-  it('is none where levels are few, or do not begin to slow down', () => {
-    expect(estimatedStates([])).toBeNull()
-    expect(estimatedStates([1, 4, 9, 12, 9])).toBeNull()
-    expect(estimatedStates([1, 2, 4, 8, 16, 32, 64])).toBeNull()
-    expect(estimatedStates([1, 3, 7, 20, 100, 800])).toBeNull()
-    // They slow down so little that nobody knows.
-    expect(estimatedStates([1, 2, 4, 8, 16, 32, 63.99])).toBeNull()
+  it('is null if there are too few levels, or their growth does not slow down', () => {
+    expect(estimateStateCount([])).toBeNull()
+    expect(estimateStateCount([1, 4, 9, 12, 9])).toBeNull()
+    expect(estimateStateCount([1, 2, 4, 8, 16, 32, 64])).toBeNull()
+    expect(estimateStateCount([1, 3, 7, 20, 100, 800])).toBeNull()
+    // The growth slows too little to extrapolate.
+    expect(estimateStateCount([1, 2, 4, 8, 16, 32, 63.99])).toBeNull()
   })
 
   it.each((['breadth', 'deepening'] as const).slice(0, cases(2, 1)))(
-    'is made of all levels of a search: %s',
+    'uses all levels of a search: %s',
     (order: OrderName) => {
       const managers = 6
       const resourceManagers = Array.from({ length: managers }, (_, index) => `rm${index + 1}`)

@@ -1,18 +1,18 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { Fingerprints } from '../../../src/verify/order/fingerprints.ts'
+import { FingerprintSet } from '../../../src/verify/order/fingerprints.ts'
 
-/** Halves that often have their upper or their lower bits in common, and so their places or what these show. */
+/** Halves that often share their upper or lower bits, so that slots and tags collide. */
 const half = fc.oneof(
   fc.integer({ min: -3, max: 3 }),
   fc.integer({ min: -3, max: 3 }).map((bits) => bits << 28),
   fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }),
 )
 
-it('numbers fingerprints in the order in which they come, and finds each by both of its halves', () => {
+it('assigns ids in insertion order, and matches both halves of a fingerprint', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(half, half), { minLength: 1, maxLength: 200 }), (pairs) => {
-      const fingerprints = new Fingerprints()
+      const fingerprints = new FingerprintSet()
       const numbers = new Map<string, number>()
       for (const [high, low] of pairs) {
         const known = numbers.get(`${high} ${low}`)
@@ -22,15 +22,15 @@ it('numbers fingerprints in the order in which they come, and finds each by both
       }
       const told = Array.from(
         { length: fingerprints.size },
-        (_, index) => `${fingerprints.highOf(index)} ${fingerprints.lowOf(index)}`,
+        (_, index) => `${fingerprints.getHigh(index)} ${fingerprints.getLow(index)}`,
       )
       expect(told).toEqual([...numbers.keys()])
     }),
   )
 })
 
-it('finds all of so many that its table had to grow', () => {
-  const fingerprints = new Fingerprints()
+it('finds all fingerprints after the table has grown', () => {
+  const fingerprints = new FingerprintSet()
   const count = 20_000
   const halves = (index: number) =>
     [Math.imul(index, 0x9e3779b1) | 0, Math.imul(index, 0x85ebca6b) | 0] as const

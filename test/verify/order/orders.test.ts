@@ -11,10 +11,10 @@ import {
   verify,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { orderOf } from '../../../src/verify/order/orders.ts'
+import { createOrder } from '../../../src/verify/order/orders.ts'
 import { Search } from '../../../src/verify/search.ts'
 import { cases } from '../../cases.ts'
-import { randomProtocol, scenarioOf, tableNode } from '../random-protocol.ts'
+import { createScenario, randomProtocol, tableNode } from '../random-protocol.ts'
 import { transactionCommit } from '../specifications.ts'
 import { abdRegister, paxosRegister } from '../stateright-models.ts'
 
@@ -27,22 +27,22 @@ const modesOtherThan = (sum: number) =>
     (states) => states.reduce((all, { mode }) => all + mode, 0) !== sum + 2,
   )
 
-/** The order in which messages are listed is no part of a state. */
-function textOf({ nodes, messages }: VisitedState): string {
+/** The order of the message list is not part of a state. */
+function toStateKey({ nodes, messages }: VisitedState): string {
   return JSON.stringify([nodes, messages.map((sent) => JSON.stringify(sent)).sort()])
 }
 
-describe('the orders of a search', () => {
-  it('see the same states and steps, and the same ends', () => {
+describe('the search orders', () => {
+  it('visit the same states, steps and terminal states', () => {
     fc.assert(
       fc.property(randomProtocol, fc.boolean(), (protocol, isReduced) => {
         const search = (order: OrderName) => {
           const seen: string[] = []
-          const { verdict, states, generated, unchanged, ends } = verify(scenarioOf(protocol), {
+          const { verdict, states, generated, unchanged, ends } = verify(createScenario(protocol), {
             order,
             ...(!isReduced && { reductions: { idle: false, unheard: false } }),
             bounds: { states: 1_000 },
-            visit: (state) => seen.push(textOf(state)),
+            visit: (state) => seen.push(toStateKey(state)),
           })
           return { verdict, states, generated, unchanged, ends, seen: seen.sort() }
         }
@@ -54,15 +54,15 @@ describe('the orders of a search', () => {
     )
   })
 
-  it('see all that is within a bound on depth, by however long a way they come to it first', () => {
+  it('visit everything within a depth bound, even if they first reach it by a longer path', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(8), (protocol, depth) => {
         const search = (order: OrderName) => {
           const seen: string[] = []
-          const { verdict, exhausted, states, ends } = verify(scenarioOf(protocol), {
+          const { verdict, exhausted, states, ends } = verify(createScenario(protocol), {
             order,
             bounds: { depth },
-            visit: (state) => seen.push(textOf(state)),
+            visit: (state) => seen.push(toStateKey(state)),
           })
           return { verdict, exhausted, states, ends, seen: seen.sort() }
         }
@@ -73,11 +73,11 @@ describe('the orders of a search', () => {
     )
   })
 
-  it('come to the same verdict by counterexamples that replay, deepening by one as short as breadth', () => {
+  it('give the same verdict with replayable counterexamples, and deepening finds shortest ones', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
-        const told = scenarioOf(protocol, { holds: [modesOtherThan(sum)] })
-        const search = (order: OrderName) => verify(told, { order, bounds: { states: 2_000 } })
+        const model = createScenario(protocol, { holds: [modesOtherThan(sum)] })
+        const search = (order: OrderName) => verify(model, { order, bounds: { states: 2_000 } })
         const { verdict, violations } = search('breadth')
         fc.pre(verdict === 'violated')
         const [shortest] = violations
@@ -93,13 +93,13 @@ describe('the orders of a search', () => {
     )
   })
 
-  it('shorten a way found depth-first where depth is bounded, and say how long the shorter one is', () => {
+  it('shorten a depth-first trace under a depth bound, and report the shorter length', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.integer({ min: 1, max: 9 }), (protocol, sum, depth) => {
-        const told = scenarioOf(protocol, { holds: [modesOtherThan(sum)] })
-        const broad = verify(told, { bounds: { depth } })
-        const deep = verify(told, { bounds: { depth }, order: 'depth' })
-        expect(deep.verdict).toBe(broad.verdict)
+        const model = createScenario(protocol, { holds: [modesOtherThan(sum)] })
+        const breadthFirst = verify(model, { bounds: { depth } })
+        const deep = verify(model, { bounds: { depth }, order: 'depth' })
+        expect(deep.verdict).toBe(breadthFirst.verdict)
         for (const violation of deep.violations) {
           expect(violation.depth).toBeLessThanOrEqual(depth)
           expect(violation.depth).toBe(violation.steps.filter(({ type }) => type !== 'begin').length)
@@ -110,23 +110,23 @@ describe('the orders of a search', () => {
     )
   })
 
-  it.each(exhaustive)('come to the published numbers of states: %s', (order) => {
-    for (const [told, states] of [
+  it.each(exhaustive)('give the published state counts: %s', (order) => {
+    for (const [model, states] of [
       [abdRegister(), 544],
       [paxosRegister(), 16_668],
     ] as const)
-      expect(verify(told, { order })).toMatchObject({ verdict: 'verified', states })
+      expect(verify(model, { order })).toMatchObject({ verdict: 'verified', states })
   })
 
-  it('take less memory for what waits by deepening than in breadth, where a level is large', () => {
-    const told = paxosRegister()
+  it('need less queue memory with deepening than breadth-first when a level is large', () => {
+    const model = paxosRegister()
     const bytes = (order: OrderName) => {
-      const search = new Search(told, told.verify!, {}, {}, (self) =>
-        orderOf(order, self, undefined, { seed: '1', count: 1 }),
+      const search = new Search(model, model.verify!, {}, {}, (self) =>
+        createOrder(order, self, undefined, { seed: '1', count: 1 }),
       )
       search.begin()
       let most = 0
-      while (!search.over) {
+      while (!search.isOver) {
         search.advance(64)
         most = Math.max(most, search.order.bytes)
       }
@@ -146,7 +146,7 @@ describe('random walks', () => {
       ...(parts as object),
     })
 
-  it('verify nothing, even when they have seen everything', () => {
+  it('never return verified, even after visiting every state', () => {
     const walked = verify(commit(), { order: 'random' })
     expect(walked).toMatchObject({ verdict: 'undecided', exhausted: 'walks', states: 34, walks: 1_000 })
   })
@@ -161,7 +161,7 @@ describe('random walks', () => {
     }
   })
 
-  it('reach situations, and show what is declared to be violated', () => {
+  it('reach situations, and find expected violations', () => {
     const modes = modesOtherThan(0)
     const allCommitted = sometimes('all have committed', transactionCommit({ managers: [] }), ([state]) =>
       Object.values(state!.managers).every((manager) => manager === 'committed'),
@@ -170,15 +170,15 @@ describe('random walks', () => {
     expect(walked.reached['all have committed']).toBeGreaterThanOrEqual(6)
     fc.assert(
       fc.property(randomProtocol, (protocol) => {
-        const told = scenarioOf(protocol, { violates: [modes] })
-        fc.pre(verify(told, { bounds: { states: 300 } }).verdict === 'shown')
-        expect(verify(told, { order: 'random' }).verdict).toBe('shown')
+        const model = createScenario(protocol, { violates: [modes] })
+        fc.pre(verify(model, { bounds: { states: 300 } }).verdict === 'shown')
+        expect(verify(model, { order: 'random' }).verdict).toBe('shown')
       }),
       { numRuns: cases(30) },
     )
   })
 
-  it('are refused in numbers that are none, as are orders that there are not', () => {
+  it('reject an invalid walk count or an unknown order', () => {
     expect(() => verify(commit(), { walks: 0 })).toThrow(/walks \}\) to be a whole number, 1 or more/)
     const order = 'dept' as 'depth'
     expect(() => verify(commit(), { order })).toThrow(UsageError)

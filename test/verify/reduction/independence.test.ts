@@ -1,18 +1,18 @@
 import fc from 'fast-check'
 import { linearizable, type Property, registerModel, type Scenario } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { remembering } from '../../../src/checkers/property.ts'
+import { createMemoryProperty } from '../../../src/checkers/property.ts'
 import { Independence } from '../../../src/verify/reduction/independence.ts'
 import type { Action } from '../../../src/verify/states/action.ts'
-import type { NextState, Successors } from '../../../src/verify/states/next-state.ts'
+import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
 import { stepTypes } from '../../../src/verify/step.ts'
 import { cases } from '../../cases.ts'
 import {
   callingProtocol,
+  createScenario,
   failingProtocol,
   type RandomProtocol,
-  scenarioOf,
   type TableState,
 } from '../random-protocol.ts'
 
@@ -24,8 +24,8 @@ interface Next {
   readonly breaches: readonly string[]
 }
 
-/** All that can come next, and what two ways to ask say of which commute. */
-class Looking implements Successors {
+/** Collects all successors, and computes which steps commute in two different ways. */
+class SuccessorCollector implements SuccessorVisitor {
   readonly system: TransitionSystem
   readonly taken: Independence
   readonly kept: Independence
@@ -40,14 +40,14 @@ class Looking implements Successors {
 
   begin(): Next {
     this.nexts = []
-    this.system.initial(this)
+    this.system.visitInitial(this)
     return this.nexts[0]!
   }
 
   from({ vector, high, low }: Next): Next[] {
     this.nexts = []
-    this.taken.look(vector, 0)
-    this.kept.look(vector, 0)
+    this.taken.reset(vector, 0)
+    this.kept.reset(vector, 0)
     this.system.expand(vector, 0, high, low, this)
     return this.nexts
   }
@@ -55,23 +55,23 @@ class Looking implements Successors {
   stayed(): void {}
 
   found(next: NextState): void {
-    const { action, breaches } = this.system
+    const { action, violations } = this.system
     if (action.node >= 0) {
       this.taken.addTaken(action, next)
-      this.kept.addKept(action, 0)
+      this.kept.addSleeping(action, 0)
     }
     this.nexts.push({
       action: { ...action },
       vector: next.vector.slice(0, next.length),
       high: next.high,
       low: next.low,
-      breaches: breaches.map(({ property }) => property),
+      breaches: violations.map(({ property }) => property),
     })
   }
 }
 
-/** Remembers some things whose order does not matter, some whose order does, and now and then looks at other nodes. */
-const forgetful: Property = remembering('forgetful', ['table'], {
+/** A memory with order-independent and order-dependent parts, which sometimes reads other nodes. */
+const forgetful: Property = createMemoryProperty('forgetful', ['table'], {
   memory: () => ({ high: 0, last: '', seen: 0 }),
   observer: (nodes) => (memory, state, node) => {
     const { mode, kept } = state as TableState
@@ -82,7 +82,7 @@ const forgetful: Property = remembering('forgetful', ['table'], {
   },
 })
 
-describe('steps that are called independent', () => {
+describe('steps classified as independent', () => {
   it.each([
     ['of failures in every kind of network', failingProtocol, []],
     [
@@ -103,20 +103,20 @@ describe('steps that are called independent', () => {
           fc.boolean(),
           fc.nat(3),
           (protocol: RandomProtocol, picks, idle, restarts) => {
-            const looking = new Looking(scenarioOf(protocol, { holds }), idle, restarts)
-            let here = looking.begin()
+            const collector = new SuccessorCollector(createScenario(protocol, { holds }), idle, restarts)
+            let current = collector.begin()
             for (const pick of picks) {
-              const nexts = looking.from(here)
+              const nexts = collector.from(current)
               const pairs = nexts.flatMap((_a, a) => nexts.slice(0, a).map((_b, b) => [b, a] as const))
               const independent = pairs.filter(([a, b]) => {
-                const says = looking.taken.commute(a, b)
-                expect(looking.kept.commute(a, b)).toBe(says)
-                expect(looking.taken.commute(b, a)).toBe(says)
+                const says = collector.taken.commute(a, b)
+                expect(collector.kept.commute(a, b)).toBe(says)
+                expect(collector.taken.commute(b, a)).toBe(says)
                 return says
               })
               for (const [a, b] of independent) {
-                const both = afterBoth(looking, here, nexts[a]!, nexts[b]!)
-                expect(afterBoth(looking, here, nexts[b]!, nexts[a]!)).toEqual(both)
+                const both = afterBoth(collector, current, nexts[a]!, nexts[b]!)
+                expect(afterBoth(collector, current, nexts[b]!, nexts[a]!)).toEqual(both)
                 const kind = [nexts[a]!, nexts[b]!]
                   .map(({ action }) => stepTypes[action.type])
                   .sort()
@@ -124,7 +124,7 @@ describe('steps that are called independent', () => {
                 counts[kind] = (counts[kind] ?? 0) + 1
               }
               if (nexts.length === 0) break
-              here = nexts[pick % nexts.length]!
+              current = nexts[pick % nexts.length]!
             }
           },
         ),
@@ -139,15 +139,18 @@ describe('steps that are called independent', () => {
   )
 })
 
-/** The state after a step and then another, which must be as possible, as new and as right as it was before. */
-function afterBoth(looking: Looking, here: Next, first: Next, second: Next) {
+/**
+ * Returns the state after two steps. The second must still be enabled, change the state and have
+ * the same violations.
+ */
+function afterBoth(collector: SuccessorCollector, current: Next, first: Next, second: Next) {
   const { type, node, detail } = second.action
-  const next = looking
+  const next = collector
     .from(first)
     .find(({ action }) => action.type === type && action.node === node && action.detail === detail)
   expect(next).toBeDefined()
   const isSame = (a: Next, b: Next) => a.high === b.high && a.low === b.low
-  expect(isSame(next!, first)).toBe(isSame(second, here))
+  expect(isSame(next!, first)).toBe(isSame(second, current))
   expect(second.breaches).toEqual(next!.breaches)
   const { vector, high, low } = next!
   return { vector: [...vector], high, low }

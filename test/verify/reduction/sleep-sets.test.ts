@@ -1,21 +1,21 @@
 import fc from 'fast-check'
 import { always, alwaysStep, linearizable, type Property, registerModel, sometimes } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { remembering } from '../../../src/checkers/property.ts'
+import { createMemoryProperty } from '../../../src/checkers/property.ts'
 import { Stepper } from '../../../src/verify/stepper.ts'
 import { cases } from '../../cases.ts'
 import {
   callingProtocol,
+  createScenario,
   failingProtocol,
   randomProtocol,
-  scenarioOf,
   symmetricProtocol,
   type TableState,
   tableNode,
 } from '../random-protocol.ts'
 import { abdRegister, singleCopyRegister } from '../stateright-models.ts'
 import { twoPhase } from '../two-phase.ts'
-import { savedBySleepSets as saved } from './saved-by-sleep-sets.ts'
+import { countSavedSteps as saved } from './saved-by-sleep-sets.ts'
 
 const table = tableNode({ rows: [], fuel: 0 })
 const sumOfModes = (states: readonly TableState[]) => states.reduce((all, { mode }) => all + mode, 0)
@@ -30,9 +30,9 @@ const leaves = (from: number) =>
     (before, after) => before !== from || after !== 0 || from === 0,
   )
 
-/** Of what it remembers, some depends on the order, and some on other nodes. */
+/** Its memory depends partly on step order, and partly on other nodes. */
 const remembers = (last: string) =>
-  remembering('remembers', ['table'], {
+  createMemoryProperty('remembers', ['table'], {
     memory: () => ({ last: '', kept: 0, seen: 0 }),
     observer: (nodes) => (memory, state, node) => {
       const { mode, kept } = state as TableState
@@ -53,15 +53,18 @@ describe('sleep sets', () => {
     ['that remembers', failingProtocol, (sum: number) => [remembers(`n${sum}`)]],
     ['of what clients saw', callingProtocol, () => [linearizable(registerModel({ initial: 0 }))]],
   ] as [string, typeof randomProtocol, (sum: number) => Property[]][])(
-    'change neither states, nor ends, nor depths, nor verdicts, and save steps: under a property %s',
+    'save steps without changing states, terminal states, depths or verdicts, under a property %s',
     (_, protocols, properties) => {
       let savedInAll = 0
       fc.assert(
         fc.property(protocols, fc.nat(4), reduction, (protocol, sum, reductions) => {
           const reaches = [sometimes('mode 2', table, (states) => states.some(({ mode }) => mode === 2))]
-          // Whatever is not reached counts as a violation.
-          const told = scenarioOf(protocol, { holds: properties(sum), reaches: sum === 0 ? reaches : [] })
-          savedInAll += saved(told, reductions)
+          // An unreached target counts as a violation.
+          const model = createScenario(protocol, {
+            holds: properties(sum),
+            reaches: sum === 0 ? reaches : [],
+          })
+          savedInAll += saved(model, reductions)
         }),
         { numRuns: cases(60) },
       )
@@ -69,37 +72,37 @@ describe('sleep sets', () => {
     },
   )
 
-  it('leave deadlocks where they are', () => {
+  it('preserve deadlocks', () => {
     fc.assert(
       fc.property(failingProtocol, fc.nat(4), reduction, (protocol, sum, reductions) => {
         const mayEnd = (states: Readonly<Record<string, unknown>>) =>
           sumOfModes(Object.values(states) as TableState[]) !== sum
-        saved(scenarioOf(protocol), reductions, { mayEnd })
+        saved(createScenario(protocol), reductions, { mayEnd })
       }),
       { numRuns: cases(60) },
     )
   })
 
-  it('go together with symmetry', () => {
+  it('combine with symmetry', () => {
     let savedInAll = 0
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(4), reduction, (protocol, sum, reductions) => {
         const symmetry = [protocol.tables.map((_, index) => `n${index + 1}`)]
-        savedInAll += saved(scenarioOf(protocol, { holds: [modes(sum + 2)] }), reductions, { symmetry })
+        savedInAll += saved(createScenario(protocol, { holds: [modes(sum + 2)] }), reductions, { symmetry })
       }),
       { numRuns: cases(150, 40) },
     )
     expect(savedInAll).toBeGreaterThan(cases(1_000, 100))
   })
 
-  it('stay out of searches within a condition, where the way around may lead outside', () => {
+  it('are disabled under a within constraint, which the other order of steps may leave', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(4), (protocol, sum) => {
         const within = (states: Readonly<Record<string, unknown>>) =>
           sumOfModes(Object.values(states) as TableState[]) !== sum + 1
-        const initial = Object.values(new Stepper(scenarioOf(protocol)).states).map(({ state }) => state)
+        const initial = Object.values(new Stepper(createScenario(protocol)).states).map(({ state }) => state)
         fc.pre(sumOfModes(initial as TableState[]) !== sum + 1)
-        expect(saved(scenarioOf(protocol), {}, { within })).toBe(0)
+        expect(saved(createScenario(protocol), {}, { within })).toBe(0)
       }),
       { numRuns: cases(30) },
     )
@@ -110,10 +113,10 @@ describe('sleep sets', () => {
     ['two-phase commit with exchangeable managers', twoPhase(4, true), 100],
     ['a register of one copy', singleCopyRegister(), 0],
     ['the register of Attiya, Bar-Noy & Dolev', abdRegister(), 90],
-  ])('find the same states of %s', (_, told, least) => {
-    const { symmetry = [] } = told.verify!
+  ])('reach the same states in %s', (_, model, savingMin) => {
+    const { symmetry = [] } = model.verify!
     expect(
-      saved(told, {}, { states: 100_000, ...(symmetry.length > 0 && { symmetry }) }),
-    ).toBeGreaterThanOrEqual(least)
+      saved(model, {}, { states: 100_000, ...(symmetry.length > 0 && { symmetry }) }),
+    ).toBeGreaterThanOrEqual(savingMin)
   })
 })

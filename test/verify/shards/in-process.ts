@@ -1,13 +1,16 @@
 import type { Reductions, Scenario, VerifyBounds } from 'lightcone'
 import { sharedMemory } from '../../../src/runner/verify/shared-memory.ts'
-import type { Course, Reply } from '../../../src/verify/shards/exchange.ts'
-import type { Levels, SavedLevels } from '../../../src/verify/shards/levels.ts'
-import type { ShardPart } from '../../../src/verify/shards/shard-part.ts'
-import { type ShardedSearch, searchOf } from '../../../src/verify/verify.ts'
+import type { Coordination, ShardReply } from '../../../src/verify/shards/exchange.ts'
+import type { LevelCoordinator, SavedLevels } from '../../../src/verify/shards/levels.ts'
+import type { SearchSnapshot } from '../../../src/verify/shards/shard-part.ts'
+import { createShardedSearch, type ShardedSearch } from '../../../src/verify/verify.ts'
 
-/** So many shards, which exchange copies of plain data, and take turns at being the fastest. */
+/**
+ * Runs several shards in one thread. They exchange copies of plain data, and rotate which one goes
+ * first.
+ */
 export class Shards {
-  readonly levels: Levels
+  readonly levels: LevelCoordinator
   private rounds = 0
   private readonly searches: readonly ShardedSearch[]
 
@@ -16,34 +19,34 @@ export class Shards {
     scenario: Scenario,
     bounds: VerifyBounds,
     reductions: Reductions,
-    parts: readonly ShardPart[],
+    parts: readonly SearchSnapshot[],
     saved?: SavedLevels,
   ) {
-    this.searches = Array.from({ length: count }, () => searchOf(scenario, { bounds, reductions }))
+    this.searches = Array.from({ length: count }, () => createShardedSearch(scenario, { bounds, reductions }))
     this.levels = this.searches[0]!.levels
     const { shard } = this.searches[0]!
     if (saved === undefined) shard.begin()
     else this.levels.restore(saved, parts)
     if (count > 1 && shard.isShareable)
-      for (const invitation of this.levels.invite(count - 1, sharedMemory))
-        this.searches[invitation.index]!.shard.join(structuredClone(invitation), sharedMemory)
+      for (const request of this.levels.invite(count - 1, sharedMemory))
+        this.searches[request.index]!.shard.join(structuredClone(request), sharedMemory)
   }
 
-  follow<Result>(course: Course<Result>, onRound?: () => void): Result {
-    let next = course.next()
+  run<Result>(routine: Coordination<Result>, onRound?: () => void): Result {
+    let next = routine.next()
     while (!next.done) {
       onRound?.()
       const commands = [...next.value.entries()]
       commands.push(...commands.splice(0, this.rounds++ % commands.length))
-      const replies: Reply[] = []
+      const replies: ShardReply[] = []
       for (const [index, command] of commands)
-        replies[index] = structuredClone(this.searches[index]!.shard.obey(structuredClone(command)))
-      next = course.next(replies)
+        replies[index] = structuredClone(this.searches[index]!.shard.execute(structuredClone(command)))
+      next = routine.next(replies)
     }
     return next.value
   }
 
-  /** How many states each was the first to find. */
+  /** The number of states that each shard inserted. */
   get sizes(): readonly number[] {
     return this.searches.map(({ shard }) => shard.visited.size)
   }
@@ -53,15 +56,15 @@ export class Shards {
   }
 }
 
-/** Searches with `count` shards in this thread, which talk to each other as threads do. */
-export function verifyIn(
+/** Runs a search with `count` in-process shards. */
+export function verifyWithShards(
   count: number,
   scenario: Scenario,
   bounds: VerifyBounds = {},
   reductions: Reductions = {},
 ) {
   const shards = new Shards(count, scenario, bounds, reductions, [])
-  shards.levels.pace = 4
-  shards.follow(shards.levels.rounds())
+  shards.levels.statesPerRound = 4
+  shards.run(shards.levels.rounds())
   return shards.conclude()
 }

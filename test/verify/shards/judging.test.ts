@@ -2,60 +2,62 @@ import fc from 'fast-check'
 import { always, sometimes } from 'lightcone'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
-import { Findings } from '../../../src/verify/shards/findings.ts'
-import { Judging } from '../../../src/verify/shards/judging.ts'
-import { Position } from '../../../src/verify/shards/position.ts'
-import { Visited } from '../../../src/verify/shards/visited.ts'
-import { JudgedSystem } from '../../../src/verify/states/judged-system.ts'
+import { LevelFindings } from '../../../src/verify/shards/findings.ts'
+import { StateChecker } from '../../../src/verify/shards/judging.ts'
+import { SearchPosition } from '../../../src/verify/shards/position.ts'
+import { VisitedSet } from '../../../src/verify/shards/visited.ts'
+import { CheckedModel } from '../../../src/verify/states/judged-system.ts'
 import { Lookahead } from '../../../src/verify/states/lookahead.ts'
 import {
-  prospectLength,
-  prospectNodeAt,
-  prospectNumberAt,
-  prospectPlaceAt,
+  successorIdAt,
+  successorNodeAt,
+  successorStride,
+  successorVectorAt,
 } from '../../../src/verify/states/prospects.ts'
-import { randomProtocol, scenarioOf, tableNode } from '../random-protocol.ts'
+import { createScenario, randomProtocol, tableNode } from '../random-protocol.ts'
 
 const tables = tableNode({ rows: [], fuel: 0 })
 const modes = always('one mode', tables, (states) => states.every(({ mode }) => mode === states[0]!.mode))
 const kept = sometimes('all keep', tables, (states) => states.every((state) => state.kept === 1))
 
-it('says of states together what it says of each by itself', () => {
+it('checking states in a batch gives the same findings as checking them one by one', () => {
   fc.assert(
     fc.property(randomProtocol, (protocol) => {
-      const told = scenarioOf(protocol, { holds: [modes], reaches: [kept] })
-      const judged = new JudgedSystem(told, told.verify!, {}, {})
-      const { system } = judged
-      fc.pre(system.isForeseeable)
+      const scenario = createScenario(protocol, { holds: [modes], reaches: [kept] })
+      const model = new CheckedModel(scenario, scenario.verify!, {}, {})
+      const { system } = model
+      fc.pre(system.isPredictable)
       const level = new Frontier()
-      const visited = new Visited()
-      system.initial({
+      const visited = new VisitedSet()
+      system.visitInitial({
         found: ({ vector, length, high, low }) => {
           visited.add(high, low, -1)
           level.push(vector, length, 0, high, low)
         },
         stayed: () => {},
       })
-      visited.turn(1)
-      const reader = level.reader()
-      reader.ahead(1)
+      visited.startLevel(1)
+      const reader = level.createReader()
+      reader.countContiguous(1)
       const lookahead = new Lookahead(system)
-      const { prospects } = lookahead
-      lookahead.look(reader.chunk, reader.following, reader.distance, 1)
-      visited.makeRoom(prospects.end)
-      visited.addAll(prospects, reader.chunk)
+      const { batch } = lookahead
+      lookahead.predict(reader.chunk, reader.nextStart, reader.stride, 1)
+      visited.makeRoom(batch.end)
+      visited.addAll(batch, reader.chunk)
       const next = new Frontier()
-      next.addAll(prospects, reader.chunk, system.length)
-      lookahead.take(next.last)
-      const [alone, together] = [new Findings(), new Findings()]
-      const position = new Position(visited)
-      const { items, end } = prospects
-      const one = new Judging(judged, alone, position)
-      for (let at = 0; at < end; at += prospectLength) {
-        position.comeTo(items[at + prospectNumberAt]!)
-        expect(one.admits(next.last, items[at + prospectNodeAt]!, items[at + prospectPlaceAt]!)).toBe(true)
+      next.addAll(batch, reader.chunk, system.length)
+      lookahead.applySteps(next.last)
+      const [alone, together] = [new LevelFindings(), new LevelFindings()]
+      const position = new SearchPosition(visited)
+      const { items, end } = batch
+      const one = new StateChecker(model, alone, position)
+      for (let at = 0; at < end; at += successorStride) {
+        position.moveToSuccessor(items[at + successorIdAt]!)
+        expect(one.checkState(next.last, items[at + successorNodeAt]!, items[at + successorVectorAt]!)).toBe(
+          true,
+        )
       }
-      new Judging(judged, together, position).judgeAll(prospects, next.last)
+      new StateChecker(model, together, position).checkBatch(batch, next.last)
       expect([...together.violations]).toEqual([...alone.violations])
       expect([...together.reached]).toEqual([...alone.reached])
     }),

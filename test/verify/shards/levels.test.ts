@@ -2,17 +2,17 @@ import fc from 'fast-check'
 import { always, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { cases } from '../../cases.ts'
-import { randomProtocol, scenarioOf, tableNode } from '../random-protocol.ts'
+import { createScenario, randomProtocol, tableNode } from '../random-protocol.ts'
 import { referenceSearch } from '../reference-search.ts'
 
 describe('breadth-first search', () => {
-  it('visits the very states that the plainest search does, over every kind of network', () => {
+  it('visits exactly the states of the reference search, in every kind of network', () => {
     fc.assert(
       fc.property(randomProtocol, (protocol) => {
         const expected = referenceSearch(protocol, 500)
         fc.pre(expected !== null)
         const snapshots: string[] = []
-        const { verdict, states, generated, unchanged, depth, ends } = verify(scenarioOf(protocol), {
+        const { verdict, states, generated, unchanged, depth, ends } = verify(createScenario(protocol), {
           reductions: { idle: false, unheard: false },
           visit({ nodes, messages }) {
             const names = Object.keys(nodes)
@@ -44,7 +44,7 @@ describe('breadth-first search', () => {
   })
 
   it.each(['idle', 'unheard'] as const)(
-    'comes to the same verdict and reaches the same states of nodes without what is %s',
+    'gives the same verdict and reaches the same node states with the reduction %s',
     (reduction) => {
       let cuts = 0
       fc.assert(
@@ -52,7 +52,7 @@ describe('breadth-first search', () => {
           const modes = always('not these modes', tableNode({ rows: [], fuel: 0 }), (states) => {
             return states.reduce((all, { mode }) => all + mode, 0) !== sum + 2
           })
-          const told = scenarioOf(protocol, { holds: [modes] })
+          const told = createScenario(protocol, { holds: [modes] })
           const search = (isReduced: boolean) => {
             const seen = new Set<string>()
             const result = verify(told, {
@@ -68,7 +68,7 @@ describe('breadth-first search', () => {
           expect(reduced.verdict).toBe(all.verdict)
           expect(reduced.violations.map(({ replays }) => replays)).toEqual(all.violations.map(() => true))
           const [depth, shorter] = [all, reduced].map(({ violations }) => violations[0]?.depth ?? 0)
-          // In a queue, what nobody hears has to be taken out of the way.
+          // In a queue, removing an unhandled message takes a step.
           if (reduction === 'unheard' && protocol.bounds.network === 'ordered')
             expect(shorter).toBeLessThanOrEqual(depth!)
           else expect(shorter).toBe(depth)

@@ -1,4 +1,3 @@
-import { Shards, verifyIn } from './in-process.ts'
 import fc from 'fast-check'
 import {
   always,
@@ -15,17 +14,18 @@ import {
 import { describe, expect, it } from 'vitest'
 import { cases } from '../../cases.ts'
 import {
+  createScenario,
   failingProtocol,
   type RandomProtocol,
   randomProtocol,
-  scenarioOf,
   symmetricProtocol,
   tableNode,
 } from '../random-protocol.ts'
 import { abdRegister, paxosRegister } from '../stateright-models.ts'
 import { twoPhase } from '../two-phase.ts'
+import { Shards, verifyWithShards } from './in-process.ts'
 
-/** The same, but the search moves to another number of shards after so many rounds, over and over. */
+/** Searches while repeatedly checkpointing and resuming with a different number of shards. */
 function verifyMoving(
   every: number,
   counts: readonly number[],
@@ -37,12 +37,12 @@ function verifyMoving(
   for (let moves = 1; ; moves++) {
     let left = every
     const { levels } = shards
-    levels.pace = 3
-    const isOver = shards.follow(levels.rounds(), () => {
+    levels.statesPerRound = 3
+    const isOver = shards.run(levels.rounds(), () => {
       if (left-- === 0) levels.pause()
     })
     if (isOver) return shards.conclude()
-    const parts = [shards.follow(levels.part())]
+    const parts = [shards.run(levels.snapshot())]
     const next = counts[moves % counts.length]!
     shards = new Shards(
       next,
@@ -55,8 +55,8 @@ function verifyMoving(
   }
 }
 
-/** What must not depend on the number of shards. */
-function essenceOf({
+/** Extracts the results that must not depend on the number of shards. */
+function summarize({
   verdict,
   exhausted,
   states,
@@ -91,7 +91,7 @@ function essenceOf({
 
 const tables = tableNode({ rows: [], fuel: 0 })
 
-function told(protocol: RandomProtocol, sum: number): Scenario {
+function createModel(protocol: RandomProtocol, sum: number): Scenario {
   const modes = always('not these modes', tables, (states) => {
     return (
       states.reduce((all, { mode }) => all + mode, 0) !== sum + 2 || `modes ${states.map(({ mode }) => mode)}`
@@ -108,60 +108,61 @@ function told(protocol: RandomProtocol, sum: number): Scenario {
   )
   const kept = sometimes('all keep', tables, (states) => states.every((state) => state.kept === 1))
   const timeouts = Math.min(1, protocol.bounds.timeouts)
-  return scenarioOf(
+  return createScenario(
     { ...protocol, bounds: { ...protocol.bounds, timeouts } },
     { holds: sum % 2 === 0 ? [modes] : [modes, changes], reaches: [kept] },
   )
 }
 
 describe('shards', () => {
-  it('count and find the same however many they are', () => {
-    // Where only so many states are looked at, they are expanded one by one.
+  it('give the same counts and findings regardless of their number', () => {
+    // With a state bound, states are expanded one by one.
     const some = fc.constantFrom<VerifyBounds>({ states: 2_000 }, { depth: 6 })
     fc.assert(
       fc.property(randomProtocol, fc.nat(5), some, (protocol, sum, bounds) => {
-        const one = told(protocol, sum)
-        const alone = essenceOf(verify(one, { bounds }))
-        for (const shards of [2, 3, 5]) expect(essenceOf(verifyIn(shards, one, bounds))).toEqual(alone)
+        const one = createModel(protocol, sum)
+        const alone = summarize(verify(one, { bounds }))
+        for (const shards of [2, 3, 5])
+          expect(summarize(verifyWithShards(shards, one, bounds))).toEqual(alone)
       }),
       { numRuns: cases(30) },
     )
   })
 
-  it('share out states that differ in names alone as one', () => {
+  it('merge symmetric states', () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), (protocol, half) => {
-        const one = told(protocol, 2 * half)
+        const one = createModel(protocol, 2 * half)
         const bounds = { symmetry: [protocol.tables.map((_, index) => `n${index + 1}`)], states: 2_000 }
-        const alone = essenceOf(verify(one, { bounds }))
-        for (const shards of [2, 3]) expect(essenceOf(verifyIn(shards, one, bounds))).toEqual(alone)
+        const alone = summarize(verify(one, { bounds }))
+        for (const shards of [2, 3]) expect(summarize(verifyWithShards(shards, one, bounds))).toEqual(alone)
       }),
       { numRuns: cases(25) },
     )
   })
 
-  it('can be parted and go on, in as many or others, at any moment', () => {
+  it('can be checkpointed at any moment, and resumed with any shard count', () => {
     fc.assert(
       fc.property(randomProtocol, fc.nat(5), fc.nat(4), (protocol, sum, every) => {
-        const one = told(protocol, sum)
+        const one = createModel(protocol, sum)
         const bounds = { states: 1_000 }
-        const alone = essenceOf(verify(one, { bounds }))
-        expect(essenceOf(verifyMoving(every, [1, 3, 2, 2], one, bounds))).toEqual(alone)
+        const alone = summarize(verify(one, { bounds }))
+        expect(summarize(verifyMoving(every, [1, 3, 2, 2], one, bounds))).toEqual(alone)
       }),
       { numRuns: cases(25) },
     )
   })
 
-  it('keep what sleeps when they are parted, so that as many steps are saved', () => {
+  it('keep their sleep sets across a checkpoint, and save as many steps', () => {
     let saved = 0
     fc.assert(
       fc.property(failingProtocol, fc.nat(5), fc.nat(4), (protocol, sum, every) => {
-        const one = told(protocol, sum)
+        const one = createModel(protocol, sum)
         const bounds = { states: 1_000 }
         const reductions = { sleep: true }
-        const alone = essenceOf(verify(one, { bounds, reductions }))
-        expect(essenceOf(verifyIn(3, one, bounds, reductions))).toEqual(alone)
-        expect(essenceOf(verifyMoving(every, [1, 3, 2, 2], one, bounds, reductions))).toEqual(alone)
+        const alone = summarize(verify(one, { bounds, reductions }))
+        expect(summarize(verifyWithShards(3, one, bounds, reductions))).toEqual(alone)
+        expect(summarize(verifyMoving(every, [1, 3, 2, 2], one, bounds, reductions))).toEqual(alone)
         saved += verify(one, { bounds }).generated - alone.generated
       }),
       { numRuns: cases(25) },
@@ -169,10 +170,10 @@ describe('shards', () => {
     expect(saved).toBeGreaterThan(100)
   })
 
-  it('find the same with sleep sets under symmetry, which they do not keep', () => {
+  it('give the same findings with sleep sets under symmetry, which checkpoints do not keep', () => {
     fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), fc.nat(4), (protocol, half, every) => {
-        const one = told(protocol, 2 * half)
+        const one = createModel(protocol, 2 * half)
         const bounds = { symmetry: [protocol.tables.map((_, index) => `n${index + 1}`)], states: 1_000 }
         const alone = verify(one, { bounds })
         const found = ({ verdict, states, ends, depth, violations, reached }: typeof alone) => {
@@ -185,7 +186,7 @@ describe('shards', () => {
         }
         const reductions = { sleep: true }
         const moving = verifyMoving(every, [1, 3, 2, 2], one, bounds, reductions)
-        for (const some of [verifyIn(2, one, bounds, reductions), moving]) {
+        for (const some of [verifyWithShards(2, one, bounds, reductions), moving]) {
           expect(found(some)).toEqual(found(alone))
           expect(some.generated).toBeLessThanOrEqual(alone.generated)
         }
@@ -194,17 +195,17 @@ describe('shards', () => {
     )
   })
 
-  it.each([16, 100_000])('hand states to those that have none, in rounds of %d', (pace) => {
+  it.each([16, 100_000])('hand states to idle shards, in rounds of %d', (pace) => {
     const shards = new Shards(3, twoPhase(5) as Scenario, {}, {}, [])
-    shards.levels.pace = pace
-    shards.follow(shards.levels.rounds())
+    shards.levels.statesPerRound = pace
+    shards.run(shards.levels.rounds())
     expect(shards.conclude().states).toBe(8_832)
     expect(Math.min(...shards.sizes)).toBeGreaterThan(1_000)
   })
 
-  it('share out what clients saw: the states of published models are 544 and 16,668 (Stateright)', () => {
-    expect(verifyIn(3, abdRegister())).toMatchObject({ verdict: 'verified', states: 544 })
-    expect(verifyIn(2, paxosRegister())).toMatchObject({ verdict: 'verified', states: 16_668 })
+  it("support client histories: Stateright's models have 544 and 16,668 states", () => {
+    expect(verifyWithShards(3, abdRegister())).toMatchObject({ verdict: 'verified', states: 544 })
+    expect(verifyWithShards(2, paxosRegister())).toMatchObject({ verdict: 'verified', states: 16_668 })
   })
 })
 
@@ -233,19 +234,21 @@ describe('states with maps, sets and bigints', () => {
     })
   }
 
-  it('are searched alike by any number of shards, and across checkpoints', () => {
-    const world = election(Uint8Array.of(1))
-    const alone = verify(world, { bounds: {} })
-    // Each node has heard nobody, one of two peers, or both in either order.
+  it('give the same results with any number of shards, and across checkpoints', () => {
+    const model = election(Uint8Array.of(1))
+    const alone = verify(model, { bounds: {} })
+    // Each node has received no vote, one of two, or both in either order.
     expect(alone).toMatchObject({ verdict: 'verified', states: 5 ** 3 })
-    expect(essenceOf(verifyIn(2, world))).toEqual(essenceOf(alone))
-    expect(essenceOf(verifyMoving(3, [2, 1], world, {}))).toEqual(essenceOf(alone))
-    const symmetric = verifyIn(2, world, { symmetry: [['n1', 'n2', 'n3']] })
+    expect(summarize(verifyWithShards(2, model))).toEqual(summarize(alone))
+    expect(summarize(verifyMoving(3, [2, 1], model, {}))).toEqual(summarize(alone))
+    const symmetric = verifyWithShards(2, model, { symmetry: [['n1', 'n2', 'n3']] })
     expect(symmetric.verdict).toBe('verified')
     expect(symmetric.states).toBeLessThan(alone.states / 4)
   })
 
-  it('are refused on their way to another thread if they hold a Buffer', () => {
-    expect(() => verifyIn(2, election(Buffer.of(1)))).toThrow(/the node n\d, got a Buffer at state.bytes/)
+  it('cannot be sent to another thread if they contain a Buffer', () => {
+    expect(() => verifyWithShards(2, election(Buffer.of(1)))).toThrow(
+      /the node n\d, got a Buffer at state.bytes/,
+    )
   })
 })

@@ -18,7 +18,7 @@ const sleeper = defineNode('sleeper', {
   },
 })
 
-const searched = (mayFire: readonly string[]) =>
+const verifyWith = (mayFire: readonly string[]) =>
   verify(
     scenario({
       title: 'A node wakes',
@@ -29,14 +29,14 @@ const searched = (mayFire: readonly string[]) =>
     }),
   )
 
-it('only the timers fire that may, whatever their keys', () => {
-  expect(searched(['wake'])).toMatchObject({ verdict: 'verified', states: 2 })
+it('only the timers in mayFire fire, regardless of their keys', () => {
+  expect(verifyWith(['wake'])).toMatchObject({ verdict: 'verified', states: 2 })
 })
 
-it('what waits for a timer that may not fire is undecided', () => {
-  expect(searched([])).toMatchObject({ verdict: 'undecided', exhausted: 'timeouts' })
+it('a goal that needs a timer outside mayFire is undecided', () => {
+  expect(verifyWith([])).toMatchObject({ verdict: 'undecided', exhausted: 'timeouts' })
 })
 
 it('a timer that no node has is refused', () => {
-  expect(() => searched(['waek'])).toThrow("a list of its timers (wake, snore), got 'waek'")
+  expect(() => verifyWith(['waek'])).toThrow("a list of its timers (wake, snore), got 'waek'")
 })

@@ -16,7 +16,7 @@ import { cases } from '../../cases.ts'
 const tick = ms(10)
 
 interface Watcher {
-  /** What happened, each with the time that the node read. */
+  /** The events so far, each with the time that the node read. */
   seen: string
   heardAt: number
   left: number
@@ -24,20 +24,20 @@ interface Watcher {
 
 interface WatcherOptions {
   readonly waits: readonly (number | readonly [number, number])[]
-  /** From how long a silence on it says so, and whether that time itself is long enough. */
-  readonly patience: number
+  /** How long a silence must last to count as late. */
+  readonly silenceTimeout: number
   readonly isStrict: boolean
 }
 
-/** Tells the other one now and then, and reads its clock at all that happens. */
+/** Periodically sends to its peer, and reads its clock on every event. */
 const watcher = defineNode<Watcher, { type: 'word' }, WatcherOptions, 'speak'>('watcher', {
   initial: () => ({ seen: '', heardAt: 0, left: 2 }),
   boot: (_state, ctx) => ctx.after(ctx.options.waits[0]!, 'speak'),
   on: {
     word(state, _message, ctx) {
       const silence = ctx.now - state.heardAt
-      const { patience, isStrict } = ctx.options
-      const isLong = isStrict ? silence > patience : silence >= patience
+      const { silenceTimeout, isStrict } = ctx.options
+      const isLong = isStrict ? silence > silenceTimeout : silence >= silenceTimeout
       state.seen += ` ${isLong ? 'late' : 'word'}@${Math.floor(ctx.now / tick)}`
       state.heardAt = ctx.now
     },
@@ -52,7 +52,7 @@ const watcher = defineNode<Watcher, { type: 'word' }, WatcherOptions, 'speak'>('
 })
 
 const ticks = fc.integer({ min: 1, max: 3 }).map((count) => count * tick)
-const watching = fc.record({ waits: fc.tuple(ticks, ticks), patience: ticks, isStrict: fc.boolean() })
+const watching = fc.record({ waits: fc.tuple(ticks, ticks), silenceTimeout: ticks, isStrict: fc.boolean() })
 
 function pair(a: WatcherOptions, b: WatcherOptions, parts: Partial<Scenario> = {}): Scenario {
   return scenario({
@@ -65,12 +65,12 @@ function pair(a: WatcherOptions, b: WatcherOptions, parts: Partial<Scenario> = {
 }
 
 describe('a search with a clock', () => {
-  it('sees all that simulations do in which everything happens at whole ticks', () => {
+  it('reaches every state of simulations in which all events are at whole ticks', () => {
     fc.assert(
       fc.property(watching, watching, ticks, ticks, (a, b, there, back) => {
         const known = new Set<string>()
-        const told = pair(a, b)
-        const { verdict } = verify(told, {
+        const model = pair(a, b)
+        const { verdict } = verify(model, {
           visit: ({ nodes }) => known.add(JSON.stringify([nodes.a!.state, nodes.b!.state])),
         })
         expect(verdict).toBe('verified')
@@ -85,31 +85,31 @@ describe('a search with a clock', () => {
     )
   })
 
-  it('finds what comes too late, and nothing in less time than timers take; its counterexample replays', () => {
-    const options = { waits: [ms(20), ms(20)], patience: ms(40), isStrict: false }
+  it('finds a late message, but not before the timers allow; its counterexample replays', () => {
+    const options = { waits: [ms(20), ms(20)], silenceTimeout: ms(40), isStrict: false }
     const nobodyIsLate = always('nobody is late', watcher, (states) =>
       states.every(({ seen }) => !seen.includes('late')),
     )
     for (const isStrict of [false, true]) {
-      const told = (until: number) =>
+      const model = (until: number) =>
         verify(pair({ ...options, isStrict }, options, { holds: [nobodyIsLate] }), {
           bounds: { clock: { tick, until } },
         })
-      expect(told(ms(30)).verdict).toBe('verified')
-      expect(told(ms(60))).toMatchObject({ verdict: 'violated', violations: [{ replays: true }] })
+      expect(model(ms(30)).verdict).toBe('verified')
+      expect(model(ms(60))).toMatchObject({ verdict: 'violated', violations: [{ replays: true }] })
     }
   })
 
-  it('lets a timer fire at any tick within its time, at none before, and no time pass beyond', () => {
-    const options = { waits: [[ms(15), ms(45)], ms(10)], patience: ms(10), isStrict: false } as const
+  it('fires a timer at any tick within its range, and at no other', () => {
+    const options = { waits: [[ms(15), ms(45)], ms(10)], silenceTimeout: ms(10), isStrict: false } as const
     const first = new Set<string>()
-    const told = pair(options, options)
-    verify(told, { visit: ({ nodes }) => first.add((nodes.a!.state as Watcher).seen.split(' ')[1] ?? '') })
+    const model = pair(options, options)
+    verify(model, { visit: ({ nodes }) => first.add((nodes.a!.state as Watcher).seen.split(' ')[1] ?? '') })
     const spoke = [...first].filter((event) => event.startsWith('speak')).sort()
     expect(spoke).toEqual(['speak@2', 'speak@3', 'speak@4'])
-    // A timer that may not fire any more holds time up.
+    // A timer that is out of budget stops time.
     const ends = new Set<number>()
-    verify(told, {
+    verify(model, {
       bounds: { timeouts: { a: 1, b: 0 } },
       visit: ({ nodes }) =>
         ends.add((nodes.a!.state as Watcher).heardAt + (nodes.b!.state as Watcher).heardAt),
@@ -117,8 +117,8 @@ describe('a search with a clock', () => {
     expect(Math.max(...ends)).toBe(ms(40))
   })
 
-  it('refuses times that are no whole ticks, and questions beyond its end', () => {
-    const options = { waits: [ms(15), ms(10)], patience: ms(10), isStrict: false }
+  it('rejects durations that are not whole ticks, and checks that reach past the end of the clock', () => {
+    const options = { waits: [ms(15), ms(10)], silenceTimeout: ms(10), isStrict: false }
     expect(() => verify(pair(options, options))).toThrow(
       /timers of 'watcher' to run for whole ticks of 10 ms .* that of 'speak' is set for 15 ms; choose a tick/,
     )

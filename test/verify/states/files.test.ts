@@ -23,7 +23,10 @@ it('finds a crash between two files, and a run shows it as well', () => {
   expect(run.violations.map(({ property }) => property)).toEqual(['every counted entry is there'])
 })
 
-/** Counts an entry once the log is said to be on the disk; the mistake is to tell the log's length by then, not before. */
+/**
+ * Counts an entry once the log is synced. The bug is to read the log's length after the fsync
+ * instead of before.
+ */
 const counter = defineNode('counter', {
   initial: ({ looksTooLate }: { looksTooLate: boolean }) => ({
     entries: 0,
@@ -73,7 +76,7 @@ it('an fsync covers what was written before it, and no more', () => {
   expect(simulate(late, { plan: violations[0]!.plan }).violations).toHaveLength(1)
 })
 
-it('refuses files where time passes', () => {
+it('rejects files together with a clock', () => {
   const timed = { ...counting(false), verify: { clock: { tick: ms(10), until: ms(50) } } }
   expect(() => verify(timed)).toThrow(/without ctx.disk .* Leave out clock, synchronous and symmetry/)
 })

@@ -9,19 +9,19 @@ import { cases } from '../../cases.ts'
 const client = defineNode<{ none: null }, { type: 'none' }>('client', { initial: () => ({ none: null }) })
 const model = registerModel({ initial: 0 })
 
-/** What each of some events does: a client that waits returns, with a value if it reads; another one begins. */
+/** Random client events: a client with a pending operation returns, and any other invokes one. */
 const events = fc.array(
   fc.record({ client: fc.nat(2), isRead: fc.boolean(), value: fc.nat(2), fails: fc.nat(9) }),
   { maxLength: 12 },
 )
 
-describe('histories of a search', () => {
-  it('are linearizable just if the events in their true order are', () => {
+describe('model-checker histories', () => {
+  it('are linearizable exactly if the events in their real order are', () => {
     fc.assert(
       fc.property(events, (all) => {
-        const judged: History[] = []
+        const checked: History[] = []
         const note = (history: History): null => {
-          judged.push(history)
+          checked.push(history)
           return null
         }
         const judge: Property = {
@@ -32,7 +32,7 @@ describe('histories of a search', () => {
           monitor: () => ({ exercised: () => 0 }),
         }
         const local = new LocalStates({ c0: client(), c1: client(), c2: client() }, {}, [], {
-          leavesOutUnheard: true,
+          dropsUnhandled: true,
         })
         const histories = new Histories(local, [judge])
         const truth: { -readonly [Field in keyof History[number]]: History[number][Field] }[] = []
@@ -46,7 +46,7 @@ describe('histories of a search', () => {
             state = histories.next(
               state,
               node,
-              local.histories.id(text, () => [one]),
+              local.histories.getOrAdd(text, () => [one]),
             )
           }
           const at = open[node]
@@ -75,20 +75,20 @@ describe('histories of a search', () => {
         }
         const verdictOf = (history: History) =>
           checkLinearizability(history as Parameters<typeof checkLinearizability>[0], model as never).verdict
-        expect(verdictOf(judged.at(-1)!)).toBe(verdictOf(truth))
-        expect(judged.at(-1)).toHaveLength(truth.length)
+        expect(verdictOf(checked.at(-1)!)).toBe(verdictOf(truth))
+        expect(checked.at(-1)).toHaveLength(truth.length)
       }),
       { numRuns: cases(300) },
     )
   })
 
-  it('are one where the order of events does not matter', () => {
-    const local = new LocalStates({ c0: client(), c1: client() }, {}, [], { leavesOutUnheard: true })
+  it('are merged if the order of events does not matter', () => {
+    const local = new LocalStates({ c0: client(), c1: client() }, {}, [], { dropsUnhandled: true })
     const histories = new Histories(local, [])
     const invoke = (node: number) =>
-      local.histories.id(`invoke ${node}`, () => [{ type: 'invoke', operation: 0, input: node }])
+      local.histories.getOrAdd(`invoke ${node}`, () => [{ type: 'invoke', operation: 0, input: node }])
     const done = (node: number) =>
-      local.histories.id(`return ${node}`, () => [{ type: 'return', operation: 0, outcome: 'ok' }])
+      local.histories.getOrAdd(`return ${node}`, () => [{ type: 'return', operation: 0, outcome: 'ok' }])
     const historyAfter = (...steps: (readonly [number, number])[]) =>
       steps.reduce((history, [node, step]) => histories.next(history, node, step), histories.initial)
     const first = historyAfter([0, invoke(0)], [1, invoke(1)])

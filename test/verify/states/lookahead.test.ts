@@ -2,15 +2,15 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
 import { Lookahead } from '../../../src/verify/states/lookahead.ts'
-import type { NextState, Successors } from '../../../src/verify/states/next-state.ts'
+import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import {
-  prospectHighAt,
-  prospectLength,
-  prospectLowAt,
-  prospectPlaceAt,
+  successorHighAt,
+  successorLowAt,
+  successorStride,
+  successorVectorAt,
 } from '../../../src/verify/states/prospects.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
-import { randomProtocol, scenarioOf } from '../random-protocol.ts'
+import { createScenario, randomProtocol } from '../random-protocol.ts'
 
 interface Found {
   readonly text: string
@@ -19,13 +19,13 @@ interface Found {
   readonly low: number
 }
 
-/** Notes the states that are found. */
-class Noting implements Successors {
+/** Records each successor. */
+class SuccessorRecorder implements SuccessorVisitor {
   states: Found[] = []
   stays = 0
 
   found({ vector, high, low }: NextState): void {
-    this.states.push(textOf(vector, high, low))
+    this.states.push(toKey(vector, high, low))
   }
 
   stayed(steps: number): void {
@@ -40,48 +40,48 @@ class Noting implements Successors {
   }
 }
 
-function textOf(vector: Int32Array, high: number, low: number): Found {
+function toKey(vector: Int32Array, high: number, low: number): Found {
   return { text: `${vector}: ${high} ${low}`, vector: vector.slice(), high, low }
 }
 
-it('foresees the states and fingerprints that the steps from some states lead to, and how many lead elsewhere', () => {
+it('predicts the successors and fingerprints of a batch, and the successor count of each state', () => {
   fc.assert(
     fc.property(randomProtocol, (protocol) => {
-      const told = scenarioOf(protocol)
-      const system = new TransitionSystem(told, told.verify!, {}, told.holds)
-      fc.pre(system.isForeseeable)
+      const model = createScenario(protocol)
+      const system = new TransitionSystem(model, model.verify!, {}, model.holds)
+      fc.pre(system.isPredictable)
       const { length } = system
       const lookahead = new Lookahead(system)
-      const { prospects, moves, unforeseen } = lookahead
-      const noting = new Noting()
-      system.initial(noting)
+      const { batch, successorCounts, unpredicted } = lookahead
+      const noting = new SuccessorRecorder()
+      system.visitInitial(noting)
       let states = noting.take().found
       for (let depth = 0; depth < 5 && states.length > 0; depth++) {
         const frontier = new Frontier()
         for (const [index, { vector, high, low }] of states.entries())
           frontier.push(vector, length, index, high, low)
-        const reader = frontier.reader()
-        const count = reader.ahead(states.length)
-        const { chunk, following: first, distance } = reader
-        lookahead.look(chunk, first, distance, count)
-        let stays = lookahead.idle
+        const reader = frontier.createReader()
+        const count = reader.countContiguous(states.length)
+        const { chunk, nextStart: first, stride } = reader
+        lookahead.predict(chunk, first, stride, count)
+        let stays = lookahead.selfLoops
         const foreseen: string[] = []
-        const elsewhere = [...moves.subarray(0, count)]
-        for (let at = 0; at < unforeseen.length; at += 2) {
-          reader.show(first + unforeseen.items[at + 1]! * distance)
-          system.takeFrom(chunk, reader.start, reader.high, reader.low, unforeseen.items[at]!, noting)
+        const elsewhere = [...successorCounts.subarray(0, count)]
+        for (let at = 0; at < unpredicted.length; at += 2) {
+          reader.seek(first + unpredicted.items[at + 1]! * stride)
+          system.takeFrom(chunk, reader.start, reader.high, reader.low, unpredicted.items[at]!, noting)
           for (const { text, high, low } of noting.take().found)
             if (high === reader.high && low === reader.low) stays++
             else foreseen.push(text)
         }
-        const { items, end } = prospects
+        const { items, end } = batch
         const copies = new Frontier()
-        copies.addAll(prospects, chunk, length)
-        lookahead.take(copies.last)
-        for (let at = 0; at < end; at += prospectLength) {
-          const place = items[at + prospectPlaceAt]!
+        copies.addAll(batch, chunk, length)
+        lookahead.applySteps(copies.last)
+        for (let at = 0; at < end; at += successorStride) {
+          const place = items[at + successorVectorAt]!
           const vector = copies.last.slice(place, place + length)
-          const taken = textOf(vector, items[at + prospectHighAt]!, items[at + prospectLowAt]!)
+          const taken = toKey(vector, items[at + successorHighAt]!, items[at + successorLowAt]!)
           foreseen.push(taken.text)
         }
         const nexts: Found[] = []
@@ -93,7 +93,7 @@ it('foresees the states and fingerprints that the steps from some states lead to
           const moving = others.length
           nexts.push(...others)
           staysInTurn += own + found.length - moving
-          const slow = unforeseen.all.filter((state, at) => at % 2 === 1 && state === index).length
+          const slow = unpredicted.all.filter((state, at) => at % 2 === 1 && state === index).length
           expect(moving).toBeGreaterThanOrEqual(elsewhere[index]!)
           expect(moving).toBeLessThanOrEqual(elsewhere[index]! + slow)
         }

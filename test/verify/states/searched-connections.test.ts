@@ -23,7 +23,7 @@ import { cases } from '../../cases.ts'
 
 type Message = Disconnected | { type: 'word'; word: string }
 
-/** Does one thing after the other (`+` connects, `-` closes, letters are sent), and answers the capital letters that it hears. */
+/** Runs a script (`+` connects, `-` closes, a letter is sent), and replies to capital letters. */
 const talker = defineNode<
   { done: number; line: string; heard: string[] },
   Message,
@@ -62,19 +62,21 @@ const talk = (script: string, bounds: VerifyBounds<'n1' | 'n2'>) => ({
   verify: bounds,
 })
 
-const told = (states: readonly { heard: string[] }[]) => states.map(({ heard }) => heard.join(' ')).join('|')
-const never = (outcome: string) => always(`never ${outcome}`, talker, (states) => told(states) !== outcome)
+const formatReceived = (states: readonly { heard: string[] }[]) =>
+  states.map(({ heard }) => heard.join(' ')).join('|')
+const never = (outcome: string) =>
+  always(`never ${outcome}`, talker, (states) => formatReceived(states) !== outcome)
 
-/** All that the two may have heard at some moment. */
+/** Lists every combination of what the two nodes have received in any state. */
 function outcomes(script: string, bounds: VerifyBounds<'n1' | 'n2'>): string[] {
   const found = new Set<string>()
-  const holds = [always('is seen', talker, (states) => found.add(told(states)).size > 0)]
+  const holds = [always('is seen', talker, (states) => found.add(formatReceived(states)).size > 0)]
   expect(verify(scenario({ ...talk(script, bounds), holds })).verdict).toBe('verified')
   return [...found].sort()
 }
 
 describe('in a search, a connection', () => {
-  it('delivers once and in order, whatever befalls other messages, and then is closed', () => {
+  it('delivers once and in order despite faults on other messages, and then closes', () => {
     expect(outcomes('+aab-', { breaks: 0, drops: 1, duplicates: 1 })).toEqual([
       '|',
       '|a',
@@ -88,18 +90,18 @@ describe('in a search, a connection', () => {
     expect(outcomes('+a+b', { breaks: 0, network: 'ordered' })).toContain('|b a')
   })
 
-  it('that was closed is silent once the next has begun', () => {
+  it('that was closed delivers nothing once the next has begun', () => {
     const all = outcomes('+a-+b', { breaks: 0 })
     expect(all).toContain('|b closed')
     expect(all.filter((heard) => /b.* a/.test(heard))).toEqual([])
   })
 
-  it('loses any end of what a node sent that has crashed', () => {
+  it('can lose any suffix of what a crashed node sent', () => {
     const all = outcomes('+ab', { breaks: 0, crashes: 1, mayCrash: ['n1'] })
     expect(all.filter((heard) => heard.includes('reset'))).toEqual(['|a b reset', '|a reset', '|reset'])
   })
 
-  it('breaks at either end first, and no more often than the bounds say', () => {
+  it('breaks at either end first, and at most as often as the bounds allow', () => {
     expect(outcomes('+', { breaks: 1 })).toEqual([
       'reset|timed out',
       'timed out|',
@@ -112,23 +114,23 @@ describe('in a search, a connection', () => {
     expect(outcomes('++', { breaks: 2 })).toContain('timed out timed out|')
   })
 
-  it('is answered or ends, though its peer stays down, and need not break', () => {
-    const verdictOf = (script: string, bounds: VerifyBounds<'n1' | 'n2'>) => {
+  it('gets a reply or ends even if its peer stays down, and need not break', () => {
+    const verifyReply = (script: string, bounds: VerifyBounds<'n1' | 'n2'>) => {
       const holds = [eventually('n1 hears something', talker, ([n1]) => n1!.heard.length > 0)]
       return verify(scenario({ ...talk(script, bounds), holds })).verdict
     }
-    expect(verdictOf('+A', { breaks: 1, crashes: 1, restarts: 0, mayCrash: ['n2'] })).toBe('verified')
-    expect(verdictOf('+a', { breaks: 1 })).toBe('violated')
+    expect(verifyReply('+A', { breaks: 1, crashes: 1, restarts: 0, mayCrash: ['n2'] })).toBe('verified')
+    expect(verifyReply('+a', { breaks: 1 })).toBe('violated')
   })
 
-  it('is refused beside sets of messages and symmetry', () => {
+  it('is rejected with a set network or symmetry', () => {
     expect(() => outcomes('+', { breaks: 0, network: 'set' })).toThrow("write network: 'unordered'")
     expect(() => outcomes('+', { breaks: 0, symmetry: [['n1', 'n2']] })).toThrow('leave symmetry out')
   })
 })
 
 describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
-  it('a run shows all that a search finds', () => {
+  it('a run reproduces every outcome that a search finds', () => {
     const bounds = { breaks: 1, crashes: 1 }
     const violates = outcomes(script, bounds)
       .filter((_, index) => index % cases(1, 10) === 0)
@@ -144,9 +146,15 @@ describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
     }
   })
 
-  it('a search finds all that runs show', () => {
+  it('a search finds every outcome that runs produce', () => {
     const searched = new Set(outcomes(script, { breaks: 2, crashes: 1 }))
-    const holds = [always('was searched', talker, (states) => searched.has(told(states)) || told(states))]
+    const holds = [
+      always(
+        'was searched',
+        talker,
+        (states) => searched.has(formatReceived(states)) || formatReceived(states),
+      ),
+    ]
     const network = { loss: percent(25), latency: uniform(ms(1), ms(80)) }
     for (let seed = 1; seed <= cases(3_000, 200); seed++) {
       const random = new Random(String(seed))
@@ -163,18 +171,18 @@ describe.each(['+AB-', '+A-+B', '+A+B'])('of %s', (script) => {
   })
 })
 
-it('in a run too, a closed connection is silent that begins after the next', () => {
-  const world = scenario({ ...talk('+a-+b', {}), holds: [never('|b closed')] })
+it('in a run too, a closed connection that arrives after the next delivers nothing', () => {
+  const model = scenario({ ...talk('+a-+b', {}), holds: [never('|b closed')] })
   const pins = [{ from: 'n1', to: 'n2', over: 'n1~n2#1', nth: 1, arrivals: [ms(600)] }]
-  const plan = { ...planOf(world, 1), network: { latency: ms(1), pins } }
-  expect(simulate(world, { plan }).violations).toHaveLength(1)
+  const plan = { ...planOf(model, 1), network: { latency: ms(1), pins } }
+  expect(simulate(model, { plan }).violations).toHaveLength(1)
 })
 
 it('a counterexample shrinks to the connection that fails', () => {
-  const world = scenario({ ...talk('+AB', { breaks: 1 }), holds: [never('a b timed out|A B')] })
-  const { plan, property, replays } = verify(world).violations[0]!
+  const model = scenario({ ...talk('+AB', { breaks: 1 }), holds: [never('a b timed out|A B')] })
+  const { plan, property, replays } = verify(model).violations[0]!
   expect(replays).toBe(true)
-  expect(shrink(world, plan, property).plan.network!.pins).toMatchObject([
+  expect(shrink(model, plan, property).plan.network!.pins).toMatchObject([
     { over: 'n1~n2#1', to: 'n1', fails: 'timed out' },
   ])
 })

@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { scenario, seconds, type TransactionManager, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import type { NextState, Successors } from '../../../src/verify/states/next-state.ts'
+import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
-import { randomProtocol, scenarioOf } from '../random-protocol.ts'
+import { createScenario, randomProtocol } from '../random-protocol.ts'
 import { paxosSpecification, transactionCommit } from '../specifications.ts'
 import { abdRegister, paxosRegister, singleCopyRegister } from '../stateright-models.ts'
 import { twoPhase } from '../two-phase.ts'
 
-// TLC counts the states of a behaviour where a search counts its steps: one more.
+// TLC's depth counts states and ours counts steps, so TLC's is one more.
 describe('the states of a scenario', () => {
   it('are the 34 states, 94 steps and depth 7 of transaction commit (TLA+ Examples, TCommit, 3 managers)', () => {
     const { verdict, states, generated, depth } = verify(
@@ -56,8 +56,9 @@ describe('the states of a scenario', () => {
     })
   })
 
-  it('are 80 and 314 but for the names of the 3 and 5 resource managers', () => {
-    // The true numbers of orbits; Stateright's 665 comes of a representative that is not canonical.
+  it('are 80 and 314 under symmetry of the 3 and 5 resource managers', () => {
+    // These are the true orbit counts. Stateright gets 665 because its representative is not
+    // canonical.
     expect(verify(twoPhase(3, true))).toMatchObject({ verdict: 'verified', states: 80 })
     expect(verify(twoPhase(5, true))).toMatchObject({ verdict: 'verified', states: 314 })
     expect(verify(twoPhase(3, true), { reductions: { symmetry: false } }).states).toBe(288)
@@ -72,14 +73,14 @@ describe('the states of a scenario', () => {
     ['93', 'a register of one copy', singleCopyRegister, 93],
     ['544', 'the register of Attiya, Bar-Noy & Dolev', abdRegister, 544],
     ['16,668', 'single-decree Paxos', paxosRegister, 16_668],
-  ])('are the %s of %s with two clients (Stateright)', (_count, _name, told, states) => {
-    const found = verify(told())
+  ])('are the %s of %s with two clients (Stateright)', (_count, _name, model, states) => {
+    const found = verify(model())
     expect({ verdict: found.verdict, states: found.states }).toEqual({ verdict: 'verified', states })
   })
 })
 
-/** Notes what comes next, each time as a step and the state that it leads to. */
-class Noting implements Successors {
+/** Records each successor with the step that leads to it. */
+class SuccessorRecorder implements SuccessorVisitor {
   readonly system: TransitionSystem
   nexts: {
     readonly text: string
@@ -102,7 +103,7 @@ class Noting implements Successors {
     this.stays += steps
   }
 
-  /** What was noted, but for its order. */
+  /** Returns the records in canonical order. */
   take() {
     const { nexts, stays } = this
     this.nexts = []
@@ -112,13 +113,13 @@ class Noting implements Successors {
 }
 
 describe('the steps from a state', () => {
-  it('are the same node by node and in order, and their fingerprints those of the states they lead to', () => {
+  it('are the same from expand and expandByNode, with correct fingerprints', () => {
     fc.assert(
       fc.property(randomProtocol, fc.infiniteStream(fc.nat()), (protocol, choices) => {
-        const told = scenarioOf(protocol)
-        const system = new TransitionSystem(told, told.verify!, {}, told.holds)
-        const noting = new Noting(system)
-        system.initial(noting)
+        const model = createScenario(protocol)
+        const system = new TransitionSystem(model, model.verify!, {}, model.holds)
+        const noting = new SuccessorRecorder(system)
+        system.visitInitial(noting)
         let [state] = noting.take().nexts
         const known = new Map([[`${state!.vector}`, state!]])
         for (let depth = 0; depth < 20 && state !== undefined; depth++) {

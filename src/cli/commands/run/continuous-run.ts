@@ -1,116 +1,134 @@
 import { existsSync } from 'node:fs'
-import { unmeasured } from '../../../explore/batch.ts'
+import { withoutMetrics } from '../../../explore/batch.ts'
 import {
   Campaign,
   type CampaignOptions,
-  type Harvest,
+  type GenerationResult,
   type ScenarioOutcome,
 } from '../../../runner/campaign/campaign.ts'
 import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import { saveIfNew } from '../../../runner/campaign/saved-failures.ts'
-import { harvested, type Turn } from '../../../runner/campaign/scenario-runner.ts'
-import { appendEntries, groupedBy, readLedger, usualLedger } from '../../../runner/campaign-log/log-file.ts'
-import { Account, firstTurn } from '../../../runner/campaign-log/scenario-progress.ts'
-import { codeVersionOf } from '../../../runner/distributed/code-version.ts'
-import { failureLine } from '../../../runner/distributed/failure-line.ts'
-import { newsOf, newsText } from '../../output/campaign-log-summary.ts'
-import { requirePageName, writeLedgerPage } from '../../pages/campaign-log-page.ts'
+import { runGenerations, type ScheduledGeneration } from '../../../runner/campaign/scenario-runner.ts'
+import {
+  appendEntries,
+  defaultLogPath,
+  groupEntries,
+  readCampaignLog,
+} from '../../../runner/campaign-log/log-file.ts'
+import { FIRST_GENERATION_SIZE, ScenarioLog } from '../../../runner/campaign-log/scenario-progress.ts'
+import { computeCodeVersion } from '../../../runner/distributed/code-version.ts'
+import { formatFailureLine } from '../../../runner/distributed/failure-line.ts'
+import { formatLogSummary, summarizeLog } from '../../output/campaign-log-summary.ts'
+import { validateReportPath, writeLogReport } from '../../pages/campaign-log-page.ts'
 import type { RunMode } from './run-mode.ts'
-import { parseSpan } from './run-options.ts'
+import { parseDurationMs } from './run-options.ts'
 
-/** Coverage is taken of one in so many seeds, as watching slows a run. */
-const watchEvery = 10
-/** Of how many seeds of a scenario it is kept what they measured: a night's would not fit into memory. */
-const mostMeasured = 10_000
+/** Coverage is recorded for one seed in this many, because it slows a run down. */
+const COVERAGE_SAMPLE_INTERVAL = 10
+/**
+ * Metrics are kept for only this many seeds per scenario. A whole night's would not fit in memory.
+ */
+const MAX_SEEDS_WITH_METRICS = 10_000
 const minute = 60_000
 const day = 24 * 60 * minute
 
-/** `run --for`: the scenarios take turns with seeds that the ledger does not have, until the time is over. */
+/**
+ * `run --for`: runs the scenarios round-robin on seeds not yet in the campaign log, until the time
+ * is up.
+ */
 export const runContinuously: RunMode = async ({ scenarios, options, session, settings }, workers) => {
-  const time = parseSpan(options.for!, '--for')
-  if (options.report !== undefined) requirePageName(options.report)
-  const path = options.ledger ?? usualLedger()
-  const entries = existsSync(path) ? await readLedger(path, (text) => session.note(text)) : []
+  const time = parseDurationMs(options.for!, '--for')
+  if (options.report !== undefined) validateReportPath(options.report)
+  const path = options.ledger ?? defaultLogPath()
+  const entries = existsSync(path) ? await readCampaignLog(path, (text) => session.warn(text)) : []
   appendEntries(path, [])
-  const { engine, scenarios: codes } = await codeVersionOf(scenarios.map(({ file }) => file))
-  session.hearTermination()
+  const { engine, scenarios: codes } = await computeCodeVersion(scenarios.map(({ file }) => file))
+  session.handleSigterm()
   await session.begin(scenarios)
 
-  const begun = Date.now()
+  const startTime = Date.now()
   const timeUp = new AbortController()
   const signal = AbortSignal.any([settings.signal, timeUp.signal])
-  const writeEvery = Math.min(5 * minute, Math.max(1_000, time / 100))
-  let writeAt = begun
+  const flushIntervalMs = Math.min(5 * minute, Math.max(1_000, time / 100))
+  let nextFlushTime = startTime
   const dispatcher = new Dispatcher(workers)
   const campaignOptions: CampaignOptions = {
-    ...{ ...settings, signal, watchEvery, progress: session.progress({ time }) },
-    // Now, as the machine may not live to the end of the night.
+    ...{
+      ...settings,
+      signal,
+      watchEvery: COVERAGE_SAMPLE_INTERVAL,
+      progress: session.createProgressReporter({ time }),
+    },
+    // Save failures immediately, in case the machine dies before the run ends.
     onFailure(failure, loaded) {
-      writeAt = begun
+      nextFlushTime = startTime
       if (settings.onFailure) settings.onFailure(failure, loaded)
-      else session.note(failureLine(loaded.file.name, failure))
+      else session.warn(formatFailureLine(loaded.file.name, failure))
       const saved =
         options.corpus === false ? [] : saveIfNew(loaded, failure, session.replayed, options.corpus)
-      if (saved.length > 0) session.note(saved.join('\n').trim())
+      if (saved.length > 0) session.warn(saved.join('\n').trim())
     },
   }
   const { strategy, until } = settings
   const common = {
-    run: new Date(begun).toISOString(),
+    run: new Date(startTime).toISOString(),
     engine,
     strategy,
     ...(until !== undefined && { until }),
   }
-  const before = groupedBy(entries, ({ scenario }) => scenario)
-  const accounts = new Map(
+  const entriesByScenario = groupEntries(entries, ({ scenario }) => scenario)
+  const logs = new Map(
     codes.map(({ name, code }, index) => [
       new Campaign(scenarios[index]!, dispatcher, campaignOptions),
-      new Account({ scenario: name, code, ...common }, before.get(name) ?? []),
+      new ScenarioLog({ scenario: name, code, ...common }, entriesByScenario.get(name) ?? []),
     ]),
   )
-  const write = () => {
+  const flush = () => {
     const at = new Date().toISOString()
-    const more = [...accounts.values()].flatMap((account) => account.close(at) ?? [])
-    appendEntries(path, more)
-    entries.push(...more)
-    writeAt = Date.now() + writeEvery
+    const newEntries = [...logs.values()].flatMap((log) => log.flush(at) ?? [])
+    appendEntries(path, newEntries)
+    entries.push(...newEntries)
+    nextFlushTime = Date.now() + flushIntervalMs
   }
   async function* outcomes(): AsyncGenerator<ScenarioOutcome> {
-    for await (const { campaign, harvest } of harvested(turnsOf(accounts), dispatcher, signal)) {
-      const batch = campaign.add(campaign.seeds < mostMeasured ? harvest : withoutMeasures(harvest))
-      accounts.get(campaign)!.add(harvest.seeds, batch, campaign.trouble)
-      if (Date.now() >= writeAt && !signal.aborted) write()
+    for await (const { campaign, result } of runGenerations(roundRobin(logs), dispatcher, signal)) {
+      const batch = campaign.add(campaign.seeds < MAX_SEEDS_WITH_METRICS ? result : dropMetrics(result))
+      logs.get(campaign)!.add(result.seeds, batch, campaign.trouble)
+      if (Date.now() >= nextFlushTime && !signal.aborted) flush()
     }
-    for (const [campaign, account] of accounts) {
-      const outcome = await campaign.outcome(firstTurn)
-      account.addVerdict(outcome)
+    for (const [campaign, log] of logs) {
+      const outcome = await campaign.outcome(FIRST_GENERATION_SIZE)
+      log.addVerdict(outcome)
       yield outcome
     }
-    write()
+    flush()
   }
-  // Not one timer, which could last 24 days at most.
-  const clock = setInterval(() => Date.now() - begun >= time && timeUp.abort(), 100)
+  // Poll, because a single timer is limited to 24 days.
+  const clock = setInterval(() => Date.now() - startTime >= time && timeUp.abort(), 100)
   const code = await session
     .conclude(outcomes(), { ...settings, scenarios: scenarios.length, seeds: null })
     .finally(() => clearInterval(clock))
 
-  const since = Math.min(begun, Date.now() - day)
-  const news = newsOf(entries, since)
-  const text = newsText(news, since)
-  for (const one of news) session.data({ type: 'ledger', ...one })
-  session.say(`\n${text}`)
-  if (options.report !== undefined) session.say(writeLedgerPage(options.report, entries, text))
+  const since = Math.min(startTime, Date.now() - day)
+  const summaries = summarizeLog(entries, since)
+  const text = formatLogSummary(summaries, since)
+  for (const summary of summaries) session.printJsonLine({ type: 'ledger', ...summary })
+  session.printReport(`\n${text}`)
+  if (options.report !== undefined) session.printReport(writeLogReport(options.report, entries, text))
   return code
 }
 
-/** Round after round, of the scenarios that can go on; first those that have had fewest seeds. */
-function* turnsOf(accounts: ReadonlyMap<Campaign, Account>): Generator<Turn> {
-  const order = [...accounts].sort(([, a], [, b]) => a.nextSeed - b.nextSeed)
-  while (order.some(([campaign]) => !campaign.isOver))
-    for (const [campaign, account] of order)
-      if (!campaign.isOver) yield { campaign, generation: account.nextGeneration() }
+/**
+ * Yields generations of the unfinished scenarios in turn, starting with the one that has run the
+ * fewest seeds.
+ */
+function* roundRobin(logs: ReadonlyMap<Campaign, ScenarioLog>): Generator<ScheduledGeneration> {
+  const order = [...logs].sort(([, a], [, b]) => a.nextSeed - b.nextSeed)
+  while (order.some(([campaign]) => !campaign.isFinished))
+    for (const [campaign, log] of order)
+      if (!campaign.isFinished) yield { campaign, generation: log.nextGeneration() }
 }
 
-function withoutMeasures({ seeds, games }: Harvest): Harvest {
-  return { seeds: { ...seeds, batch: unmeasured(seeds.batch) }, games }
+function dropMetrics({ seeds, games }: GenerationResult): GenerationResult {
+  return { seeds: { ...seeds, batch: withoutMetrics(seeds.batch) }, games }
 }

@@ -1,56 +1,65 @@
 import { setMaxListeners } from 'node:events'
-import { commandText } from '../../../corpus/command-text.ts'
+import { formatCommand } from '../../../corpus/command-text.ts'
 import { saveFailure } from '../../../corpus/corpus.ts'
 import { version } from '../../../corpus/version.ts'
 import type { Failure } from '../../../explore/batch.ts'
-import { failureOf } from '../../../explore/replay/failure-of.ts'
-import { tokenOf } from '../../../explore/replay/token.ts'
+import { createFailureRecord } from '../../../explore/replay/failure-of.ts'
+import { encodeToken } from '../../../explore/replay/token.ts'
 import { parseTime } from '../../../kernel/time.ts'
 import { isKnown } from '../../../runner/campaign/saved-failures.ts'
-import { runName } from '../../../runner/distributed/failure-line.ts'
+import { formatRunName } from '../../../runner/distributed/failure-line.ts'
 import { QueueWorkers } from '../../../runner/distributed/queue-workers.ts'
 import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
 import { planOf } from '../../../simulation/plan.ts'
 import type { ExitCode } from '../../exit-codes.ts'
 import type { RunMode, RunRequest } from './run-mode.ts'
-import { parseSpan } from './run-options.ts'
+import { parseDurationMs } from './run-options.ts'
 
-/** `run --queue`: the same run with the workers of a queue, which also shrink the first failure of each property. */
+/**
+ * `run --queue`: runs the seeds on a queue's workers, which also shrink the first failure of each
+ * property.
+ */
 export async function runOnQueue(url: string, request: RunRequest, mode: RunMode): Promise<ExitCode> {
   const { scenarios, options, session, settings } = request
   const { signal, stall } = session
   const budget = parseTime(options.budget) / 1000
   const files = scenarios.map(({ file }) => file)
-  const workers = await QueueWorkers.open({ url, files, wait: parseSpan(options.wait, '--wait'), session })
-  session.hearTermination()
+  const workers = await QueueWorkers.open({
+    url,
+    files,
+    wait: parseDurationMs(options.wait, '--wait'),
+    session,
+  })
+  session.handleSigterm()
   setMaxListeners(0, signal)
   const shrink = async ({ seed, plan, property }: Failure, { file, scenario }: LoadedScenario) => {
-    const title = `${file.name}, ${runName(seed)}`
+    const title = `${file.name}, ${formatRunName(seed)}`
     try {
-      const long = failureOf(scenario, plan ?? planOf(scenario, seed), property, {
+      const original = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, {
         engine: version,
         scenario: file.name,
       })
-      const order = { failure: long, budget, stall, nodes: Object.keys(scenario.nodes) }
-      const { failure, text } = await workers.shrink(file, order, signal)
-      if (failure === null) return session.note(`${title} is not shrunk: ${text}`)
-      const kept = options.corpus === false ? tokenOf(failure) : saveFailure(options.corpus, failure).path
-      session.note(
-        `\n${title}, shrunk by a worker:\n${text}\n\nTo see it again:\n  ${commandText('replay', kept)}\n`,
+      const shrinkRequest = { failure: original, budget, stall, nodes: Object.keys(scenario.nodes) }
+      const { failure, text } = await workers.shrink(file, shrinkRequest, signal)
+      if (failure === null) return session.warn(`${title} is not shrunk: ${text}`)
+      const replayTarget =
+        options.corpus === false ? encodeToken(failure) : saveFailure(options.corpus, failure).path
+      session.warn(
+        `\n${title}, shrunk by a worker:\n${text}\n\nTo see it again:\n  ${formatCommand('replay', replayTarget)}\n`,
       )
     } catch (error) {
-      if (!signal.aborted) session.note(`${title} is not shrunk: ${(error as Error).message}`)
+      if (!signal.aborted) session.warn(`${title} is not shrunk: ${(error as Error).message}`)
     }
   }
   const shrinking = new Set<Promise<unknown>>()
   const onFailure = (failure: Failure, loaded: LoadedScenario) => {
     if (budget === 0 || isKnown(session.replayed, loaded.file.name, failure.property)) return
-    const told: Promise<unknown> = shrink(failure, loaded).then(() => shrinking.delete(told))
-    shrinking.add(told)
+    const pending: Promise<unknown> = shrink(failure, loaded).then(() => shrinking.delete(pending))
+    shrinking.add(pending)
   }
   try {
     const code = await mode({ ...request, settings: { ...settings, onFailure } }, workers)
-    if (shrinking.size > 0) session.note('Workers are still shrinking (Ctrl-C: enough).')
+    if (shrinking.size > 0) session.warn('Workers are still shrinking (Ctrl-C to stop).')
     await Promise.all(shrinking)
     return code
   } finally {

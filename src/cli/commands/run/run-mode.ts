@@ -6,7 +6,7 @@ import type { ExitCode } from '../../exit-codes.ts'
 import type { RunCommandOptions } from './run-options.ts'
 import type { RunSession } from './run-session.ts'
 
-/** What `run` was asked for. */
+/** The parsed arguments of `lightcone run`. */
 export interface RunRequest {
   readonly scenarios: readonly LoadedScenario[]
   readonly seeds: SeedRange
@@ -15,5 +15,5 @@ export interface RunRequest {
   readonly settings: Omit<CampaignOptions, 'progress'>
 }
 
-/** Which seeds are run, and what is made of them; whoever the workers are. */
+/** Decides which seeds to run and how to report them, independently of where they run. */
 export type RunMode = (request: RunRequest, workers: Workers) => Promise<ExitCode>

@@ -7,7 +7,7 @@ export interface RunCommandOptions extends ReportingOptions {
   /** Only this seed. */
   readonly seed?: string
   readonly strategy: string
-  /** True for the usual probability. */
+  /** `true` selects the default probability. */
   readonly untilQuiet?: string | true
   readonly jobs?: string
   readonly checkDeterminism?: true
@@ -21,19 +21,23 @@ export interface RunCommandOptions extends ReportingOptions {
   readonly ledger?: string
 }
 
-type Name = keyof RunCommandOptions
+type OptionName = keyof RunCommandOptions
 
-/** Whether an option was written, and does not merely have its usual value. */
-export type IsGiven = (name: Name) => boolean
+/** Returns whether an option was set explicitly rather than by default. */
+export type IsGiven = (name: OptionName) => boolean
 
-const needs: readonly (readonly [option: Name, needed: Name, example: string])[] = [
+const OPTION_DEPENDENCIES: readonly (readonly [option: OptionName, needed: OptionName, example: string])[] = [
   ['part', 'shard', '3/16'],
   ['wait', 'queue', 'redis://queue:6379'],
   ['budget', 'queue', 'redis://queue:6379'],
   ['ledger', 'for', '8h'],
 ]
 
-const clashes: readonly (readonly [option: Name, others: readonly Name[], instead: string])[] = [
+const OPTION_CONFLICTS: readonly (readonly [
+  option: OptionName,
+  others: readonly OptionName[],
+  instead: string,
+])[] = [
   ['shard', ['queue'], 'a queue divides the seeds by itself'],
   [
     'shard',
@@ -50,27 +54,30 @@ const clashes: readonly (readonly [option: Name, others: readonly Name[], instea
   ],
 ]
 
-/** @throws UsageError for options that would be without effect, or contradict each other. */
-export function requireFitting(isGiven: IsGiven): void {
-  const flag = (name: Name) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`
-  for (const [option, needed, example] of needs)
+/** @throws UsageError if an option would have no effect or conflicts with another. */
+export function validateOptionCombinations(isGiven: IsGiven): void {
+  const flag = (name: OptionName) => `--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`
+  for (const [option, needed, example] of OPTION_DEPENDENCIES)
     if (isGiven(option) && !isGiven(needed))
       throw new UsageError(
         `Expected ${flag(option)} together with ${flag(needed)}, such as ${flag(needed)} ${example}, got it alone.`,
       )
-  for (const [option, others, instead] of clashes) {
+  for (const [option, others, hint] of OPTION_CONFLICTS) {
     const other = others.find(isGiven)
     if (isGiven(option) && other !== undefined)
-      throw new UsageError(`Expected ${flag(option)} or ${flag(other)}, got both: ${instead}.`)
+      throw new UsageError(`Expected ${flag(option)} or ${flag(other)}, got both: ${hint}.`)
   }
 }
 
-/** A length of real time, ms. @throws UsageError naming the option, unless it is one of a second or more. */
-export function parseSpan(text: string, flag: string): number {
+/**
+ * Parses a wall-clock duration into ms.
+ * @throws UsageError if it is invalid or shorter than a second.
+ */
+export function parseDurationMs(text: string, flag: string): number {
   const days = /^(\d+)d$/.exec(text)?.[1]
   try {
-    const span = parseTime(days === undefined ? text : `${24 * Number(days)}h`) / 1000
-    if (span >= 1000) return span
+    const durationMs = parseTime(days === undefined ? text : `${24 * Number(days)}h`) / 1000
+    if (durationMs >= 1000) return durationMs
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
   }

@@ -2,13 +2,16 @@ import type { NodeId } from '../../../node/context.ts'
 import type { Process } from '../process.ts'
 
 interface Borrower {
-  /** Whose book it is waiting for. */
+  /** The process whose book this one is waiting for. */
   waitsFor: NodeId | null
-  /** Who waits for its own. */
+  /** The processes waiting for this one's book. */
   owes: NodeId[]
 }
 
-/** Processes that borrow each other's books, and lend nothing while they wait: sooner or later some wait in a circle. */
+/**
+ * An example computation that eventually deadlocks: processes borrow each other's books, and lend
+ * nothing while they wait.
+ */
 export function borrowers(): Process<Borrower, 'ask' | 'lend'> {
   return {
     name: 'borrowers',

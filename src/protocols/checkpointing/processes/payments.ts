@@ -1,7 +1,7 @@
 import * as is from '../../../options/checks.ts'
 import type { GlobalState, Process } from '../process.ts'
 
-/** Processes that have money, and pay each other now and then. */
+/** An example computation in which processes make random payments to each other. */
 export function payments(
   options: { readonly balance?: number } = {},
 ): Process<{ balance: number }, { readonly amount: number }> {
@@ -10,9 +10,9 @@ export function payments(
     name: 'payments',
     initial: () => ({ balance }),
     act(state, chance, { peers, send }) {
-      const drawn = chance()
-      const amount = 1 + (drawn % 10)
-      const peer = peers[Math.floor(drawn / 10) % peers.length]
+      const randomValue = chance()
+      const amount = 1 + (randomValue % 10)
+      const peer = peers[Math.floor(randomValue / 10) % peers.length]
       if (peer === undefined || state.balance < amount) return
       state.balance -= amount
       send(peer, { amount })
@@ -23,7 +23,10 @@ export function payments(
   }
 }
 
-/** How much money there is, on its way or not: it never changes. */
+/**
+ * Returns the total money in a global state of `payments`, including payments in flight. It should
+ * be constant.
+ */
 export function moneyIn({ states, messages }: GlobalState): number {
   let sum = 0
   for (const { balance } of Object.values(states) as { balance: number }[]) sum += balance

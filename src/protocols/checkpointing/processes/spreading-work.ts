@@ -2,8 +2,9 @@ import * as is from '../../../options/checks.ts'
 import type { Process } from '../process.ts'
 
 /**
- * Work that spreads: whoever has some hands parts of it to others until it is done, and an idle process works only when it is
- * asked to. So it ends at last, and nobody sees by itself that it has.
+ * An example diffusing computation, for termination detection. An active process delegates part of
+ * its work, and an idle one becomes active only when it receives work. It always terminates, but no
+ * process can detect that locally.
  */
 export function spreadingWork(
   options: { readonly amount?: number } = {},
@@ -15,11 +16,11 @@ export function spreadingWork(
     act(state, chance, { peers, send }) {
       if (state.work === 0) return
       state.work--
-      const part = Math.floor(state.work / 2)
-      if (part === 0 || peers.length === 0) return
+      const share = Math.floor(state.work / 2)
+      if (share === 0 || peers.length === 0) return
       const peer = peers[chance() % peers.length]!
-      state.work -= part
-      send(peer, { work: part })
+      state.work -= share
+      send(peer, { work: share })
     },
     receive(state, { work }) {
       state.work += work

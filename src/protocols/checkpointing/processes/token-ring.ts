@@ -1,7 +1,10 @@
 import * as is from '../../../options/checks.ts'
 import type { GlobalState, Process } from '../process.ts'
 
-/** Processes that hand a token round, the first of which has it; one in `losesOneIn` forgets to. */
+/**
+ * An example computation that passes a token around a ring, starting at the first process. Each
+ * pass loses the token with probability 1 / `losesOneIn`.
+ */
 export function tokenRing(
   options: { readonly losesOneIn?: number } = {},
 ): Process<{ hasToken: boolean }, 'token'> {
@@ -22,7 +25,7 @@ export function tokenRing(
   }
 }
 
-/** How many tokens there are, on their way or not. */
+/** Counts the tokens in a global state of `tokenRing`, including those in flight. */
 export function tokensIn({ states, messages }: GlobalState): number {
   const holders = Object.values(states) as { hasToken: boolean }[]
   return holders.filter(({ hasToken }) => hasToken).length + messages.length

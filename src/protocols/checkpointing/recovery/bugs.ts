@@ -1,12 +1,11 @@
 import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Recovery with one rule broken, by the names that the option `bug` of `recoverable` takes. */
+/** Planted bugs of rollback recovery, keyed by the `bug` option of `recoverable`. */
 export const recoveryBugs = {
   'sends-before-it-logs': {
     id: 'CK10',
-    brokenRule:
-      'With pessimistic logging a process goes on before the message that it acts upon is on its disk.',
+    brokenRule: 'With pessimistic logging, a process acts on a message before logging it to disk.',
     violates: 'nobody is an orphan',
     rules: { logsFirst: () => false },
   },

@@ -2,8 +2,10 @@ import type { Micros } from '../../../kernel/time.ts'
 import * as is from '../../../options/checks.ts'
 
 /**
- * How often to take checkpoints that cost so much time, where something fails every so often in the mean, µs: about √(2CM), by
- * Young's formula. Less often, more is lost with each failure; more often, more goes into checkpoints.
+ * Returns the optimal checkpoint interval by Young's formula, √(2CM), which balances lost work
+ * against checkpoint overhead. All times are in µs.
+ * @param cost The time to take one checkpoint (C).
+ * @param betweenFailures The mean time between failures (M).
  */
 export function checkpointInterval(cost: Micros, betweenFailures: Micros): Micros {
   is.number(undefined, 0)(cost, 'checkpointInterval(cost)')

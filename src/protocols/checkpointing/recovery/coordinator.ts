@@ -1,31 +1,34 @@
 import type { Micros } from '../../../kernel/time.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
-import { type Determinants, together } from './determinants.ts'
-import type { Line, Messages, RecoveryMessage } from './messages.ts'
+import { type Determinants, mergeDeterminants } from './determinants.ts'
+import type { Messages, RecoveryLine, RecoveryMessage } from './messages.ts'
 import { type Reach, recoveryLine } from './recovery-line.ts'
-import { repeatAfter } from './state.ts'
+import { retryInterval } from './state.ts'
 
-/** How the coordinator of a recovery is set up. */
+/** Options for `recoveryCoordinator`. */
 export interface RecoveryCoordinatorOptions {
   readonly processes: readonly NodeId[]
   /** The interval of checkpoint requests and garbage collection, in µs. Off by default. */
   readonly checkpointEvery?: Micros
 }
 
-/** Who finds out, when a process has crashed, where each of them goes on. */
+/** The state of the coordinator, which computes the recovery line after a crash. */
 export interface RecoveryCoordinator {
   hasStarted: boolean
-  /** How many recoveries there have been, and where the latest led to. */
+  /** The number of recoveries so far. `line` is the result of the latest. */
   epoch: number
-  line: Line | null
+  line: RecoveryLine | null
   checkpoint: number
-  /** What they have answered: in a recovery, `null` while there is none, and as checkpoints were asked for. */
+  /**
+   * The responses to `halt` (`null` outside a recovery) and, below, to the current checkpoint
+   * request.
+   */
   halted: Record<NodeId, Messages['halted']> | null
   checkpointed: Record<NodeId, readonly Reach[] | null>
-  /** Who has not said that it goes on. */
+  /** The processes that have not yet acknowledged the rollback. */
   returning: NodeId[]
 }
 
@@ -50,24 +53,25 @@ const coordinator = defineNode<
   },
   persistent: ['hasStarted', 'epoch', 'line', 'checkpoint'],
   boot(state, ctx) {
-    // A recovery may have been under way.
-    if (state.hasStarted) recover(state, ctx)
+    // The crash may have interrupted a recovery.
+    if (state.hasStarted) startRecovery(state, ctx)
     state.hasStarted = true
-    checkpointLater(ctx)
+    scheduleCheckpoint(ctx)
   },
   timeout: {
     repeat(state, ctx) {
       const { halted, line, returning } = state
-      if (halted !== null) halt(state, ctx)
+      if (halted !== null) broadcastHalt(state, ctx)
       else if (returning.length > 0) ctx.broadcast({ type: 'rollback', line: line! }, returning)
       else return
-      ctx.after(repeatAfter, 'repeat')
+      ctx.after(retryInterval, 'repeat')
     },
     checkpoint(state, ctx) {
       const { epoch, halted, returning } = state
       const { processes } = ctx.options
       if (halted === null && returning.length === 0) {
-        // Only when all have taken one, there is a next: nobody gets ahead by more.
+        // Advance only when every process has taken the current checkpoint, so that none is more
+        // than one ahead.
         if (processes.every((id) => state.checkpointed[id] !== undefined)) {
           state.checkpoint++
           state.checkpointed = {}
@@ -76,13 +80,13 @@ const coordinator = defineNode<
         const missing = processes.filter((id) => checkpointed[id] === undefined)
         ctx.broadcast({ type: 'checkpointRequest', epoch, checkpoint }, missing)
       }
-      checkpointLater(ctx)
+      scheduleCheckpoint(ctx)
     },
   },
   on: {
     restarted(state, { epoch }, ctx) {
-      // Of an earlier one: it has not heard yet of the recovery that began because of it.
-      if (epoch === state.epoch) recover(state, ctx)
+      // A stale epoch means that the sender has not yet heard of the recovery that it triggered.
+      if (epoch === state.epoch) startRecovery(state, ctx)
     },
     halted(state, message, ctx) {
       const { halted, epoch } = state
@@ -90,9 +94,9 @@ const coordinator = defineNode<
       halted[ctx.from] = message
       const { processes } = ctx.options
       if (processes.some((id) => halted[id] === undefined)) return
-      const events = lineOf(processes, (id) => halted[id]!.reaches)
+      const events = computeLine(processes, (id) => halted[id]!.reaches)
       const determinants = processes.reduce<Determinants>(
-        (all, id) => together(all, halted[id]!.determinants),
+        (all, id) => mergeDeterminants(all, halted[id]!.determinants),
         {},
       )
       state.line = { epoch, events, determinants }
@@ -106,12 +110,13 @@ const coordinator = defineNode<
     },
     checkpointDone(state, { epoch, checkpoint, reaches }, ctx) {
       if (epoch !== state.epoch || state.halted !== null || checkpoint !== state.checkpoint) return
-      // An answer that comes twice may be from after the others have forgotten what theirs count on.
+      // Ignore duplicates: a later response may omit checkpoints that the earlier responses of
+      // other processes depend on.
       if (state.checkpointed[ctx.from] !== undefined) return
       state.checkpointed[ctx.from] = reaches
       const { processes } = ctx.options
       if (processes.some((id) => state.checkpointed[id] === undefined)) return
-      const events = lineOf(processes, (id) => state.checkpointed[id]!)
+      const events = computeLine(processes, (id) => state.checkpointed[id]!)
       ctx.broadcast({ type: 'forget', epoch, events }, processes)
     },
   },
@@ -126,37 +131,37 @@ const checkOptions = is.options<RecoveryCoordinatorOptions>(
  * Coordinates checkpoints, and rolls the processes back after a crash. It may crash itself.
  * @throws UsageError for invalid options.
  */
-export const recoveryCoordinator = configured(coordinator, (options: RecoveryCoordinatorOptions) =>
+export const recoveryCoordinator = withParsedOptions(coordinator, (options: RecoveryCoordinatorOptions) =>
   checkOptions(options, 'recoveryCoordinator()'),
 )
 
-function checkpointLater(ctx: Ctx): void {
+function scheduleCheckpoint(ctx: Ctx): void {
   const { checkpointEvery } = ctx.options
   if (checkpointEvery !== undefined) ctx.after(checkpointEvery, 'checkpoint')
 }
 
-function lineOf(
+function computeLine(
   processes: readonly NodeId[],
-  reachesOf: (id: NodeId) => readonly Reach[] | null,
+  getReaches: (id: NodeId) => readonly Reach[] | null,
 ): Record<NodeId, number> {
-  const known = processes.flatMap((id) => {
-    const reaches = reachesOf(id)
+  const entries = processes.flatMap((id) => {
+    const reaches = getReaches(id)
     return reaches === null ? [] : [[id, reaches] as const]
   })
-  return recoveryLine(Object.fromEntries(known))
+  return recoveryLine(Object.fromEntries(entries))
 }
 
-function recover(state: RecoveryCoordinator, ctx: Ctx): void {
+function startRecovery(state: RecoveryCoordinator, ctx: Ctx): void {
   state.epoch++
   state.halted = {}
   state.returning = []
   state.checkpointed = {}
   ctx.note('a recovery begins')
-  halt(state, ctx)
-  ctx.after(repeatAfter, 'repeat')
+  broadcastHalt(state, ctx)
+  ctx.after(retryInterval, 'repeat')
 }
 
-function halt({ epoch, line, halted }: RecoveryCoordinator, ctx: Ctx): void {
+function broadcastHalt({ epoch, line, halted }: RecoveryCoordinator, ctx: Ctx): void {
   const missing = ctx.options.processes.filter((id) => halted![id] === undefined)
   ctx.broadcast({ type: 'halt', epoch, line }, missing)
 }

@@ -2,51 +2,58 @@ import type { MessagesByType, NodeId } from '../../../node/context.ts'
 import type { Determinants } from './determinants.ts'
 import type { Reach } from './recovery-line.ts'
 
-/** Where all go back to in a recovery. */
-export interface Line {
+/** The consistent global state that all processes roll back to. */
+export interface RecoveryLine {
   readonly epoch: number
-  /** After how many events each goes on; who is missing goes on from where it is. */
+  /**
+   * The event count at which each process resumes. A process that is not listed does not roll back.
+   */
   readonly events: Readonly<Record<NodeId, number>>
   readonly determinants: Determinants
 }
 
-interface OfEpoch {
-  /** How many recoveries there have been. */
+interface WithEpoch {
+  /** The number of recoveries so far. */
   readonly epoch: number
 }
 
 export type RecoveryMessage =
-  | (OfEpoch & {
+  | (WithEpoch & {
       readonly type: 'message'
-      /** Counts the messages from the sender to this process. */
+      /** The sequence number on this channel, starting at 1. */
       readonly place: number
       readonly content: unknown
-      /** How many checkpoints the sender counts. */
+      /** The sender's checkpoint number. */
       readonly checkpoint: number
       readonly determinants: Determinants
     })
-  /** The sender has had `received` messages, and will never want the first `kept` of them again. */
-  | (OfEpoch & { readonly type: 'ack'; readonly received: number; readonly kept: number })
-  /** From a process that has crashed to the coordinator. */
-  | (OfEpoch & { readonly type: 'restarted' })
-  /** All stop, and say where they can go back to; `line` is that of the recovery before. */
-  | (OfEpoch & { readonly type: 'halt'; readonly line: Line | null })
-  | (OfEpoch & {
+  /**
+   * The sender has received `received` messages, and will never need the first `kept` of them
+   * resent.
+   */
+  | (WithEpoch & { readonly type: 'ack'; readonly received: number; readonly kept: number })
+  /** From a restarted process to the coordinator. */
+  | (WithEpoch & { readonly type: 'restarted' })
+  /**
+   * Tells a process to stop and report its rollback points. `line` is the previous recovery's line.
+   */
+  | (WithEpoch & { readonly type: 'halt'; readonly line: RecoveryLine | null })
+  | (WithEpoch & {
       readonly type: 'halted'
-      /** `null` where nobody ever has to go back. */
+      /** `null` if the logging mode never needs a rollback. */
       readonly reaches: readonly Reach[] | null
       readonly determinants: Determinants
     })
-  | { readonly type: 'rollback'; readonly line: Line }
-  | (OfEpoch & { readonly type: 'goesOn' })
-  | (OfEpoch & { readonly type: 'checkpointRequest'; readonly checkpoint: number })
-  /** What the sender could go back to even if it crashed. */
-  | (OfEpoch & {
+  | { readonly type: 'rollback'; readonly line: RecoveryLine }
+  | (WithEpoch & { readonly type: 'goesOn' })
+  | (WithEpoch & { readonly type: 'checkpointRequest'; readonly checkpoint: number })
+  /** Reports the sender's durable rollback points. */
+  | (WithEpoch & {
       readonly type: 'checkpointDone'
       readonly checkpoint: number
       readonly reaches: readonly Reach[] | null
     })
-  /** Nobody will ever go back beyond these points. */
-  | (OfEpoch & { readonly type: 'forget'; readonly events: Readonly<Record<NodeId, number>> })
+  /** Garbage collection: no process will ever roll back past these event counts. */
+  | (WithEpoch & { readonly type: 'forget'; readonly events: Readonly<Record<NodeId, number>> })
 
 export type Messages = MessagesByType<RecoveryMessage>

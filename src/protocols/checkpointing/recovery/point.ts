@@ -2,65 +2,68 @@ import { clone } from '../../../data/clone.ts'
 import type { NodeId } from '../../../node/context.ts'
 import type { Process } from '../process.ts'
 
-/** What has been sent to somebody, less what nobody can want again. */
-export interface Sent {
+/** The messages sent to one peer. The first `forgotten` of them have been garbage-collected. */
+export interface SentLog {
   readonly forgotten: number
   readonly messages: unknown[]
 }
 
-/** What a process has come to after a number of events: what it takes to go on from there. */
-export interface Point {
+/**
+ * A point in a process's execution, after `events` events, with everything needed to resume from
+ * it.
+ */
+export interface ProcessPoint {
   events: number
   state: unknown
-  sent: Record<NodeId, Sent>
-  /** How many messages it has had from each of the others. */
+  sent: Record<NodeId, SentLog>
+  /** The number of messages received from each peer. */
   received: Record<NodeId, number>
 }
 
-/** What happens to a process, whose state follows from it. */
-export type Happening =
+/** An event that changes a process's state. */
+export type ProcessEvent =
   | { readonly type: 'receive'; readonly from: NodeId; readonly content: unknown }
-  /** It does something by itself; `chance` is what was drawn, if anything was. */
+  /** A spontaneous action. `chance` is the random value that it drew, if any. */
   | { readonly type: 'act'; readonly chance: number | null }
 
-/** A process and its place among the others. */
-export interface Placed {
+/** A process definition bound to a node and its peers. */
+export interface ProcessBinding {
   readonly process: Process
   readonly self: NodeId
   readonly peers: readonly NodeId[]
 }
 
-export function startOf({ process, self, peers }: Placed): Point {
+export function createInitialPoint({ process, self, peers }: ProcessBinding): ProcessPoint {
   return { events: 0, state: process.initial(self, peers), sent: {}, received: {} }
 }
 
-/** A copy that shares only messages, which never change. */
-export function copyOfPoint({ events, state, sent, received }: Point): Point {
-  const own = Object.entries(sent).map(([peer, { forgotten, messages }]) => [
+/** Copies a point. Only the messages, which are immutable, are shared. */
+export function clonePoint({ events, state, sent, received }: ProcessPoint): ProcessPoint {
+  const sentEntries = Object.entries(sent).map(([peer, { forgotten, messages }]) => [
     peer,
     { forgotten, messages: [...messages] },
   ])
-  return { events, state: clone(state), sent: Object.fromEntries(own), received: { ...received } }
+  return { events, state: clone(state), sent: Object.fromEntries(sentEntries), received: { ...received } }
 }
 
-const nothing: Sent = { forgotten: 0, messages: [] }
+const emptySentLog: SentLog = { forgotten: 0, messages: [] }
 
-export function sentTo({ sent }: Point, peer: NodeId): Sent {
-  return sent[peer] ?? nothing
+export function getSentLog({ sent }: ProcessPoint, peer: NodeId): SentLog {
+  return sent[peer] ?? emptySentLog
 }
 
-export function countSent(point: Point, peer: NodeId): number {
-  const { forgotten, messages } = sentTo(point, peer)
+export function countSent(point: ProcessPoint, peer: NodeId): number {
+  const { forgotten, messages } = getSentLog(point, peer)
   return forgotten + messages.length
 }
 
-/** Has it happen, now or once again, and returns it with what was drawn. */
-export function happenTo(
-  point: Point,
-  happening: Happening,
-  { process, self, peers }: Placed,
+/** Applies or replays an event, and returns it with any random value that it drew. */
+export function applyEvent(
+  point: ProcessPoint,
+  event: ProcessEvent,
+  { process, self, peers }: ProcessBinding,
   draw: () => number,
-): Happening {
+): ProcessEvent {
   const surroundings = {
     self,
     peers,
@@ -70,13 +73,13 @@ export function happenTo(
     },
   }
   point.events++
-  if (happening.type === 'receive') {
-    const { from, content } = happening
+  if (event.type === 'receive') {
+    const { from, content } = event
     point.received[from] = (point.received[from] ?? 0) + 1
     process.receive(point.state, content, from, surroundings)
-    return happening
+    return event
   }
-  let { chance } = happening
+  let { chance } = event
   process.act(point.state, () => (chance ??= draw()), surroundings)
   return { type: 'act', chance }
 }

@@ -1,30 +1,30 @@
 import { ms } from '../../../kernel/time.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
 import { checkInterval, checkProcess } from '../options.ts'
 import { recoveryBugs, selectRules } from './bugs.ts'
 import {
-  forget,
-  goBack,
-  keepPace,
-  numberOf,
-  reachesOf,
-  restored,
+  checkpointIfBehind,
+  discardBefore,
+  flushLog,
+  getCheckpointNumber,
+  listRollbackPoints,
+  restorePoint,
+  rollBack,
   takeCheckpoint,
-  writeLog,
 } from './checkpoints.ts'
-import { determinantOf, together } from './determinants.ts'
+import { mergeDeterminants, toDeterminant } from './determinants.ts'
 import type { Messages, RecoveryMessage } from './messages.ts'
-import { countSent, type Happening, happenTo, sentTo, startOf } from './point.ts'
+import { applyEvent, countSent, createInitialPoint, getSentLog, type ProcessEvent } from './point.ts'
 import {
   type Ctx,
+  getBinding,
   isReplaying,
-  placeOf,
   type Recoverable,
   type RecoverableOptions,
-  repeatAfter,
-  resentMax,
+  resendBatchMax,
+  retryInterval,
   type Timeout,
 } from './state.ts'
 
@@ -51,12 +51,13 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
     const { logging, checkpoints = 'uncoordinated' } = ctx.options
     const latest = state.checkpoints.at(-1)
     if (latest === undefined) {
-      state.now = startOf(placeOf(ctx))
+      state.now = createInitialPoint(getBinding(ctx))
       takeCheckpoint(state, 0, ctx)
     } else {
-      state.now = restored(state, Number.POSITIVE_INFINITY, ctx)
+      state.now = restorePoint(state, Number.POSITIVE_INFINITY, ctx)
       state.determinants = latest.determinants
-      // Nobody knows anything of it that is not in its log.
+      // With pessimistic logging, the log covers everything that peers have seen, so no recovery is
+      // needed.
       if (logging !== 'pessimistic') {
         state.status = 'restarted'
         state.hasCrashed = true
@@ -64,18 +65,18 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
       ctx.note('a process restarts')
     }
     repeat(state, ctx)
-    actLater(ctx)
-    if (checkpoints !== 'coordinated') checkpointLater(ctx)
+    scheduleAction(ctx)
+    if (checkpoints !== 'coordinated') scheduleCheckpoint(ctx)
   },
   timeout: {
     act(state, ctx) {
       if (state.status === 'running' && !isReplaying(state, ctx.self))
-        happen(state, { type: 'act', chance: null }, ctx)
-      actLater(ctx)
+        processEvent(state, { type: 'act', chance: null }, ctx)
+      scheduleAction(ctx)
     },
     checkpoint(state, ctx) {
-      if (state.status === 'running') takeCheckpoint(state, numberOf(state) + 1, ctx)
-      checkpointLater(ctx)
+      if (state.status === 'running') takeCheckpoint(state, getCheckpointNumber(state) + 1, ctx)
+      scheduleCheckpoint(ctx)
     },
     repeat,
   },
@@ -84,29 +85,30 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
     ack: whileRunning<Messages['ack']>((state, { received, kept }, ctx) => {
       const { from } = ctx
       state.acknowledged[from] = Math.max(state.acknowledged[from] ?? 0, received)
-      const { forgotten, messages } = sentTo(state.now, from)
-      // Who does something over again may not have come to what others had from it before.
-      const passed = Math.min(kept - forgotten, messages.length)
-      if (passed > 0)
-        state.now.sent[from] = { forgotten: forgotten + passed, messages: messages.slice(passed) }
+      const { forgotten, messages } = getSentLog(state.now, from)
+      // A replaying process may not yet have regenerated all the messages that its peer received
+      // before the crash.
+      const discardCount = Math.min(kept - forgotten, messages.length)
+      if (discardCount > 0)
+        state.now.sent[from] = { forgotten: forgotten + discardCount, messages: messages.slice(discardCount) }
     }),
     halt(state, { epoch, line }, ctx) {
       if (epoch < state.epoch || epoch === state.returned) return
       // This recovery may count on state that a crash has lost since, so another one is needed.
       if (epoch === state.epoch && state.status === 'restarted') return
-      writeLog(state)
-      if (line !== null && line.epoch > state.returned) goBack(state, line, ctx)
-      const reaches = reachesOf(state, ctx, true)
+      flushLog(state)
+      if (line !== null && line.epoch > state.returned) rollBack(state, line, ctx)
+      const reaches = listRollbackPoints(state, ctx, true)
       state.epoch = epoch
       state.status = 'halted'
       ctx.reply({ type: 'halted', epoch, reaches, determinants: state.determinants })
     },
     rollback(state, { line }, ctx) {
       const { epoch } = line
-      // Who has crashed since it said where it can go back to may not get there any more.
+      // A crash since `halted` was sent may have lost the reported rollback points.
       if (epoch !== state.epoch || state.status === 'restarted') return
       if (state.returned < epoch) {
-        goBack(state, line, ctx)
+        rollBack(state, line, ctx)
         state.status = 'running'
         state.hasCrashed = false
         state.acknowledged = {}
@@ -116,12 +118,12 @@ const definition = defineNode<Recoverable, RecoveryMessage, RecoverableOptions, 
       if (state.status === 'running') ctx.reply({ type: 'goesOn', epoch })
     },
     checkpointRequest: whileRunning<Messages['checkpointRequest']>((state, { epoch, checkpoint }, ctx) => {
-      if (ctx.options.checkpoints === 'coordinated') keepPace(state, checkpoint, ctx)
-      ctx.reply({ type: 'checkpointDone', epoch, checkpoint, reaches: reachesOf(state, ctx, false) })
+      if (ctx.options.checkpoints === 'coordinated') checkpointIfBehind(state, checkpoint, ctx)
+      ctx.reply({ type: 'checkpointDone', epoch, checkpoint, reaches: listRollbackPoints(state, ctx, false) })
     }),
     forget(state, { epoch, events }, ctx) {
-      const own = events[ctx.self]
-      if (epoch === state.epoch && own !== undefined) forget(state, own)
+      const ownEvents = events[ctx.self]
+      if (epoch === state.epoch && ownEvents !== undefined) discardBefore(state, ownEvents)
     },
   },
 })
@@ -144,7 +146,7 @@ const checkOptions = is.options<RecoverableOptions>(
  * Johnson, "A Survey of Rollback-Recovery Protocols in Message-Passing Systems", 2002).
  * @throws UsageError for invalid options.
  */
-export const recoverable = configured(definition, (options: RecoverableOptions) =>
+export const recoverable = withParsedOptions(definition, (options: RecoverableOptions) =>
   checkOptions(options, 'recoverable()'),
 )
 
@@ -157,56 +159,60 @@ function whileRunning<Message extends { readonly epoch: number }>(
   }
 }
 
-function actLater(ctx: Ctx): void {
+function scheduleAction(ctx: Ctx): void {
   ctx.after(ctx.options.actEvery ?? [ms(1), ms(20)], 'act')
 }
 
-function checkpointLater(ctx: Ctx): void {
+function scheduleCheckpoint(ctx: Ctx): void {
   ctx.after(ctx.options.checkpointEvery ?? [ms(100), ms(200)], 'checkpoint')
 }
 
-/** Has something happen to the process, keeps what a recovery needs to know of it, and sends what came of it. */
-function happen(state: Recoverable, happening: Happening, ctx: Ctx): void {
+/** Applies an event, logs it for recovery, and sends the messages that it produced. */
+function processEvent(state: Recoverable, event: ProcessEvent, ctx: Ctx): void {
   const { logging, bug } = ctx.options
   const { now } = state
-  const before = ctx.peers.map((peer) => countSent(now, peer))
-  const done = happenTo(now, happening, placeOf(ctx), () => ctx.random.int(0, 999_999))
-  if (logging === 'pessimistic' && selectRules(bug).logsFirst()) state.log.push(done)
-  else if (logging === 'pessimistic' || logging === 'optimistic') state.unlogged.push(done)
-  else if (logging === 'causal' && !isKnown(state, ctx)) {
+  const sentBefore = ctx.peers.map((peer) => countSent(now, peer))
+  const appliedEvent = applyEvent(now, event, getBinding(ctx), () => ctx.random.int(0, 999_999))
+  if (logging === 'pessimistic' && selectRules(bug).logsFirst()) state.log.push(appliedEvent)
+  else if (logging === 'pessimistic' || logging === 'optimistic') state.unlogged.push(appliedEvent)
+  else if (logging === 'causal' && !isReplayedEvent(state, ctx)) {
     const { after, list } = state.determinants[ctx.self]!
-    const own = { after, list: [...list, determinantOf(done)] }
-    state.determinants = { ...state.determinants, [ctx.self]: own }
+    const ownDeterminants = { after, list: [...list, toDeterminant(appliedEvent)] }
+    state.determinants = { ...state.determinants, [ctx.self]: ownDeterminants }
   }
-  for (const [index, peer] of ctx.peers.entries()) sendFrom(before[index]! + 1, peer, state, ctx)
+  for (const [index, peer] of ctx.peers.entries()) sendFrom(sentBefore[index]! + 1, peer, state, ctx)
 }
 
-/** Whether what has just happened is what had happened before a crash. */
-function isKnown({ determinants, now }: Recoverable, { self }: Ctx): boolean {
+/** Returns whether the event just applied already has a determinant from before a crash. */
+function isReplayedEvent({ determinants, now }: Recoverable, { self }: Ctx): boolean {
   const { after, list } = determinants[self]!
   return after + list.length >= now.events
 }
 
-/** What a process did by itself before a crash, it does again; of what it was told, others remind it. */
+/**
+ * Replays the pending spontaneous actions. Receive events are replayed when peers resend the
+ * messages.
+ */
 function replay(state: Recoverable, ctx: Ctx): void {
-  for (let next = nextKnown(state, ctx); next?.type === 'act'; next = nextKnown(state, ctx))
-    happen(state, next, ctx)
+  for (let next = peekDeterminant(state, ctx); next?.type === 'act'; next = peekDeterminant(state, ctx))
+    processEvent(state, next, ctx)
 }
 
-function nextKnown({ determinants, now }: Recoverable, { self }: Ctx) {
-  const own = determinants[self]
-  return own?.list[now.events - own.after]
+function peekDeterminant({ determinants, now }: Recoverable, { self }: Ctx) {
+  const ownDeterminants = determinants[self]
+  return ownDeterminants?.list[now.events - ownDeterminants.after]
 }
 
 function receive(state: Recoverable, message: Messages['message'], ctx: Ctx): void {
   const { epoch, place, content, checkpoint, determinants } = message
   const { from } = ctx
-  const next = nextKnown(state, ctx)
-  const isNext = next === undefined || (next.type === 'receive' && next.from === from)
-  if (place === (state.now.received[from] ?? 0) + 1 && isNext) {
-    if (ctx.options.logging === 'causal') state.determinants = together(state.determinants, determinants)
-    keepPace(state, checkpoint, ctx)
-    happen(state, { type: 'receive', from, content }, ctx)
+  const next = peekDeterminant(state, ctx)
+  const matchesReplayOrder = next === undefined || (next.type === 'receive' && next.from === from)
+  if (place === (state.now.received[from] ?? 0) + 1 && matchesReplayOrder) {
+    if (ctx.options.logging === 'causal')
+      state.determinants = mergeDeterminants(state.determinants, determinants)
+    checkpointIfBehind(state, checkpoint, ctx)
+    processEvent(state, { type: 'receive', from, content }, ctx)
     replay(state, ctx)
   }
   const received = state.now.received[from] ?? 0
@@ -216,13 +222,13 @@ function receive(state: Recoverable, message: Messages['message'], ctx: Ctx): vo
 
 function sendFrom(first: number, peer: string, state: Recoverable, ctx: Ctx): void {
   const { epoch, determinants, now } = state
-  const { forgotten, messages } = sentTo(now, peer)
-  const checkpoint = numberOf(state)
+  const { forgotten, messages } = getSentLog(now, peer)
+  const checkpoint = getCheckpointNumber(state)
   const from = Math.max(first, forgotten + 1)
-  const last = Math.min(forgotten + messages.length, from + resentMax - 1)
-  for (let place = from; place <= last; place++) {
-    const content = messages[place - forgotten - 1]
-    ctx.send(peer, { type: 'message', epoch, place, content, checkpoint, determinants })
+  const last = Math.min(forgotten + messages.length, from + resendBatchMax - 1)
+  for (let sequence = from; sequence <= last; sequence++) {
+    const content = messages[sequence - forgotten - 1]
+    ctx.send(peer, { type: 'message', epoch, place: sequence, content, checkpoint, determinants })
   }
 }
 
@@ -232,8 +238,8 @@ function resend(state: Recoverable, ctx: Ctx): void {
 
 function repeat(state: Recoverable, ctx: Ctx): void {
   const { epoch, status } = state
-  writeLog(state)
+  flushLog(state)
   if (status === 'running') resend(state, ctx)
   else if (status === 'restarted') ctx.send(ctx.options.coordinator, { type: 'restarted', epoch })
-  ctx.after(repeatAfter, 'repeat')
+  ctx.after(retryInterval, 'repeat')
 }

@@ -1,6 +1,9 @@
 import type { NodeId } from '../../../node/context.ts'
 
-/** A point that a process can go back to, by how many messages it had sent to the others, and had from them. */
+/**
+ * A rollback point of a process, with its event count and the number of messages sent to and
+ * received from each peer.
+ */
 export interface Reach {
   readonly events: number
   readonly sent: Readonly<Record<NodeId, number>>
@@ -8,20 +11,21 @@ export interface Reach {
 }
 
 /**
- * The latest points, one of each process, in which nobody has had a message that was not sent yet (Randell 1975). Of each process
- * the points are given in their order, from one on which depends on nobody.
+ * Returns the latest consistent cut, as an event count per process: no process has received a
+ * message that was not yet sent (Randell 1975). Each process's points must be in order, and the
+ * first must depend on no other process.
  */
 export function recoveryLine(reaches: Readonly<Record<NodeId, readonly Reach[]>>): Record<NodeId, number> {
   const processes = Object.keys(reaches)
-  const places = Object.fromEntries(processes.map((id) => [id, reaches[id]!.length - 1]))
-  const isOrphan = (one: NodeId) => {
-    const { received } = reaches[one]![places[one]!]!
+  const indexes = Object.fromEntries(processes.map((id) => [id, reaches[id]!.length - 1]))
+  const isOrphan = (process: NodeId) => {
+    const { received } = reaches[process]![indexes[process]!]!
     return processes.some(
-      (other) => (received[other] ?? 0) > (reaches[other]![places[other]!]!.sent[one] ?? 0),
+      (other) => (received[other] ?? 0) > (reaches[other]![indexes[other]!]!.sent[process] ?? 0),
     )
   }
-  // Who goes back takes back what it has sent, so that others may have to.
+  // Rolling back undoes sends, which may orphan other processes (the domino effect).
   for (let orphan = processes.find(isOrphan); orphan !== undefined; orphan = processes.find(isOrphan))
-    places[orphan]!--
-  return Object.fromEntries(processes.map((id) => [id, reaches[id]![places[id]!]!.events]))
+    indexes[orphan]!--
+  return Object.fromEntries(processes.map((id) => [id, reaches[id]![indexes[id]!]!.events]))
 }

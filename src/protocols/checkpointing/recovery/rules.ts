@@ -1,8 +1,10 @@
 /** The rules of recovery that planted bugs break. */
 export const rules = {
-  /** Where checkpoints are numbered, nobody takes in what was sent after a later one than its own latest. */
-  mustCheckpointFirst: (theirs: number, own: number): boolean => theirs > own,
-  /** Whether what a process was told is on its disk before anybody hears what it made of it. */
+  /**
+   * A process must checkpoint before it delivers a message that carries a higher checkpoint number.
+   */
+  mustCheckpointFirst: (senderNumber: number, ownNumber: number): boolean => senderNumber > ownNumber,
+  /** Whether an event is logged to disk before the messages that it causes are sent. */
   logsFirst: (): boolean => true,
 }
 

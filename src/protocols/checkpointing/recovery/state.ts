@@ -4,16 +4,18 @@ import type { Process } from '../process.ts'
 import type { RecoveryBug } from './bugs.ts'
 import type { Determinants } from './determinants.ts'
 import type { RecoveryMessage } from './messages.ts'
-import type { Happening, Placed, Point } from './point.ts'
+import type { ProcessBinding, ProcessEvent, ProcessPoint } from './point.ts'
 
-/** How a process is set up that is to survive crashes. */
+/** Options for `recoverable`. */
 export interface RecoverableOptions {
   readonly process: Process
   /** The `recoveryCoordinator`. */
   readonly coordinator: NodeId
   /**
-   * When a checkpoint is taken: `uncoordinated`, at times of its own; `communication-induced`, the same, and before a message that
-   * was sent after a later one; `coordinated`, when the coordinator asks for one, or such a message comes first.
+   * When checkpoints are taken. `uncoordinated`: on the process's own timer.
+   * `communication-induced`: also before delivering a message with a higher checkpoint number.
+   * `coordinated`: on the coordinator's request, or before such a message.
+   * @defaultValue 'uncoordinated'
    */
   readonly checkpoints?: 'uncoordinated' | 'communication-induced' | 'coordinated'
   /** The interval of the process's own checkpoints, in µs. @defaultValue 100–200 ms */
@@ -26,38 +28,44 @@ export interface RecoverableOptions {
   readonly logging?: 'pessimistic' | 'optimistic' | 'causal'
   /** The interval of the process's own actions, in µs. @defaultValue 1–20 ms */
   readonly actEvery?: Delay
-  /** A rule to break on purpose. */
+  /** A planted bug. */
   readonly bug?: RecoveryBug
 }
 
-/** A point on the disk. */
-export interface Checkpoint extends Point {
-  /** How many it counts. */
+/** A point saved on disk. */
+export interface Checkpoint extends ProcessPoint {
+  /** The checkpoint's sequence number. */
   readonly number: number
   readonly determinants: Determinants
 }
 
-/** A process that survives crashes. */
+/** The state of a process that recovers from crashes. */
 export interface Recoverable {
-  /** The latest recovery that it has heard of, and the latest in which it went back; on stable storage, as what follows. */
+  /**
+   * The latest recovery epoch that the process has seen. Persistent, like the next three fields.
+   */
   epoch: number
+  /** The latest epoch whose rollback the process has performed. */
   returned: number
   checkpoints: Checkpoint[]
-  /** What has happened since the first checkpoint. */
-  log: Happening[]
-  /** Who has `restarted` is halted, and the coordinator does not know. */
+  /** The events since the oldest retained checkpoint. */
+  log: ProcessEvent[]
+  /** `restarted` means halted after a crash that the coordinator does not know about yet. */
   status: 'running' | 'halted' | 'restarted'
-  /** It has lost what was not on its disk, and has not gone on since. */
+  /** Whether the process lost its volatile state and has not yet resumed. */
   hasCrashed: boolean
-  now: Point
-  /** What is to go to the log. */
-  unlogged: Happening[]
+  /** The current point of execution. */
+  now: ProcessPoint
+  /** The events not yet flushed to the log. */
+  unlogged: ProcessEvent[]
   determinants: Determinants
-  /** How many messages each of the others is known to have had. */
+  /** The number of messages that each peer has acknowledged. */
   acknowledged: Record<NodeId, number>
-  /** How many checkpoints a crash of somebody else has undone, the last time. */
+  /**
+   * The number of checkpoints undone by the latest rollback that another process's crash caused.
+   */
   undone: number
-  /** How often it went back without having crashed. */
+  /** The number of rollbacks that other processes' crashes caused. */
   rollbacks: number
 }
 
@@ -65,18 +73,18 @@ export type Timeout = 'act' | 'checkpoint' | 'repeat'
 
 export type Ctx = Context<RecoveryMessage, RecoverableOptions, Timeout>
 
-/** After how long it is said again what was not answered, µs. */
-export const repeatAfter: Micros = ms(40)
+/** The retransmission interval, in µs. */
+export const retryInterval: Micros = ms(40)
 
-/** How many messages are sent again at once. */
-export const resentMax = 20
+/** The maximum number of messages resent to a peer at once. */
+export const resendBatchMax = 20
 
-export function placeOf({ options: { process }, self, peers }: Ctx): Placed {
+export function getBinding({ options: { process }, self, peers }: Ctx): ProcessBinding {
   return { process, self, peers }
 }
 
-/** Whether it does over again what it did before a crash. */
+/** Returns whether the process is replaying events from before a crash. */
 export function isReplaying({ determinants, now }: Recoverable, self: NodeId): boolean {
-  const own = determinants[self]
-  return own !== undefined && own.after + own.list.length > now.events
+  const ownDeterminants = determinants[self]
+  return ownDeterminants !== undefined && ownDeterminants.after + ownDeterminants.list.length > now.events
 }

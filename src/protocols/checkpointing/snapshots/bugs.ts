@@ -1,7 +1,7 @@
 import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Snapshots with one rule broken, by the names that the option `bug` takes. */
+/** Planted bugs of Chandy–Lamport snapshots, keyed by the `bug` option of `chandyLamport`. */
 export const snapshotBugs = {
   'the-marker-leaves-late': {
     id: 'CK1',
@@ -11,7 +11,8 @@ export const snapshotBugs = {
   },
   'forgets-what-is-on-its-way': {
     id: 'CK2',
-    brokenRule: 'What comes after a process has recorded its state, and before the marker, is in no state.',
+    brokenRule:
+      'Messages that arrive after a process records its state and before the marker are not recorded as channel state.',
     violates: 'snapshots are consistent',
     rules: { recordsChannels: () => false },
   },

@@ -1,6 +1,6 @@
 import { clone } from '../../../data/clone.ts'
 import { ms } from '../../../kernel/time.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
@@ -26,17 +26,17 @@ const definition = defineNode<SnapshotProcess, SnapshotMessage, SnapshotOptions,
     },
     boot(state, ctx) {
       state.process = ctx.options.process.initial(ctx.self, ctx.peers)
-      actLater(ctx)
+      scheduleAction(ctx)
       if (ctx.options.snapshotEvery !== undefined) ctx.after(ctx.options.snapshotEvery, 'snapshot')
     },
     timeout: {
       act(state, ctx) {
         act(state, ctx)
-        actLater(ctx)
+        scheduleAction(ctx)
       },
       snapshot(state, ctx) {
         state.collected = {}
-        record(ctx.self, (state.recordings[ctx.self]?.number ?? 0) + 1, state, ctx)
+        startRecording(ctx.self, (state.recordings[ctx.self]?.number ?? 0) + 1, state, ctx)
         // Without channels there is no marker to wait for.
         if (ctx.peers.length === 0) collect(ctx.self, state.recordings[ctx.self]!.record, state, ctx)
       },
@@ -47,18 +47,18 @@ const definition = defineNode<SnapshotProcess, SnapshotMessage, SnapshotOptions,
         if (selectRules(ctx.options.bug).recordsChannels())
           for (const { record: recorded, open } of Object.values(state.recordings))
             if (open.includes(ctx.from)) (recorded.channels[ctx.from] ??= []).push(content)
-        ctx.options.process.receive(state.process, content, ctx.from, surroundingsOf(state, ctx))
+        ctx.options.process.receive(state.process, content, ctx.from, createSurroundings(state, ctx))
       },
       marker(state, { by, number }, ctx) {
-        if (state.recordings[by]?.number !== number) record(by, number, state, ctx)
+        if (state.recordings[by]?.number !== number) startRecording(by, number, state, ctx)
         const recording = state.recordings[by]!
         recording.open = recording.open.filter((peer) => peer !== ctx.from)
         if (recording.open.length > 0) return
         if (by === ctx.self) collect(ctx.self, recording.record, state, ctx)
         else ctx.send(by, { type: 'recorded', by, number, record: recording.record })
       },
-      recorded(state, { record: theirs }, ctx) {
-        collect(ctx.from, theirs, state, ctx)
+      recorded(state, { record: localRecord }, ctx) {
+        collect(ctx.from, localRecord, state, ctx)
       },
     },
   },
@@ -81,19 +81,19 @@ const checkOptions = is.options<SnapshotOptions>(
  * deliver each message once and in order: `network: { order: 'fifo' }`.
  * @throws UsageError for invalid options.
  */
-export const chandyLamport = configured(definition, (options: SnapshotOptions) =>
+export const chandyLamport = withParsedOptions(definition, (options: SnapshotOptions) =>
   checkOptions(options, 'chandyLamport()'),
 )
 
-function actLater(ctx: Ctx): void {
+function scheduleAction(ctx: Ctx): void {
   ctx.after(ctx.options.actEvery ?? [ms(1), ms(20)], 'act')
 }
 
 function act(state: SnapshotProcess, ctx: Ctx): void {
-  ctx.options.process.act(state.process, () => ctx.random.int(0, 999_999), surroundingsOf(state, ctx))
+  ctx.options.process.act(state.process, () => ctx.random.int(0, 999_999), createSurroundings(state, ctx))
 }
 
-function surroundingsOf({ sent }: SnapshotProcess, ctx: Ctx): Surroundings {
+function createSurroundings({ sent }: SnapshotProcess, ctx: Ctx): Surroundings {
   return {
     self: ctx.self,
     peers: ctx.peers,
@@ -104,27 +104,30 @@ function surroundingsOf({ sent }: SnapshotProcess, ctx: Ctx): Surroundings {
   }
 }
 
-/** Records its own state, and from now on what comes by each channel until its marker does. */
-function record(by: NodeId, number: number, state: SnapshotProcess, ctx: Ctx): void {
+/**
+ * Records the local state, starts recording each incoming channel until its marker arrives, and
+ * sends markers.
+ */
+function startRecording(initiator: NodeId, number: number, state: SnapshotProcess, ctx: Ctx): void {
   const { process, sent, received } = state
-  const own = clone({ state: process, sent, received, channels: {} })
-  state.recordings[by] = { number, record: own, open: [...ctx.peers] }
+  const ownRecord = clone({ state: process, sent, received, channels: {} })
+  state.recordings[initiator] = { number, record: ownRecord, open: [...ctx.peers] }
   selectRules(ctx.options.bug).beforeMarkers(() => act(state, ctx))
-  ctx.broadcast({ type: 'marker', by, number })
+  ctx.broadcast({ type: 'marker', by: initiator, number })
 }
 
-/** Puts together what all have recorded. */
-function collect(from: NodeId, theirs: LocalRecord, state: SnapshotProcess, ctx: Ctx): void {
-  state.collected[from] = theirs
+/** Stores one process's record, and assembles the snapshot once all have arrived. */
+function collect(from: NodeId, localRecord: LocalRecord, state: SnapshotProcess, ctx: Ctx): void {
+  state.collected[from] = localRecord
   const { collected: records } = state
-  const all = ctx.nodes.filter((id) => records[id] !== undefined)
-  if (all.length <= ctx.peers.length) return
+  const reporters = ctx.nodes.filter((id) => records[id] !== undefined)
+  if (reporters.length <= ctx.peers.length) return
   const { snapshotEvery, detect } = ctx.options
   const snapshot = {
     number: state.recordings[ctx.self]!.number,
     records,
-    states: Object.fromEntries(all.map((id) => [id, records[id]!.state])),
-    messages: all.flatMap((to) =>
+    states: Object.fromEntries(reporters.map((id) => [id, records[id]!.state])),
+    messages: reporters.flatMap((to) =>
       Object.entries(records[to]!.channels).flatMap(([sender, messages]) =>
         messages.map((message) => ({ from: sender, to, message })),
       ),

@@ -1,6 +1,6 @@
 import { always } from '../../../checkers/always.ts'
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
-import { ofKind, type Property, remembering } from '../../../checkers/property.ts'
+import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
 import { fingerprint } from '../../../data/fingerprint.ts'
 import { formatValue } from '../../../data/format.ts'
 import { chandyLamport } from './chandy-lamport.ts'
@@ -8,8 +8,9 @@ import { checkStableProperty, type StableProperty } from './stable-properties.ts
 import type { SnapshotProcess } from './state.ts'
 
 /**
- * What a snapshot shows can have been: of each channel, what was sent is what had come and what was on its way. Then its state can
- * be reached from that in which it began, and the one in which it ended from it (Theorem 1).
+ * Every snapshot is a consistent cut: on each channel, messages sent = messages received + messages
+ * in flight. The snapshot is then reachable from the state in which it began, and the state in
+ * which it ended is reachable from the snapshot (Theorem 1).
  */
 export const snapshotsAreConsistent: Property = alwaysWithMemory(
   'snapshots are consistent',
@@ -21,28 +22,32 @@ export const snapshotsAreConsistent: Property = alwaysWithMemory(
     judged[id] = number
     for (const [from, { sent }] of Object.entries(records))
       for (const [to, { received, channels }] of Object.entries(records)) {
-        const [left = 0, came = 0, underWay = 0] = [sent[to], received[from], channels[from]?.length]
-        if (left !== came + underWay)
-          return `in snapshot ${number} ${from} has sent ${left} messages to ${to}, where ${came} have come and ${underWay} are on their way`
+        const [sentCount = 0, receivedCount = 0, inFlight = 0] = [
+          sent[to],
+          received[from],
+          channels[from]?.length,
+        ]
+        if (sentCount !== receivedCount + inFlight)
+          return `in snapshot ${number} ${from} has sent ${sentCount} messages to ${to}, but ${receivedCount} were received and ${inFlight} are in flight`
       }
     return true
   },
 )
 
 /**
- * The states that processes are in, in a snapshot, were theirs at one moment. This is not promised: it shows a state that might
- * have been.
+ * The process states in a snapshot actually occurred at the same moment. The algorithm does not
+ * guarantee this: a snapshot is only a state that could have occurred.
  */
-export const snapshotsHaveBeen: Property = remembering('snapshots have been', [chandyLamport.kind], {
+export const snapshotsHaveBeen: Property = createMemoryProperty('snapshots have been', [chandyLamport.kind], {
   memory: () => ({ seen: {} as Record<string, true>, judged: {} as Record<string, number> }),
   observer(nodes) {
-    const all = ofKind(nodes, chandyLamport)
+    const processes = filterByKind(nodes, chandyLamport)
     return ({ seen, judged }, changed, { id }) => {
-      seen[fingerprint(all.map(({ state }) => state.process))] = true
+      seen[fingerprint(processes.map(({ state }) => state.process))] = true
       const { snapshot } = changed as SnapshotProcess
       if (snapshot === null || judged[id] === snapshot.number) return true
       judged[id] = snapshot.number
-      const states = all.map((node) => snapshot.states[node.id])
+      const states = processes.map((node) => snapshot.states[node.id])
       return (
         seen[fingerprint(states)] === true ||
         `the processes have never been in the states ${formatValue(states)}`
@@ -51,11 +56,11 @@ export const snapshotsHaveBeen: Property = remembering('snapshots have been', [c
   },
 })
 
-/** What was detected is true, and stays so. */
+/** Once a stable property is detected in a snapshot, it holds in the actual state from then on. */
 export function detectionsAreTrue(property: StableProperty): Property {
   const { name, holds } = checkStableProperty(property, 'detectionsAreTrue(property)')
-  return always(`${name} is detected only where there is one`, chandyLamport, (all, nodes) => {
-    if (!all.some(({ detected }) => detected === name)) return true
+  return always(`${name} is detected only where there is one`, chandyLamport, (processStates, nodes) => {
+    if (!processStates.some(({ detected }) => detected === name)) return true
     const states = Object.fromEntries(nodes.map(({ id, state }) => [id, state.process]))
     return holds({ states, messages: [] }) || `it was detected, and now there is ${formatValue(states)}`
   })

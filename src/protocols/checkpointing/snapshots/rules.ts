@@ -2,7 +2,10 @@
 export const rules = {
   /** Between recording its state and sending the markers a process sends nothing else (Marker-Sending Rule, §3.2). */
   beforeMarkers: (_act: () => void): void => {},
-  /** What comes between recording and the marker belongs to the state of the channel (Marker-Receiving Rule, §3.2). */
+  /**
+   * Messages that arrive between recording and the marker are part of the channel's state
+   * (Marker-Receiving Rule, §3.2).
+   */
   recordsChannels: (): boolean => true,
 }
 

@@ -4,8 +4,8 @@ import type { GlobalState } from '../process.ts'
 import { tokensIn } from '../processes/token-ring.ts'
 
 /**
- * What stays true once it is: then it is true now if it was in a snapshot, though the state of the snapshot may never have been
- * (Chandy & Lamport 1985).
+ * A predicate that stays true once it becomes true. If it holds in a snapshot, it holds now, even
+ * if the snapshot's state never actually occurred (Chandy & Lamport 1985).
  */
 export interface StableProperty {
   readonly name: string
@@ -17,33 +17,33 @@ export const checkStableProperty = is.satisfying<StableProperty>(
   ({ name, holds }) => typeof name === 'string' && typeof holds === 'function',
 )
 
-/** Nobody works, and no work is on its way; of `spreadingWork`. */
+/** For `spreadingWork`: every process is idle and no work is in flight. */
 export const termination: StableProperty = {
   name: 'termination',
   holds: ({ states, messages }) =>
     messages.length === 0 && (Object.values(states) as { work: number }[]).every(({ work }) => work === 0),
 }
 
-/** Some wait for each other in a circle, and nothing is on its way that would end it; of `borrowers`. */
+/** For `borrowers`: the wait-for graph has a cycle that no in-flight message will break. */
 export const deadlock: StableProperty = {
   name: 'deadlock',
   holds({ states, messages }) {
-    const all = states as Readonly<Record<NodeId, { waitsFor: NodeId | null }>>
-    const isLent = (to: NodeId) => messages.some((sent) => sent.message === 'lend' && sent.to === to)
-    const isInCircle = (first: NodeId) => {
-      let one: NodeId | null = first
-      for (const _ of Object.keys(all)) {
-        if (one === null || isLent(one)) return false
-        one = all[one]!.waitsFor
-        if (one === first) return true
+    const borrowerStates = states as Readonly<Record<NodeId, { waitsFor: NodeId | null }>>
+    const hasLoanInFlight = (to: NodeId) => messages.some((sent) => sent.message === 'lend' && sent.to === to)
+    const isInCycle = (first: NodeId) => {
+      let current: NodeId | null = first
+      for (const _ of Object.keys(borrowerStates)) {
+        if (current === null || hasLoanInFlight(current)) return false
+        current = borrowerStates[current]!.waitsFor
+        if (current === first) return true
       }
       return false
     }
-    return Object.keys(all).some(isInCircle)
+    return Object.keys(borrowerStates).some(isInCycle)
   },
 }
 
-/** The token is lost; of `tokenRing`. */
+/** For `tokenRing`: the token is lost. */
 export const lostToken: StableProperty = {
   name: 'lost token',
   holds: (state) => tokensIn(state) === 0,

@@ -3,59 +3,61 @@ import type { GlobalState, Process } from '../process.ts'
 import type { SnapshotBug } from './bugs.ts'
 import type { StableProperty } from './stable-properties.ts'
 
-/** How a process is set up of whose computation snapshots are taken. */
+/** Options for `chandyLamport`. */
 export interface SnapshotOptions {
   readonly process: Process
   /** The interval of the process's own actions, in µs. @defaultValue 1–20 ms */
   readonly actEvery?: Delay
   /** The interval at which this process starts snapshots, in µs. By default it starts none. */
   readonly snapshotEvery?: Delay
-  /** What it looks for in its snapshots. */
+  /** A stable property to evaluate on each completed snapshot. */
   readonly detect?: StableProperty
-  /** A rule to break on purpose. */
+  /** A planted bug. */
   readonly bug?: SnapshotBug
 }
 
-/** What a process has recorded: its own state, and those of the channels to it. */
+/** One process's part of a snapshot: its own state and the state of its incoming channels. */
 export interface LocalRecord {
   readonly state: unknown
-  /** How many messages it had sent to each of the others, and had from them. */
+  /** The number of messages sent to, and received from, each peer. */
   readonly sent: Readonly<Record<NodeId, number>>
   readonly received: Readonly<Record<NodeId, number>>
-  /** What was on its way from each of the others. */
+  /** The messages in flight from each peer. */
   readonly channels: Record<NodeId, unknown[]>
 }
 
-/** A snapshot that is complete. */
+/** A completed snapshot. */
 export interface Snapshot extends GlobalState {
   readonly number: number
   readonly records: Readonly<Record<NodeId, LocalRecord>>
 }
 
-/** A process of a computation of which snapshots are taken. */
+/** The state of a `chandyLamport` node. */
 export interface SnapshotProcess {
   process: unknown
   sent: Record<NodeId, number>
   received: Record<NodeId, number>
-  /** The latest snapshot of whoever began one, with the channels whose marker has not come. */
+  /**
+   * The latest snapshot of each initiator. `open` lists the channels whose marker has not arrived.
+   */
   recordings: Record<NodeId, { readonly number: number; readonly record: LocalRecord; open: NodeId[] }>
-  /** What the others have sent of the snapshot that it has begun itself. */
+  /** The records received so far for the snapshot that this process initiated. */
   collected: Record<NodeId, LocalRecord>
-  /** The latest one that it has begun, and that is complete. */
+  /** The latest completed snapshot that this process initiated. */
   snapshot: Snapshot | null
-  /** What it has found in a snapshot. */
+  /** The name of the stable property that it detected, if any. */
   detected: string | null
 }
 
-interface OfSnapshot {
-  /** Who began it, and how many it has begun. */
+interface WithSnapshotId {
+  /** The initiator. `number` counts the initiator's snapshots. */
   readonly by: NodeId
   readonly number: number
 }
 
 export type SnapshotMessage =
   | { readonly type: 'message'; readonly content: unknown }
-  | ({ readonly type: 'marker' } & OfSnapshot)
-  | ({ readonly type: 'recorded'; readonly record: LocalRecord } & OfSnapshot)
+  | ({ readonly type: 'marker' } & WithSnapshotId)
+  | ({ readonly type: 'recorded'; readonly record: LocalRecord } & WithSnapshotId)
 
 export type Ctx = Context<SnapshotMessage, SnapshotOptions, 'act' | 'snapshot'>

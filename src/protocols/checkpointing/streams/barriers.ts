@@ -1,49 +1,61 @@
 import { clone } from '../../../data/clone.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { selectRules } from './bugs.ts'
-import type { Ctx, StreamTask, TaskCheckpoint, Waiting } from './state.ts'
+import type { Ctx, QueuedItem, StreamTask, TaskCheckpoint } from './state.ts'
 
-/** Its barrier has been read: with those of all inputs, the task has a state that fits theirs. */
-export function align(state: StreamTask, from: NodeId, checkpoint: number, ctx: Ctx): void {
+/**
+ * Handles an aligned barrier: blocks its input, and takes the checkpoint once all inputs have
+ * delivered theirs.
+ */
+export function handleAlignedBarrier(state: StreamTask, from: NodeId, checkpoint: number, ctx: Ctx): void {
   const { inputs = [], bug } = ctx.options
   state.arrived.push(from)
   if (selectRules(bug).waitsForBarriers()) state.blocked.push(from)
   if (state.arrived.length < inputs.length) return
-  save(state, { checkpoint, work: clone(state.work), waiting: [] }, ctx)
-  passOn(state, checkpoint, ctx)
+  saveCheckpoint(state, { checkpoint, work: clone(state.work), waiting: [] }, ctx)
+  forwardBarrier(state, checkpoint, ctx)
   state.arrived = []
   state.blocked = []
 }
 
-/** A barrier overtakes what waits: that, and what comes before the other barriers, belongs to the checkpoint. */
-export function overtake(state: StreamTask, from: NodeId, checkpoint: number, ctx: Ctx): void {
+/**
+ * Handles an unaligned barrier, which overtakes the queue. Queued records, and those that arrive
+ * before the other inputs' barriers, become part of the checkpoint.
+ */
+export function handleUnalignedBarrier(state: StreamTask, from: NodeId, checkpoint: number, ctx: Ctx): void {
   if (state.recording === null) {
     state.recording = { checkpoint, work: clone(state.work), waiting: [...state.waiting] }
-    prepare(state, checkpoint, ctx)
-    passOn(state, checkpoint, ctx)
+    preCommit(state, checkpoint, ctx)
+    forwardBarrier(state, checkpoint, ctx)
   }
   state.arrived.push(from)
   if (state.arrived.length < (ctx.options.inputs ?? []).length) return
-  save(state, state.recording, ctx)
+  saveCheckpoint(state, state.recording, ctx)
   state.recording = null
   state.arrived = []
 }
 
-/** What has come belongs to an unaligned checkpoint as long as its sender's barrier has not. */
-export function recordWaiting({ recording, arrived }: StreamTask, waiting: Waiting): void {
-  if (recording !== null && !arrived.includes(waiting.from)) recording.waiting.push(waiting)
+/**
+ * Adds a record to the unaligned checkpoint in progress if its sender's barrier has not yet
+ * arrived.
+ */
+export function recordInFlight({ recording, arrived }: StreamTask, item: QueuedItem): void {
+  if (recording !== null && !arrived.includes(item.from)) recording.waiting.push(item)
 }
 
-/** Writes its part of a checkpoint down, and tells the manager. */
-export function save(state: StreamTask, checkpoint: TaskCheckpoint, ctx: Ctx): void {
-  prepare(state, checkpoint.checkpoint, ctx)
+/** Persists the task's part of a checkpoint, and notifies the manager. */
+export function saveCheckpoint(state: StreamTask, checkpoint: TaskCheckpoint, ctx: Ctx): void {
+  preCommit(state, checkpoint.checkpoint, ctx)
   state.checkpoints.push(checkpoint)
   const { attempt } = state
   ctx.send(ctx.options.manager, { type: 'checkpointDone', attempt, checkpoint: checkpoint.checkpoint })
 }
 
-/** A sink puts together what goes out once the checkpoint is complete. */
-function prepare(state: StreamTask, checkpoint: number, ctx: Ctx): void {
+/**
+ * Advances the checkpoint number. A sink also seals its open records into a transaction, published
+ * when the checkpoint completes.
+ */
+function preCommit(state: StreamTask, checkpoint: number, ctx: Ctx): void {
   if (state.checkpoint === checkpoint) return
   state.checkpoint = checkpoint
   if (ctx.options.outputs !== undefined) return
@@ -51,6 +63,6 @@ function prepare(state: StreamTask, checkpoint: number, ctx: Ctx): void {
   state.open = []
 }
 
-export function passOn({ attempt, connections }: StreamTask, checkpoint: number, ctx: Ctx): void {
+export function forwardBarrier({ attempt, connections }: StreamTask, checkpoint: number, ctx: Ctx): void {
   ctx.broadcast({ type: 'barrier', attempt, checkpoint }, Object.values(connections))
 }

@@ -1,20 +1,20 @@
 import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Streams with one rule broken, by the names that the option `bug` of `streamTask` takes. */
+/** Planted bugs of stream checkpointing, keyed by the `bug` option of `streamTask`. */
 export const streamBugs = {
   'reads-on-after-a-barrier': {
     id: 'CK5',
-    brokenRule: 'A task with several inputs goes on reading the one whose barrier has come.',
+    brokenRule: 'A task with several inputs keeps reading an input after its barrier has arrived.',
     violates: 'effects are exactly once',
     rules: { waitsForBarriers: () => false },
   },
   'files-late-records-under-the-checkpoint-before': {
     id: 'CK6',
     brokenRule:
-      'A sink files what a barrier has overtaken under the checkpoint of that barrier, which may be over.',
+      "A sink assigns records that a barrier overtook to that barrier's checkpoint, which may already be complete.",
     violates: 'output is exactly once',
-    rules: { isLate: (record, own) => record < own },
+    rules: { isLate: (recordCheckpoint, taskCheckpoint) => recordCheckpoint < taskCheckpoint },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>
 

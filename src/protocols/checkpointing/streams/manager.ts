@@ -1,24 +1,28 @@
 import { type Micros, ms } from '../../../kernel/time.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
 import type { StreamMessage } from './state.ts'
 
-/** How the manager of a stream is set up. */
+/** Options for `streamManager`. */
 export interface StreamManagerOptions {
   readonly tasks: readonly NodeId[]
   /** The interval of checkpoints, in µs. One is in progress at a time. @defaultValue 100 ms */
   readonly checkpointEvery?: Micros
 }
 
-/** Who has a stream start, and start again from its latest complete checkpoint. */
+/**
+ * The state of the job manager, which deploys the tasks and restarts them from the latest complete
+ * checkpoint.
+ */
 export interface StreamManager {
   attempt: number
-  /** The latest checkpoint that is complete. */
+  /** The number of the latest complete checkpoint. */
   complete: number
-  /** Who is there, and has its part of the next checkpoint. */
+  /** The tasks that are deployed in this attempt. */
   deployed: NodeId[]
+  /** The tasks that have saved their part of the checkpoint in progress. */
   done: NodeId[]
   beganAt: Micros
 }
@@ -31,7 +35,7 @@ const manager = defineNode<StreamManager, StreamMessage, StreamManagerOptions, '
     initial: () => ({ attempt: 0, complete: 0, deployed: [], done: [], beganAt: 0 }),
     persistent: ['attempt', 'complete'],
     boot(state, ctx) {
-      start(state, ctx)
+      startAttempt(state, ctx)
       repeat(state, ctx)
       checkpoint(state, ctx)
     },
@@ -40,7 +44,7 @@ const manager = defineNode<StreamManager, StreamMessage, StreamManagerOptions, '
       failed(state, { attempt }, ctx) {
         if (attempt !== state.attempt) return
         ctx.note('a stream starts again')
-        start(state, ctx)
+        startAttempt(state, ctx)
       },
       deployed(state, { attempt }, ctx) {
         if (attempt !== state.attempt || state.deployed.includes(ctx.from)) return
@@ -72,11 +76,11 @@ const checkOptions = is.options<StreamManagerOptions>({ tasks: is.names(), check
  * Starts the tasks of a stream, triggers checkpoints, and restarts all tasks when one fails.
  * @throws UsageError for invalid options.
  */
-export const streamManager = configured(manager, (options: StreamManagerOptions) =>
+export const streamManager = withParsedOptions(manager, (options: StreamManagerOptions) =>
   checkOptions(options, 'streamManager()'),
 )
 
-function start(state: StreamManager, ctx: Ctx): void {
+function startAttempt(state: StreamManager, ctx: Ctx): void {
   state.attempt++
   state.deployed = []
   state.done = []
@@ -94,7 +98,7 @@ function repeat(state: StreamManager, ctx: Ctx): void {
   ctx.after(ms(50), 'repeat')
 }
 
-/** Begins a checkpoint, or reminds those who lack their part of it. */
+/** Triggers the next checkpoint, or repeats the trigger for tasks that have not finished it. */
 function checkpoint(state: StreamManager, ctx: Ctx): void {
   const { attempt, complete, deployed, done } = state
   const { tasks, checkpointEvery = ms(100) } = ctx.options

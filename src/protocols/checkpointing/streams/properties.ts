@@ -1,6 +1,6 @@
 import { always } from '../../../checkers/always.ts'
 import { eventually } from '../../../checkers/eventually.ts'
-import { ofKind, type Property, remembering } from '../../../checkers/property.ts'
+import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import * as is from '../../../options/checks.ts'
@@ -10,23 +10,23 @@ import { streamTask } from './task.ts'
 
 function exactlyOnce(
   name: string,
-  talliesOf: (task: StreamTask) => Readonly<Record<NodeId, Tally>>,
+  getTallies: (task: StreamTask) => Readonly<Record<NodeId, Tally>>,
 ): Property {
   return always(name, streamTask, (_states, nodes) => {
     for (const { id, state } of nodes)
-      for (const [from, { count, last }] of Object.entries(talliesOf(state)))
+      for (const [from, { count, last }] of Object.entries(getTallies(state)))
         if (count !== last) return `of the first ${last} records from ${from}, ${id} has counted ${count}`
     return true
   })
 }
 
-/** Each record has had its effect on the state of a task once, whatever was done over again. */
+/** Each record affects a task's state exactly once, despite replays. */
 export const effectsAreExactlyOnce: Property = exactlyOnce(
   'effects are exactly once',
   ({ work }) => work.applied,
 )
 
-/** Each record has gone out of a sink once. */
+/** A sink publishes each record exactly once. */
 export const outputIsExactlyOnce: Property = exactlyOnce(
   'output is exactly once',
   ({ published }) => published,
@@ -36,26 +36,30 @@ export const outputIsExactlyOnce: Property = exactlyOnce(
  * Within a checkpoint of one attempt, a task holds exactly the records that each input had emitted:
  * applied, or waiting. This fails when the checkpoint is saved, whether or not it is ever restored.
  */
-export const checkpointsAreConsistent: Property = remembering(
+export const checkpointsAreConsistent: Property = createMemoryProperty(
   'checkpoints are consistent',
   [streamTask.kind],
   {
     memory: () => ({ checked: {} as Record<NodeId, string> }),
     observer(nodes) {
-      const tasks = ofKind(nodes, streamTask)
+      const tasks = filterByKind(nodes, streamTask)
       return ({ checked }, changed, { id }) => {
         const { attempt, checkpoints } = changed as StreamTask
-        const own = checkpoints.at(-1)
-        if (own === undefined || checked[id] === `${attempt} ${own.checkpoint}`) return null
-        checked[id] = `${attempt} ${own.checkpoint}`
+        const ownCheckpoint = checkpoints.at(-1)
+        if (ownCheckpoint === undefined || checked[id] === `${attempt} ${ownCheckpoint.checkpoint}`)
+          return null
+        checked[id] = `${attempt} ${ownCheckpoint.checkpoint}`
         for (const { id: input, state } of tasks) {
-          const theirs = state.checkpoints.find(({ checkpoint }) => checkpoint === own.checkpoint)
-          if (theirs === undefined || state.attempt !== attempt) continue
-          const emitted = theirs.work.emitted[id] ?? 0
+          const inputCheckpoint = state.checkpoints.find(
+            ({ checkpoint }) => checkpoint === ownCheckpoint.checkpoint,
+          )
+          if (inputCheckpoint === undefined || state.attempt !== attempt) continue
+          const emitted = inputCheckpoint.work.emitted[id] ?? 0
           const held =
-            (own.work.applied[input]?.count ?? 0) + own.waiting.filter(({ from }) => from === input).length
+            (ownCheckpoint.work.applied[input]?.count ?? 0) +
+            ownCheckpoint.waiting.filter(({ from }) => from === input).length
           if (held !== emitted)
-            return `in checkpoint ${own.checkpoint}, ${id} holds ${held} records of ${input}, which has emitted ${emitted}`
+            return `in checkpoint ${ownCheckpoint.checkpoint}, ${id} holds ${held} records of ${input}, which has emitted ${emitted}`
         }
         return true
       }
@@ -70,7 +74,7 @@ export const streamInvariants: readonly Property[] = [
   checkpointsAreConsistent,
 ]
 
-/** Progress: checkpoints are completed. */
+/** Liveness: at least `checkpoints` checkpoints complete. */
 export function streamGoesOn(options: { readonly checkpoints: number; readonly within?: Micros }): Property {
   const shape = { checkpoints: is.integer(undefined, 0), within: is.time(undefined, 0) }
   const { checkpoints, ...bounds } = is.options<typeof options>(shape, ['checkpoints'])(

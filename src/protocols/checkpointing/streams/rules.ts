@@ -1,9 +1,12 @@
 /** The rules of a stream's tasks that planted bugs break. */
 export const rules = {
-  /** What comes after a barrier waits until the barriers of all inputs have come. */
+  /** Records behind a barrier wait until all inputs have delivered their barriers. */
   waitsForBarriers: (): boolean => true,
-  /** What a barrier has overtaken goes out with the next checkpoint, whatever its source counted. */
-  isLate: (_record: number, _own: number): boolean => false,
+  /**
+   * Records that a barrier overtook are published with the next checkpoint, regardless of their own
+   * checkpoint number.
+   */
+  isLate: (_recordCheckpoint: number, _taskCheckpoint: number): boolean => false,
 }
 
 export type Rules = typeof rules

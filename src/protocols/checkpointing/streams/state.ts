@@ -3,7 +3,7 @@ import type { Disconnected } from '../../../node/connection.ts'
 import type { Connection, Context, MessagesByType, NodeId } from '../../../node/context.ts'
 import type { StreamBug } from './bugs.ts'
 
-/** How a task of a stream is set up. One without inputs is a source, one without outputs a sink. */
+/** Options for `streamTask`. A task without inputs is a source; one without outputs is a sink. */
 export interface StreamTaskOptions {
   /** The `streamManager`. */
   readonly manager: NodeId
@@ -17,11 +17,14 @@ export interface StreamTaskOptions {
    * @defaultValue 'aligned'
    */
   readonly barriers?: 'aligned' | 'unaligned'
-  /** A rule to break on purpose. */
+  /** A planted bug. */
   readonly bug?: StreamBug
 }
 
-/** Which records had their effect, of one sender: as many as the number of the last. */
+/**
+ * The number of records processed from one sender, and their highest sequence number. Exactly-once
+ * processing keeps the two equal.
+ */
 export interface Tally {
   count: number
   last: number
@@ -29,79 +32,82 @@ export interface Tally {
 
 export interface StreamRecord {
   readonly type: 'record'
-  /** Counts the records from the sender to this task. */
+  /** The sequence number on this channel, starting at 1. */
   readonly place: number
-  /** How many checkpoints its source had taken. */
+  /** The source's checkpoint number when it emitted the record. */
   readonly checkpoint: number
 }
 
-/** What waits to be worked on. */
-export type Waiting = (StreamRecord | { readonly type: 'barrier'; readonly checkpoint: number }) & {
+/** A record or barrier in a task's input queue. */
+export type QueuedItem = (StreamRecord | { readonly type: 'barrier'; readonly checkpoint: number }) & {
   readonly from: NodeId
 }
 
-/** What a task has come to. */
-export interface Work {
+/** The task state that checkpoints capture. */
+export interface OperatorState {
   readonly applied: Record<NodeId, Tally>
-  /** How many records went to each output. */
+  /** The number of records emitted to each output. */
   readonly emitted: Record<NodeId, number>
 }
 
-/** A task's part of a checkpoint: what it had come to, and what was on its way to it. */
+/** A task's part of a checkpoint: its state and its in-flight input. */
 export interface TaskCheckpoint {
   readonly checkpoint: number
-  readonly work: Work
-  readonly waiting: Waiting[]
+  readonly work: OperatorState
+  readonly waiting: QueuedItem[]
 }
 
 /** The state of a task of a stream processor. */
 export interface StreamTask {
-  /** How often the stream was started; on stable storage, as what follows. */
+  /** The number of times the job has been deployed. Persistent, like the next three fields. */
   attempt: number
   checkpoints: TaskCheckpoint[]
-  /** At a sink: what goes out once its checkpoint is complete, and what has. */
-  transactions: { readonly checkpoint: number; readonly records: Waiting[] }[]
+  /**
+   * Sinks only: records to publish when their checkpoint completes. `published` counts those
+   * already published.
+   */
+  transactions: { readonly checkpoint: number; readonly records: QueuedItem[] }[]
   published: Record<NodeId, Tally>
   isDeployed: boolean
   isRunning: boolean
   connections: Record<NodeId, Connection>
   /** The number of its latest checkpoint. */
   checkpoint: number
-  work: Work
-  waiting: Waiting[]
-  /** From whom the barrier has come, and who has to wait because of it. */
+  work: OperatorState
+  waiting: QueuedItem[]
+  /** The inputs whose barrier has arrived. `blocked` lists those paused for alignment. */
   arrived: NodeId[]
   blocked: NodeId[]
-  /** The part of an unaligned checkpoint that still grows. */
+  /** The unaligned checkpoint in progress. */
   recording: TaskCheckpoint | null
-  /** At a sink: what has come since the latest checkpoint. */
-  open: Waiting[]
+  /** Sinks only: the records processed since the latest checkpoint. */
+  open: QueuedItem[]
 }
 
-interface OfAttempt {
+interface WithAttempt {
   readonly attempt: number
 }
 
 export type StreamMessage =
   | Disconnected
-  | (OfAttempt & StreamRecord)
-  | (OfAttempt & { readonly type: 'barrier'; readonly checkpoint: number })
+  | (WithAttempt & StreamRecord)
+  | (WithAttempt & { readonly type: 'barrier'; readonly checkpoint: number })
   /** A task has crashed, or lost a connection. */
-  | (OfAttempt & { readonly type: 'failed' })
-  /** Go back to a checkpoint. */
-  | (OfAttempt & { readonly type: 'deploy'; readonly checkpoint: number })
-  | (OfAttempt & { readonly type: 'deployed' })
-  /** All are there: sources go on, and take a checkpoint. */
-  | (OfAttempt & { readonly type: 'trigger'; readonly checkpoint: number })
-  | (OfAttempt & { readonly type: 'checkpointDone'; readonly checkpoint: number })
-  | (OfAttempt & { readonly type: 'complete'; readonly checkpoint: number })
+  | (WithAttempt & { readonly type: 'failed' })
+  /** Restarts a task from a checkpoint. */
+  | (WithAttempt & { readonly type: 'deploy'; readonly checkpoint: number })
+  | (WithAttempt & { readonly type: 'deployed' })
+  /** Sent once all tasks are deployed: sources take a checkpoint and start emitting. */
+  | (WithAttempt & { readonly type: 'trigger'; readonly checkpoint: number })
+  | (WithAttempt & { readonly type: 'checkpointDone'; readonly checkpoint: number })
+  | (WithAttempt & { readonly type: 'complete'; readonly checkpoint: number })
 
 export type Messages = MessagesByType<StreamMessage>
 
 export type Ctx = Context<StreamMessage, StreamTaskOptions, 'next' | 'repeat'>
 
-export function tally(tallies: Record<NodeId, Tally>, from: NodeId, place: number): void {
+export function countRecord(tallies: Record<NodeId, Tally>, from: NodeId, sequence: number): void {
   tallies[from] ??= { count: 0, last: 0 }
   tallies[from].count++
-  tallies[from].last = Math.max(tallies[from].last, place)
+  tallies[from].last = Math.max(tallies[from].last, sequence)
 }

@@ -1,21 +1,27 @@
 import { clone } from '../../../data/clone.ts'
 import { ms } from '../../../kernel/time.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import * as is from '../../../options/checks.ts'
-import { align, overtake, passOn, recordWaiting, save } from './barriers.ts'
+import {
+  forwardBarrier,
+  handleAlignedBarrier,
+  handleUnalignedBarrier,
+  recordInFlight,
+  saveCheckpoint,
+} from './barriers.ts'
 import { selectRules, streamBugs } from './bugs.ts'
 import {
   type Ctx,
+  countRecord,
   type Messages,
+  type QueuedItem,
   type StreamMessage,
   type StreamTask,
   type StreamTaskOptions,
-  tally,
-  type Waiting,
 } from './state.ts'
 
-const nothing = { applied: {}, emitted: {} }
+const initialState = { applied: {}, emitted: {} }
 
 const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | 'repeat'>('stream-task', {
   initial() {
@@ -28,7 +34,7 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
       isRunning: false,
       connections: {},
       checkpoint: 0,
-      work: clone(nothing),
+      work: clone(initialState),
       waiting: [],
       arrived: [],
       blocked: [],
@@ -38,39 +44,39 @@ const task = defineNode<StreamTask, StreamMessage, StreamTaskOptions, 'next' | '
   },
   persistent: ['attempt', 'checkpoints', 'transactions', 'published'],
   boot: repeat,
-  timeout: { next: goOn, repeat },
+  timeout: { next: processNext, repeat },
   on: {
     deploy(state, { attempt, checkpoint }, ctx) {
       if (attempt > state.attempt) deploy(state, attempt, checkpoint, ctx)
       if (attempt === state.attempt && state.isDeployed) ctx.reply({ type: 'deployed', attempt })
     },
     trigger: whileDeployed<Messages['trigger']>((state, { attempt, checkpoint }, ctx) => {
-      if (state.checkpoints.some((one) => one.checkpoint === checkpoint))
+      if (state.checkpoints.some((saved) => saved.checkpoint === checkpoint))
         ctx.reply({ type: 'checkpointDone', attempt, checkpoint })
       else if (ctx.options.inputs === undefined && checkpoint > state.checkpoint) {
-        save(state, { checkpoint, work: clone(state.work), waiting: [] }, ctx)
-        passOn(state, checkpoint, ctx)
-        wake(state, ctx)
+        saveCheckpoint(state, { checkpoint, work: clone(state.work), waiting: [] }, ctx)
+        forwardBarrier(state, checkpoint, ctx)
+        scheduleProcessing(state, ctx)
       }
     }),
     record: whileDeployed<Messages['record']>((state, { place, checkpoint }, ctx) => {
       const waiting = { type: 'record', place, checkpoint, from: ctx.from } as const
       state.waiting.push(waiting)
-      recordWaiting(state, waiting)
-      wake(state, ctx)
+      recordInFlight(state, waiting)
+      scheduleProcessing(state, ctx)
     }),
     barrier: whileDeployed<Messages['barrier']>((state, { checkpoint }, ctx) => {
       if (ctx.options.barriers === 'unaligned') {
-        overtake(state, ctx.from, checkpoint, ctx)
+        handleUnalignedBarrier(state, ctx.from, checkpoint, ctx)
         return
       }
       state.waiting.push({ type: 'barrier', checkpoint, from: ctx.from })
-      wake(state, ctx)
+      scheduleProcessing(state, ctx)
     }),
     complete(state, { attempt, checkpoint }) {
       if (attempt !== state.attempt) return
       publish(state, checkpoint)
-      state.checkpoints = state.checkpoints.filter((one) => one.checkpoint >= checkpoint)
+      state.checkpoints = state.checkpoints.filter((saved) => saved.checkpoint >= checkpoint)
     },
     disconnected(state, _message, ctx) {
       if (Object.values(state.connections).includes(ctx.connection)) state.isDeployed = false
@@ -97,7 +103,7 @@ const checkOptions = is.options<StreamTaskOptions>(
  * (Carbone et al., "Lightweight Asynchronous Snapshots for Distributed Dataflows", 2015).
  * @throws UsageError for invalid options.
  */
-export const streamTask = configured(task, (options: StreamTaskOptions) => {
+export const streamTask = withParsedOptions(task, (options: StreamTaskOptions) => {
   const { inputs, outputs } = checkOptions(options, 'streamTask()')
   is.ensure((inputs ?? outputs) !== undefined, 'Expected streamTask() to have inputs, outputs or both.')
   return options
@@ -112,7 +118,7 @@ function whileDeployed<Message extends { readonly attempt: number }>(
   }
 }
 
-/** Whoever has crashed, or can't reach an output, says so until the stream starts again. */
+/** After a crash or a lost output connection, reports the failure until the task is redeployed. */
 function repeat(state: StreamTask, ctx: Ctx): void {
   if (!state.isDeployed) ctx.send(ctx.options.manager, { type: 'failed', attempt: state.attempt })
   ctx.after(ms(50), 'repeat')
@@ -120,14 +126,14 @@ function repeat(state: StreamTask, ctx: Ctx): void {
 
 function deploy(state: StreamTask, attempt: number, checkpoint: number, ctx: Ctx): void {
   for (const connection of Object.values(state.connections)) ctx.close(connection)
-  const from = state.checkpoints.find((one) => one.checkpoint === checkpoint)
+  const restored = state.checkpoints.find((saved) => saved.checkpoint === checkpoint)
   publish(state, checkpoint)
   state.attempt = attempt
   state.checkpoint = checkpoint
-  state.checkpoints = from === undefined ? [] : [from]
+  state.checkpoints = restored === undefined ? [] : [restored]
   state.transactions = []
-  state.work = clone(from?.work ?? nothing)
-  state.waiting = [...(from?.waiting ?? [])]
+  state.work = clone(restored?.work ?? initialState)
+  state.waiting = [...(restored?.waiting ?? [])]
   state.arrived = []
   state.blocked = []
   state.recording = null
@@ -138,52 +144,52 @@ function deploy(state: StreamTask, attempt: number, checkpoint: number, ctx: Ctx
   ctx.cancel('next')
 }
 
-/** What belongs to a complete checkpoint goes out, once. */
+/** Publishes and removes the transactions up to a completed checkpoint. */
 function publish(state: StreamTask, checkpoint: number): void {
   for (const transaction of state.transactions)
     if (transaction.checkpoint <= checkpoint)
       for (const { from, ...record } of transaction.records)
-        if (record.type === 'record') tally(state.published, from, record.place)
+        if (record.type === 'record') countRecord(state.published, from, record.place)
   state.transactions = state.transactions.filter((transaction) => transaction.checkpoint > checkpoint)
 }
 
-function wake(state: StreamTask, ctx: Ctx): void {
+function scheduleProcessing(state: StreamTask, ctx: Ctx): void {
   if (state.isRunning) return
   state.isRunning = true
   ctx.after(ctx.options.cost ?? ms(1), 'next')
 }
 
-/** Takes the next record, unless all that waits has to. */
-function goOn(state: StreamTask, ctx: Ctx): void {
+/** Processes the next item from an unblocked input. A source emits a record instead. */
+function processNext(state: StreamTask, ctx: Ctx): void {
   state.isRunning = false
   if (!state.isDeployed) return
   if (ctx.options.inputs === undefined) emit(state, state.checkpoint, ctx)
   else {
-    const place = state.waiting.findIndex(({ from }) => !state.blocked.includes(from))
-    if (place < 0) return
-    const [next] = state.waiting.splice(place, 1)
-    take(state, next!, ctx)
+    const index = state.waiting.findIndex(({ from }) => !state.blocked.includes(from))
+    if (index < 0) return
+    const [next] = state.waiting.splice(index, 1)
+    processItem(state, next!, ctx)
   }
-  wake(state, ctx)
+  scheduleProcessing(state, ctx)
 }
 
-function take(state: StreamTask, next: Waiting, ctx: Ctx): void {
+function processItem(state: StreamTask, next: QueuedItem, ctx: Ctx): void {
   if (next.type === 'barrier') {
-    align(state, next.from, next.checkpoint, ctx)
+    handleAlignedBarrier(state, next.from, next.checkpoint, ctx)
     return
   }
-  tally(state.work.applied, next.from, next.place)
+  countRecord(state.work.applied, next.from, next.place)
   if (ctx.options.outputs !== undefined) emit(state, next.checkpoint, ctx)
   else if (selectRules(ctx.options.bug).isLate(next.checkpoint, state.checkpoint))
     state.transactions.find(({ checkpoint }) => checkpoint === state.checkpoint)?.records.push(next)
   else state.open.push(next)
 }
 
-/** Outputs take turns. */
+/** Emits a record to the outputs in round-robin order. */
 function emit({ work: { emitted }, connections, attempt }: StreamTask, checkpoint: number, ctx: Ctx): void {
   const { outputs = [] } = ctx.options
   const to = outputs.reduce((a, b) => ((emitted[b] ?? 0) < (emitted[a] ?? 0) ? b : a))
-  const place = (emitted[to] ?? 0) + 1
-  emitted[to] = place
-  ctx.send(connections[to]!, { type: 'record', attempt, place, checkpoint })
+  const sequence = (emitted[to] ?? 0) + 1
+  emitted[to] = sequence
+  ctx.send(connections[to]!, { type: 'record', attempt, place: sequence, checkpoint })
 }

@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../../../problems/planted-bug.ts'
-import { type HashRingOptions, hashRing, hashRingDefinition } from './hash-ring.ts'
-import { memberOf } from './membership.ts'
+import { createHashRingDefinition, type HashRingOptions, hashRing } from './hash-ring.ts'
+import { getMember } from './membership.ts'
 import { modulo } from './modulo.ts'
 import type { Member, Placement } from './placement.ts'
 import { RingPlacement } from './ring.ts'
@@ -8,51 +8,57 @@ import { RingPlacement } from './ring.ts'
 /** The planted bugs of placement. */
 export type PlacementBug = 'replicas-share-a-physical-node' | 'ring-depends-on-join-order' | 'hash-modulo-n'
 
-/** A broken rule of placement. */
+/** A planted placement bug. */
 export interface PlacementMutant extends PlantedBug {
-  /** The hash ring with the rule broken. */
+  /** Builds the faulty placement. */
   readonly plant: (members: readonly Member[], options?: HashRingOptions) => Placement
 }
 
-/** A preference list that names the next virtual nodes without asking whose they are. */
-class RingOfSharedNodes extends RingPlacement {
+/**
+ * A faulty ring whose preference lists take the next virtual nodes without skipping repeated
+ * physical nodes.
+ */
+class SharedNodeRing extends RingPlacement {
   override replicasFrom(virtualNode: number, count: number): readonly string[] {
     return Array.from({ length: count }, (_, walked) => this.nodes[this.ownerOf(virtualNode + walked)]!)
   }
 }
 
-function ringOfSharedNodes(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
-  return new RingOfSharedNodes({
-    ...hashRingDefinition(members, options),
-    rebuild: (others) => ringOfSharedNodes(others, options),
+function createSharedNodeRing(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
+  return new SharedNodeRing({
+    ...createHashRingDefinition(members, options),
+    rebuild: (newMembers) => createSharedNodeRing(newMembers, options),
   })
 }
 
-/** Virtual nodes are hashed from the place of their node in the list of members instead of from its id. */
-function ringOfJoinOrder(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
-  const definition = hashRingDefinition(members, options)
-  const inOrder = members.map(({ id }) => memberOf(definition.members, id))
+/**
+ * A faulty ring that hashes virtual nodes from their member's index in the list instead of from its
+ * id.
+ */
+function createJoinOrderRing(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
+  const definition = createHashRingDefinition(members, options)
+  const inOrder = members.map(({ id }) => getMember(definition.members, id))
   return new RingPlacement({
     ...definition,
     members: inOrder,
     virtualNodes: (member) => definition.virtualNodes({ ...member, id: `${inOrder.indexOf(member)}` }),
-    rebuild: (others) => ringOfJoinOrder(others, options),
+    rebuild: (newMembers) => createJoinOrderRing(newMembers, options),
   })
 }
 
-/** Every planted bug by name; the correct twin of each is `hashRing`. */
+/** The planted placement bugs by name. Each is a faulty variant of `hashRing`. */
 export const placementBugs: Readonly<Record<PlacementBug, PlacementMutant>> = {
   'replicas-share-a-physical-node': {
     id: 'H1',
     brokenRule: 'replicas of a key may land on virtual nodes of one physical node',
     violates: 'replication factor',
-    plant: ringOfSharedNodes,
+    plant: createSharedNodeRing,
   },
   'ring-depends-on-join-order': {
     id: 'H3',
     brokenRule: 'the ring depends on the order in which nodes were added',
     violates: 'same members, same placement',
-    plant: ringOfJoinOrder,
+    plant: createJoinOrderRing,
   },
   'hash-modulo-n': {
     id: 'H4',
@@ -62,8 +68,8 @@ export const placementBugs: Readonly<Record<PlacementBug, PlacementMutant>> = {
   },
 }
 
-/** The hash ring, or with a `bug` its planted twin. */
-export function hashRingWith(
+/** Creates a hash ring, or its faulty variant if `bug` is given. */
+export function createHashRingWithBug(
   bug: PlacementBug | null,
   members: readonly Member[],
   options: HashRingOptions = {},

@@ -9,13 +9,14 @@ const first = new Word64()
 const second = new Word64()
 
 /**
- * The token of a partition key under Cassandra's `Murmur3Partitioner`, from −2^63 to 2^63 − 1.
+ * Returns the token of a partition key under Cassandra's `Murmur3Partitioner`, from −2^63 to 2^63 −
+ * 1.
  *
- * It is the first half of MurmurHash3 x64_128, with two peculiarities. Cassandra's `MurmurHash.hash3_x64_128` widens
- * the up to 15 bytes behind the last whole block without masking them, so that bytes from 0x80 on, as in UTF-8 beyond
- * ASCII, are sign-extended there and the token differs from the reference hash; clients have to follow it (gocql issue
- * 1033). And the least token is reserved: the empty key alone has it, a hash that meets it becomes the greatest
- * (`Murmur3Partitioner.getToken`).
+ * It is the first half of MurmurHash3 x64_128, with two quirks. First, Cassandra's
+ * `MurmurHash.hash3_x64_128` sign-extends the up to 15 tail bytes, so tokens differ from the
+ * reference hash when those bytes are 0x80 or higher, as in non-ASCII UTF-8. Clients must do the
+ * same (gocql issue 1033). Second, the minimum token is reserved for the empty key; any other key
+ * that hashes to it gets the maximum (`Murmur3Partitioner.getToken`).
  */
 export function cassandraToken(key: string | Uint8Array): bigint {
   const isBytes = ArrayBuffer.isView(key)

@@ -2,15 +2,16 @@ import { UsageError } from '../../../kernel/errors.ts'
 import * as is from '../../../options/checks.ts'
 import { keyHash } from './hashes/key-hash.ts'
 import { Word64 } from './hashes/word64.ts'
-import { membershipOf } from './membership.ts'
+import { createMembership } from './membership.ts'
 import type { Member } from './placement.ts'
 import { type RingDefinition, RingPlacement } from './ring.ts'
 
-/** How many places a node has on the ring. */
+/** Options for `hashRing`. */
 export interface HashRingOptions {
   /**
-   * Virtual nodes per unit of weight, 128 if left out. A node's share of the keys then has a relative standard error
-   * of 1/√128, about 9 % (Lamping & Veach 2014, table of bucket sizes).
+   * Virtual nodes per unit of weight. With 128, a node's share of the keys has a relative standard
+   * error of 1/√128, about 9% (Lamping & Veach 2014, table of bucket sizes).
+   * @defaultValue 128
    */
   readonly virtualNodes?: number
 }
@@ -18,19 +19,18 @@ export interface HashRingOptions {
 const VIRTUAL_NODES = 128
 const VIRTUAL_NODES_MAX = 1_000_000
 
-/** Positions are 52-bit integers: exact in a double, and too many for two virtual nodes to meet by chance. */
+/** 2^52. Positions are exact in a double, and collisions between virtual nodes are negligible. */
 const CIRCUMFERENCE = 4_503_599_627_370_496
 
 const checkOptions = is.options<HashRingOptions>({ virtualNodes: is.integer() })
 
 const hash = new Word64()
 
-function keyPosition(key: string): number {
+function getKeyPosition(key: string): number {
   return keyHash(key, 0, hash).top52()
 }
 
-/** How many virtual nodes a member gets. */
-function virtualNodeCount({ id, weight }: Required<Member>, virtualNodes: number): number {
+function countVirtualNodes({ id, weight }: Required<Member>, virtualNodes: number): number {
   const count = Math.floor(virtualNodes * weight + 0.5)
   if (count < 1 || count > VIRTUAL_NODES_MAX) {
     throw new UsageError(
@@ -41,32 +41,36 @@ function virtualNodeCount({ id, weight }: Required<Member>, virtualNodes: number
   return count
 }
 
-/** What makes a ring a hash ring; a variant replaces parts of it. */
-export function hashRingDefinition(
+/** Returns the standard hash ring's definition. Faulty variants override parts of it. */
+export function createHashRingDefinition(
   members: readonly Member[],
   options: HashRingOptions,
 ): Omit<RingDefinition, 'rebuild'> {
   const { virtualNodes = VIRTUAL_NODES } = checkOptions(options, 'hashRing()')
   return {
     algorithm: 'ring',
-    members: membershipOf(members),
+    members: createMembership(members),
     circumference: CIRCUMFERENCE,
     virtualNodes: (member) =>
-      Array.from({ length: virtualNodeCount(member, virtualNodes) }, (_, index) =>
-        keyPosition(`${member.id}#${index}`),
+      Array.from({ length: countVirtualNodes(member, virtualNodes) }, (_, index) =>
+        getKeyPosition(`${member.id}#${index}`),
       ),
-    position: keyPosition,
+    position: getKeyPosition,
   }
 }
 
 /**
- * The hash ring of Karger et al. (1997) with virtual nodes in proportion to weight, as in Dynamo (DeCandia et al.
- * 2007, §4.2) and its N distinct replicas (§4.3). A join takes keys only for the joiner, a leave moves only the
- * leaver's keys.
+ * Creates the hash ring of Karger et al. (1997), with virtual nodes in proportion to weight and N
+ * distinct replicas as in Dynamo (DeCandia et al. 2007, §4.2, §4.3). A join moves keys only to the
+ * new member, and a leave moves only the departing member's keys.
+ * @example
+ * const ring = hashRing([{ id: 'n1' }, { id: 'n2' }, { id: 'n3', weight: 2 }])
+ * const [primary, backup] = ring.place('user:42', 2)
+ * const larger = ring.join({ id: 'n4' }) // `ring` is unchanged
  */
 export function hashRing(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
   return new RingPlacement({
-    ...hashRingDefinition(members, options),
-    rebuild: (others) => hashRing(others, options),
+    ...createHashRingDefinition(members, options),
+    rebuild: (newMembers) => hashRing(newMembers, options),
   })
 }

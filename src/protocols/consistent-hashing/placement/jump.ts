@@ -2,20 +2,20 @@ import * as is from '../../../options/checks.ts'
 import { keyHash } from './hashes/key-hash.ts'
 import { Word64 } from './hashes/word64.ts'
 import {
-  bucketOrder,
-  joined,
-  left,
+  addMember,
+  clampReplicaCount,
+  createMembership,
   type Membership,
-  membershipOf,
-  replicaCount,
+  removeMember,
   requireEqualWeights,
+  sortIntoBuckets,
 } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
 const MULTIPLIER = new Word64(0x27bb2ee6, 0x87b0b0fd)
 const ONE = new Word64(0, 1)
 
-const checkKey = is.satisfying<bigint>('a bigint, such as 42n', (given) => typeof given === 'bigint')
+const checkKey = is.satisfying<bigint>('a bigint, such as 42n', (value) => typeof value === 'bigint')
 const checkCount = is.integer()
 
 /** The bucket to which a key in `bucket` jumps next as buckets are appended; `state` is the key's generator. */
@@ -38,16 +38,18 @@ export function jumpHash(key: bigint, buckets: number): number {
 }
 
 /**
- * Jump consistent hash as a placement: the members, ordered by the length of their id and then by id, are the buckets.
+ * A placement based on jump consistent hash. The buckets are the members, ordered by id length and
+ * then by id.
  *
- * Buckets can only be appended and removed at the end (the paper's main limitation). So only the join of a member that comes last in that
- * order, as n1, n2, …, n10 do, or the leave of the last moves no more keys than it must; any other renumbers the
- * buckets behind it.
+ * Buckets can only be added or removed at the end (the paper's main limitation). Movement is
+ * therefore minimal only when the last member in that order joins or leaves, as with n1, n2, …,
+ * n10. Any other change renumbers the later buckets.
  *
- * The paper places one copy. Here replica i has a jump sequence of its own, of which the buckets before i are left
- * out; when two replicas would jump to one bucket, the lesser i does. This is an inside-out Fisher–Yates shuffle
- * (Knuth, TAOCP 2, §3.4.2, algorithm P) of which only the first places are followed: each new bucket takes each place
- * with probability 1/n and never two, and of the replicas of a key at most one moves.
+ * The paper places one copy. Here replica i has its own jump sequence, which skips the buckets
+ * before i; if two replicas jump to the same bucket, the lower i wins. This is an inside-out
+ * Fisher–Yates shuffle (Knuth, TAOCP 2, §3.4.2, algorithm P) that tracks only the first positions:
+ * each new bucket takes each position with probability 1/n and never two, so at most one replica of
+ * a key moves.
  */
 export class JumpPlacement implements Placement {
   readonly algorithm = 'jump'
@@ -58,33 +60,34 @@ export class JumpPlacement implements Placement {
   readonly #jumps: number[] = []
 
   constructor(members: readonly Member[]) {
-    this.members = membershipOf(members)
+    this.members = createMembership(members)
     requireEqualWeights(this.members, 'jump hash')
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
-    this.#buckets = bucketOrder(this.members)
+    this.#buckets = sortIntoBuckets(this.members)
   }
 
   place(key: string, replicas: number): readonly string[] {
-    const count = replicaCount(replicas, this.#buckets.length)
-    const places: string[] = []
+    const count = clampReplicaCount(replicas, this.#buckets.length)
+    const replicaNodes: string[] = []
     this.#start(key, count)
     for (;;) {
-      const place = this.#earliest(count)
-      const bucket = this.#jumps[place]!
-      if (bucket === undefined || bucket >= this.#buckets.length) return places
-      // A key with fewer buckets than places keeps the displaced one, in the place that has just opened.
-      if (bucket < count && place < bucket) places[bucket] = places[place]!
-      places[place] = this.#buckets[bucket]!
+      const rank = this.#findEarliestJump(count)
+      const bucket = this.#jumps[rank]!
+      if (bucket === undefined || bucket >= this.#buckets.length) return replicaNodes
+      // While there are fewer buckets than replicas, the displaced node moves to the position that
+      // has just opened.
+      if (bucket < count && rank < bucket) replicaNodes[bucket] = replicaNodes[rank]!
+      replicaNodes[rank] = this.#buckets[bucket]!
       this.#advance(bucket, count)
     }
   }
 
   join(member: Member): JumpPlacement {
-    return new JumpPlacement(joined(this.members, member))
+    return new JumpPlacement(addMember(this.members, member))
   }
 
   leave(id: string): JumpPlacement {
-    return new JumpPlacement(left(this.members, id))
+    return new JumpPlacement(removeMember(this.members, id))
   }
 
   /** All buckets are equally likely; the paper gives a standard error of 7.6e-9. */
@@ -93,25 +96,27 @@ export class JumpPlacement implements Placement {
   }
 
   #start(key: string, count: number): void {
-    for (let place = 0; place < count; place++) {
-      keyHash(key, place, (this.#states[place] ??= new Word64()))
-      this.#jumps[place] = place
+    for (let rank = 0; rank < count; rank++) {
+      keyHash(key, rank, (this.#states[rank] ??= new Word64()))
+      this.#jumps[rank] = rank
     }
   }
 
-  /** The place whose next jump is to the first bucket; of several, the least. */
-  #earliest(count: number): number {
+  /**
+   * Returns the replica rank whose next jump is to the lowest bucket. Ties go to the lowest rank.
+   */
+  #findEarliestJump(count: number): number {
     let earliest = 0
-    for (let place = 1; place < count; place++) {
-      if (this.#jumps[place]! < this.#jumps[earliest]!) earliest = place
+    for (let rank = 1; rank < count; rank++) {
+      if (this.#jumps[rank]! < this.#jumps[earliest]!) earliest = rank
     }
     return earliest
   }
 
   #advance(bucket: number, count: number): void {
-    for (let place = 0; place < count; place++) {
-      if (this.#jumps[place] === bucket) {
-        this.#jumps[place] = place + nextJump(this.#states[place]!, bucket - place)
+    for (let rank = 0; rank < count; rank++) {
+      if (this.#jumps[rank] === bucket) {
+        this.#jumps[rank] = rank + nextJump(this.#states[rank]!, bucket - rank)
       }
     }
   }

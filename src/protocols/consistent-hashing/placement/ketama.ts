@@ -1,6 +1,6 @@
 import { md5 } from '@noble/hashes/legacy.js'
 import { encodeUtf8, utf8Bytes } from './hashes/utf8.ts'
-import { membershipOf, totalWeight } from './membership.ts'
+import { createMembership, sumWeights } from './membership.ts'
 import type { Member } from './placement.ts'
 import { RingPlacement } from './ring.ts'
 
@@ -24,16 +24,17 @@ export function ketamaHash(key: string): number {
 }
 
 /**
- * The ring of libketama (Jones 2007), point for point: 40 MD5 digests a server, on average and in proportion to its
- * weight, each giving four 32-bit points. Servers are named as libketama has them, `host:port`.
+ * Creates a ring identical to libketama's (Jones 2007): on average 40 MD5 digests per server, in
+ * proportion to its weight, each giving four 32-bit points. Name servers `host:port`, as libketama
+ * does.
  *
  * A server's number of points depends on its share of the *total* weight, so with unequal weights a
  * join or a leave also moves a few keys between the other servers. With equal weights that happens
- * only next to the sizes, such as 61 servers, at which libketama's rounding gives 39 digests each.
+ * only around sizes, such as 61 servers, at which libketama's rounding gives 39 digests each.
  */
 export function ketama(members: readonly Member[]): RingPlacement {
-  const membership = membershipOf(members)
-  const total = totalWeight(membership)
+  const membership = createMembership(members)
+  const total = sumWeights(membership)
   return new RingPlacement({
     algorithm: 'ketama',
     members: membership,

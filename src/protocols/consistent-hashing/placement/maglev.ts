@@ -3,44 +3,47 @@ import * as is from '../../../options/checks.ts'
 import { keyHash } from './hashes/key-hash.ts'
 import { Word64 } from './hashes/word64.ts'
 import {
-  joined,
-  left,
+  addMember,
+  clampReplicaCount,
+  createMembership,
+  getMember,
   type Membership,
-  memberOf,
-  membershipOf,
-  replicaCount,
-  totalWeight,
+  removeMember,
+  sumWeights,
 } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
-/** How large the lookup table is. */
+/** Options for `maglevPlacement`. */
 export interface MaglevOptions {
   /**
-   * The size M of the lookup table, a prime; 65537 if left out, as in the paper. With M above 100 times the number of
-   * nodes their shares differ by at most 1 % (§3.4).
+   * The lookup table size M, a prime. If M exceeds 100 times the number of nodes, their shares
+   * differ by at most 1% (§3.4).
+   * @defaultValue 65537, as in the paper
    */
   readonly tableSize?: number
 }
 
-/** How one node wants the table filled: its entries are offset, offset + skip, offset + 2·skip, … modulo M. */
+/**
+ * A node's preference order of table entries: offset, offset + skip, offset + 2·skip, … modulo M.
+ */
 export interface Preference {
   readonly offset: number
   /** From 1 to M − 1. */
   readonly skip: number
-  /** In proportion to the turns it gets. */
+  /** The node gets turns in proportion to its weight. */
   readonly weight: number
 }
 
 /**
- * Fills a lookup table of the size `tableSize` (Eisenbud et al. 2016, §3.4, pseudocode 1): the nodes take turns, each
- * takes the first free entry on its list. A node of less than the greatest weight sits out turns in proportion, as
- * Envoy has it. The entries are indices into `preferences`.
+ * Fills the lookup table (Eisenbud et al. 2016, §3.4, pseudocode 1): the nodes take turns claiming
+ * their most preferred free entry. As in Envoy, lighter nodes skip turns in proportion to their
+ * weight. The entries are indices into `preferences`.
  */
 export function populate(preferences: readonly Preference[], tableSize: number): Int32Array {
   const table = new Int32Array(tableSize).fill(-1)
   const next = Float64Array.from(preferences, ({ offset }) => offset)
   const due = new Float64Array(preferences.length)
-  const weightMax = preferences.reduce((most, { weight }) => Math.max(most, weight), 0)
+  const weightMax = preferences.reduce((max, { weight }) => Math.max(max, weight), 0)
   let filled = 0
   for (let turn = 1; filled < tableSize; turn++) {
     for (let node = 0; node < preferences.length && filled < tableSize; node++) {
@@ -70,18 +73,19 @@ const TABLE_SIZE_MAX = 5_000_011
 const checkOptions = is.options<MaglevOptions>({
   tableSize: is.satisfying<number>(
     `a prime of at most ${TABLE_SIZE_MAX}, such as 251 or 65537`,
-    (given) => given <= TABLE_SIZE_MAX && isPrime(given),
+    (value) => value <= TABLE_SIZE_MAX && isPrime(value),
   ),
 })
 
 const hash = new Word64()
 
 /**
- * Maglev hashing (Eisenbud et al., NSDI 2016, §3.4): a lookup table filled by turns, as even as can be, at the price
- * of some keys that move between nodes that neither joined nor left. The hashes are those of Envoy, so that the
- * tables are its tables: offset XXH64(id, 0) mod M, skip XXH64(id, 1) mod (M − 1) + 1, entry XXH64(key, 0) mod M.
+ * Maglev hashing (Eisenbud et al., NSDI 2016, §3.4): a lookup table with near-perfect balance, at
+ * the cost of moving some keys between nodes that neither joined nor left. It uses Envoy's hashes
+ * and so builds the same tables: offset XXH64(id, 0) mod M, skip XXH64(id, 1) mod (M − 1) + 1,
+ * entry XXH64(key, 0) mod M.
  *
- * The paper places one copy; the replicas are here the next distinct nodes in the table.
+ * The paper places one copy. Here the replicas are the next distinct nodes in the table.
  */
 export class MaglevPlacement implements Placement {
   readonly algorithm = 'maglev'
@@ -92,16 +96,16 @@ export class MaglevPlacement implements Placement {
 
   constructor(members: readonly Member[], options: MaglevOptions = {}) {
     const { tableSize = TABLE_SIZE } = checkOptions(options, 'maglevPlacement()')
-    this.members = membershipOf(members)
+    this.members = createMembership(members)
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
     this.tableSize = tableSize
     if (tableSize < members.length) {
       throw new UsageError(
         `Expected \`tableSize\` to be at least the number of members, ${members.length}, got ${tableSize}; ` +
-          'a hundred times as much makes for even shares.',
+          'use about 100 times the number of members for even shares.',
       )
     }
-    const total = totalWeight(this.members)
+    const total = sumWeights(this.members)
     const preferences = this.members.map(({ id, weight }) => ({
       offset: keyHash(id, 0, hash).modulo(tableSize),
       skip: keyHash(id, 1, hash).modulo(tableSize - 1) + 1,
@@ -110,7 +114,7 @@ export class MaglevPlacement implements Placement {
     this.#table = preferences.length === 0 ? new Int32Array() : populate(preferences, tableSize)
   }
 
-  /** The node of a table entry, from 0 to M − 1. */
+  /** Returns the node at table index `index`, from 0 to M − 1. */
   entry(index: number): string {
     const node = this.nodes[this.#table[index]!]
     if (node === undefined) {
@@ -120,35 +124,38 @@ export class MaglevPlacement implements Placement {
   }
 
   place(key: string, replicas: number): readonly string[] {
-    const count = replicaCount(replicas, this.nodes.length)
-    const places: string[] = []
-    if (count === 0) return places
+    const count = clampReplicaCount(replicas, this.nodes.length)
+    const replicaNodes: string[] = []
+    if (count === 0) return replicaNodes
     let entry = keyHash(key, 0, hash).modulo(this.tableSize)
     for (;;) {
       const node = this.nodes[this.#table[entry]!]!
-      if (!places.includes(node)) places.push(node)
-      if (places.length === count) return places
+      if (!replicaNodes.includes(node)) replicaNodes.push(node)
+      if (replicaNodes.length === count) return replicaNodes
       entry = entry + 1 === this.tableSize ? 0 : entry + 1
     }
   }
 
   join(member: Member): MaglevPlacement {
-    return new MaglevPlacement(joined(this.members, member), { tableSize: this.tableSize })
+    return new MaglevPlacement(addMember(this.members, member), { tableSize: this.tableSize })
   }
 
   leave(id: string): MaglevPlacement {
-    return new MaglevPlacement(left(this.members, id), { tableSize: this.tableSize })
+    return new MaglevPlacement(removeMember(this.members, id), { tableSize: this.tableSize })
   }
 
   /**
-   * Every node has a turn in each round that its weight allows, so that it gets at most two entries more than its fair
-   * share, and with equal weights less than one more.
+   * Nodes take turns by weight, so each gets at most two entries more than its fair share, or less
+   * than one more with equal weights.
    */
   shareBound(id: string): number {
-    const { weight } = memberOf(this.members, id)
-    const equal = this.members.every((other) => other.weight === weight)
-    const fair = (weight / totalWeight(this.members)) * this.tableSize
-    return Math.min(1, (equal ? Math.ceil(this.tableSize / this.nodes.length) : fair + 2) / this.tableSize)
+    const { weight } = getMember(this.members, id)
+    const hasEqualWeights = this.members.every((other) => other.weight === weight)
+    const fairShare = (weight / sumWeights(this.members)) * this.tableSize
+    return Math.min(
+      1,
+      (hasEqualWeights ? Math.ceil(this.tableSize / this.nodes.length) : fairShare + 2) / this.tableSize,
+    )
   }
 }
 

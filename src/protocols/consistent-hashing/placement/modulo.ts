@@ -1,21 +1,22 @@
 import { keyHash } from './hashes/key-hash.ts'
 import { Word64 } from './hashes/word64.ts'
 import {
-  bucketOrder,
-  joined,
-  left,
+  addMember,
+  clampReplicaCount,
+  createMembership,
   type Membership,
-  membershipOf,
-  replicaCount,
+  removeMember,
   requireEqualWeights,
+  sortIntoBuckets,
 } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
 const hash = new Word64()
 
 /**
- * `hash mod n`, for contrast: perfectly even, but a join of one node to n moves n/(n + 1) of all keys, where 1/(n + 1)
- * would do (the problem that Karger et al. 1997 set out from). The replicas are the nodes that follow.
+ * `hash mod n`, as a baseline. It is perfectly balanced, but adding one node to n moves n/(n + 1)
+ * of all keys where 1/(n + 1) would suffice (the problem that motivated Karger et al. 1997). The
+ * replicas are the following nodes.
  */
 export class ModuloPlacement implements Placement {
   readonly algorithm = 'modulo'
@@ -24,28 +25,28 @@ export class ModuloPlacement implements Placement {
   readonly #buckets: readonly string[]
 
   constructor(members: readonly Member[]) {
-    this.members = membershipOf(members)
+    this.members = createMembership(members)
     requireEqualWeights(this.members, 'hash mod n')
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
-    this.#buckets = bucketOrder(this.members)
+    this.#buckets = sortIntoBuckets(this.members)
   }
 
   place(key: string, replicas: number): readonly string[] {
     const buckets = this.#buckets
-    const count = replicaCount(replicas, buckets.length)
-    const places: string[] = []
-    if (count === 0) return places
+    const count = clampReplicaCount(replicas, buckets.length)
+    const replicaNodes: string[] = []
+    if (count === 0) return replicaNodes
     const first = keyHash(key, 0, hash).modulo(buckets.length)
-    for (let place = 0; place < count; place++) places.push(buckets[(first + place) % buckets.length]!)
-    return places
+    for (let rank = 0; rank < count; rank++) replicaNodes.push(buckets[(first + rank) % buckets.length]!)
+    return replicaNodes
   }
 
   join(member: Member): ModuloPlacement {
-    return new ModuloPlacement(joined(this.members, member))
+    return new ModuloPlacement(addMember(this.members, member))
   }
 
   leave(id: string): ModuloPlacement {
-    return new ModuloPlacement(left(this.members, id))
+    return new ModuloPlacement(removeMember(this.members, id))
   }
 
   shareBound(): number {

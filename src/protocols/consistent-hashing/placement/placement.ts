@@ -1,7 +1,10 @@
 /** A physical node that keys can be placed on. */
 export interface Member {
   readonly id: string
-  /** Its capacity in proportion to that of the others, above 0; 1 if left out. */
+  /**
+   * Relative capacity, above 0.
+   * @defaultValue 1
+   */
   readonly weight?: number
 }
 
@@ -32,11 +35,11 @@ export interface Placement {
   leave(id: string): Placement
 
   /**
-   * The share of all keys (0 to 1) that has `id` as primary at most, but with a probability of e^−`surprise` over
-   * the choice of hash function.
+   * Returns an upper bound on the fraction of keys (0 to 1) whose primary is `id`. The bound fails
+   * with probability at most e^−`surprise` over the choice of hash function.
    */
   shareBound(id: string, surprise: number): number
 }
 
-/** Builds a placement from its members; what varies otherwise is fixed beforehand. */
+/** Builds a placement from its members, with all other options fixed. */
 export type PlacementFactory = (members: readonly Member[]) => Placement

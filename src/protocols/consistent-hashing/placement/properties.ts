@@ -1,29 +1,30 @@
 import * as is from '../../../options/checks.ts'
 import type { BoundedLoads } from './bounded-loads.ts'
 import type { Member, Placement, PlacementFactory } from './placement.ts'
-import { sameNodes } from './ring.ts'
+import { areSameNodes } from './ring.ts'
 
-/** The sentence that says how a property is broken, or `null` if it holds. */
+/** A violation message, or `null` if the property holds. */
 export type Breach = string | null
 
-/** As much of a placement as tells where its keys are. */
+/** The part of a placement that is needed to look up keys. */
 export type Places = Pick<Placement, 'nodes' | 'place'>
 
 /**
- * How surprising an unlucky but correct hash function would have to be, in nats, before a statistical property calls
- * it broken: e^−30 is about 1e-13 for each node and check.
+ * The default significance level of the statistical checks, in nats. A correct placement fails with
+ * probability e^−30, about 1e-13, per node and check.
  */
 const SURPRISE = 30
 
-function show(nodes: readonly string[]): string {
+function formatNodes(nodes: readonly string[]): string {
   return nodes.length === 0 ? 'nowhere' : nodes.join(', ')
 }
 
 /**
- * How many of `count` independent keys hit a share at most, but with probability e^−`surprise` (Bernstein's
- * inequality; Boucheron, Lugosi & Massart 2013, §2.8).
+ * Returns an upper bound on how many of `count` independent keys fall into `share`. It fails with
+ * probability at most e^−`surprise` (Bernstein's inequality; Boucheron, Lugosi & Massart 2013,
+ * §2.8).
  */
-function countBound(count: number, share: number, surprise: number): number {
+function computeCountBound(count: number, share: number, surprise: number): number {
   const mean = count * Math.min(1, share)
   return mean + Math.sqrt(2 * mean * surprise) + surprise / 3
 }
@@ -37,46 +38,49 @@ export function sameMembersSamePlacement(
 ): Breach {
   const reference = build(members)
   const half = members.length >>> 1
-  const others: [how: string, placement: Placement][] = [
+  const variants: [how: string, placement: Placement][] = [
     ['in the reverse order', build(members.toReversed())],
     ['rotated by half', build([...members.slice(half), ...members.slice(0, half)])],
     ['joined one by one', members.reduce((placement, member) => placement.join(member), build([]))],
   ]
   for (const { id, weight = 1 } of members.slice(0, 1)) {
-    others.push([`after '${id}' left and joined again`, reference.leave(id).join({ id, weight })])
+    variants.push([`after '${id}' left and joined again`, reference.leave(id).join({ id, weight })])
   }
-  for (const [how, placement] of others) {
+  for (const [description, placement] of variants) {
     for (const key of keys) {
       const expected = reference.place(key, replicas)
       const found = placement.place(key, replicas)
-      if (!sameNodes(expected, found)) {
-        return `Key '${key}' is on ${show(expected)}, but with the same members ${how} on ${show(found)}.`
+      if (!areSameNodes(expected, found)) {
+        return `Key '${key}' is on ${formatNodes(expected)}, but with the same members ${description} on ${formatNodes(found)}.`
       }
     }
   }
   return null
 }
 
-/** Replication factor: every key is on as many *distinct* members as asked for, or on all where there are fewer. */
+/**
+ * Replication factor: every key is on `replicas` *distinct* members, or on all members if there are
+ * fewer.
+ */
 export function replicationFactor(placement: Places, keys: readonly string[], replicas: number): Breach {
   const expected = Math.min(replicas, placement.nodes.length)
   for (const key of keys) {
     const nodes = placement.place(key, replicas)
     const distinct = new Set(nodes)
     if (nodes.length !== expected || distinct.size !== expected) {
-      return `Key '${key}' is on ${show(nodes)}: ${distinct.size} distinct nodes instead of ${expected}.`
+      return `Key '${key}' is on ${formatNodes(nodes)}: ${distinct.size} distinct nodes instead of ${expected}.`
     }
     for (const node of distinct) {
-      if (!placement.nodes.includes(node)) return `Key '${key}' is on ${node}, which is no member.`
+      if (!placement.nodes.includes(node)) return `Key '${key}' is on ${node}, which is not a member.`
     }
   }
   return null
 }
 
 /**
- * Monotonicity (Karger et al. 1997, §4): when members join or leave, no key moves between two nodes that are members
- * before and after. A primary changes only to a joiner or away from a leaver, and a key gets a replica on a member
- * that was there all along only in the place of a leaver.
+ * Monotonicity (Karger et al. 1997, §4): when members join or leave, no key moves between two nodes
+ * that are members both before and after. A primary changes only to a new member or away from a
+ * departed one, and an existing member gains a replica only to replace a departed one.
  */
 export function monotonicity(
   before: Places,
@@ -84,21 +88,21 @@ export function monotonicity(
   keys: readonly string[],
   replicas: number,
 ): Breach {
-  const old = new Set(before.nodes)
-  const current = new Set(after.nodes)
+  const previousNodes = new Set(before.nodes)
+  const currentNodes = new Set(after.nodes)
   for (const key of keys) {
     const from = before.place(key, replicas)
     const to = after.place(key, replicas)
-    const change = `of key '${key}' (on ${show(from)}, then on ${show(to)})`
+    const change = `of key '${key}' (on ${formatNodes(from)}, then on ${formatNodes(to)})`
     const [source] = from
     const [target] = to
     if (source !== undefined && target !== undefined && source !== target) {
-      if (current.has(source) && old.has(target)) {
+      if (currentNodes.has(source) && previousNodes.has(target)) {
         return `The primary ${change} moves from ${source} to ${target}, which both stay.`
       }
     }
-    const replaced = to.filter((node) => old.has(node) && !from.includes(node)).length
-    const leavers = from.filter((node) => !current.has(node)).length
+    const replaced = to.filter((node) => previousNodes.has(node) && !from.includes(node)).length
+    const leavers = from.filter((node) => !currentNodes.has(node)).length
     if (replaced > leavers) {
       return `The replicas ${change} come to ${replaced} nodes that were there before, with ${leavers} leaving.`
     }
@@ -106,20 +110,21 @@ export function monotonicity(
   return null
 }
 
-/** The keys whose primary differs. */
-function moved(before: Placement, after: Placement, keys: readonly string[]): readonly string[] {
+/** Returns the keys whose primary changed. */
+function findMovedKeys(before: Placement, after: Placement, keys: readonly string[]): readonly string[] {
   return keys.filter((key) => before.place(key, 1)[0] !== after.place(key, 1)[0])
 }
 
 /**
- * Disruption: the share of the keys (0 to 1) whose primary changes though its node stays and the new one was there
- * before (Eisenbud et al. 2016, §3.4: the price of Maglev's evenness; 0 where monotonicity holds).
+ * Disruption: the fraction of keys (0 to 1) whose primary moves between two nodes that are members
+ * both before and after. It is 0 for monotone placements, and is the cost of Maglev's balance
+ * (Eisenbud et al. 2016, §3.4).
  */
 export function disruption(before: Placement, after: Placement, keys: readonly string[]): number {
-  const old = new Set(before.nodes)
-  const current = new Set(after.nodes)
-  const needless = moved(before, after, keys).filter(
-    (key) => current.has(before.place(key, 1)[0]!) && old.has(after.place(key, 1)[0]!),
+  const previousNodes = new Set(before.nodes)
+  const currentNodes = new Set(after.nodes)
+  const needless = findMovedKeys(before, after, keys).filter(
+    (key) => currentNodes.has(before.place(key, 1)[0]!) && previousNodes.has(after.place(key, 1)[0]!),
   )
   return needless.length / keys.length
 }
@@ -132,15 +137,15 @@ interface MovementOptions {
 const checkMovementOptions = is.options<MovementOptions>({
   disrupted: is.satisfying<number>(
     'a share from 0 to 1',
-    (given) => Number.isFinite(given) && given >= 0 && given <= 1,
+    (value) => Number.isFinite(value) && value >= 0 && value <= 1,
   ),
   surprise: is.number(undefined, 0),
 })
 
 /**
- * Bounded movement: a join or leave moves about K/n of K distinct keys. The bound is the greatest share that the
- * joiners get and the leavers had by the placement's own published bound, and `disrupted` (0 to 1) besides for
- * algorithms that are not monotone.
+ * Bounded movement: a join or leave moves about K/n of K distinct keys. The limit is the sum of
+ * `shareBound` over the joining and leaving members, plus `disrupted` (0 to 1) for algorithms that
+ * are not monotone.
  */
 export function boundedMovement(
   before: Placement,
@@ -152,8 +157,8 @@ export function boundedMovement(
   let share = disrupted
   for (const node of after.nodes) if (!before.nodes.includes(node)) share += after.shareBound(node, surprise)
   for (const node of before.nodes) if (!after.nodes.includes(node)) share += before.shareBound(node, surprise)
-  const bound = countBound(keys.length, share, surprise)
-  const count = moved(before, after, keys).length
+  const bound = computeCountBound(keys.length, share, surprise)
+  const count = findMovedKeys(before, after, keys).length
   if (count <= bound) return null
   const hint = after.algorithm === 'jump' ? ' With jump hashing, only the last member may join or leave.' : ''
   return (
@@ -170,7 +175,7 @@ export function loadSpread(
 ): Breach {
   const loads = loadsOf(placement, keys)
   for (const node of placement.nodes) {
-    const bound = countBound(keys.length, placement.shareBound(node, surprise), surprise)
+    const bound = computeCountBound(keys.length, placement.shareBound(node, surprise), surprise)
     const load = loads.get(node) ?? 0
     if (load > bound)
       return `${node} has ${load} of ${keys.length} keys, where at most ${Math.floor(bound)} should be.`
@@ -178,7 +183,7 @@ export function loadSpread(
   return null
 }
 
-/** Of how many keys each node is the primary. */
+/** Counts the keys of which each node is the primary. */
 export function loadsOf(placement: Places, keys: readonly string[]): ReadonlyMap<string, number> {
   const loads = new Map(placement.nodes.map((node) => [node, 0]))
   for (const key of keys) {

@@ -3,21 +3,21 @@ import { keyHash } from './hashes/key-hash.ts'
 import { mix64 } from './hashes/murmur3.ts'
 import { Word64 } from './hashes/word64.ts'
 import {
-  joined,
-  left,
+  addMember,
+  clampReplicaCount,
+  createMembership,
+  getMember,
   type Membership,
-  memberOf,
-  membershipOf,
-  replicaCount,
-  totalWeight,
+  removeMember,
+  sumWeights,
 } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
 const hash = new Word64()
 const mixed = new Word64()
 
-/** A hash as a number strictly between 0 and 1. */
-function unitInterval(word: Word64): number {
+/** Maps a hash to a number strictly between 0 and 1. */
+function toUnitInterval(word: Word64): number {
   return (word.top52() + 0.5) / 4_503_599_627_370_496
 }
 
@@ -33,50 +33,50 @@ export class RendezvousPlacement implements Placement {
   readonly members: Membership
   readonly nodes: readonly string[]
   readonly #nodeHashes: readonly Word64[]
-  /** The scores of the nodes placed so far, in step with the result. */
+  /** Scratch space for `place`: the scores of the best nodes so far, parallel to its result. */
   readonly #scores: Float64Array
 
   constructor(members: readonly Member[]) {
-    this.members = membershipOf(members)
+    this.members = createMembership(members)
     this.nodes = Object.freeze(this.members.map(({ id }) => id))
     this.#nodeHashes = this.nodes.map((id) => keyHash(id, 0, new Word64()))
     this.#scores = new Float64Array(this.nodes.length)
   }
 
   place(key: string, replicas: number): readonly string[] {
-    const count = replicaCount(replicas, this.nodes.length)
+    const count = clampReplicaCount(replicas, this.nodes.length)
     const scores = this.#scores
-    const places: string[] = []
-    // Another seed than that of the nodes, lest a key named as a node cancel its hash.
+    const replicaNodes: string[] = []
+    // Keys use a different seed from nodes, so that a key equal to a node id does not XOR to zero.
     keyHash(key, 1, hash)
     for (let index = 0; index < this.nodes.length; index++) {
       mix64(mixed.copy(hash).xor(this.#nodeHashes[index]!))
-      const score = -this.members[index]!.weight / ln(unitInterval(mixed))
-      let place = places.length < count ? places.length : count
-      for (; place > 0 && scores[place - 1]! < score; place--) {
-        if (place < count) {
-          scores[place] = scores[place - 1]!
-          places[place] = places[place - 1]!
+      const score = -this.members[index]!.weight / ln(toUnitInterval(mixed))
+      let rank = replicaNodes.length < count ? replicaNodes.length : count
+      for (; rank > 0 && scores[rank - 1]! < score; rank--) {
+        if (rank < count) {
+          scores[rank] = scores[rank - 1]!
+          replicaNodes[rank] = replicaNodes[rank - 1]!
         }
       }
-      if (place < count) {
-        scores[place] = score
-        places[place] = this.nodes[index]!
+      if (rank < count) {
+        scores[rank] = score
+        replicaNodes[rank] = this.nodes[index]!
       }
     }
-    return places
+    return replicaNodes
   }
 
   join(member: Member): RendezvousPlacement {
-    return new RendezvousPlacement(joined(this.members, member))
+    return new RendezvousPlacement(addMember(this.members, member))
   }
 
   leave(id: string): RendezvousPlacement {
-    return new RendezvousPlacement(left(this.members, id))
+    return new RendezvousPlacement(removeMember(this.members, id))
   }
 
   shareBound(id: string): number {
-    return memberOf(this.members, id).weight / totalWeight(this.members)
+    return getMember(this.members, id).weight / sumWeights(this.members)
   }
 }
 

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../kernel/errors.ts'
-import { joined, left, type Membership, memberOf, replicaCount } from './membership.ts'
+import { addMember, clampReplicaCount, getMember, type Membership, removeMember } from './membership.ts'
 import type { Member, Placement } from './placement.ts'
 
 /** Positions on the ring from `from` up to but not including `to`; never across zero. */
@@ -13,7 +13,7 @@ export interface OwnedRange extends Range {
   readonly nodes: readonly string[]
 }
 
-/** What makes one kind of ring out of many. */
+/** The parameters that distinguish one kind of ring from another. */
 export interface RingDefinition {
   readonly algorithm: string
   readonly members: Membership
@@ -66,7 +66,7 @@ export class RingPlacement implements Placement {
     this.#owners = Int32Array.from(points, ({ owner }) => owner)
   }
 
-  /** Where on the ring `key` lies. */
+  /** Returns the position of `key` on the ring. */
   position(key: string): number {
     return this.#definition.position(key)
   }
@@ -77,19 +77,19 @@ export class RingPlacement implements Placement {
 
   /** As `place`, for the keys at `position`. */
   placeAt(position: number, replicas: number): readonly string[] {
-    const count = replicaCount(replicas, this.nodes.length)
+    const count = clampReplicaCount(replicas, this.nodes.length)
     return count === 0 ? [] : this.replicasFrom(this.successor(position), count)
   }
 
-  /** The whole ring in ranges, ascending, each as long as its nodes stay the same. */
+  /** Splits the ring into maximal ranges with the same replicas, in ascending order. */
   ranges(replicas: number): readonly OwnedRange[] {
-    const count = replicaCount(replicas, this.nodes.length)
+    const count = clampReplicaCount(replicas, this.nodes.length)
     const ranges: OwnedRange[] = []
     const append = (to: number, nodes: readonly string[]): void => {
       const last = ranges.at(-1)
       const from = last?.to ?? 0
       if (from === to) return
-      if (last !== undefined && sameNodes(last.nodes, nodes)) ranges[ranges.length - 1] = { ...last, to }
+      if (last !== undefined && areSameNodes(last.nodes, nodes)) ranges[ranges.length - 1] = { ...last, to }
       else ranges.push({ from, to, nodes })
     }
     for (const [point, position] of this.#positions.entries()) {
@@ -100,11 +100,11 @@ export class RingPlacement implements Placement {
   }
 
   join(member: Member): RingPlacement {
-    return this.#definition.rebuild(joined(this.members, member))
+    return this.#definition.rebuild(addMember(this.members, member))
   }
 
   leave(id: string): RingPlacement {
-    return this.#definition.rebuild(left(this.members, id))
+    return this.#definition.rebuild(removeMember(this.members, id))
   }
 
   /**
@@ -113,7 +113,7 @@ export class RingPlacement implements Placement {
    * 2013, §2.4). The standard error is 1/√v (Lamping & Veach 2014, table of bucket sizes).
    */
   shareBound(id: string, surprise: number): number {
-    const owner = this.nodes.indexOf(memberOf(this.members, id).id)
+    const owner = this.nodes.indexOf(getMember(this.members, id).id)
     const points = this.#owners.reduce((count, other) => (other === owner ? count + 1 : count), 0)
     const excess = Math.sqrt((2 * surprise) / points) + surprise / points
     return Math.min(1, (points / this.#positions.length) * (1 + excess))
@@ -123,7 +123,7 @@ export class RingPlacement implements Placement {
     return this.#positions.length
   }
 
-  /** The virtual node that owns `position`, as a number from 0: the first at or after it, or else the first of all. */
+  /** Returns the index of the first virtual node at or after `position`, wrapping around to 0. */
   successor(position: number): number {
     const positions = this.#positions
     let low = 0
@@ -136,12 +136,15 @@ export class RingPlacement implements Placement {
     return low === positions.length ? 0 : low
   }
 
-  /** The index in `nodes` of the physical node behind a virtual node; counting on past the last one starts anew. */
+  /** Returns the index in `nodes` of a virtual node's physical node. `virtualNode` wraps around. */
   ownerOf(virtualNode: number): number {
     return this.#owners[virtualNode % this.#owners.length]!
   }
 
-  /** The first `count` distinct physical nodes clockwise from a virtual node; `count` is at most that of all nodes. */
+  /**
+   * Returns the first `count` distinct physical nodes clockwise from a virtual node. `count` must
+   * not exceed the number of nodes.
+   */
   replicasFrom(virtualNode: number, count: number): readonly string[] {
     const replicas: string[] = []
     for (let walked = virtualNode; replicas.length < count; walked++) {
@@ -153,6 +156,6 @@ export class RingPlacement implements Placement {
 }
 
 /** Whether two lists have the same nodes in the same order. */
-export function sameNodes(a: readonly string[], b: readonly string[]): boolean {
+export function areSameNodes(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((node, index) => node === b[index])
 }

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../kernel/errors.ts'
-import { type OwnedRange, type Range, type RingPlacement, sameNodes } from './ring.ts'
+import { areSameNodes, type OwnedRange, type Range, type RingPlacement } from './ring.ts'
 
 /** A range whose nodes differ between two placements. */
 export interface Transfer extends Range {
@@ -16,15 +16,16 @@ export function rangesOwnedBy(ring: RingPlacement, node: string): readonly Owned
   return ring.ranges(1).filter(({ nodes }) => nodes[0] === node)
 }
 
-/** The ranges that `node` holds with that many replicas, as primary or not. */
+/** Returns the ranges that `node` holds, as primary or not, with the given replication factor. */
 export function rangesHeldBy(ring: RingPlacement, node: string, replicas: number): readonly OwnedRange[] {
   return ring.ranges(replicas).filter(({ nodes }) => nodes.includes(node))
 }
 
 /**
- * What changes between two rings of one kind: every range whose list of nodes differs, ascending. The nodes in
- * `after` but not in `before` have to receive the range; those in `before` but not in `after` may drop it.
- * @throws UsageError if the rings have different circumferences, as positions on them cannot be compared.
+ * Returns the ranges whose replicas differ between two rings of the same kind, in ascending order.
+ * Nodes in `after` but not in `before` must receive the range; those in `before` but not in `after`
+ * may drop it.
+ * @throws UsageError if the rings have different circumferences.
  */
 export function transfers(
   before: RingPlacement,
@@ -44,7 +45,8 @@ export function transfers(
       while (old[index]!.to <= start) index++
       const end = Math.min(old[index]!.to, to)
       const previous = old[index]!.nodes
-      if (!sameNodes(previous, nodes)) result.push({ from: start, to: end, before: previous, after: nodes })
+      if (!areSameNodes(previous, nodes))
+        result.push({ from: start, to: end, before: previous, after: nodes })
       start = end
     }
   }

@@ -1,4 +1,4 @@
-import { followChosen, isKnownChosen, knowledgeFrom } from './learning.ts'
+import { collectChosenFrom, isKnownChosen, learnFromLeader } from './learning.ts'
 import { grantLease } from './master-lease.ts'
 import type { Messages } from './messages.ts'
 import type { Ctx, MultiPaxosNode } from './state.ts'
@@ -7,25 +7,29 @@ import type { Ctx, MultiPaxosNode } from './state.ts'
  * Phase 1b, for all requested slots. It reports everything accepted and everything known to be
  * chosen: if any were left out, the new leader could fill that slot with another value.
  */
-export function prepareAll(state: MultiPaxosNode, { ballot, from }: Messages['prepareAll'], ctx: Ctx): void {
+export function handlePrepareAll(
+  state: MultiPaxosNode,
+  { ballot, from }: Messages['prepareAll'],
+  ctx: Ctx,
+): void {
   const accepted = Object.entries(state.accepted)
     .filter(([slot]) => Number(slot) >= from)
     .map(([slot, proposal]) => ({ slot: Number(slot), ...proposal }))
-  ctx.reply({ type: 'promiseAll', ballot, accepted, known: knowledgeFrom(state, from) })
+  ctx.reply({ type: 'promiseAll', ballot, accepted, known: collectChosenFrom(state, from) })
 }
 
 /** Phase 2b. */
-export function acceptSlot(state: MultiPaxosNode, message: Messages['acceptSlot'], ctx: Ctx): void {
+export function handleAcceptSlot(state: MultiPaxosNode, message: Messages['acceptSlot'], ctx: Ctx): void {
   const { ballot, slot, value } = message
   if (!isKnownChosen(state, slot)) state.accepted[slot] = { ballot, value }
   ctx.reply({ type: 'acceptedSlot', ballot, slot })
-  followChosen(state, message, ctx)
+  learnFromLeader(state, message, ctx)
 }
 
 /** Confirms the leader, and renews its master lease. */
-export function heartbeat(state: MultiPaxosNode, message: Messages['heartbeat'], ctx: Ctx): void {
+export function handleHeartbeat(state: MultiPaxosNode, message: Messages['heartbeat'], ctx: Ctx): void {
   const { ballot, round } = message
   grantLease(state, ctx)
   ctx.reply({ type: 'heartbeatHeard', ballot, round })
-  followChosen(state, message, ctx)
+  learnFromLeader(state, message, ctx)
 }

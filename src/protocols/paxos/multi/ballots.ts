@@ -2,38 +2,39 @@
  * Every message between replicas passes through this table, which checks it against the replica's
  * ballot and role. The handlers behind it never see a stale message.
  *
- * - A request below the promised ballot is answered with `outbid`. Any other raises the promise.
- * - A response counts only in the ballot and the role that asked for it.
+ * - A request below the promised ballot is rejected with `outbid`. Any other raises the promise.
+ * - A response counts only in the ballot and the role that requested it.
  * - `catchUp` and `known` have no ballot, because a chosen value stays chosen.
  */
 import type { NodeId } from '../../../node/context.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
-import { acceptSlot, heartbeat, prepareAll } from './accepting.ts'
+import { handleAcceptSlot, handleHeartbeat, handlePrepareAll } from './accepting.ts'
 import { selectRules } from './bugs.ts'
-import { countAccepted, follow, outbid, promiseAll } from './leading.ts'
-import { catchUp, learnAll } from './learning.ts'
-import { isBound } from './master-lease.ts'
+import { becomeFollower, countAccepted, handleOutbid, handlePromiseAll } from './leading.ts'
+import { handleCatchUp, learnAll } from './learning.ts'
+import { isBoundByLease } from './master-lease.ts'
 import type { Messages } from './messages.ts'
-import { heartbeatHeard } from './reads.ts'
+import { handleHeartbeatAck } from './reads.ts'
 import type { Ctx, MultiPaxosNode } from './state.ts'
 
 export const replicaMessageHandlers = {
   prepareAll(state: MultiPaxosNode, message: Messages['prepareAll'], ctx: Ctx): void {
-    if (isBound(state, message.ballot.proposer, ctx)) return
-    if (admitRequest(state, message.ballot, null, ctx)) prepareAll(state, message, ctx)
+    if (isBoundByLease(state, message.ballot.proposer, ctx)) return
+    if (admitRequest(state, message.ballot, null, ctx)) handlePrepareAll(state, message, ctx)
   },
 
   acceptSlot(state: MultiPaxosNode, message: Messages['acceptSlot'], ctx: Ctx): void {
-    if (admitRequest(state, message.ballot, ctx.from, ctx)) acceptSlot(state, message, ctx)
+    if (admitRequest(state, message.ballot, ctx.from, ctx)) handleAcceptSlot(state, message, ctx)
   },
 
   heartbeat(state: MultiPaxosNode, message: Messages['heartbeat'], ctx: Ctx): void {
-    if (admitRequest(state, message.ballot, ctx.from, ctx)) heartbeat(state, message, ctx)
+    if (admitRequest(state, message.ballot, ctx.from, ctx)) handleHeartbeat(state, message, ctx)
   },
 
   promiseAll(state: MultiPaxosNode, message: Messages['promiseAll'], ctx: Ctx): void {
     const { role } = state
-    if (role.type === 'candidate' && isCurrent(state, message.ballot)) promiseAll(state, role, message, ctx)
+    if (role.type === 'candidate' && isCurrent(state, message.ballot))
+      handlePromiseAll(state, role, message, ctx)
   },
 
   acceptedSlot(state: MultiPaxosNode, { ballot, slot }: Messages['acceptedSlot'], ctx: Ctx): void {
@@ -43,14 +44,14 @@ export const replicaMessageHandlers = {
 
   heartbeatHeard(state: MultiPaxosNode, { ballot, round }: Messages['heartbeatHeard'], ctx: Ctx): void {
     const { role } = state
-    if (role.type === 'leader' && isCurrent(state, ballot)) heartbeatHeard(state, role, round, ctx)
+    if (role.type === 'leader' && isCurrent(state, ballot)) handleHeartbeatAck(state, role, round, ctx)
   },
 
   outbid(state: MultiPaxosNode, { promised }: Messages['outbid'], ctx: Ctx): void {
-    if (compareBallots(promised, state.promised) > 0) outbid(state, promised, ctx)
+    if (compareBallots(promised, state.promised) > 0) handleOutbid(state, promised, ctx)
   },
 
-  catchUp,
+  catchUp: handleCatchUp,
 
   known(state: MultiPaxosNode, { known }: Messages['known'], ctx: Ctx): void {
     if (selectRules(ctx.options.bug).mayCatchUp(state.role)) learnAll(state, known, ctx)
@@ -69,6 +70,6 @@ function admitRequest(state: MultiPaxosNode, ballot: Ballot, leader: NodeId | nu
     return false
   }
   state.promised = ballot
-  follow(state, leader, ctx)
+  becomeFollower(state, leader, ctx)
   return true
 }

@@ -1,7 +1,7 @@
 import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Multi-Paxos with one rule broken, by the names that `multiPaxos({ bug })` takes. */
+/** Planted Multi-Paxos bugs, keyed by the `bug` option of `multiPaxos`. */
 export const multiPaxosBugs = {
   'leader-learns-from-a-late-catch-up': {
     id: 'P6',

@@ -1,7 +1,7 @@
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { equal } from '../../../data/equal.ts'
-import { ballotText } from '../ballot.ts'
+import { formatBallot } from '../ballot.ts'
 import { checkDeciders, type Deciders } from '../deciders.ts'
 import { isKnownChosen } from './learning.ts'
 import { multiPaxos } from './multi-paxos.ts'
@@ -27,7 +27,7 @@ export const leaderLearnsOnlyOwnProposals: Property = alwaysWithMemory(
     const slot = role.type === 'leader' ? findForeignSlot(state, role) : undefined
     return (
       slot === undefined ||
-      `${id} leads ballot ${ballotText(promised!)}, and has learned what another ballot chose in slot ${slot}`
+      `${id} leads ballot ${formatBallot(promised!)}, and has learned what another ballot chose in slot ${slot}`
     )
   },
 )

@@ -1,61 +1,63 @@
 import type { Micros } from '../../../kernel/time.ts'
-import { type LogRequest, loggedCommand } from '../../../problems/replicated-log.ts'
+import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
 import { applyChosen, isKnownChosen, learn, learnAll } from './learning.ts'
-import { findLeaseEnd, isBound } from './master-lease.ts'
+import { findLeaseEnd, isBoundByLease } from './master-lease.ts'
 import type { Messages, SlotValue } from './messages.ts'
 import { sendHeartbeat } from './reads.ts'
 import {
   type Candidate,
   type Ctx,
-  heartbeatOf,
+  getHeartbeatInterval,
+  isPhaseQuorum,
   type Leader,
+  listReplicas,
   type MultiPaxosNode,
-  mayDecide,
-  replicasOf,
 } from './state.ts'
 
-/** Waits for signs of a leader, and at last asks to be one. */
-export function awaitLeader(ctx: Ctx): void {
+export function resetLeaderTimer(ctx: Ctx): void {
   ctx.after(ctx.options.leaderTimeout ?? [150_000, 300_000], 'leader')
 }
 
 /** The leader timeout has elapsed: campaigns, unless a lease forbids it. */
-export function askToLead(state: MultiPaxosNode, ctx: Ctx): void {
-  if (isBound(state, ctx.self, ctx)) awaitLeader(ctx)
+export function handleLeaderTimeout(state: MultiPaxosNode, ctx: Ctx): void {
+  if (isBoundByLease(state, ctx.self, ctx)) resetLeaderTimer(ctx)
   else campaign(state, (state.promised?.round ?? 0) + 1, undefined, ctx)
 }
 
-/** Phase 1a: one ballot for all slots that it does not know to be chosen (Lamport 2001, §3). */
+/** Phase 1a: one ballot for all slots not known to be chosen (Lamport 2001, §3). */
 function campaign(state: MultiPaxosNode, round: number, masterUntil: Micros | undefined, ctx: Ctx): void {
   const ballot = { round, proposer: ctx.self }
   state.promised = ballot
-  const own = Object.entries(state.accepted).map(([slot, proposal]) => ({ slot: Number(slot), ...proposal }))
+  const ownAccepted = Object.entries(state.accepted).map(([slot, proposal]) => ({
+    slot: Number(slot),
+    ...proposal,
+  }))
   state.role = {
     type: 'candidate',
-    promises: [{ from: ctx.self, accepted: own }],
+    promises: [{ from: ctx.self, accepted: ownAccepted }],
     ...(masterUntil !== undefined && { masterUntil }),
   }
   ctx.broadcast({ type: 'prepareAll', ballot, from: state.lastApplied + 1 })
-  awaitLeader(ctx)
-  lead(state, state.role, ctx)
+  resetLeaderTimer(ctx)
+  tryBecomeLeader(state, state.role, ctx)
 }
 
-/** Gives up leading, or asking to, for someone with a higher ballot. */
-export function follow(state: MultiPaxosNode, leader: string | null, ctx: Ctx): void {
+/** Steps down as leader or candidate, if necessary, and follows `leader`. */
+export function becomeFollower(state: MultiPaxosNode, leader: string | null, ctx: Ctx): void {
   if (state.role.type === 'leader') {
     ctx.note('a leader is replaced')
-    // Their commands may be chosen yet: as they retry within their sessions, it does no harm.
+    // These commands may still be chosen. Sessions make the clients' retries safe.
     for (const { caller } of [...state.role.waiting, ...state.role.reads])
       ctx.replyTo(caller, { type: 'notLeader', leader })
     ctx.cancel('heartbeat')
   }
   state.role = { type: 'follower', leader }
-  awaitLeader(ctx)
+  resetLeaderTimer(ctx)
 }
 
 /** A replica has promised the candidate's current ballot. */
-export function promiseAll(
+export function handlePromiseAll(
   state: MultiPaxosNode,
   candidate: Candidate,
   { accepted, known }: Messages['promiseAll'],
@@ -64,7 +66,7 @@ export function promiseAll(
   if (candidate.promises.some(({ from }) => from === ctx.from)) return
   learnAll(state, known, ctx)
   candidate.promises.push({ from: ctx.from, accepted })
-  lead(state, candidate, ctx)
+  tryBecomeLeader(state, candidate, ctx)
 }
 
 /**
@@ -73,27 +75,28 @@ export function promiseAll(
  * campaigned while cut off. The master runs phase 1 again above that ballot, which the replicas
  * bound to it allow. ("Paxos Made Live", §5.2, raises the master's ballot periodically instead.)
  */
-export function outbid(state: MultiPaxosNode, { round }: Ballot, ctx: Ctx): void {
+export function handleOutbid(state: MultiPaxosNode, { round }: Ballot, ctx: Ctx): void {
   if (state.role.type !== 'follower') {
     const leaseEnd = findLeaseEnd(state.role, ctx)
-    follow(state, null, ctx)
+    becomeFollower(state, null, ctx)
     if (leaseEnd !== undefined) {
       ctx.note('a master raises its ballot')
       campaign(state, round + 1, leaseEnd, ctx)
       return
     }
   }
-  // It adopts only the round, so that its next ballot is higher. The promise was another's.
+  // Adopt only the round, so that the next ballot is higher. The promise itself was another
+  // replica's.
   if (round > (state.promised?.round ?? 0)) state.promised = { round, proposer: '' }
 }
 
 /**
- * Once a majority has promised: proposes anew what any of them has accepted, by the highest ballot for each slot, and
- * no-ops where there is a gap below (Lamport 2001, §3).
+ * Becomes leader once a quorum has promised. Re-proposes the highest-ballot accepted value of each
+ * slot, and fills gaps with no-ops (Lamport 2001, §3).
  */
-function lead(state: MultiPaxosNode, { promises }: Candidate, ctx: Ctx): void {
+function tryBecomeLeader(state: MultiPaxosNode, { promises }: Candidate, ctx: Ctx): void {
   const promised = promises.map(({ from }) => from)
-  if (!mayDecide(1, promised, ctx)) return
+  if (!isPhaseQuorum(1, promised, ctx)) return
   const highest: Record<number, { ballot: { round: number; proposer: string }; value: SlotValue }> = {}
   let lastSlot = Math.max(state.lastApplied, ...Object.keys(state.chosen).map(Number))
   for (const { slot, ballot, value } of promises.flatMap(({ accepted }) => accepted)) {
@@ -122,7 +125,7 @@ function lead(state: MultiPaxosNode, { promises }: Candidate, ctx: Ctx): void {
     if (value === undefined) ctx.note('a gap is filled with a no-op')
     proposeInSlot(state, slot, value ?? { type: 'noOp' }, ctx)
   }
-  beat(state, ctx)
+  handleHeartbeatTimeout(state, ctx)
 }
 
 /** Phase 2a. The leader accepts its own proposal at once. */
@@ -140,21 +143,21 @@ export function countAccepted(
   state: MultiPaxosNode,
   leader: Leader,
   slot: number,
-  by: string,
+  replica: string,
   ctx: Ctx,
 ): void {
   const pending = leader.pending[slot]
-  if (!pending || pending.acceptedBy.includes(by)) return
-  pending.acceptedBy.push(by)
-  if (!mayDecide(2, pending.acceptedBy, ctx)) return
+  if (!pending || pending.acceptedBy.includes(replica)) return
+  pending.acceptedBy.push(replica)
+  if (!isPhaseQuorum(2, pending.acceptedBy, ctx)) return
   const { value } = pending
   delete leader.pending[slot]
   learn(state, slot, value)
   applyChosen(state, ctx)
 }
 
-/** A client's command, or its wish for a session: the leader proposes it for the next free slot. */
-export function request(
+/** Proposes a client's command or session registration in the next free slot. */
+export function handleClientRequest(
   state: MultiPaxosNode,
   message: Extract<LogRequest, { type: 'register' | 'command' }>,
   ctx: Ctx,
@@ -166,19 +169,21 @@ export function request(
   }
   const slot = role.nextSlot++
   role.waiting.push({ slot, caller: ctx.caller })
-  proposeInSlot(state, slot, loggedCommand(message), ctx)
+  proposeInSlot(state, slot, toLoggedCommand(message), ctx)
 }
 
-/** Shows that it lives, and sends again what may have been lost. */
-export function beat(state: MultiPaxosNode, ctx: Ctx): void {
+/** Retransmits pending proposals and sends a heartbeat. */
+export function handleHeartbeatTimeout(state: MultiPaxosNode, ctx: Ctx): void {
   const { role } = state
   if (role.type !== 'leader') return
   const ballot = state.promised!
   for (const [key, { value, acceptedBy }] of Object.entries(role.pending)) {
-    const missing = replicasOf(ctx).filter((replica) => !acceptedBy.includes(replica) && replica !== ctx.self)
+    const missing = listReplicas(ctx).filter(
+      (replica) => !acceptedBy.includes(replica) && replica !== ctx.self,
+    )
     const chosenUpTo = state.lastApplied
     ctx.broadcast({ type: 'acceptSlot', ballot, slot: Number(key), value, chosenUpTo }, missing)
   }
   sendHeartbeat(state, role, ctx)
-  ctx.after(heartbeatOf(ctx.options), 'heartbeat')
+  ctx.after(getHeartbeatInterval(ctx.options), 'heartbeat')
 }

@@ -1,25 +1,24 @@
 import { clone } from '../../../data/clone.ts'
 import { applyOnce } from '../../../problems/sessions.ts'
-import type { Knowledge, Messages, SlotValue } from './messages.ts'
+import type { ChosenSlots, Messages, SlotValue } from './messages.ts'
 import { serveReads } from './reads.ts'
-import { type Ctx, type MultiPaxosNode, machineOf } from './state.ts'
+import { type Ctx, getMachine, type MultiPaxosNode } from './state.ts'
 
-/** At most so many chosen slots go into one message. */
-const slotsInMessage = 64
+const slotsPerMessageMax = 64
 
 /** Whether the replica knows the slot to be chosen, even if a snapshot has replaced its value. */
 export function isKnownChosen({ lastApplied, chosen }: MultiPaxosNode, slot: number): boolean {
   return slot <= lastApplied || chosen[slot] !== undefined
 }
 
-/** Takes note that a slot is chosen. */
+/** Records that `value` is chosen in `slot`. */
 export function learn(state: MultiPaxosNode, slot: number, value: SlotValue): void {
   if (slot <= state.snapshot.slot) return
   state.chosen[slot] ??= value
   delete state.accepted[slot]
 }
 
-/** Applies what is chosen in the order of slots, as far as there is no gap, and answers who waits for it. */
+/** Applies chosen slots in order up to the first gap, and responds to the waiting clients. */
 export function applyChosen(state: MultiPaxosNode, ctx: Ctx): void {
   const { role } = state
   for (;;) {
@@ -28,52 +27,52 @@ export function applyChosen(state: MultiPaxosNode, ctx: Ctx): void {
     if (value === undefined) break
     state.lastApplied = slot
     const applied =
-      value.type === 'noOp' ? null : applyOnce(state.replica, machineOf(ctx.options), slot, value)
+      value.type === 'noOp' ? null : applyOnce(state.replica, getMachine(ctx.options), slot, value)
     if (role.type !== 'leader') continue
-    const waiting = role.waiting.filter((caller) => caller.slot === slot)
-    role.waiting = role.waiting.filter((caller) => caller.slot !== slot)
+    const waiting = role.waiting.filter((waiter) => waiter.slot === slot)
+    role.waiting = role.waiting.filter((waiter) => waiter.slot !== slot)
     if (applied !== null) for (const { caller } of waiting) ctx.replyTo(caller, applied)
   }
   takeSnapshot(state, ctx)
   if (role.type === 'leader') serveReads(state, role, ctx)
 }
 
-/** Forgets slots one by one, once there are many, for what they have come to. */
+/** Replaces the applied slots with a snapshot once there are `snapshotThreshold` of them. */
 function takeSnapshot(state: MultiPaxosNode, { options: { snapshotThreshold = 100 } }: Ctx): void {
   if (state.lastApplied - state.snapshot.slot < snapshotThreshold) return
   state.snapshot = { slot: state.lastApplied, replica: clone(state.replica) }
-  forgetUpTo(state, state.lastApplied)
+  discardUpTo(state, state.lastApplied)
 }
 
-function forgetUpTo(state: MultiPaxosNode, slot: number): void {
+function discardUpTo(state: MultiPaxosNode, slot: number): void {
   for (const record of [state.chosen, state.accepted])
     for (const key of Object.keys(record)) if (Number(key) <= slot) delete record[Number(key)]
 }
 
-/** What this replica knows to be chosen from a slot on; all of it, or no more than fits in a message. */
-export function knowledgeFrom(
+/** Returns up to `limit` chosen slots starting at `from`, plus the snapshot if it covers `from`. */
+export function collectChosenFrom(
   state: MultiPaxosNode,
   from: number,
-  most = Number.POSITIVE_INFINITY,
-): Knowledge {
+  limit = Number.POSITIVE_INFINITY,
+): ChosenSlots {
   const { snapshot, chosen } = state
   const slots = Object.keys(chosen)
     .map(Number)
     .filter((slot) => slot >= from)
-    .slice(0, most)
+    .slice(0, limit)
   return {
     snapshot: from <= snapshot.slot ? clone(snapshot) : null,
     chosen: slots.map((slot) => ({ slot, value: chosen[slot]! })),
   }
 }
 
-/** Takes over what another replica knows. */
-export function learnAll(state: MultiPaxosNode, { snapshot, chosen }: Knowledge, ctx: Ctx): void {
+/** Adopts the snapshot and chosen slots that another replica sent. */
+export function learnAll(state: MultiPaxosNode, { snapshot, chosen }: ChosenSlots, ctx: Ctx): void {
   if (snapshot !== null && snapshot.slot > state.lastApplied) {
     state.snapshot = snapshot
     state.replica = clone(snapshot.replica)
     state.lastApplied = snapshot.slot
-    forgetUpTo(state, snapshot.slot)
+    discardUpTo(state, snapshot.slot)
     ctx.note('a replica catches up by a snapshot')
   }
   for (const { slot, value } of chosen) learn(state, slot, value)
@@ -81,10 +80,10 @@ export function learnAll(state: MultiPaxosNode, { snapshot, chosen }: Knowledge,
 }
 
 /**
- * The leader of this ballot knows all slots up to `upTo` to be chosen: what was accepted from it is. A replica that
- * lacks some asks for them.
+ * Learns from the leader's `chosenUpTo`: every proposal up to that slot that was accepted in the
+ * leader's ballot is chosen. Requests any slots that are still missing.
  */
-export function followChosen(
+export function learnFromLeader(
   state: MultiPaxosNode,
   message: Messages['heartbeat' | 'acceptSlot'],
   ctx: Ctx,
@@ -93,8 +92,9 @@ export function followChosen(
   for (const key of Object.keys(state.accepted)) {
     const slot = Number(key)
     const proposal = state.accepted[slot]!
-    const isOfLeader = proposal.ballot.round === ballot.round && proposal.ballot.proposer === ballot.proposer
-    if (slot <= chosenUpTo && isOfLeader) learn(state, slot, proposal.value)
+    const isLeaderBallot =
+      proposal.ballot.round === ballot.round && proposal.ballot.proposer === ballot.proposer
+    if (slot <= chosenUpTo && isLeaderBallot) learn(state, slot, proposal.value)
   }
   applyChosen(state, ctx)
   if (state.lastApplied >= chosenUpTo) return
@@ -102,7 +102,7 @@ export function followChosen(
   ctx.send(ctx.from, { type: 'catchUp', from: state.lastApplied + 1 })
 }
 
-/** Any replica answers with what it knows to be chosen. */
-export function catchUp(state: MultiPaxosNode, { from }: Messages['catchUp'], ctx: Ctx): void {
-  ctx.reply({ type: 'known', known: knowledgeFrom(state, from, slotsInMessage) })
+/** Responds with the chosen slots from `from` on. Any replica can do this. */
+export function handleCatchUp(state: MultiPaxosNode, { from }: Messages['catchUp'], ctx: Ctx): void {
+  ctx.reply({ type: 'known', known: collectChosenFrom(state, from, slotsPerMessageMax) })
 }

@@ -1,12 +1,12 @@
 import type { Micros } from '../../../kernel/time.ts'
-import { sureLength } from '../../../problems/leases.ts'
+import { computeSafeLeaseDuration } from '../../../problems/leases.ts'
 import type { Ballot } from '../ballot.ts'
-import { type Candidate, type Ctx, type Leader, type MultiPaxosNode, mayDecide } from './state.ts'
+import { type Candidate, type Ctx, isPhaseQuorum, type Leader, type MultiPaxosNode } from './state.ts'
 
 /**
- * Master leases (Chandra et al. 2007, §5.2): replicas that hear their leader promise no other for a while, so that it
- * may answer from its own state until then. They count by clocks that never jump, and the leader for less long than they
- * do, as clocks differ in pace.
+ * Grants a master lease (Chandra et al. 2007, §5.2): after a heartbeat, a replica promises no other
+ * proposer for a while, so the leader can serve reads locally. Leases use monotonic clocks, and the
+ * leader shortens its own to allow for drift.
  */
 export function grantLease(state: MultiPaxosNode, ctx: Ctx): void {
   const { masterLease } = ctx.options
@@ -14,7 +14,7 @@ export function grantLease(state: MultiPaxosNode, ctx: Ctx): void {
 }
 
 /** Whether a lease granted to another replica forbids a promise to this proposer. */
-export function isBound(
+export function isBoundByLease(
   { grantedUntil, promised }: MultiPaxosNode,
   proposer: Ballot['proposer'],
   ctx: Ctx,
@@ -30,31 +30,35 @@ export function isBound(
 export function findLeaseEnd(role: Candidate | Leader, ctx: Ctx): Micros | undefined {
   const { masterLease } = ctx.options
   if (masterLease === undefined) return undefined
-  const firstAsked = role.type === 'leader' ? role.asked?.[1] : undefined
-  const end = firstAsked === undefined ? role.masterUntil : firstAsked + masterLease
+  const firstRequestedAt = role.type === 'leader' ? role.asked?.[1] : undefined
+  const end = firstRequestedAt === undefined ? role.masterUntil : firstRequestedAt + masterLease
   return end !== undefined && end > ctx.steadyNow ? end : undefined
 }
 
-/** The leader has asked all whether it still leads. */
-export function askForLease(state: MultiPaxosNode, leader: Leader, ctx: Ctx): void {
+/** Records when the current heartbeat round, which requests the lease, was sent. */
+export function requestLease(state: MultiPaxosNode, leader: Leader, ctx: Ctx): void {
   if (ctx.options.masterLease === undefined) return
   leader.asked![leader.round] = ctx.steadyNow
   grantLease(state, ctx)
-  if (mayDecide(2, [ctx.self], ctx)) takeLease(leader, leader.round, ctx)
+  if (isPhaseQuorum(2, [ctx.self], ctx)) extendLease(leader, leader.round, ctx)
 }
 
-/** A majority has granted what was asked for in a round. */
-export function takeLease(leader: Leader, round: number, ctx: Ctx): void {
+/** Extends the lease after a quorum has acknowledged `round`. */
+export function extendLease(leader: Leader, round: number, ctx: Ctx): void {
   const { masterLease, driftBound = 10_000 } = ctx.options
   const { asked } = leader
   if (masterLease === undefined || asked === undefined || asked[round] === undefined) return
-  leader.masterUntil = Math.max(leader.masterUntil ?? 0, asked[round] + sureLength(masterLease, driftBound))
+  leader.masterUntil = Math.max(
+    leader.masterUntil ?? 0,
+    asked[round] + computeSafeLeaseDuration(masterLease, driftBound),
+  )
   for (const key of Object.keys(asked)) if (Number(key) <= round) delete asked[Number(key)]
 }
 
 /**
- * Until when a replica is the master by its `steadyNow`, µs, and knows all that others were told before; 0 when it is none.
- * For who holds a Multi-Paxos with `masterLease` as a part.
+ * Returns when the replica's master lease ends, in µs on its monotonic clock (`steadyNow`). Returns
+ * 0 unless it is the leader and has applied everything chosen before its ballot. For nodes that
+ * nest a Multi-Paxos with `masterLease`.
  */
 export function masterUntil({ role, lastApplied }: MultiPaxosNode): Micros {
   return role.type === 'leader' && lastApplied >= role.barrier ? (role.masterUntil ?? 0) : 0

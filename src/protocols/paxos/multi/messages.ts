@@ -3,7 +3,7 @@ import type { LogRequest, LogResponse } from '../../../problems/replicated-log.t
 import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
 import type { Ballot } from '../ballot.ts'
 
-/** What stands in a slot: a client's command, or nothing, where a gap had to be filled (Lamport 2001, §3). */
+/** A slot's value: a client command, or a no-op that fills a gap (Lamport 2001, §3). */
 export type SlotValue = LoggedCommand | { readonly type: 'noOp' }
 
 /** A value in a slot of the log. */
@@ -17,15 +17,15 @@ export interface Accepted extends Chosen {
   readonly ballot: Ballot
 }
 
-/** The log up to a slot, as what it comes to. */
+/** The replica state after applying the log up to `slot`. */
 export interface Snapshot {
   readonly slot: number
   readonly replica: Replica
 }
 
-/** What one replica knows and another lacks, from a slot on. */
-export interface Knowledge {
-  /** In place of slots that the sender has forgotten one by one. */
+/** The chosen slots that one replica sends to another that lacks them. */
+export interface ChosenSlots {
+  /** Covers the slots that the sender has compacted. */
   readonly snapshot: Snapshot | null
   readonly chosen: readonly Chosen[]
 }
@@ -34,16 +34,16 @@ export interface Knowledge {
 export type MultiPaxosMessage =
   | LogRequest
   | LogResponse
-  /** Phase 1a, for every slot from `from` on, up to which the sender knows what is chosen. */
+  /** Phase 1a, for every slot from `from` on. The sender knows the earlier slots to be chosen. */
   | { readonly type: 'prepareAll'; readonly ballot: Ballot; readonly from: number }
   /** Phase 1b. */
   | {
       readonly type: 'promiseAll'
       readonly ballot: Ballot
       readonly accepted: readonly Accepted[]
-      readonly known: Knowledge
+      readonly known: ChosenSlots
     }
-  /** Phase 2a for one slot; `chosenUpTo` tells how far the leader knows all slots to be chosen. */
+  /** Phase 2a for one slot. The leader knows all slots up to `chosenUpTo` to be chosen. */
   | {
       readonly type: 'acceptSlot'
       readonly ballot: Ballot
@@ -53,7 +53,7 @@ export type MultiPaxosMessage =
     }
   /** Phase 2b. */
   | { readonly type: 'acceptedSlot'; readonly ballot: Ballot; readonly slot: number }
-  /** The leader lives; answers of a majority to its `round` confirm that it still leads. */
+  /** A quorum of responses to a heartbeat `round` confirms that the sender still leads. */
   | {
       readonly type: 'heartbeat'
       readonly ballot: Ballot
@@ -63,8 +63,8 @@ export type MultiPaxosMessage =
   | { readonly type: 'heartbeatHeard'; readonly ballot: Ballot; readonly round: number }
   /** A higher ballot has been promised. */
   | { readonly type: 'outbid'; readonly promised: Ballot }
-  /** A replica that lags asks for what is chosen from a slot on. */
+  /** A lagging replica requests the chosen slots from `from` on. */
   | { readonly type: 'catchUp'; readonly from: number }
-  | { readonly type: 'known'; readonly known: Knowledge }
+  | { readonly type: 'known'; readonly known: ChosenSlots }
 
 export type Messages = MessagesByType<MultiPaxosMessage>

@@ -1,5 +1,5 @@
 import { clone } from '../../../data/clone.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
@@ -10,16 +10,21 @@ import { newReplica } from '../../../problems/sessions.ts'
 import { checkStateMachine } from '../../../problems/state-machine.ts'
 import { replicaMessageHandlers } from './ballots.ts'
 import { selectRules } from './bugs.ts'
-import { askToLead, awaitLeader, beat, request } from './leading.ts'
+import {
+  handleClientRequest,
+  handleHeartbeatTimeout,
+  handleLeaderTimeout,
+  resetLeaderTimer,
+} from './leading.ts'
 import { applyChosen } from './learning.ts'
 import { grantLease } from './master-lease.ts'
 import type { MultiPaxosMessage } from './messages.ts'
-import { query } from './reads.ts'
-import { type MultiPaxosNode, type MultiPaxosOptions, machineOf, type Timeout } from './state.ts'
+import { handleQuery } from './reads.ts'
+import { getMachine, type MultiPaxosNode, type MultiPaxosOptions, type Timeout } from './state.ts'
 
 const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptions, Timeout>('multi-paxos', {
   initial(options) {
-    const machine = machineOf(options)
+    const machine = getMachine(options)
     return {
       promised: null,
       accepted: {},
@@ -38,26 +43,26 @@ const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptio
     applyChosen(state, ctx)
     // It may have granted a lease just before the crash, so it assumes that it did.
     grantLease(state, ctx)
-    awaitLeader(ctx)
+    resetLeaderTimer(ctx)
   },
   on: {
     ...replicaMessageHandlers,
-    query,
-    register: request,
-    command: request,
+    query: handleQuery,
+    register: handleClientRequest,
+    command: handleClientRequest,
   },
-  timeout: { leader: askToLead, heartbeat: beat },
+  timeout: { leader: handleLeaderTimeout, heartbeat: handleHeartbeatTimeout },
 })
 
 const checkOptions = is.options<MultiPaxosOptions>({
-  quorums: (given, option) => validateQuorums(given as Quorums, { option }),
+  quorums: (value, option) => validateQuorums(value as Quorums, { option }),
   machine: checkStateMachine,
   leaderTimeout: is.range('[ms(150), ms(300)]'),
   heartbeat: is.time(),
   snapshotThreshold: is.integer(),
   masterLease: is.time(),
   driftBound: validateDriftBound,
-  bug: (given) => selectRules(given as string),
+  bug: (value) => selectRules(value as string),
 })
 
 /**
@@ -66,7 +71,7 @@ const checkOptions = is.options<MultiPaxosOptions>({
  * leases follow Chandra, Griesemer & Redstone, "Paxos Made Live" (2007, §4–5).
  * @throws UsageError for unknown or invalid options.
  */
-export const multiPaxos: NodeFactory<MultiPaxosNode, MultiPaxosOptions> = configured(
+export const multiPaxos: NodeFactory<MultiPaxosNode, MultiPaxosOptions> = withParsedOptions(
   definition,
   (options: MultiPaxosOptions) => checkOptions(options, 'multiPaxos()'),
 )

@@ -5,8 +5,8 @@ import type { Property } from '../../../checkers/property.ts'
 import { fingerprint } from '../../../data/fingerprint.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import { sameLogSameState, stateMachineSafety } from '../../../problems/replicated-log.ts'
-import { ballotText, compareBallots } from '../ballot.ts'
-import { areEnough, checkDeciders, type Deciders } from '../deciders.ts'
+import { compareBallots, formatBallot } from '../ballot.ts'
+import { checkDeciders, type Deciders, formsQuorum } from '../deciders.ts'
 import { multiPaxos } from './multi-paxos.ts'
 
 /** No two replicas apply different values in one slot. */
@@ -15,15 +15,16 @@ export const multiPaxosStateMachineSafety = stateMachineSafety(multiPaxos, {
   entry: ({ chosen, snapshot }, slot) => (slot <= snapshot.slot ? undefined : chosen[slot]),
 })
 
-/** Replicas that have applied the same slots have come to the same state. */
+/** Replicas that have applied the same slots have the same state. */
 export const multiPaxosStatesAgree = sameLogSameState(multiPaxos, {
   lastApplied: (server) => server.lastApplied,
   applied: (server) => server.replica,
 })
 
 /**
- * In each slot one value is chosen at most (P2, Lamport 2001, §2.2), told from what is accepted, before any replica
- * knows. `replicas` is how many there are, or the quorums that may decide.
+ * At most one value is chosen in each slot (P2, Lamport 2001, §2.2). Checked on acceptor state,
+ * before any replica knows.
+ * @param replicas The number of replicas, or their quorums.
  */
 export function oneValueChosenPerSlot(replicas: Deciders): Property {
   checkDeciders(replicas, 'oneValueChosenPerSlot(replicas)')
@@ -35,13 +36,13 @@ export function oneValueChosenPerSlot(replicas: Deciders): Property {
       chosen: {} as Record<string, { value: string; ballot: string }>,
     }),
     (memory, { accepted }, { id }) => {
-      for (const [slot, { ballot: proposed, value: written }] of Object.entries(accepted)) {
-        const ballot = ballotText(proposed)
+      for (const [slot, { ballot: acceptedBallot, value: acceptedValue }] of Object.entries(accepted)) {
+        const ballot = formatBallot(acceptedBallot)
         const voters = (memory.votes[`${slot} ${ballot}`] ??= [])
         if (voters.includes(id)) continue
         voters.push(id)
-        if (!areEnough(replicas, 2, voters)) continue
-        const value = fingerprint(written)
+        if (!formsQuorum(replicas, 2, voters)) continue
+        const value = fingerprint(acceptedValue)
         const before = (memory.chosen[slot] ??= { value, ballot })
         if (before.value !== value)
           return `${value} is chosen in slot ${slot} by ballot ${ballot}, where ${before.value} was chosen by ballot ${before.ballot}`
@@ -52,8 +53,8 @@ export function oneValueChosenPerSlot(replicas: Deciders): Property {
 }
 
 /**
- * A replica forgets no promise, and nothing that it has accepted before it knows what is chosen (P1a and §2.5, Lamport 2001):
- * it may be the one by whom a new leader learns of that.
+ * A replica never forgets a promise, or an accepted proposal for a slot that it does not know to be
+ * chosen (P1a and §2.5, Lamport 2001). A new leader may depend on it to learn the value.
  */
 export const multiPaxosPromisesKept = alwaysStep(
   'promises are kept',
@@ -61,12 +62,12 @@ export const multiPaxosPromisesKept = alwaysStep(
   ({ promised, accepted }) => ({ promised, accepted: { ...accepted } }),
   (before, { promised, accepted }, { state: { chosen, snapshot } }) => {
     if (compareBallots(promised, before.promised) < 0)
-      return `${ballotText(before.promised!)} was promised, and now ${promised ? ballotText(promised) : 'nothing'} is`
+      return `${formatBallot(before.promised!)} was promised, and now ${promised ? formatBallot(promised) : 'nothing'} is`
     for (const [key, { ballot }] of Object.entries(before.accepted)) {
       const slot = Number(key)
       if (slot <= snapshot.slot || chosen[slot] !== undefined) continue
       if (compareBallots(accepted[slot]?.ballot ?? null, ballot) < 0)
-        return `what ${ballotText(ballot)} proposed for slot ${slot} was accepted, and is forgotten`
+        return `what ${formatBallot(ballot)} proposed for slot ${slot} was accepted, and is forgotten`
     }
     return true
   },

@@ -37,11 +37,14 @@ export interface Pending {
   acceptedBy: NodeId[]
 }
 
-/** A replica that asks for promises. */
+/** A replica that is running phase 1. */
 export interface Candidate {
   readonly type: 'candidate'
   readonly promises: { readonly from: NodeId; readonly accepted: readonly Accepted[] }[]
-  /** Of a master that was outbid: the end of its lease, until which it answers `outbid` at once. */
+  /**
+   * For a master that was outbid: the end of its lease. Until then it reacts to `outbid` by
+   * campaigning again immediately.
+   */
   readonly masterUntil?: Micros
 }
 
@@ -49,13 +52,13 @@ export interface Candidate {
 export interface Leader {
   readonly type: 'leader'
   nextSlot: number
-  /** Phase 1 has shown that what was chosen before stands below this slot. */
+  /** The highest slot found in phase 1. Earlier ballots chose nothing above it. */
   readonly barrier: number
   readonly pending: Record<number, Pending>
-  /** Who waits for what stands in which slot. */
+  /** The clients waiting for their slots to be applied. */
   waiting: { readonly slot: number; readonly caller: Caller }[]
   round: number
-  /** The latest round of heartbeats that each replica has answered. */
+  /** The latest heartbeat round that each replica has acknowledged. */
   readonly heard: Record<NodeId, number>
   reads: {
     readonly caller: Caller
@@ -63,12 +66,16 @@ export interface Leader {
     readonly round: number
     readonly slot: number
   }[]
-  /** With master leases: when each round was asked that no majority has answered, and until when it is the master. */
+  /**
+   * With master leases: the send time of each heartbeat round that a quorum has not yet
+   * acknowledged.
+   */
   asked?: Record<number, Micros>
+  /** With master leases: when the leader's lease ends. */
   masterUntil?: Micros
 }
 
-/** A replica that follows whoever it has promised to; `leader` is whom it has heard of lately. */
+/** A replica that is neither leading nor campaigning. `leader` is the current leader, if known. */
 export interface Follower {
   readonly type: 'follower'
   leader: NodeId | null
@@ -76,18 +83,18 @@ export interface Follower {
 
 /** A replica is proposer, acceptor and learner of every slot. */
 export interface MultiPaxosNode {
-  /** The highest ballot promised, for all slots; on stable storage, as the next three are. */
+  /** The highest ballot promised, for all slots. Persistent, like the next three fields. */
   promised: Ballot | null
-  /** What was accepted, of slots that are not known to be chosen. */
+  /** The accepted proposals of slots not yet known to be chosen. */
   accepted: Record<number, { readonly ballot: Ballot; readonly value: SlotValue }>
-  /** What is known to be chosen, above the snapshot. */
+  /** The chosen values of slots after the snapshot. */
   chosen: Record<number, SlotValue>
   snapshot: Snapshot
   /** The last slot applied; all up to it are chosen. */
   lastApplied: number
   replica: Replica
   role: Follower | Candidate | Leader
-  /** With master leases: until when it promises no other leader, by its steady clock. */
+  /** With master leases: when the lease that this replica granted ends, on its monotonic clock. */
   grantedUntil?: Micros
 }
 
@@ -95,21 +102,24 @@ export type Timeout = 'leader' | 'heartbeat'
 
 export type Ctx = Context<MultiPaxosMessage, MultiPaxosOptions, Timeout>
 
-export function machineOf({ machine = keyValueStore }: MultiPaxosOptions): StateMachine {
+export function getMachine({ machine = keyValueStore }: MultiPaxosOptions): StateMachine {
   return machine
 }
 
-export function heartbeatOf({ heartbeat = ms(50) }: MultiPaxosOptions): Micros {
+export function getHeartbeatInterval({ heartbeat = ms(50) }: MultiPaxosOptions): Micros {
   return heartbeat
 }
 
-/** All replicas, this one among them. */
-export function replicasOf(ctx: Ctx): NodeId[] {
+/** Returns all replicas, including this one. */
+export function listReplicas(ctx: Ctx): NodeId[] {
   return [ctx.self, ...ctx.peers]
 }
 
-/** Whether these replicas may decide for all: who leads (phase 1), or what is chosen and that the leader still leads (phase 2). */
-export function mayDecide(phase: QuorumPhase, members: readonly NodeId[], ctx: Ctx): boolean {
+/**
+ * Returns whether `members` form a quorum for electing a leader (phase 1), or for choosing a value
+ * or confirming leadership (phase 2).
+ */
+export function isPhaseQuorum(phase: QuorumPhase, members: readonly NodeId[], ctx: Ctx): boolean {
   const { quorums } = ctx.options
   return quorums === undefined ? 2 * members.length > ctx.peers.length + 1 : isQuorum(quorums, phase, members)
 }

@@ -2,7 +2,10 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { Call, Messages } from '../messages.ts'
 import type { Ctx, HdfsClient, PendingCall } from './state.ts'
 
-/** Calls go one at a time, so that the NameNode has only the last of each client to remember. */
+/**
+ * Queues a call. Calls are sent one at a time, so the NameNode needs to cache only each client's
+ * last result.
+ */
 export function callNameNode(
   state: HdfsClient,
   call: Call,
@@ -10,10 +13,10 @@ export function callNameNode(
   ctx: Ctx,
   delays = 0,
 ): void {
-  if (state.calls.push({ call, asker, delays }) === 1) send(state, ctx)
+  if (state.calls.push({ call, asker, delays }) === 1) sendCurrentCall(state, ctx)
 }
 
-function send(state: HdfsClient, ctx: Ctx): void {
+function sendCurrentCall(state: HdfsClient, ctx: Ctx): void {
   const { name: client, callId: id, calls, nameNode, epoch } = state
   ctx.send(ctx.options.nameNodes[nameNode]!, {
     type: 'nameNodeCall',
@@ -27,9 +30,9 @@ function send(state: HdfsClient, ctx: Ctx): void {
 }
 
 /** Tries the other NameNode, if there is one. */
-export function retry(state: HdfsClient, ctx: Ctx): void {
+export function retryCall(state: HdfsClient, ctx: Ctx): void {
   state.nameNode = (state.nameNode + 1) % ctx.options.nameNodes.length
-  send(state, ctx)
+  sendCurrentCall(state, ctx)
 }
 
 export function postpone(state: HdfsClient, pending: PendingCall, delay: Micros, ctx: Ctx): void {
@@ -38,14 +41,17 @@ export function postpone(state: HdfsClient, pending: PendingCall, delay: Micros,
   ctx.after(Math.ceil(delay), 'postponed', key)
 }
 
-export function resume(state: HdfsClient, ctx: Ctx, key: string): void {
+export function resumePostponedCall(state: HdfsClient, ctx: Ctx, key: string): void {
   const { call, asker, delays } = state.postponed[key]!
   delete state.postponed[key]
   callNameNode(state, call, asker, ctx, delays + 1)
 }
 
-/** The call that a reply settles; `null` when it is an old one, or the call has to be made again. */
-export function settled(
+/**
+ * Returns the call that a reply completes, or `null` if the reply is stale or the call must be
+ * retried.
+ */
+export function takeCompletedCall(
   state: HdfsClient,
   { client, id, epoch, result }: Messages['nameNodeReply'],
   ctx: Ctx,
@@ -60,7 +66,7 @@ export function settled(
   state.callId++
   state.epoch = epoch
   state.nameNode = nameNodes.indexOf(ctx.from)
-  if (state.calls.length > 0) send(state, ctx)
+  if (state.calls.length > 0) sendCurrentCall(state, ctx)
   else ctx.cancel('retry')
   if (result.type !== 'notYet') return pending
   postpone(state, pending, (heartbeat / 8) * (1 << Math.min(pending.delays, 4)), ctx)

@@ -1,13 +1,13 @@
-import { peerOf } from '../../../node/connection.ts'
+import { getPeer } from '../../../node/connection.ts'
 import type { Connection, NodeId } from '../../../node/context.ts'
-import { areIntact, bytesOf, versionOf } from '../blocks.ts'
+import { areIntact, toBlockVersion, totalBytes } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
 import type { CallResult } from '../name-node/namespace.ts'
 import { type HdfsRequest, refused } from '../requests.ts'
 import { callNameNode, postpone } from './calls.ts'
-import { type Ctx, type HdfsClient, type InputStream, keepWatch } from './state.ts'
+import { type Ctx, ensureWatchTimer, type HdfsClient, type InputStream } from './state.ts'
 
-/** How often a reader asks the NameNode anew, when no holder serves a block. */
+/** How often a reader refetches block locations after all replicas of a block have failed. */
 const failuresMax = 3
 
 export function read(state: HdfsClient, request: Extract<HdfsRequest, { type: 'read' }>, ctx: Ctx): void {
@@ -26,7 +26,7 @@ export function read(state: HdfsClient, request: Extract<HdfsRequest, { type: 'r
   callNameNode(state, locate, { input }, ctx)
 }
 
-export function takeLocations(state: HdfsClient, input: InputStream, result: CallResult, ctx: Ctx): void {
+export function handleLocations(state: HdfsClient, input: InputStream, result: CallResult, ctx: Ctx): void {
   const isGone = result.type !== 'located' || (input.from.length > 0 && result.file !== input.file)
   if (isGone || ('block' in input.locate && input.locate.block !== undefined && result.blocks.length === 0)) {
     ctx.replyTo(input.caller, refused('notFound'))
@@ -34,17 +34,17 @@ export function takeLocations(state: HdfsClient, input: InputStream, result: Cal
   }
   input.file = result.file
   input.blocks = result.blocks
-  nextBlock(state, input, ctx)
+  readNextBlock(state, input, ctx)
 }
 
-function nextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
+function readNextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   const { blocks, from, packets, caller } = input
   const block = blocks[from.length]
   if (block === undefined) {
     ctx.replyTo(caller, {
       type: 'records',
       records: packets.flatMap(({ records }) => records),
-      bytes: bytesOf(packets),
+      bytes: totalBytes(packets),
       from,
     })
     return
@@ -55,10 +55,10 @@ function nextBlock(state: HdfsClient, input: InputStream, ctx: Ctx): void {
     return state.suspects[node] ? 3 : Number(machine !== here.machine) + Number(rack !== here.rack)
   }
   input.untried = ctx.random.shuffle(block.locations).sort((a, b) => distance(a) - distance(b))
-  nextHolder(state, input, ctx)
+  tryNextReplica(state, input, ctx)
 }
 
-function nextHolder(state: HdfsClient, input: InputStream, ctx: Ctx): void {
+function tryNextReplica(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   const holder = input.untried.shift()
   if (holder === undefined) {
     if (++input.failures > failuresMax) ctx.replyTo(input.caller, refused('blockMissing'))
@@ -77,39 +77,43 @@ function nextHolder(state: HdfsClient, input: InputStream, ctx: Ctx): void {
   input.since = ctx.steadyNow
   ctx.send(connection, {
     type: 'readBlock',
-    block: versionOf(block),
+    block: toBlockVersion(block),
     isUnderConstruction: block.isUnderConstruction,
   })
-  keepWatch(state, ctx)
+  ensureWatchTimer(state, ctx)
 }
 
-export function blockData(state: HdfsClient, { packets }: Messages['blockData'], ctx: Ctx): void {
-  const input = hangUp(state, ctx.connection, ctx)
+export function handleBlockData(state: HdfsClient, { packets }: Messages['blockData'], ctx: Ctx): void {
+  const input = closeReadConnection(state, ctx.connection, ctx)
   if (input === undefined) return
   delete state.suspects[ctx.from]
   const { id, isUnderConstruction } = input.blocks[input.from.length]!
-  if (packets === null) nextHolder(state, input, ctx)
+  if (packets === null) tryNextReplica(state, input, ctx)
   else if (areIntact(packets)) {
     if (isUnderConstruction) ctx.note('a block is read while it is written')
     for (const packet of packets) input.packets.push(packet)
     input.from.push(ctx.from)
-    nextBlock(state, input, ctx)
+    readNextBlock(state, input, ctx)
   } else {
     ctx.note('a reader finds a wrong checksum')
     ctx.send(ctx.from, { type: 'checksumError', id })
-    nextHolder(state, input, ctx)
+    tryNextReplica(state, input, ctx)
   }
 }
 
-/** A holder does not answer. */
-export function loseHolder(state: HdfsClient, connection: Connection, ctx: Ctx): void {
-  const input = hangUp(state, connection, ctx)
+/** Marks an unresponsive DataNode as suspect and tries the next replica. */
+export function handleReadFailure(state: HdfsClient, connection: Connection, ctx: Ctx): void {
+  const input = closeReadConnection(state, connection, ctx)
   if (input === undefined) return
-  state.suspects[peerOf(connection, ctx.self)] = true
-  nextHolder(state, input, ctx)
+  state.suspects[getPeer(connection, ctx.self)] = true
+  tryNextReplica(state, input, ctx)
 }
 
-function hangUp({ inputs }: HdfsClient, connection: Connection, ctx: Ctx): InputStream | undefined {
+function closeReadConnection(
+  { inputs }: HdfsClient,
+  connection: Connection,
+  ctx: Ctx,
+): InputStream | undefined {
   const input = inputs[connection]
   delete inputs[connection]
   ctx.close(connection)

@@ -8,64 +8,70 @@ import type { HdfsAnswer, HdfsClientOptions, HdfsRequest, LocatedBlock } from '.
 
 /** The block that a client is writing, and the DataNodes that it goes through. */
 export interface Pipeline {
-  /** With the stamp that the NameNode knows, and as far as it is acknowledged. */
+  /** The block with the NameNode's generation stamp and the acknowledged length. */
   block: Block
-  /** As far as it is sent. */
+  /** The block including the unacknowledged packets. */
   sent: Block
   newStamp: number
   nodes: readonly NodeId[]
-  /** Those of them that are not known to have a replica yet. */
+  /** Nodes that are not yet known to have a replica. */
   newcomers: readonly NodeId[]
-  /** Whether the NameNode has heard that a pipeline stood: until then the block is empty, and can be abandoned. */
+  /**
+   * Whether the NameNode has recorded an established pipeline. Until then the block is empty and
+   * can be abandoned.
+   */
   isBegun: boolean
   isSetUp: boolean
   connection: Connection | null
   readonly unacknowledged: { readonly packet: Packet; readonly isLast: boolean }[]
-  /** Since when it waits for an acknowledgement. */
+  /** When the client started waiting for the next acknowledgement. */
   since: Micros
 }
 
-/** A file that a client has open. */
+/** A file that is open for writing. */
 export interface OutputStream {
   readonly path: string
   /** `null` until the NameNode has opened it. */
   inode: { readonly file: FileId; readonly replication: number; readonly blockSize: Bytes } | null
-  /** It waits for the NameNode, and does nothing else meanwhile. */
+  /** The stream is blocked on a NameNode call. */
   isCalling: boolean
   readonly backlog: Backlog
-  /** How many records were written, were sent, and are acknowledged. */
+  /** Counts of records written by the application, sent, and acknowledged. */
   written: number
   sent: number
   acknowledged: number
-  /** Who waits until the file is open and so many records are acknowledged, and who until it is closed. */
+  /**
+   * `flushes` are callers waiting until the file is open and `records` records are acknowledged;
+   * `closer` waits for the close.
+   */
   readonly flushes: { readonly caller: Caller; readonly records: number }[]
   closer: Caller | null
-  /** It was flushed or appended to, so that others count on its last block. */
+  /** The file was flushed or appended to, so others depend on its last block. */
   isReliedOn: boolean
   pipeline: Pipeline | null
-  /** The last block that is whole. */
+  /** The last fully written block. */
   previous: Block | null
-  /** The DataNodes that have failed it. */
+  /** DataNodes that failed during this block. */
   excluded: readonly NodeId[]
 }
 
-/** A read under way, one block after the other. */
+/** An in-flight read, which fetches blocks sequentially. */
 export interface InputStream {
   readonly caller: Caller
   readonly locate: Call
   file: FileId | null
   blocks: readonly LocatedBlock[]
-  /** Who has served each block so far, and what. */
+  /** The DataNode that served each block so far, and the packets received. */
   readonly from: NodeId[]
   readonly packets: Packet[]
-  /** The holders of the next block that are still to be tried, the nearest first. */
+  /** Replicas of the next block that remain to be tried, nearest first. */
   untried: NodeId[]
   /** How often all holders of a block have failed. */
   failures: number
   since: Micros
 }
 
-/** A call to the NameNode, and who gets its result. */
+/** A NameNode call and the recipient of its result (`asker`). */
 export interface PendingCall {
   readonly call: Call
   readonly asker:
@@ -73,29 +79,29 @@ export interface PendingCall {
     | { readonly path: string }
     | { readonly input: InputStream }
     | null
-  /** How often it has been put off. */
+  /** How often the call has been postponed. */
   readonly delays: number
 }
 
-/** The client library; a crash takes all of it, and the leases with it. */
+/** State of the client library. All of it is volatile, so a crash abandons the client's leases. */
 export interface HdfsClient {
-  /** Under which it holds leases: another after each restart. */
+  /** The lease holder name, which changes with each restart. */
   name: string
-  /** Which NameNode it takes for the Active, by its place in `nameNodes`. */
+  /** Index in `nameNodes` of the presumed Active. */
   nameNode: number
-  /** That of the last Active to answer it. */
+  /** Epoch of the last Active that replied. */
   epoch: number
-  /** The id of the first of `calls`, which is under way. */
+  /** Id of `calls[0]`, the call in flight. */
   callId: number
   readonly calls: PendingCall[]
   readonly postponed: Record<string, PendingCall>
   postponements: number
   renewedAt: Micros
   readonly outputs: Record<string, OutputStream>
-  /** The file that each connection to a pipeline is for. */
+  /** The file path of each pipeline connection. */
   readonly paths: Record<Connection, string>
   readonly inputs: Record<Connection, InputStream>
-  /** The DataNodes that failed the last read from them, and are tried last. */
+  /** DataNodes whose last read failed. They are tried last. */
   readonly suspects: Record<NodeId, true>
   isWatching: boolean
 }
@@ -104,8 +110,8 @@ export type Message = HdfsMessage | HdfsRequest | HdfsAnswer
 export type Timeout = 'retry' | 'postponed' | 'watch'
 export type Ctx = Context<Message, HdfsClientOptions, Timeout>
 
-/** One timer looks after all deadlines and the leases, as long as there are any. */
-export function keepWatch(state: HdfsClient, ctx: Ctx): void {
+/** Starts the single timer that checks all timeouts and renews leases, unless it is running. */
+export function ensureWatchTimer(state: HdfsClient, ctx: Ctx): void {
   const { heartbeat, softLimit } = ctx.options
   if (!state.isWatching) ctx.after(Math.min(heartbeat, Math.ceil(softLimit / 4)), 'watch')
   state.isWatching = true

@@ -1,20 +1,25 @@
 import type { NodeId } from '../../../node/context.ts'
-import { type Block, cutPacket, emptyBacklog, versionOf, withPacket } from '../blocks.ts'
+import { type Block, cutPacket, emptyBacklog, toBlockVersion, withPacket } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'
 import type { CallResult } from '../name-node/namespace.ts'
 import { done, type HdfsRefusal, refused } from '../requests.ts'
 import { callNameNode } from './calls.ts'
-import { type Ctx, type HdfsClient, keepWatch, type OutputStream, type Pipeline } from './state.ts'
+import { type Ctx, ensureWatchTimer, type HdfsClient, type OutputStream, type Pipeline } from './state.ts'
 
 /** How many packets may be unacknowledged. */
 const packetsInFlightMax = 80
 
-/** Whether a pipeline that is down to `left` nodes gets another (Hadoop's ReplaceDatanodeOnFailure). */
-export const wantsReplacement = (replication: number, left: number, isReliedOn: boolean): boolean =>
-  left < replication && (isReliedOn || 2 * left <= replication)
+/**
+ * Whether a pipeline with `remaining` nodes gets a replacement node (Hadoop's
+ * ReplaceDatanodeOnFailure).
+ */
+export const wantsReplacement = (replication: number, remaining: number, isReliedOn: boolean): boolean =>
+  remaining < replication && (isReliedOn || 2 * remaining <= replication)
 
-/** Begins to open a file; `null`, and the caller is refused, when this client has it open. */
-export function open(
+/**
+ * Starts opening a file. Refuses the caller and returns `null` if this client already has it open.
+ */
+export function openOutputStream(
   state: HdfsClient,
   call: Extract<Call, { type: 'create' | 'append' }>,
   ctx: Ctx,
@@ -39,17 +44,17 @@ export function open(
     previous: null,
     excluded: [],
   }
-  ask(state, state.outputs[path], call, ctx)
-  keepWatch(state, ctx)
+  callForStream(state, state.outputs[path], call, ctx)
+  ensureWatchTimer(state, ctx)
   return state.outputs[path]
 }
 
-function ask(state: HdfsClient, output: OutputStream, call: Call, ctx: Ctx): void {
+function callForStream(state: HdfsClient, output: OutputStream, call: Call, ctx: Ctx): void {
   output.isCalling = true
   callNameNode(state, call, { path: output.path }, ctx)
 }
 
-/** Whether there is a full packet, or records that somebody waits for. */
+/** Whether there is a full packet, or records that a flush or close is waiting for. */
 function hasPacket({ backlog, written, sent, flushes, closer }: OutputStream, ctx: Ctx): boolean {
   return (
     backlog.bytes >= ctx.options.packetSize ||
@@ -57,8 +62,8 @@ function hasPacket({ backlog, written, sent, flushes, closer }: OutputStream, ct
   )
 }
 
-/** Does whatever is next for a file. */
-export function advance(state: HdfsClient, output: OutputStream, ctx: Ctx): void {
+/** Completes satisfied flushes and takes the stream's next step. */
+export function advanceStream(state: HdfsClient, output: OutputStream, ctx: Ctx): void {
   const { inode, flushes, pipeline, previous, excluded } = output
   if (inode === null) return
   while (flushes.length > 0 && flushes[0]!.records <= output.acknowledged)
@@ -66,31 +71,35 @@ export function advance(state: HdfsClient, output: OutputStream, ctx: Ctx): void
   if (output.isCalling) return
   const { file } = inode
   if (pipeline === null) {
-    if (hasPacket(output, ctx)) ask(state, output, { type: 'addBlock', file, previous, excluded }, ctx)
-    else if (output.closer !== null) ask(state, output, { type: 'complete', file, previous }, ctx)
-  } else if (pipeline.connection === null) rebuild(state, output, pipeline, ctx)
-  else if (pipeline.isSetUp) stream(output, pipeline, ctx)
+    if (hasPacket(output, ctx))
+      callForStream(state, output, { type: 'addBlock', file, previous, excluded }, ctx)
+    else if (output.closer !== null) callForStream(state, output, { type: 'complete', file, previous }, ctx)
+  } else if (pipeline.connection === null) recoverPipeline(state, output, pipeline, ctx)
+  else if (pipeline.isSetUp) sendPackets(output, pipeline, ctx)
 }
 
-function stream(output: OutputStream, pipeline: Pipeline, ctx: Ctx): void {
+function sendPackets(output: OutputStream, pipeline: Pipeline, ctx: Ctx): void {
   const { unacknowledged } = pipeline
   while (
     unacknowledged.length < packetsInFlightMax &&
     !unacknowledged.at(-1)?.isLast &&
     (output.closer !== null || hasPacket(output, ctx))
   ) {
-    const room = output.inode!.blockSize - pipeline.sent.bytes
-    const packet = cutPacket(output.backlog, pipeline.sent.length, Math.min(room, ctx.options.packetSize))
+    const capacity = output.inode!.blockSize - pipeline.sent.bytes
+    const packet = cutPacket(output.backlog, pipeline.sent.length, Math.min(capacity, ctx.options.packetSize))
     output.sent += packet.records.length
     pipeline.sent = withPacket(pipeline.sent, packet)
-    const isLast = packet.bytes >= room || (output.closer !== null && output.sent === output.written)
+    const isLast = packet.bytes >= capacity || (output.closer !== null && output.sent === output.written)
     if (unacknowledged.push({ packet, isLast }) === 1) pipeline.since = ctx.steadyNow
     ctx.send(pipeline.connection!, { type: 'packet', packet, isLast })
   }
 }
 
-/** An empty block is given up for another. Else those who have it go on under a new stamp, as long as one is left. */
-function rebuild(
+/**
+ * Abandons an empty block. Otherwise continues with the remaining replicas under a new generation
+ * stamp, or fails if there are none.
+ */
+function recoverPipeline(
   state: HdfsClient,
   output: OutputStream,
   { isBegun, nodes, newcomers }: Pipeline,
@@ -99,11 +108,11 @@ function rebuild(
   const { file, replication } = output.inode!
   if (!isBegun) {
     output.pipeline = null
-    ask(state, output, { type: 'abandonBlock', file }, ctx)
-  } else if (nodes.every((node) => newcomers.includes(node))) fail(state, output, 'pipelineFailed', ctx)
+    callForStream(state, output, { type: 'abandonBlock', file }, ctx)
+  } else if (nodes.every((node) => newcomers.includes(node))) failStream(state, output, 'pipelineFailed', ctx)
   else {
     const wantsAnother = wantsReplacement(replication, nodes.length, output.isReliedOn)
-    ask(
+    callForStream(
       state,
       output,
       { type: 'updateBlockForPipeline', file, pipeline: nodes, excluded: output.excluded, wantsAnother },
@@ -112,7 +121,7 @@ function rebuild(
   }
 }
 
-const pipelineOf = (block: Block, nodes: readonly NodeId[], isBegun: boolean): Pipeline => ({
+const createPipeline = (block: Block, nodes: readonly NodeId[], isBegun: boolean): Pipeline => ({
   block,
   sent: block,
   newStamp: block.generationStamp,
@@ -125,7 +134,7 @@ const pipelineOf = (block: Block, nodes: readonly NodeId[], isBegun: boolean): P
   since: 0,
 })
 
-function setUp(
+function setUpPipeline(
   state: HdfsClient,
   output: OutputStream,
   newStamp: number,
@@ -148,8 +157,8 @@ function setUp(
   })
 }
 
-/** The NameNode has answered a call about a file. */
-export function takeResult(
+/** Handles the NameNode's result of a call made for an output stream. */
+export function handleCallResult(
   state: HdfsClient,
   output: OutputStream,
   call: Call,
@@ -158,7 +167,7 @@ export function takeResult(
 ): void {
   output.isCalling = false
   if (result.type === 'refused') {
-    fail(state, output, result.why, ctx)
+    failStream(state, output, result.why, ctx)
     return
   }
   if (call.type === 'complete') {
@@ -169,15 +178,16 @@ export function takeResult(
   if (result.type === 'opened') {
     const { file, replication, blockSize, last } = result
     output.inode = { file, replication, blockSize }
-    if (last !== null) output.pipeline = pipelineOf(versionOf(last), last.locations, true)
+    if (last !== null) output.pipeline = createPipeline(toBlockVersion(last), last.locations, true)
   } else if (result.type === 'allocated') {
-    output.pipeline = pipelineOf(result.block, [], false)
-    setUp(state, output, result.block.generationStamp, result.pipeline, ctx)
+    output.pipeline = createPipeline(result.block, [], false)
+    setUpPipeline(state, output, result.block.generationStamp, result.pipeline, ctx)
   } else if (result.type === 'stamped') {
     if (result.added.length > 0) ctx.note('a DataNode joins a pipeline')
-    setUp(state, output, result.generationStamp, result.added, ctx)
+    setUpPipeline(state, output, result.generationStamp, result.added, ctx)
   } else if (call.type === 'updatePipeline') {
-    // Only now may data flow: whoever has the NameNode's stamp, or a later one, then has all that was acknowledged.
+    // Data may flow only now, so that any replica with the NameNode's stamp or a later one has all
+    // acknowledged data.
     const { connection, unacknowledged } = Object.assign(output.pipeline!, {
       block: call.block,
       isBegun: true,
@@ -186,10 +196,10 @@ export function takeResult(
     if (connection !== null)
       for (const sent of unacknowledged) ctx.send(connection, { type: 'packet', ...sent })
   }
-  advance(state, output, ctx)
+  advanceStream(state, output, ctx)
 }
 
-export function pipelineAck(
+export function handlePipelineAck(
   state: HdfsClient,
   { failed }: Pick<Messages['pipelineAck'], 'failed'>,
   ctx: Ctx,
@@ -203,7 +213,7 @@ export function pipelineAck(
     pipeline.isSetUp = true
     pipeline.newcomers = []
     const block = { ...pipeline.block, generationStamp: pipeline.newStamp }
-    ask(
+    callForStream(
       state,
       output,
       { type: 'updatePipeline', file: output.inode!.file, block, pipeline: pipeline.nodes },
@@ -214,35 +224,35 @@ export function pipelineAck(
     pipeline.block = withPacket(pipeline.block, packet)
     output.acknowledged += packet.records.length
     if (isLast) {
-      hangUp(state, output, ctx)
-      // Who has failed may be back by the next block.
+      closePipeline(state, output, ctx)
+      // A failed node may have recovered by the next block.
       Object.assign(output, { previous: pipeline.block, pipeline: null, excluded: [] })
     }
-    advance(state, output, ctx)
+    advanceStream(state, output, ctx)
   }
 }
 
 export function dropNode(state: HdfsClient, output: OutputStream, failed: NodeId, ctx: Ctx): void {
   ctx.note('a pipeline breaks')
-  hangUp(state, output, ctx)
+  closePipeline(state, output, ctx)
   output.pipeline!.nodes = output.pipeline!.nodes.filter((node) => node !== failed)
   output.excluded = [...output.excluded, failed]
-  advance(state, output, ctx)
+  advanceStream(state, output, ctx)
 }
 
-function hangUp({ paths }: HdfsClient, { pipeline }: OutputStream, ctx: Ctx): void {
+function closePipeline({ paths }: HdfsClient, { pipeline }: OutputStream, ctx: Ctx): void {
   if (!pipeline?.connection) return
   ctx.close(pipeline.connection)
   delete paths[pipeline.connection]
   pipeline.connection = null
 }
 
-function fail(state: HdfsClient, output: OutputStream, why: HdfsRefusal, ctx: Ctx): void {
+function failStream(state: HdfsClient, output: OutputStream, why: HdfsRefusal, ctx: Ctx): void {
   const { path, flushes, closer, inode } = output
-  hangUp(state, output, ctx)
+  closePipeline(state, output, ctx)
   delete state.outputs[path]
   for (const { caller } of flushes) ctx.replyTo(caller, refused(why))
   if (closer !== null) ctx.replyTo(closer, refused(why))
-  // Its other calls would keep the lease alive, and the file open, for ever.
+  // Otherwise the client's other calls would keep renewing the lease, and the file would stay open.
   if (why === 'pipelineFailed') callNameNode(state, { type: 'releaseLease', file: inode!.file }, null, ctx)
 }

@@ -1,21 +1,24 @@
 import type { NodeId } from '../../../node/context.ts'
-import { type Block, type BlockId, upTo, versionOf } from '../blocks.ts'
+import { type Block, type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
 import type { DataNodeCommand, Messages, ReplicaReport } from '../messages.ts'
 import type { Rules } from '../rules.ts'
 import { stopWriter } from './pipeline.ts'
 import {
-  amend,
+  createReplica,
+  createReplicaReport,
   isCurrent,
   latestStamp,
-  replicaOf,
-  reportOf,
-  store,
-  tellNameNodes,
-  verify,
+  sendToNameNodes,
+  storeReplica,
+  updateReplica,
+  verifyReplica,
 } from './replicas.ts'
 import type { Ctx, DataNode } from './state.ts'
 
-/** The primary asks all holders, itself too, to stop writing and to say what they have. */
+/**
+ * Starts block recovery on the primary DataNode: asks all replicas, including its own, to stop
+ * writing and report their state.
+ */
 export function recoverBlock(
   state: DataNode,
   { block, recoveryId, locations }: Extract<DataNodeCommand, { type: 'DNA_RECOVERBLOCK' }>,
@@ -32,20 +35,21 @@ export function initReplicaRecovery(
   ctx: Ctx,
 ): void {
   const { id } = block
-  const own = state.replicas[id]
-  // A late copy of the question must not put a recovered replica under recovery again.
-  if (own?.generationStamp === recoveryId) return
-  const takesPart = isCurrent(own, block) && latestStamp(own) <= recoveryId && verify(state, id, ctx)
-  if (takesPart) {
+  const local = state.replicas[id]
+  // A late duplicate must not put a recovered replica under recovery again.
+  if (local?.generationStamp === recoveryId) return
+  const participates =
+    isCurrent(local, block) && latestStamp(local) <= recoveryId && verifyReplica(state, id, ctx)
+  if (participates) {
     stopWriter(state, id, ctx)
-    amend(state, id, { recoveryId })
+    updateReplica(state, id, { recoveryId })
   }
   ctx.reply({
     type: 'replicaRecoveryInfo',
     id,
     recoveryId,
     isUpdated: false,
-    replica: takesPart ? reportOf(state, id) : null,
+    replica: participates ? createReplicaReport(state, id) : null,
   })
 }
 
@@ -55,14 +59,14 @@ export function updateReplicaUnderRecovery(
   ctx: Ctx,
 ): void {
   const { id, generationStamp: recoveryId, length } = block
-  const own = state.replicas[id]
-  if (own?.recoveryId === recoveryId && !own.isCorrupt)
-    store(state, id, replicaOf(block, 'FINALIZED', upTo(own.packets, length)), ctx)
-  const replica = state.replicas[id]?.generationStamp === recoveryId ? reportOf(state, id) : null
+  const local = state.replicas[id]
+  if (local?.recoveryId === recoveryId && !local.isCorrupt)
+    storeReplica(state, id, createReplica(block, 'FINALIZED', packetsUpTo(local.packets, length)), ctx)
+  const replica = state.replicas[id]?.generationStamp === recoveryId ? createReplicaReport(state, id) : null
   ctx.reply({ type: 'replicaRecoveryInfo', id, recoveryId, isUpdated: true, replica })
 }
 
-export function replicaRecoveryInfo(
+export function handleRecoveryInfo(
   state: DataNode,
   { id, recoveryId, isUpdated, replica }: Messages['replicaRecoveryInfo'],
   ctx: Ctx,
@@ -71,28 +75,31 @@ export function replicaRecoveryInfo(
   if (recovery?.recoveryId !== recoveryId || isUpdated !== (recovery.agreed !== null)) return
   recovery.awaited = recovery.awaited.filter((node) => node !== ctx.from)
   if (replica !== null) recovery.replicas[ctx.from] = replica
-  if (recovery.awaited.length === 0) proceed(state, ctx, id)
+  if (recovery.awaited.length === 0) advanceRecovery(state, ctx, id)
 }
 
-/** Goes on with those who have answered. Without any, the NameNode tries again. */
-export function proceed(state: DataNode, ctx: Ctx, id: BlockId): void {
+/**
+ * Moves to the next phase with the replicas that responded. If none did, the NameNode retries
+ * later.
+ */
+export function advanceRecovery(state: DataNode, ctx: Ctx, id: BlockId): void {
   const { recoveryId, agreed, replicas } = state.recoveries[id]!
   delete state.recoveries[id]
   ctx.cancel('recovery', id)
   if (Object.keys(replicas).length === 0) return
   if (agreed !== null) {
-    tellNameNodes(state, { type: 'commitBlockSynchronization', block: agreed }, ctx)
+    sendToNameNodes(state, { type: 'commitBlockSynchronization', block: agreed }, ctx)
     return
   }
-  const { version, participants } = synchronized(replicas, ctx.options.rules)
+  const { version, participants } = chooseRecoveredVersion(replicas, ctx.options.rules)
   const block = { ...version, generationStamp: recoveryId }
   state.recoveries[id] = { recoveryId, agreed: block, awaited: participants, replicas: {} }
   ctx.broadcast({ type: 'updateReplicaUnderRecovery', block }, participants)
   ctx.after(ctx.options.timeout, 'recovery', id)
 }
 
-/** The replicas in the best state decide on the length (Hadoop's BlockRecoveryWorker). */
-export function synchronized(
+/** The replicas in the best state determine the length (Hadoop's BlockRecoveryWorker). */
+export function chooseRecoveredVersion(
   replicas: Readonly<Record<NodeId, ReplicaReport>>,
   { recoveredLength }: Rules,
 ): { version: Block; participants: NodeId[] } {
@@ -101,10 +108,10 @@ export function synchronized(
     all.some(({ state }) => state === wanted),
   )
   const agreed = recoveredLength(all.filter(({ state }) => state === best).map(({ length }) => length))
-  const takesPart = ({ state, length }: ReplicaReport) =>
+  const participates = ({ state, length }: ReplicaReport) =>
     state === best || (best === 'FINALIZED' && state === 'RBW' && length === agreed)
   return {
-    version: versionOf(all.find(({ length }) => length === agreed)!),
-    participants: Object.keys(replicas).filter((node) => takesPart(replicas[node]!)),
+    version: toBlockVersion(all.find(({ length }) => length === agreed)!),
+    participants: Object.keys(replicas).filter((node) => participates(replicas[node]!)),
   }
 }

@@ -1,23 +1,33 @@
 import type { NodeId } from '../../../node/context.ts'
-import { type BlockId, bytesOf, endOf, lengthOf } from '../blocks.ts'
+import { type BlockId, countRecords, endOffset, totalBytes } from '../blocks.ts'
 import type { Messages } from '../messages.ts'
 import { ackTimeout } from '../options.ts'
-import { amend, isCurrent, latestStamp, replicaOf, store, verify } from './replicas.ts'
+import {
+  createReplica,
+  isCurrent,
+  latestStamp,
+  storeReplica,
+  updateReplica,
+  verifyReplica,
+} from './replicas.ts'
 import type { Ctx, DataNode } from './state.ts'
 
-/** Takes a place in a pipeline: for a new block, an append, or after a failure. */
+/** Joins a pipeline, for a new block, an append or a pipeline recovery. */
 export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx: Ctx): void {
   const { block, newStamp, downstream: behind, newcomers, copy } = message
   const { id } = block
-  const own = state.replicas[id]
+  const local = state.replicas[id]
   const isNew = newcomers.includes(ctx.self)
-  if (latestStamp(own) > newStamp || !(isNew || (isCurrent(own, block) && verify(state, id, ctx)))) {
+  if (
+    latestStamp(local) > newStamp ||
+    !(isNew || (isCurrent(local, block) && verifyReplica(state, id, ctx)))
+  ) {
     ctx.reply({ type: 'pipelineAck', failed: ctx.self })
     return
   }
   stopWriter(state, id, ctx)
-  const packets = isNew ? copy : own!.packets
-  store(state, id, replicaOf({ ...block, generationStamp: newStamp }, 'RBW', packets), ctx)
+  const packets = isNew ? copy : local!.packets
+  storeReplica(state, id, createReplica({ ...block, generationStamp: newStamp }, 'RBW', packets), ctx)
   const [next, ...rest] = behind
   const upstream = ctx.connection
   const downstream = next === undefined ? null : ctx.connect(next)
@@ -40,25 +50,31 @@ export function writeBlock(state: DataNode, message: Messages['writeBlock'], ctx
       copy: newcomers.includes(next!) ? packets : [],
     })
   }
-  if (copy.length > 0) ctx.work({ disk: bytesOf(copy) }, { type: 'packetWritten', upstream })
-  else packetWritten(state, { type: 'packetWritten', upstream }, ctx)
+  if (copy.length > 0) ctx.work({ disk: totalBytes(copy) }, { type: 'packetWritten', upstream })
+  else handlePacketWritten(state, { type: 'packetWritten', upstream }, ctx)
 }
 
-/** Passes a packet on while the disk writes it. After a recovery, it may have it already. */
+/**
+ * Forwards a packet while writing it to disk. After a recovery the replica may already contain it.
+ */
 export function packet(state: DataNode, message: Messages['packet'], ctx: Ctx): void {
   const id = state.connections[ctx.connection]
   if (id === undefined) return
   const receiver = state.receivers[id]!
   const { packets } = state.replicas[id]!
-  const end = endOf(message.packet)
-  if (end > lengthOf(packets)) amend(state, id, { packets: [...packets, message.packet] })
+  const end = endOffset(message.packet)
+  if (end > countRecords(packets)) updateReplica(state, id, { packets: [...packets, message.packet] })
   if (receiver.confirmed === receiver.unacknowledged.length) receiver.since = ctx.steadyNow
   receiver.unacknowledged.push({ end, isLast: message.isLast })
   if (receiver.downstream !== null) ctx.send(receiver.downstream, message)
   ctx.work({ disk: message.packet.bytes }, { type: 'packetWritten', upstream: receiver.upstream })
 }
 
-export function packetWritten(state: DataNode, { upstream }: Messages['packetWritten'], ctx: Ctx): void {
+export function handlePacketWritten(
+  state: DataNode,
+  { upstream }: Messages['packetWritten'],
+  ctx: Ctx,
+): void {
   const id = state.connections[upstream]
   if (id === undefined) return
   const receiver = state.receivers[id]!
@@ -67,11 +83,11 @@ export function packetWritten(state: DataNode, { upstream }: Messages['packetWri
   acknowledge(state, id, ctx)
 }
 
-export function pipelineAck(state: DataNode, { failed }: Messages['pipelineAck'], ctx: Ctx): void {
+export function handlePipelineAck(state: DataNode, { failed }: Messages['pipelineAck'], ctx: Ctx): void {
   const id = state.connections[ctx.connection]
   if (id === undefined) return
   if (failed !== null) {
-    leave(state, id, failed, ctx)
+    leavePipeline(state, id, failed, ctx)
     return
   }
   state.receivers[id]!.confirmed++
@@ -79,22 +95,25 @@ export function pipelineAck(state: DataNode, { failed }: Messages['pipelineAck']
   acknowledge(state, id, ctx)
 }
 
-/** A packet is acknowledged when it is on this disk and on all behind it. */
+/** Acknowledges a packet once it is on this disk and on all downstream disks. */
 function acknowledge(state: DataNode, id: BlockId, ctx: Ctx): void {
   const receiver = state.receivers[id]!
   if (receiver.written === 0 || receiver.confirmed === 0) return
   receiver.written--
   receiver.confirmed--
   const { end, isLast } = receiver.unacknowledged.shift()!
-  const replica = amend(state, id, { visible: end })
+  const replica = updateReplica(state, id, { visible: end })
   if (isLast) {
-    store(state, id, { ...replica, state: 'FINALIZED' }, ctx)
-    leave(state, id, null, ctx)
+    storeReplica(state, id, { ...replica, state: 'FINALIZED' }, ctx)
+    leavePipeline(state, id, null, ctx)
   } else ctx.send(receiver.upstream, { type: 'pipelineAck', failed: null })
 }
 
-/** Says its last word upstream, where the connection is then closed. */
-function leave(state: DataNode, id: BlockId, failed: NodeId | null, ctx: Ctx): void {
+/**
+ * Sends the final acknowledgement or failure upstream, and leaves. The upstream node closes the
+ * connection.
+ */
+function leavePipeline(state: DataNode, id: BlockId, failed: NodeId | null, ctx: Ctx): void {
   const { upstream, downstream } = state.receivers[id]!
   ctx.send(upstream, { type: 'pipelineAck', failed })
   delete state.receivers[id]
@@ -104,17 +123,17 @@ function leave(state: DataNode, id: BlockId, failed: NodeId | null, ctx: Ctx): v
   ctx.close(downstream)
 }
 
-/** Takes no more packets for a block. */
+/** Stops accepting packets for a block. */
 export function stopWriter(state: DataNode, id: BlockId, ctx: Ctx): void {
-  if (state.receivers[id] !== undefined) leave(state, id, ctx.self, ctx)
+  if (state.receivers[id] !== undefined) leavePipeline(state, id, ctx.self, ctx)
 }
 
-export function losePipeline(state: DataNode, ctx: Ctx): void {
+export function handlePipelineDisconnect(state: DataNode, ctx: Ctx): void {
   const id = state.connections[ctx.connection]
-  if (id !== undefined) leave(state, id, ctx.from, ctx)
+  if (id !== undefined) leavePipeline(state, id, ctx.from, ctx)
 }
 
-/** Blames the next node where it has owed an acknowledgement for too long. */
+/** Reports the next node as failed if its acknowledgement is overdue. */
 export function checkPipelines(state: DataNode, ctx: Ctx): void {
   for (const [id, { behind, confirmed, unacknowledged, since }] of Object.entries(state.receivers))
     if (
@@ -122,5 +141,5 @@ export function checkPipelines(state: DataNode, ctx: Ctx): void {
       confirmed < unacknowledged.length &&
       ctx.steadyNow - since > ackTimeout(ctx.options, behind.length)
     )
-      leave(state, id, behind[0]!, ctx)
+      leavePipeline(state, id, behind[0]!, ctx)
 }

@@ -4,58 +4,61 @@ import type { Block, BlockId, Packet } from '../blocks.ts'
 import type { HdfsMessage, ReplicaReport, ReplicaState } from '../messages.ts'
 import type { Settings } from '../options.ts'
 
-/** A block as it lies on one disk. */
+/** One DataNode's copy of a block. */
 export interface Replica {
   readonly generationStamp: number
   readonly state: ReplicaState
   readonly packets: readonly Packet[]
-  /** How many records readers are shown: those that all nodes behind it in the pipeline have too. */
+  /** Number of records visible to readers: those that all downstream nodes also have. */
   readonly visible: number
-  /** While it is under recovery (RUR), the id of that; else 0. */
+  /** Id of the recovery in progress (state RUR), or 0. */
   readonly recoveryId: number
-  /** A checksum of it has been found wrong. */
+  /** A checksum mismatch has been detected. */
   readonly isCorrupt: boolean
 }
 
-/** A DataNode's place in a pipeline. The set-up is acknowledged as if it were the first packet. */
+/** A DataNode's state in a write pipeline. The setup is acknowledged like a first packet. */
 export interface BlockReceiver {
   readonly upstream: Connection
   readonly downstream: Connection | null
-  /** The nodes after this one. */
+  /** The downstream nodes. */
   readonly behind: readonly NodeId[]
-  /** Where each packet ends that is not acknowledged yet. */
+  /** End offsets of the unacknowledged packets. */
   readonly unacknowledged: { readonly end: number; readonly isLast: boolean }[]
-  /** How many of these are on the disk, and how many the next node has acknowledged. */
+  /**
+   * How many of those packets are on disk (`written`) and acknowledged by the next node
+   * (`confirmed`).
+   */
   written: number
   confirmed: number
-  /** Since when it waits for the next node. */
+  /** When this node started waiting for the next one. */
   since: Micros
 }
 
-/** The recovery of a block, at the DataNode that leads it. */
+/** State of a block recovery on the primary DataNode. */
 export interface BlockRecovery {
   readonly recoveryId: number
-  /** What the replicas are being brought to; `null` while they are asked what they have. */
+  /** The target version; `null` while replica states are being collected. */
   readonly agreed: Block | null
   awaited: readonly NodeId[]
   readonly replicas: Record<NodeId, ReplicaReport>
 }
 
-/** A DataNode; the first two fields survive a crash. */
+/** State of a DataNode. `replicas` and `epoch` survive a crash. */
 export interface DataNode {
   replicas: Record<BlockId, Replica>
-  /** The highest epoch of an Active that it has heard: it obeys no earlier one. */
+  /** The highest Active epoch seen. Commands from lower epochs are ignored. */
   epoch: number
   readonly rack: string
   /** Its connection to each NameNode that it has registered with. */
   readonly nameNodes: Record<NodeId, Connection>
   readonly receivers: Record<BlockId, BlockReceiver>
-  /** The block that each connection of a pipeline is for. */
+  /** The block of each pipeline connection. */
   readonly connections: Record<Connection, BlockId>
-  /** The copies that are on their way to its disk (TEMPORARY), which nobody may read. */
+  /** Copies being written to disk (state TEMPORARY), which cannot be read. */
   readonly temporary: Record<BlockId, true>
   readonly recoveries: Record<BlockId, BlockRecovery>
-  /** What it has done, for properties to follow. */
+  /** Log of actions, for properties. */
   readonly audit: { readonly type: 'finalized' | 'deleted'; readonly block: Block }[]
 }
 
@@ -65,7 +68,7 @@ export interface ExistingBlock {
 }
 
 export interface DataNodeSettings extends Settings {
-  /** What is on its disk as the run begins. */
+  /** The blocks on its disk when the run starts. */
   readonly existing: readonly ExistingBlock[]
 }
 

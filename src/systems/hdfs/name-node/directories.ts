@@ -1,17 +1,20 @@
-/** The name of a file that stays when it is renamed, such as `inode_3`. */
+/** A file's id, such as `inode_3`, which is stable across renames. */
 export type FileId = string
-/** Files and directories by their names, each with its slash: so none is taken for a number or a property of objects. */
+/**
+ * Entries by name. Names keep their leading slash, so that none looks like an integer key or an
+ * `Object.prototype` property.
+ */
 export interface Directory {
   [name: string]: Directory | FileId
 }
 
 type Entry = Directory | FileId
 
-const namesOf = (path: string): string[] => path.match(/\/[^/]+/g) ?? []
+const splitPath = (path: string): string[] => path.match(/\/[^/]+/g) ?? []
 
 export function entryAt(root: Directory, path: string): Entry | undefined {
   let entry: Entry | undefined = root
-  for (const name of namesOf(path)) entry = typeof entry === 'object' ? entry[name] : undefined
+  for (const name of splitPath(path)) entry = typeof entry === 'object' ? entry[name] : undefined
   return entry
 }
 
@@ -20,16 +23,16 @@ export function fileAt(root: Directory, path: string): FileId | undefined {
   return typeof entry === 'string' ? entry : undefined
 }
 
-/** Whether nothing is there, and no file stands where a directory above it would. */
+/** Whether the path is unused and none of its ancestors is a file. */
 export function isFree(root: Directory, path: string): boolean {
   let entry: Entry | undefined = root
-  for (const name of namesOf(path)) if (typeof entry === 'object') entry = entry[name]
+  for (const name of splitPath(path)) if (typeof entry === 'object') entry = entry[name]
   return entry === undefined
 }
 
-/** Puts something at a free path, and makes the directories above it. */
+/** Adds an entry at a free path, creating missing parent directories. */
 export function link(root: Directory, path: string, entry: Entry): void {
-  const names = namesOf(path)
+  const names = splitPath(path)
   let directory = root
   for (const name of names.slice(0, -1)) {
     directory[name] ??= {}
@@ -38,7 +41,7 @@ export function link(root: Directory, path: string, entry: Entry): void {
   directory[names.at(-1)!] = entry
 }
 
-/** Takes away what is at a path. */
+/** Removes and returns the entry at a path. */
 export function unlink(root: Directory, path: string): Entry {
   const slash = path.lastIndexOf('/')
   const directory = entryAt(root, path.slice(0, slash)) as Directory
@@ -49,11 +52,11 @@ export function unlink(root: Directory, path: string): Entry {
 
 /** The files at or below a path, sorted. */
 export function filesBelow(root: Directory, path: string): [path: string, file: FileId][] {
-  const walk = (entry: Entry, at: string): [string, FileId][] =>
+  const walk = (entry: Entry, prefix: string): [string, FileId][] =>
     typeof entry === 'string'
-      ? [[at, entry]]
+      ? [[prefix, entry]]
       : Object.keys(entry)
           .sort()
-          .flatMap((name) => walk(entry[name]!, at + name))
+          .flatMap((name) => walk(entry[name]!, prefix + name))
   return walk(entryAt(root, path) ?? {}, path === '/' ? '' : path)
 }

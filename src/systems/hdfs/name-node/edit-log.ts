@@ -1,26 +1,29 @@
 import { clone } from '../../../data/clone.ts'
 import type { JournalCall, NameNodeReply } from '../messages.ts'
-import { type NamespaceChange, replay } from './namespace.ts'
+import { applyEdit, type NamespaceChange } from './namespace.ts'
 import { type Ctx, type HeldReply, type NameNode, type OpenSegment, openSegment } from './state.ts'
 
-/** A JournalNode that lags is sent all that it lacks of the segment, again and again: this bounds it. */
+/** Bounds the cost of repeatedly resending a segment to a lagging JournalNode. */
 const segmentLengthMax = 256
 
-/** Changes the namespace at once. All edits of a handler go to the journal together, by `sync`. */
-export function logEdit(state: NameNode, change: NamespaceChange, isDue = true): void {
+/**
+ * Applies a change in memory and appends it to the open segment. `syncEdits` writes a handler's
+ * edits as one batch.
+ */
+export function logEdit(state: NameNode, change: NamespaceChange, mustSync = true): void {
   const edit = { txid: state.namespace.lastTxid + 1, epoch: state.epoch, change }
-  replay(state.namespace, edit)
+  applyEdit(state.namespace, edit)
   state.segment.edits.push(edit)
-  if (isDue) state.segment.due = state.segment.edits.length
+  if (mustSync) state.segment.due = state.segment.edits.length
 }
 
 /**
- * Answers after the next round with the JournalNodes. Reads and commands wait for it too: so they tell of no edit that may
- * yet be lost, and an Active that has been replaced says nothing.
+ * Holds a reply until the next journal round completes. Reads and commands wait too, so they never
+ * reveal an edit that may be lost, and a deposed Active never replies.
  */
 export function replyWhenSynced(state: NameNode, reply: NameNodeReply, ctx: Ctx): void {
   state.held.push({ caller: ctx.caller, reply, txid: state.namespace.lastTxid })
-  sync(state, ctx)
+  syncEdits(state, ctx)
 }
 
 export function startSegment(state: NameNode, ctx: Ctx): void {
@@ -28,24 +31,27 @@ export function startSegment(state: NameNode, ctx: Ctx): void {
   logEdit(state, { type: 'startLogSegment' })
 }
 
-/** Makes the edits durable, one batch at a time; `isForced` has the JournalNodes hear of the Active even without any. */
-export function sync(state: NameNode, ctx: Ctx, isForced = false): void {
+/**
+ * Makes edits durable, one batch at a time. `isForced` contacts the JournalNodes even without
+ * edits, as a heartbeat.
+ */
+export function syncEdits(state: NameNode, ctx: Ctx, isForced = false): void {
   const { segment, held } = state
   if (ctx.options.journalNodes.length === 0) {
     for (const edit of segment.edits.splice(0, segment.due)) state.edits.push(edit)
     segment.due = 0
-    release(state, held.splice(0), ctx)
+    sendHeldReplies(state, held.splice(0), ctx)
   } else if (state.call === null && (isForced || held.length > 0 || segment.synced < segment.due))
-    callQuorum(state, nextWrite(segment, ctx), segment.first, ctx)
+    callQuorum(state, nextJournalCall(segment, ctx), segment.first, ctx)
 }
 
-function nextWrite({ synced, due, since }: OpenSegment, ctx: Ctx): JournalCall {
+function nextJournalCall({ synced, due, since }: OpenSegment, ctx: Ctx): JournalCall {
   if (synced === 0) return 'startLogSegment'
   const isOld = due > 1 && ctx.steadyNow - since >= ctx.options.rollEvery
   return isOld || synced >= segmentLengthMax ? 'finalizeLogSegment' : 'journal'
 }
 
-export function release(state: NameNode, replies: readonly HeldReply[], ctx: Ctx): void {
+export function sendHeldReplies(state: NameNode, replies: readonly HeldReply[], ctx: Ctx): void {
   for (const { caller, reply } of replies) ctx.replyTo(caller, reply)
   if (replies.length > 0)
     state.audit.push({ type: 'acknowledged', epoch: state.epoch, txid: replies.at(-1)!.txid })
@@ -66,7 +72,7 @@ export function callQuorum(state: NameNode, type: JournalCall, first: number, ct
   sendCall(state, ctx)
 }
 
-/** Asks the JournalNodes that have not answered. */
+/** Sends the current call to the JournalNodes that have not replied. */
 export function sendCall({ call, epoch, segment }: NameNode, ctx: Ctx): void {
   const { type, round, first, length, answers } = call!
   for (const node of ctx.options.journalNodes)
@@ -81,14 +87,17 @@ export function sendCall({ call, epoch, segment }: NameNode, ctx: Ctx): void {
   ctx.after(Math.ceil(ctx.options.heartbeat / 2), 'resend')
 }
 
-/** Goes on behind a finalized segment, with the edits that have come meanwhile. */
-export function roll(state: NameNode, ctx: Ctx): void {
+/** Starts the next segment after a finalized one, carrying over the unsynced edits. */
+export function rollSegment(state: NameNode, ctx: Ctx): void {
   const { first, edits, synced } = state.segment
   state.segment = openSegment(first + synced, edits.slice(synced), ctx.steadyNow)
   logEdit(state, { type: 'startLogSegment' })
 }
 
-/** Saves the namespace when that is due. Of two NameNodes the Standby does, which has only edits that can't be lost. */
+/**
+ * Saves an image when one is due. With two NameNodes the Standby does this, because it has only
+ * durable edits.
+ */
 export function checkpoint(state: NameNode, ctx: Ctx): void {
   const { checkpointEvery, checkpointEdits, journalNodes } = ctx.options
   const edits = state.namespace.lastTxid - state.image.lastTxid

@@ -1,27 +1,30 @@
 import { clone } from '../../../data/clone.ts'
 import type { JournalReply, Segment } from '../messages.ts'
-import { callQuorum, release, roll, startSegment, sync } from './edit-log.ts'
-import { replay } from './namespace.ts'
-import { takeCharge } from './safe-mode.ts'
-import { blankMemory, type Ctx, type NameNode, openSegment, type QuorumCall } from './state.ts'
+import { callQuorum, rollSegment, sendHeldReplies, startSegment, syncEdits } from './edit-log.ts'
+import { applyEdit } from './namespace.ts'
+import { startActiveServices } from './safe-mode.ts'
+import { type Ctx, initialVolatileState, type NameNode, openSegment, type QuorumCall } from './state.ts'
 
-/** The process starts: it loads the image, and reads the edits after it. */
-export function start(state: NameNode, ctx: Ctx): void {
+/** Starts the process: loads the image and replays the later edits. */
+export function startNameNode(state: NameNode, ctx: Ctx): void {
   state.starts++
   state.namespace = clone(state.image)
   state.checkpointedAt = ctx.steadyNow
   if (ctx.options.journalNodes.length > 0) {
-    tail(state, ctx)
+    tailEdits(state, ctx)
     return
   }
-  for (const edit of state.edits) replay(state.namespace, edit)
+  for (const edit of state.edits) applyEdit(state.namespace, edit)
   state.isLoaded = true
   state.epoch++
   becomeActive(state, ctx)
 }
 
-/** An Active that has lost the journal has edits in memory that may never count: it ends its process, and starts again. */
-export function abort(state: NameNode, ctx: Ctx): void {
+/**
+ * Handles the loss of the journal. An Active restarts, because its memory may hold edits that never
+ * become durable.
+ */
+export function stepDown(state: NameNode, ctx: Ctx): void {
   if (state.role !== 'active') {
     Object.assign(state, { role: 'standby', call: null, segment: openSegment(0, [], 0) })
     ctx.cancel('resend')
@@ -29,19 +32,19 @@ export function abort(state: NameNode, ctx: Ctx): void {
   }
   ctx.note('an Active loses the journal')
   for (const { connection } of Object.values(state.dataNodes)) if (connection !== null) ctx.close(connection)
-  Object.assign(state, blankMemory())
-  start(state, ctx)
+  Object.assign(state, initialVolatileState())
+  startNameNode(state, ctx)
 }
 
-export function tail(state: NameNode, ctx: Ctx): void {
+export function tailEdits(state: NameNode, ctx: Ctx): void {
   callQuorum(state, 'getJournaledEdits', state.namespace.lastTxid + 1, ctx)
 }
 
-export function journalReply(state: NameNode, reply: JournalReply, ctx: Ctx): void {
+export function handleJournalReply(state: NameNode, reply: JournalReply, ctx: Ctx): void {
   const { call, segment } = state
   if (call?.round !== reply.round) return
   if (reply.isRefused) {
-    abort(state, ctx)
+    stepDown(state, ctx)
     return
   }
   call.answers[ctx.from] = reply
@@ -51,23 +54,29 @@ export function journalReply(state: NameNode, reply: JournalReply, ctx: Ctx): vo
   state.call = null
   segment.synced = call.length
   ctx.cancel('resend')
-  if (state.role === 'standby') follow(state, answers, ctx)
-  else if (state.role === 'takingOver') recover(state, call, answers, ctx)
+  if (state.role === 'standby') followOrTakeOver(state, answers, ctx)
+  else if (state.role === 'takingOver') advanceSegmentRecovery(state, call, answers, ctx)
   else {
-    release(state, call.replies, ctx)
-    if (call.type === 'finalizeLogSegment') roll(state, ctx)
-    sync(state, ctx)
+    sendHeldReplies(state, call.replies, ctx)
+    if (call.type === 'finalizeLogSegment') rollSegment(state, ctx)
+    syncEdits(state, ctx)
   }
 }
 
-/** Any majority has, between them, every segment that a majority has finalized. */
+/**
+ * Replays the fetched segments. Any majority of replies covers every segment that a majority has
+ * finalized.
+ */
 function catchUp({ namespace }: NameNode, answers: readonly JournalReply[]): void {
   for (const { edits } of answers.flatMap(({ segments }) => segments).sort((a, b) => a.first - b.first))
-    for (const edit of edits) if (edit.txid === namespace.lastTxid + 1) replay(namespace, edit)
+    for (const edit of edits) if (edit.txid === namespace.lastTxid + 1) applyEdit(namespace, edit)
 }
 
-/** The Standby reads on, and takes over when the writer is silent, or was itself. The first NameNode has the odd epochs. */
-function follow(state: NameNode, answers: readonly JournalReply[], ctx: Ctx): void {
+/**
+ * The Standby applies new edits, and takes over if the writer is silent or was this node. The first
+ * NameNode uses the odd epochs.
+ */
+function followOrTakeOver(state: NameNode, answers: readonly JournalReply[], ctx: Ctx): void {
   catchUp(state, answers)
   state.isLoaded = true
   const isOwn = (epoch: number) => ctx.options.nameNodes[Math.max(epoch - 1, 0) % 2] === ctx.self
@@ -86,8 +95,8 @@ export function bestSegment(segments: readonly Segment[]): Segment | undefined {
   )[0]
 }
 
-/** The next step of a round of Paxos on where the last segment ends. */
-function recover(
+/** Takes the next step of the Paxos round that decides where the last segment ends. */
+function advanceSegmentRecovery(
   state: NameNode,
   { type, first, length }: QuorumCall,
   answers: readonly JournalReply[],
@@ -98,13 +107,13 @@ function recover(
   else if (type === 'prepareRecovery') {
     const best = bestSegment(answers.flatMap(({ segments }) => segments))
     state.segment = openSegment(first, [...(best?.edits ?? [])], ctx.steadyNow)
-    if (best === undefined) tail(state, ctx)
+    if (best === undefined) tailEdits(state, ctx)
     else callQuorum(state, 'acceptRecovery', first, ctx)
   } else if (type === 'acceptRecovery') callQuorum(state, 'finalizeLogSegment', first, ctx)
   else if (type === 'getJournaledEdits') {
     catchUp(state, answers)
     becomeActive(state, ctx)
-  } else if (ctx.options.rules.catchesUp()) tail(state, ctx)
+  } else if (ctx.options.rules.catchesUp()) tailEdits(state, ctx)
   else {
     state.namespace.lastTxid = first + length - 1
     becomeActive(state, ctx)
@@ -115,6 +124,6 @@ function becomeActive(state: NameNode, ctx: Ctx): void {
   if (state.epoch > 1 && ctx.peers.length > 0) ctx.note('a Standby takes over')
   state.role = 'active'
   startSegment(state, ctx)
-  takeCharge(state, ctx)
-  sync(state, ctx)
+  startActiveServices(state, ctx)
+  syncEdits(state, ctx)
 }

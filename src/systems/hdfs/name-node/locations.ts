@@ -1,26 +1,26 @@
 import type { NodeId } from '../../../node/context.ts'
-import { type Block, versionOf } from '../blocks.ts'
+import { type Block, toBlockVersion } from '../blocks.ts'
 import type { ReplicaReport } from '../messages.ts'
-import { chooseTargets, type Wanted } from '../placement.ts'
+import { chooseTargets, type PlacementRequest } from '../placement.ts'
 import type { LocatedBlock } from '../requests.ts'
-import { type BlockInfo, isSettled } from './namespace.ts'
+import { type BlockInfo, hasFinalLength } from './namespace.ts'
 import type { Ctx, NameNode } from './state.ts'
 
-/** Who has reported such a replica of a block, and has not been told to delete it. */
-export function holdersOf(
+/** DataNodes that reported a matching replica and have not been told to delete it. */
+export function findHolders(
   state: NameNode,
   id: string,
-  fits: (replica: ReplicaReport) => boolean = () => true,
+  predicate: (replica: ReplicaReport) => boolean = () => true,
 ): NodeId[] {
   const replicas = state.replicas[id] ?? {}
   return Object.keys(replicas).filter(
-    (node) => state.dataNodes[node]!.blocks[id] === 'kept' && fits(replicas[node]!),
+    (node) => state.dataNodes[node]!.blocks[id] === 'kept' && predicate(replicas[node]!),
   )
 }
 
-/** Who has reported the block whole, with its stamp and its length. */
-export const goodHolders = (state: NameNode, { id, generationStamp, length }: Block): NodeId[] =>
-  holdersOf(
+/** DataNodes that reported an intact, finalized replica with the block's stamp and length. */
+export const finalizedHolders = (state: NameNode, { id, generationStamp, length }: Block): NodeId[] =>
+  findHolders(
     state,
     id,
     (replica) =>
@@ -30,24 +30,30 @@ export const goodHolders = (state: NameNode, { id, generationStamp, length }: Bl
       !replica.isCorrupt,
   )
 
-/** Who has a replica that is not stale, though its last report may still be on the way. */
+/**
+ * DataNodes whose replica is neither stale nor corrupt, although its final report may still be in
+ * flight.
+ */
 export const currentHolders = (state: NameNode, { id, generationStamp }: Block): NodeId[] =>
-  holdersOf(state, id, (replica) => replica.generationStamp >= generationStamp && !replica.isCorrupt)
+  findHolders(state, id, (replica) => replica.generationStamp >= generationStamp && !replica.isCorrupt)
 
-export function located(state: NameNode, block: BlockInfo): LocatedBlock {
+export function locateBlock(state: NameNode, block: BlockInfo): LocatedBlock {
   const locations = new Set([...(state.pipelines[block.id] ?? []), ...currentHolders(state, block)])
-  return { ...versionOf(block), locations: [...locations], isUnderConstruction: !isSettled(block) }
+  return { ...toBlockVersion(block), locations: [...locations], isUnderConstruction: !hasFinalLength(block) }
 }
 
-/** Whether one of a DataNode's last ten heartbeats has come: long before it is dead, it is given no more work. */
-export function isHeard({ dataNodes }: NameNode, node: NodeId, ctx: Ctx): boolean {
-  const known = dataNodes[node]
-  return known !== undefined && ctx.steadyNow - known.heardAt <= 10 * ctx.options.heartbeat
+/**
+ * Whether a heartbeat arrived within the last ten intervals. A silent node gets no work long before
+ * it is declared dead.
+ */
+export function isResponsive({ dataNodes }: NameNode, node: NodeId, ctx: Ctx): boolean {
+  const descriptor = dataNodes[node]
+  return descriptor !== undefined && ctx.steadyNow - descriptor.heardAt <= 10 * ctx.options.heartbeat
 }
 
-/** Chooses among the DataNodes that are heard and in service. */
-export function targetsFor(state: NameNode, wanted: Wanted, ctx: Ctx): NodeId[] {
+/** Chooses targets among the DataNodes that are responsive and not being decommissioned. */
+export function chooseLiveTargets(state: NameNode, request: PlacementRequest, ctx: Ctx): NodeId[] {
   const isEligible = (node: NodeId) =>
-    isHeard(state, node, ctx) && !state.namespace.excluded[node] && wanted.isEligible(node)
-  return chooseTargets({ ...wanted, isEligible }, ctx.options, ctx.random)
+    isResponsive(state, node, ctx) && !state.namespace.excluded[node] && request.isEligible(node)
+  return chooseTargets({ ...request, isEligible }, ctx.options, ctx.random)
 }

@@ -12,18 +12,18 @@ export interface Inode {
 }
 
 /**
- * How far a block is: `allocated`, without any data, until its first pipeline stands; `committed` once its length is
- * known; `complete` once a DataNode has reported that length, and the file is closed.
+ * A block is `allocated` (empty) until its first pipeline is established, `committed` once its
+ * length is known, and `complete` once a DataNode has reported that length and the file is closed.
  */
 export type BlockState = 'allocated' | 'underConstruction' | 'committed' | 'complete'
 
-/** A block in the namespace, which does not say where it is. */
+/** A block's metadata in the namespace. Locations are not part of it. */
 export interface BlockInfo extends Block {
   readonly file: FileId
   readonly state: BlockState
 }
 
-/** What the NameNode answers; after `notYet` the client asks again. */
+/** The NameNode's result. After `notYet` the client retries. */
 export type CallResult =
   | HdfsAnswer
   | { readonly type: 'notYet' }
@@ -37,10 +37,10 @@ export type CallResult =
   | { readonly type: 'allocated'; readonly block: Block; readonly pipeline: readonly NodeId[] }
   | { readonly type: 'stamped'; readonly generationStamp: number; readonly added: readonly NodeId[] }
 
-/** What an image and the edits after it say. */
+/** The file system metadata: an image with the later edits applied. */
 export interface Namespace {
   lastTxid: number
-  /** The last edit that it has of each epoch. */
+  /** The last applied transaction id of each epoch. */
   readonly lastOfEpoch: Record<number, number>
   lastFile: number
   lastBlock: number
@@ -48,11 +48,14 @@ export interface Namespace {
   readonly root: Directory
   readonly files: Record<FileId, Inode>
   readonly blocks: Record<BlockId, BlockInfo>
-  /** Who holds the lease of each open file. */
+  /** The lease holder of each open file. */
   readonly holders: Record<FileId, string>
   /** The DataNodes that are to be decommissioned. */
   readonly excluded: Record<NodeId, true>
-  /** Each client's last call that could change something: asked again, also after a failover, it is answered the same. */
+  /**
+   * The result of each client's last mutating call, so that a retry gets the same result, even
+   * after a failover.
+   */
   readonly retryCache: Record<string, { readonly id: number; readonly result: CallResult }>
 }
 
@@ -105,25 +108,24 @@ export const nextBlock = ({ lastBlock, generationStamp }: Namespace): Block => (
   bytes: 0,
 })
 
-export const blocksOf = ({ files, blocks }: Namespace, file: FileId): BlockInfo[] =>
+export const getBlocks = ({ files, blocks }: Namespace, file: FileId): BlockInfo[] =>
   files[file]!.blocks.map((id) => blocks[id]!)
 
-export const lastBlockOf = ({ files, blocks }: Namespace, file: FileId): BlockInfo | undefined =>
+export const getLastBlock = ({ files, blocks }: Namespace, file: FileId): BlockInfo | undefined =>
   blocks[files[file]!.blocks.at(-1) ?? '']
 
-/** Whether its length is known. */
-export const isSettled = ({ state }: BlockInfo): boolean => state === 'committed' || state === 'complete'
+export const hasFinalLength = ({ state }: BlockInfo): boolean => state === 'committed' || state === 'complete'
 
-export function replay(namespace: Namespace, edit: Edit): void {
+export function applyEdit(namespace: Namespace, edit: Edit): void {
   namespace.lastTxid = edit.txid
   namespace.lastOfEpoch[edit.epoch] = edit.txid
-  change(namespace, edit.change)
+  applyChange(namespace, edit.change)
 }
 
-/** Makes a change that the Active has found to be allowed. */
-export function change(namespace: Namespace, what: NamespaceChange): void {
+/** Applies a change that the Active has already validated. */
+export function applyChange(namespace: Namespace, op: NamespaceChange): void {
   const { root, files, blocks, holders } = namespace
-  switch (what.type) {
+  switch (op.type) {
     case 'startLogSegment':
       return
     case 'nextGenerationStamp':
@@ -132,60 +134,60 @@ export function change(namespace: Namespace, what: NamespaceChange): void {
     case 'create': {
       const file = nextFile(namespace)
       namespace.lastFile++
-      files[file] = { replication: what.replication, blockSize: what.blockSize, blocks: [] }
-      holders[file] = what.holder
-      link(root, what.path, file)
+      files[file] = { replication: op.replication, blockSize: op.blockSize, blocks: [] }
+      holders[file] = op.holder
+      link(root, op.path, file)
       return
     }
     case 'assignLease':
-      holders[what.file] = what.holder
+      holders[op.file] = op.holder
       return
     case 'addBlock': {
       const block = nextBlock(namespace)
       namespace.lastBlock++
       namespace.generationStamp++
-      blocks[block.id] = { ...block, file: what.file, state: 'allocated' }
-      files[what.file]!.blocks.push(block.id)
+      blocks[block.id] = { ...block, file: op.file, state: 'allocated' }
+      files[op.file]!.blocks.push(block.id)
       return
     }
     case 'abandonBlock':
-      delete blocks[files[what.file]!.blocks.pop()!]
+      delete blocks[files[op.file]!.blocks.pop()!]
       return
     case 'updateBlock':
-      blocks[what.block.id] = { ...blocks[what.block.id]!, ...what.block, state: what.state }
+      blocks[op.block.id] = { ...blocks[op.block.id]!, ...op.block, state: op.state }
       return
     case 'close':
-      for (const block of incompleteBlocksOf(namespace, what.file))
+      for (const block of getIncompleteBlocks(namespace, op.file))
         blocks[block.id] = { ...block, state: 'complete' }
-      delete holders[what.file]
+      delete holders[op.file]
       return
     case 'setReplication':
-      files[what.file]!.replication = what.replication
+      files[op.file]!.replication = op.replication
       return
     case 'rename':
-      link(root, what.to, unlink(root, what.path))
+      link(root, op.to, unlink(root, op.path))
       return
     case 'delete':
-      for (const [, file] of filesBelow(root, what.path)) {
+      for (const [, file] of filesBelow(root, op.path)) {
         for (const id of files[file]!.blocks) delete blocks[id]
         delete files[file]
         delete holders[file]
       }
-      unlink(root, what.path)
+      unlink(root, op.path)
       return
     case 'exclude':
-      namespace.excluded[what.node] = true
+      namespace.excluded[op.node] = true
       return
     case 'answer':
-      namespace.retryCache[what.client] = { id: what.id, result: what.result }
+      namespace.retryCache[op.client] = { id: op.id, result: op.result }
       return
     default:
-      what satisfies never
+      op satisfies never
   }
 }
 
-/** Those that were written since the file was opened. */
-export function incompleteBlocksOf({ files, blocks }: Namespace, file: FileId): BlockInfo[] {
+/** The blocks written since the file was opened. */
+export function getIncompleteBlocks({ files, blocks }: Namespace, file: FileId): BlockInfo[] {
   const ids = files[file]!.blocks
   return ids.slice(ids.findLastIndex((id) => blocks[id]!.state === 'complete') + 1).map((id) => blocks[id]!)
 }

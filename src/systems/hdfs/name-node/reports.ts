@@ -1,14 +1,17 @@
 import type { Connection, NodeId } from '../../../node/context.ts'
 import type { BlockId } from '../blocks.ts'
 import type { Messages, ReplicaReport } from '../messages.ts'
-import { deadAfter } from '../options.ts'
+import { deadNodeTimeout } from '../options.ts'
 import { replyWhenSynced } from './edit-log.ts'
-import { examine, isRedundant } from './redundancy.ts'
-import { type Ctx, type DataNodeDescriptor, isInCharge, type NameNode } from './state.ts'
+import { checkRedundancy, isRedundant } from './redundancy.ts'
+import { type Ctx, type DataNodeDescriptor, isServingWrites, type NameNode } from './state.ts'
 
 type FullReport = Pick<Messages['blockReport'], 'epoch' | 'replicas'>
 
-/** What was ordered over an earlier connection is done by now, and shows in the report, or never will be. */
+/**
+ * Registers a DataNode. Commands sent over an earlier connection are either reflected in the report
+ * or lost, so pending deletions are reset.
+ */
 export function register(
   state: NameNode,
   node: NodeId,
@@ -27,50 +30,60 @@ export function register(
     isDecommissioned: false,
   }
   state.local[ctx.locate(node).machine] = node
-  takeReport(state, node, report, ctx)
+  applyFullReport(state, node, report, ctx)
 }
 
-/** The DataNode that is speaking, if it has registered over this connection. */
-function speaker({ dataNodes }: NameNode, ctx: Ctx): DataNodeDescriptor | undefined {
+/** The sending DataNode, if it registered over this connection. */
+function registeredSender({ dataNodes }: NameNode, ctx: Ctx): DataNodeDescriptor | undefined {
   return dataNodes[ctx.from]?.connection === ctx.connection ? dataNodes[ctx.from] : undefined
 }
 
-export function heartbeat(state: NameNode, _message: unknown, ctx: Ctx): void {
-  const known = speaker(state, ctx)
+export function handleHeartbeat(state: NameNode, _message: unknown, ctx: Ctx): void {
+  const descriptor = registeredSender(state, ctx)
   const epoch = state.role === 'active' ? state.epoch : 0
-  if (known === undefined) {
+  if (descriptor === undefined) {
     ctx.reply({ type: 'heartbeatReply', epoch, commands: [{ type: 'DNA_REGISTER' }] })
     return
   }
-  known.heardAt = ctx.steadyNow
-  const reply = { type: 'heartbeatReply', epoch, commands: known.commands.splice(0) } as const
+  descriptor.heardAt = ctx.steadyNow
+  const reply = { type: 'heartbeatReply', epoch, commands: descriptor.commands.splice(0) } as const
   if (reply.commands.length > 0) replyWhenSynced(state, reply, ctx)
-  // An answer without any news is left out, which spares a quiet cluster many events.
-  else if (known.reportedIn < epoch) ctx.reply(reply)
+  // Skip replies that carry nothing new, which saves an idle cluster many events.
+  else if (descriptor.reportedIn < epoch) ctx.reply(reply)
 }
 
-export function blockReport(state: NameNode, report: FullReport, ctx: Ctx): void {
-  if (speaker(state, ctx) !== undefined) takeReport(state, ctx.from, report, ctx)
+export function handleBlockReport(state: NameNode, report: FullReport, ctx: Ctx): void {
+  if (registeredSender(state, ctx) !== undefined) applyFullReport(state, ctx.from, report, ctx)
 }
 
-export function incrementalReport(
+export function handleIncrementalReport(
   state: NameNode,
   { id, replica }: Messages['blockReceivedAndDeleted' | 'reportBadBlocks'],
   ctx: Ctx,
 ): void {
-  if (speaker(state, ctx) !== undefined) record(state, ctx.from, id, replica, ctx)
+  if (registeredSender(state, ctx) !== undefined) recordReplica(state, ctx.from, id, replica, ctx)
 }
 
-function takeReport(state: NameNode, node: NodeId, { epoch, replicas }: FullReport, ctx: Ctx): void {
-  const known = state.dataNodes[node]!
-  known.reportedIn = epoch
+function applyFullReport(state: NameNode, node: NodeId, { epoch, replicas }: FullReport, ctx: Ctx): void {
+  const descriptor = state.dataNodes[node]!
+  descriptor.reportedIn = epoch
   const reported = new Set(replicas.map(({ id }) => id))
-  for (const id of Object.keys(known.blocks)) if (!reported.has(id)) record(state, node, id, null, ctx)
-  for (const replica of replicas) record(state, node, replica.id, replica, ctx)
+  for (const id of Object.keys(descriptor.blocks))
+    if (!reported.has(id)) recordReplica(state, node, id, null, ctx)
+  for (const replica of replicas) recordReplica(state, node, replica.id, replica, ctx)
 }
 
-/** Reports are kept as they come, and judged when they are needed: a Standby hears of blocks before it reads of them. */
-function record(state: NameNode, node: NodeId, id: BlockId, replica: ReplicaReport | null, ctx: Ctx): void {
+/**
+ * Stores a report without validating it, because a Standby can receive reports of blocks before it
+ * reads their edits.
+ */
+function recordReplica(
+  state: NameNode,
+  node: NodeId,
+  id: BlockId,
+  replica: ReplicaReport | null,
+  ctx: Ctx,
+): void {
   const { blocks } = state.dataNodes[node]!
   state.replicas[id] ??= {}
   const replicas = state.replicas[id]
@@ -79,26 +92,29 @@ function record(state: NameNode, node: NodeId, id: BlockId, replica: ReplicaRepo
     delete replicas[node]
     if (Object.keys(replicas).length === 0) delete state.replicas[id]
   } else {
-    // An order to delete is for one stamp only.
+    // A deletion command applies to one generation stamp only.
     if (replicas[node]?.generationStamp !== replica.generationStamp) blocks[id] = 'kept'
     replicas[node] = replica
     if (state.pending[id]) state.pending[id] = state.pending[id].filter(({ target }) => target !== node)
   }
-  examine(state, id, ctx)
+  checkRedundancy(state, id, ctx)
 }
 
-/** Forgets the DataNodes that have been silent for too long, and lets those go whose blocks are safe elsewhere. */
+/**
+ * Removes dead DataNodes, and completes the decommissioning of those whose blocks are replicated
+ * elsewhere.
+ */
 export function checkDataNodes(state: NameNode, ctx: Ctx): void {
   const { excluded, blocks } = state.namespace
-  for (const [node, known] of Object.entries(state.dataNodes))
-    if (ctx.steadyNow - known.heardAt > deadAfter(ctx.options)) {
+  for (const [node, descriptor] of Object.entries(state.dataNodes))
+    if (ctx.steadyNow - descriptor.heardAt > deadNodeTimeout(ctx.options)) {
       ctx.note('a DataNode is declared dead')
-      takeReport(state, node, { epoch: 0, replicas: [] }, ctx)
+      applyFullReport(state, node, { epoch: 0, replicas: [] }, ctx)
       delete state.dataNodes[node]
-    } else if (excluded[node] && !known.isDecommissioned && isInCharge(state)) {
-      known.isDecommissioned = Object.keys(known.blocks).every(
+    } else if (excluded[node] && !descriptor.isDecommissioned && isServingWrites(state)) {
+      descriptor.isDecommissioned = Object.keys(descriptor.blocks).every(
         (id) => !blocks[id] || isRedundant(state, blocks[id], ctx),
       )
-      if (known.isDecommissioned) ctx.note('a DataNode is decommissioned')
+      if (descriptor.isDecommissioned) ctx.note('a DataNode is decommissioned')
     }
 }

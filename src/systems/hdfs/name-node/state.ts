@@ -14,19 +14,19 @@ import type { LocatedBlock } from '../requests.ts'
 import type { FileId } from './directories.ts'
 import { type Edit, emptyNamespace, type Namespace } from './namespace.ts'
 
-/** A DataNode that a NameNode takes for alive. */
+/** The NameNode's record of a live DataNode. */
 export interface DataNodeDescriptor {
   connection: Connection | null
   heardAt: Micros
-  /** The epoch of the Active that it obeyed as it sent its last full report. */
+  /** The Active epoch that the DataNode followed when it sent its last full report. */
   reportedIn: number
-  /** What it has reported; `doomed` is what it has been told to delete. */
+  /** The reported blocks. `doomed` means that a deletion has been ordered. */
   readonly blocks: Record<BlockId, 'kept' | 'doomed'>
   commands: DataNodeCommand[]
   isDecommissioned: boolean
 }
 
-/** A reply that waits for the journal, and the last edit that it may tell of. */
+/** A reply waiting for the journal. `txid` is the last edit that it may reveal. */
 export interface HeldReply {
   readonly caller: Caller
   readonly reply: NameNodeReply
@@ -38,7 +38,7 @@ export interface QuorumCall {
   readonly type: JournalCall
   readonly round: string
   readonly first: number
-  /** How many edits of the segment it brings them to. */
+  /** The segment length that the call brings the JournalNodes up to. */
   readonly length: number
   readonly since: Micros
   readonly answers: Record<NodeId, JournalReply>
@@ -50,13 +50,15 @@ export interface OpenSegment {
   readonly first: number
   readonly edits: Edit[]
   readonly since: Micros
-  /** How many of the edits are to be synced, are synced, and are at each JournalNode. */
+  /**
+   * Counts of edits that must be synced (`due`), are synced, and are written at each JournalNode.
+   */
   due: number
   synced: number
   readonly written: Record<NodeId, number>
 }
 
-/** What a NameNode has done, for properties to follow. */
+/** An entry in a NameNode's log of actions, for properties. */
 export type AuditEntry =
   | { readonly type: 'completed'; readonly block: LocatedBlock }
   | { readonly type: 'removed'; readonly id: BlockId }
@@ -69,9 +71,12 @@ export type AuditEntry =
     }
   | { readonly type: 'copied'; readonly id: BlockId }
 
-/** A NameNode. Only the first four fields survive a crash; times are of its steady clock. */
+/**
+ * State of a NameNode. Only the first four fields survive a crash. Times are on its monotonic
+ * clock.
+ */
 export interface NameNode {
-  /** How often it has started. */
+  /** Number of times it has started. */
   starts: number
   /** The last epoch in which it was, or tried to be, the Active. */
   epoch: number
@@ -87,28 +92,31 @@ export interface NameNode {
   rounds: number
   call: QuorumCall | null
   held: HeldReply[]
-  /** `null` once it is over; it has an end once enough blocks are reported. */
+  /** `null` outside safe mode. `endsAt` is set once enough blocks are reported. */
   safeMode: { endsAt: Micros | null } | null
   dataNodes: Record<NodeId, DataNodeDescriptor>
   /** The DataNode of each machine. */
   local: Record<string, NodeId>
-  /** Where the blocks are: what DataNodes have reported, and nothing else. */
+  /** Block locations, built solely from DataNode reports. */
   replicas: Record<BlockId, Record<NodeId, ReplicaReport>>
-  /** Where those that are being written are expected to be. */
+  /** Expected locations of the blocks being written. */
   pipelines: Record<BlockId, readonly NodeId[]>
   /** When each client last renewed its leases. */
   leases: Record<string, Micros>
   recoveries: Record<FileId, { readonly recoveryId: number; readonly until: Micros }>
-  /** The queues of blocks that need a copy, the most urgent first, and in which of them each block counts. */
+  /**
+   * Queues of blocks that need a copy, most urgent first. A queue entry is valid only if it matches
+   * `priorities`.
+   */
   lowRedundancy: BlockId[][]
   priorities: Record<BlockId, number>
-  /** The copies that were ordered, and are not reported yet. */
+  /** Scheduled copies that have not been reported yet. */
   pending: Record<BlockId, { readonly source: NodeId; readonly target: NodeId; readonly until: Micros }[]>
   audit: AuditEntry[]
 }
 
 export interface NameNodeSettings extends Settings {
-  /** The namespace, and the blocks of each DataNode, as the run begins. */
+  /** The namespace and each DataNode's blocks when the run starts. */
   readonly image: Namespace
   readonly layout: Readonly<Record<NodeId, readonly Block[]>>
 }
@@ -125,8 +133,8 @@ export const openSegment = (first: number, edits: Edit[], since: Micros): OpenSe
   written: {},
 })
 
-/** What a NameNode has in memory as its process starts. */
-export const blankMemory = (): Omit<NameNode, 'starts' | 'epoch' | 'image' | 'edits' | 'audit'> => ({
+/** The in-memory state of a freshly started NameNode. */
+export const initialVolatileState = (): Omit<NameNode, 'starts' | 'epoch' | 'image' | 'edits' | 'audit'> => ({
   role: 'standby',
   namespace: emptyNamespace(),
   isLoaded: false,
@@ -147,5 +155,6 @@ export const blankMemory = (): Omit<NameNode, 'starts' | 'epoch' | 'image' | 'ed
   pending: {},
 })
 
-/** Whether it may change the namespace, and give orders. */
-export const isInCharge = ({ role, safeMode }: NameNode): boolean => role === 'active' && safeMode === null
+/** Whether the NameNode may change the namespace and command DataNodes. */
+export const isServingWrites = ({ role, safeMode }: NameNode): boolean =>
+  role === 'active' && safeMode === null

@@ -1,6 +1,12 @@
 import { alwaysStep } from '../../../checkers/always-step.ts'
-import { type Answer, type NodeView, ofKind, type Property, remembering } from '../../../checkers/property.ts'
-import { areIntact, type Block, type BlockId, lengthOf } from '../blocks.ts'
+import {
+  type Answer,
+  createMemoryProperty,
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../../checkers/property.ts'
+import { areIntact, type Block, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'
 import { journalNode } from '../journal-node.ts'
@@ -8,41 +14,44 @@ import { nameNode } from '../name-node/name-node.ts'
 import { reachesThreshold } from '../name-node/safe-mode.ts'
 import type { NameNode } from '../name-node/state.ts'
 
-type Audited = NameNode | DataNode
+type AuditedNode = NameNode | DataNode
 
-/** A property that looks once at each entry of the nodes' audit logs, and so never at all blocks. */
-function auditing<Memory>(
+/** Builds a property that checks each audit log entry once, instead of scanning all blocks. */
+function auditLogProperty<Memory>(
   name: string,
   kinds: readonly { readonly kind: string }[],
   memory: () => Memory,
-  judge: (
+  check: (
     memory: Memory,
-    entry: Audited['audit'][number],
+    entry: AuditedNode['audit'][number],
     node: NodeView,
     dataNodes: readonly NodeView<DataNode>[],
   ) => Answer | null,
 ): Property {
-  return remembering(
+  return createMemoryProperty(
     name,
     kinds.map(({ kind }) => kind),
     {
       memory: () => ({ seen: {} as Record<string, number>, own: memory() }),
       observer(nodes) {
-        const dataNodes = ofKind(nodes, dataNode)
+        const dataNodes = filterByKind(nodes, dataNode)
         return ({ seen, own }, state, node) => {
-          const { audit } = state as Audited
-          let answer: Answer | null = null
-          for (let index = seen[node.id] ?? 0; index < audit.length && typeof answer !== 'string'; index++)
-            answer = judge(own, audit[index]!, node, dataNodes) ?? answer
+          const { audit } = state as AuditedNode
+          let result: Answer | null = null
+          for (let index = seen[node.id] ?? 0; index < audit.length && typeof result !== 'string'; index++)
+            result = check(own, audit[index]!, node, dataNodes) ?? result
           seen[node.id] = audit.length
-          return answer
+          return result
         }
       },
     },
   )
 }
 
-/** Once a NameNode has written to a JournalNode, that takes no edit of an earlier epoch. For clusters with a Standby. */
+/**
+ * After a NameNode has written to a JournalNode, that node accepts no edits from an earlier epoch.
+ * For clusters with a Standby.
+ */
 export const singleWriter: Property = alwaysStep(
   'single writer',
   journalNode,
@@ -50,8 +59,8 @@ export const singleWriter: Property = alwaysStep(
   (before, after) => after >= before || `the writer of epoch ${after} writes after that of epoch ${before}`,
 )
 
-/** An Active that answers has every edit that an earlier one has let anybody see. */
-export const noNamespaceChangeLost: Property = auditing(
+/** An Active that replies has every edit that an earlier Active revealed to a client. */
+export const noNamespaceChangeLost: Property = auditLogProperty(
   'no acknowledged namespace change lost',
   [nameNode],
   (): Record<number, number> => ({}),
@@ -69,39 +78,42 @@ export const noNamespaceChangeLost: Property = auditing(
   },
 )
 
-const checksumsOf = ({ packets }: Replica): string => packets.map(({ checksum }) => checksum).join()
+const joinChecksums = ({ packets }: Replica): string => packets.map(({ checksum }) => checksum).join()
 
 /** When a replica is finalized, all others with its generation stamp have the same records. */
-export const replicasAgree: Property = auditing(
+export const replicasAgree: Property = auditLogProperty(
   'replicas of a complete block agree',
   [dataNode],
   () => null,
   (_memory, entry, node, dataNodes) => {
     if (entry.type !== 'finalized') return null
     const { id, generationStamp, length } = entry.block
-    const own = checksumsOf((node.state as DataNode).replicas[id]!)
+    const own = joinChecksums((node.state as DataNode).replicas[id]!)
     for (const other of dataNodes) {
       const replica = other.state.replicas[id]
-      if (replica?.generationStamp === generationStamp && checksumsOf(replica) !== own)
-        return `${id} with stamp ${generationStamp} has ${length} records at ${node.id}, and differs at ${other.id}, which has ${lengthOf(replica.packets)}`
+      if (replica?.generationStamp === generationStamp && joinChecksums(replica) !== own)
+        return `${id} with stamp ${generationStamp} has ${length} records at ${node.id}, and differs at ${other.id}, which has ${countRecords(replica.packets)}`
     }
     return true
   },
 )
 
-const versionAt = (node: string, { id, generationStamp, length }: Block): string =>
+const replicaKey = (node: string, { id, generationStamp, length }: Block): string =>
   `${node} ${id} ${generationStamp} ${length}`
 
-/** Every DataNode that the NameNode sends the readers of a file to, as it closes it, has finalized its block as it is. */
-export const closedFileReadsBack: Property = auditing(
+/**
+ * When a file is closed, every DataNode that the NameNode lists for a block has finalized that
+ * version of it.
+ */
+export const closedFileReadsBack: Property = auditLogProperty(
   'a closed file reads back',
   [nameNode, dataNode],
   (): Record<string, true> => ({}),
   (finalized, entry, node) => {
-    if (entry.type === 'finalized') finalized[versionAt(node.id, entry.block)] = true
+    if (entry.type === 'finalized') finalized[replicaKey(node.id, entry.block)] = true
     if (entry.type !== 'completed') return null
     const { block } = entry
-    const lacking = block.locations.find((location) => !finalized[versionAt(location, block)])
+    const lacking = block.locations.find((location) => !finalized[replicaKey(location, block)])
     return (
       lacking === undefined ||
       `${node.id} sends readers of ${block.id} to ${lacking}, which never had its ${block.length} records with stamp ${block.generationStamp}`
@@ -109,8 +121,8 @@ export const closedFileReadsBack: Property = auditing(
   },
 )
 
-/** A replica of a block that is still wanted is deleted only while another disk has a good one. */
-export const noBlockLosesItsLastReplica: Property = auditing(
+/** A replica of a live block is deleted only while another disk has a good one. */
+export const noBlockLosesItsLastReplica: Property = auditLogProperty(
   'no block loses its last replica',
   [nameNode, dataNode],
   (): Record<BlockId, true> => ({}),
@@ -127,23 +139,27 @@ export const noBlockLosesItsLastReplica: Property = auditing(
   },
 )
 
-/** A NameNode that has restarted has nothing copied until 99.9 % of the blocks are reported, or it is told to go on. */
-export const noReplicationBeforeTheThreshold: Property = auditing(
+/**
+ * After a restart, a NameNode schedules no copies until 99.9 % of the blocks are reported or safe
+ * mode is left by command.
+ */
+export const noReplicationBeforeTheThreshold: Property = auditLogProperty(
   'no replication before the threshold',
   [nameNode],
   (): Record<string, string | null> => ({}),
-  (early, entry, { id }) => {
+  (earlyExits, entry, { id }) => {
     if (entry.type === 'copied')
       return (
-        !early[id] || `${id} has ${entry.id} copied, having left safe mode with ${early[id]} blocks reported`
+        !earlyExits[id] ||
+        `${id} has ${entry.id} copied, having left safe mode with ${earlyExits[id]} blocks reported`
       )
     if (entry.type !== 'leftSafeMode') return null
-    early[id] = entry.isForced || reachesThreshold(entry) ? null : `${entry.reported} of ${entry.total}`
+    earlyExits[id] = entry.isForced || reachesThreshold(entry) ? null : `${entry.reported} of ${entry.total}`
     return true
   },
 )
 
-/** What NameNodes and DataNodes uphold in any cluster. */
+/** The safety properties that hold in any HDFS cluster. */
 export const hdfsSafety: readonly Property[] = [
   noNamespaceChangeLost,
   replicasAgree,

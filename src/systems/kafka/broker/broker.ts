@@ -6,8 +6,8 @@ import { commitOffsets, expireMember, fetchOffsets, leaveGroup } from '../coordi
 import {
   addPartitionsToTxn,
   endTxn,
+  handleTransactionTimeout,
   initTransactions,
-  pressTransaction,
   txnMarkerWritten,
   writeTxnMarker,
 } from '../coordinators/transactions.ts'
@@ -15,46 +15,63 @@ import { compact, deleteBefore } from '../log/cleaner.ts'
 import { flush, recover } from '../log/partition-log.ts'
 import type { Message, Messages } from '../messages.ts'
 import { emptyImage } from '../metadata.ts'
-import { type Settings, topicWith } from '../options.ts'
+import { getTopicSettings, type Settings } from '../options.ts'
 import { isInternal } from '../partitions.ts'
 import type { Header } from '../requests.ts'
-import { answersOfLeaders, askLeader } from './following.ts'
-import { adopt, sendProposal, shrinkIsr } from './isr.ts'
-import { answerFollower, offsetForLeaderEpoch, produce, replicaFetch } from './leading.ts'
-import { fetchMetadata, heartbeat, metadataFetched, notController, tryNextController } from './lifecycle.ts'
-import { answerReader, fetch, listOffsets } from './reading.ts'
+import { leaderResponseHandlers, sendToLeader } from './following.ts'
+import { adoptPartitionState, sendAlterPartition, shrinkIsr } from './isr.ts'
+import {
+  completeFollowerFetch,
+  handleOffsetForLeaderEpoch,
+  handleProduce,
+  handleReplicaFetch,
+} from './leading.ts'
+import {
+  fetchMetadata,
+  handleMetadataFetched,
+  handleNotController,
+  sendHeartbeat,
+  tryNextController,
+} from './lifecycle.ts'
+import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './reading.ts'
 import {
   type Ctx,
-  hosted,
-  isFollowed,
-  isLed,
+  getLocalPartition,
+  isFollower,
+  isLeader,
   isUnderMinIsr,
   type KafkaBroker,
-  type Led,
+  type LeaderPartition,
   timers,
 } from './state.ts'
 
-/** A handler of what clients ask of a partition's leader, which for an internal topic is a coordinator. */
-function asLeader<Asked extends { readonly header: Header }>(
-  handle: (at: Led, request: Asked, ctx: Ctx) => void,
+/**
+ * Wraps a handler of client requests that only the partition's leader may serve. The leader of an
+ * internal partition is a coordinator.
+ */
+function asLeader<R extends { readonly header: Header }>(
+  handle: (local: LeaderPartition, request: R, ctx: Ctx) => void,
 ) {
-  return (state: KafkaBroker, request: Asked, ctx: Ctx): void => {
+  return (state: KafkaBroker, request: R, ctx: Ctx): void => {
     const { header } = request
-    const at = hosted(state, header.partition)
-    if (!isLed(at) || at.replica.metadata.leaderEpoch !== header.leaderEpoch)
+    const local = getLocalPartition(state, header.partition)
+    if (!isLeader(local) || local.replica.metadata.leaderEpoch !== header.leaderEpoch)
       ctx.reply({ type: 'refused', error: 'notLeader', header })
-    else if (at.role.coordinator !== null && isUnderMinIsr(at))
+    else if (local.role.coordinator !== null && isUnderMinIsr(local))
       ctx.reply({ type: 'refused', error: 'notEnoughReplicas', header })
-    else handle(at, request, ctx)
+    else handle(local, request, ctx)
   }
 }
 
-/** A handler of a leader's timer, whose key is the partition and further names. */
-function whileLeader(handle: (at: Led, ctx: Ctx, ...names: string[]) => void) {
+/**
+ * Wraps a leader-only timer handler. The timer key is the partition followed by space-separated
+ * arguments.
+ */
+function whileLeader(handle: (local: LeaderPartition, ctx: Ctx, ...names: string[]) => void) {
   return (state: KafkaBroker, ctx: Ctx, key: string): void => {
     const [partition, ...names] = key.split(' ')
-    const at = hosted(state, partition!)
-    if (isLed(at)) handle(at, ctx, ...names)
+    const local = getLocalPartition(state, partition!)
+    if (isLeader(local)) handle(local, ctx, ...names)
   }
 }
 
@@ -79,22 +96,22 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
       recover(log)
     }
     state.incarnation = ctx.random.int(1, 1_000_000_000)
-    heartbeat(state, ctx)
+    sendHeartbeat(state, ctx)
     fetchMetadata(state, ctx)
     checkLag(state, ctx)
     if (ctx.options.flushInterval > 0) ctx.after(ctx.options.flushInterval, 'flush')
     ctx.after(ctx.options.cleanerInterval, 'clean')
   },
   on: {
-    metadataFetched,
-    notController,
+    metadataFetched: handleMetadataFetched,
+    notController: handleNotController,
     partitionAltered(state, message, ctx) {
-      const at = hosted(state, message.partition)
-      if (isLed(at)) adopt(at, message.state, ctx)
+      const local = getLocalPartition(state, message.partition)
+      if (isLeader(local)) adoptPartitionState(local, message.state, ctx)
     },
-    replicaFetch,
-    offsetForLeaderEpoch,
-    ...answersOfLeaders,
+    replicaFetch: handleReplicaFetch,
+    offsetForLeaderEpoch: handleOffsetForLeaderEpoch,
+    ...leaderResponseHandlers,
     describeTopics(_state, { header }, ctx) {
       const { partitionCounts, fetchWait, groupHeartbeatInterval } = ctx.options
       ctx.reply({
@@ -115,8 +132,8 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
           header,
         })
     },
-    produce: asLeader(produce),
-    fetch,
+    produce: asLeader(handleProduce),
+    fetch: handleConsumerFetch,
     listOffsets: asLeader(listOffsets),
     initTransactions: asLeader(initTransactions),
     addPartitionsToTxn: asLeader(addPartitionsToTxn),
@@ -134,34 +151,34 @@ export const broker = defineNode<KafkaBroker, Message, Settings, (typeof timers)
     disconnected: ignore,
   },
   timeout: {
-    heartbeat,
+    heartbeat: sendHeartbeat,
     metadata: tryNextController,
     fetch(state, ctx, partition) {
-      const at = hosted(state, partition)
-      if (isFollowed(at)) askLeader(at, ctx)
+      const local = getLocalPartition(state, partition)
+      if (isFollower(local)) sendToLeader(local, ctx)
     },
     fetchWait(state, ctx, key) {
       const space = key.indexOf(' ')
-      const at = hosted(state, key.slice(0, space))
+      const local = getLocalPartition(state, key.slice(0, space))
       const fetcher = key.slice(space + 1)
-      if (at !== null) answerReader(at, fetcher, ctx)
-      if (isLed(at)) answerFollower(at, fetcher, ctx)
+      if (local !== null) completeConsumerFetch(local, fetcher, ctx)
+      if (isLeader(local)) completeFollowerFetch(local, fetcher, ctx)
     },
-    alterPartition: whileLeader(sendProposal),
+    alterPartition: whileLeader(sendAlterPartition),
     lag: checkLag,
     flush(state, ctx) {
       for (const log of Object.values(state.logs)) flush(log)
       ctx.after(ctx.options.flushInterval, 'flush')
     },
-    clean,
-    transaction: whileLeader(pressTransaction),
+    clean: cleanLogs,
+    transaction: whileLeader(handleTransactionTimeout),
     member: whileLeader(expireMember),
     rebalance: whileLeader(endInitialDelay),
   },
   steady: timers,
 })
 
-/** Of the 50 partitions of an internal topic, each is made when it is first asked for. */
+/** The 50 partitions of an internal topic are created lazily, on the first lookup. */
 function findLeader(
   { image, controller }: KafkaBroker,
   { partition }: Messages['findLeader'],
@@ -175,17 +192,17 @@ function findLeader(
 
 function checkLag(state: KafkaBroker, ctx: Ctx): void {
   for (const partition in state.replicas) {
-    const at = hosted(state, partition)
-    if (isLed(at)) shrinkIsr(at, ctx)
+    const local = getLocalPartition(state, partition)
+    if (isLeader(local)) shrinkIsr(local, ctx)
   }
   ctx.after(Math.ceil(ctx.options.replicaLagTime / 2), 'lag')
 }
 
 /** Each replica cleans its own log. */
-function clean({ logs }: KafkaBroker, ctx: Ctx): void {
+function cleanLogs({ logs }: KafkaBroker, ctx: Ctx): void {
   const { now, options } = ctx
   for (const [partition, log] of Object.entries(logs)) {
-    const { cleanupPolicy, retention, deleteRetention } = topicWith(options, partition)
+    const { cleanupPolicy, retention, deleteRetention } = getTopicSettings(options, partition)
     if (cleanupPolicy === 'delete') {
       if (deleteBefore(log, now - retention)) ctx.note('old records are deleted')
     } else if (compact(log, now, options.rules.deleteHorizon(now, deleteRetention)))

@@ -1,22 +1,29 @@
-import { commonEnd, endOf, lastEpoch } from '../log/log.ts'
-import { appendAll, partitionLog, setHighWatermark, truncateTo } from '../log/partition-log.ts'
+import { commonPrefixEnd, endPosition, lastEpoch } from '../log/log.ts'
+import { appendAll, createPartitionLog, setHighWatermark, truncateTo } from '../log/partition-log.ts'
 import type { FetchId, Messages } from '../messages.ts'
 import { wakeReaders } from './reading.ts'
-import { type Ctx, type Follower, type Hosted, hosted, isFollowed, type KafkaBroker } from './state.ts'
+import {
+  type Ctx,
+  type Follower,
+  getLocalPartition,
+  isFollower,
+  type KafkaBroker,
+  type LocalPartition,
+} from './state.ts'
 
-type Followed = Hosted<Follower>
+type FollowerPartition = LocalPartition<Follower>
 
-/** A new epoch has begun. */
-export function follow(at: Followed, hasSameLeader: boolean, ctx: Ctx): void {
+/** Starts following in a new leader epoch. */
+export function becomeFollower(local: FollowerPartition, hasSameLeader: boolean, ctx: Ctx): void {
   const { truncation, truncatesUnderSameLeader } = ctx.options.rules
-  if (at.replica.metadata.leader === null) return
-  if (truncation === 'toWatermark') dropFrom(at, at.log.highWatermark, ctx)
+  if (local.replica.metadata.leader === null) return
+  if (truncation === 'toWatermark') truncateFrom(local, local.log.highWatermark, ctx)
   else if (truncation !== 'onFetch')
-    at.role.isTruncating = at.log.endOffset > 0 && (truncatesUnderSameLeader || !hasSameLeader)
-  askLeader(at, ctx)
+    local.role.isTruncating = local.log.endOffset > 0 && (truncatesUnderSameLeader || !hasSameLeader)
+  sendToLeader(local, ctx)
 }
 
-export function askLeader({ broker, partition, log, replica, role }: Followed, ctx: Ctx): void {
+export function sendToLeader({ broker, partition, log, replica, role }: FollowerPartition, ctx: Ctx): void {
   const { leader, leaderEpoch } = replica.metadata
   if (leader === null) return
   role.serial = ++broker.serial
@@ -25,59 +32,71 @@ export function askLeader({ broker, partition, log, replica, role }: Followed, c
     leader,
     role.isTruncating
       ? { type: 'offsetForLeaderEpoch', id, epoch: lastEpoch(log) }
-      : { type: 'replicaFetch', id, end: endOf(log) },
+      : { type: 'replicaFetch', id, end: endPosition(log) },
   )
   ctx.after(ctx.options.fetchWait + ctx.options.heartbeatInterval, 'fetch', partition)
 }
 
-function dropFrom({ log }: Followed, offset: number, ctx: Ctx): void {
+function truncateFrom({ log }: FollowerPartition, offset: number, ctx: Ctx): void {
   if (offset < log.endOffset) ctx.note('a follower truncates')
   truncateTo(log, offset)
 }
 
-function takeWatermark(at: Followed, highWatermark: number, ctx: Ctx): void {
-  setHighWatermark(at.log, highWatermark)
-  wakeReaders(at, ctx)
+function adoptHighWatermark(local: FollowerPartition, highWatermark: number, ctx: Ctx): void {
+  setHighWatermark(local.log, highWatermark)
+  wakeReaders(local, ctx)
 }
 
-/** The partition, if this is the request whose answer it waits for. */
-function awaiting(broker: KafkaBroker, { partition, brokerEpoch, serial }: FetchId): Followed | null {
-  const at = hosted(broker, partition)
-  return isFollowed(at) && at.role.serial === serial && broker.brokerEpoch === brokerEpoch ? at : null
+/** Returns the partition if `id` is its outstanding request, otherwise `null`. */
+function matchPendingFetch(
+  broker: KafkaBroker,
+  { partition, brokerEpoch, serial }: FetchId,
+): FollowerPartition | null {
+  const local = getLocalPartition(broker, partition)
+  return isFollower(local) && local.role.serial === serial && broker.brokerEpoch === brokerEpoch
+    ? local
+    : null
 }
 
-/** A handler of the leader's answer, after which the follower asks again. */
-function answer<Answer extends { readonly id: FetchId }>(
-  take: (at: Followed, answer: Answer, ctx: Ctx) => void,
+/**
+ * Wraps a handler of a leader's response: ignores stale responses, and sends the next request
+ * afterwards.
+ */
+function onLeaderResponse<R extends { readonly id: FetchId }>(
+  handle: (local: FollowerPartition, response: R, ctx: Ctx) => void,
 ) {
-  return (broker: KafkaBroker, message: Answer, ctx: Ctx): void => {
-    const at = awaiting(broker, message.id)
-    if (at === null) return
-    take(at, message, ctx)
-    askLeader(at, ctx)
+  return (broker: KafkaBroker, message: R, ctx: Ctx): void => {
+    const local = matchPendingFetch(broker, message.id)
+    if (local === null) return
+    handle(local, message, ctx)
+    sendToLeader(local, ctx)
   }
 }
 
-export const answersOfLeaders = {
-  replicaFetched: answer<Messages['replicaFetched']>((at, { entries, highWatermark }, ctx) => {
-    appendAll(at.log, entries, ctx.options.flushInterval === 0)
-    takeWatermark(at, highWatermark, ctx)
+export const leaderResponseHandlers = {
+  replicaFetched: onLeaderResponse<Messages['replicaFetched']>((local, { entries, highWatermark }, ctx) => {
+    appendAll(local.log, entries, ctx.options.flushInterval === 0)
+    adoptHighWatermark(local, highWatermark, ctx)
   }),
-  divergingEpoch: answer<Messages['divergingEpoch']>((at, { end, highWatermark }, ctx) => {
-    if (!ctx.options.rules.truncatesBeforeWatermark) takeWatermark(at, highWatermark, ctx)
-    dropFrom(at, commonEnd(at.log, end), ctx)
+  divergingEpoch: onLeaderResponse<Messages['divergingEpoch']>((local, { end, highWatermark }, ctx) => {
+    if (!ctx.options.rules.truncatesBeforeWatermark) adoptHighWatermark(local, highWatermark, ctx)
+    truncateFrom(local, commonPrefixEnd(local.log, end), ctx)
   }),
-  epochEnd: answer<Messages['epochEnd']>((at, { end }, ctx) => {
-    const { log, role } = at
-    const goesOn = end !== null && ctx.options.rules.truncation === 'askUntilCommon'
-    dropFrom(at, goesOn ? commonEnd(log, end) : (end?.offset ?? log.highWatermark), ctx)
-    role.isTruncating = goesOn && log.endOffset > 0 && lastEpoch(log) !== end.epoch
+  epochEnd: onLeaderResponse<Messages['epochEnd']>((local, { end }, ctx) => {
+    const { log, role } = local
+    const seeksCommonEpoch = end !== null && ctx.options.rules.truncation === 'askUntilCommon'
+    truncateFrom(
+      local,
+      seeksCommonEpoch ? commonPrefixEnd(log, end) : (end?.offset ?? log.highWatermark),
+      ctx,
+    )
+    role.isTruncating = seeksCommonEpoch && log.endOffset > 0 && lastEpoch(log) !== end.epoch
   }),
-  logStart: answer<Messages['logStart']>(({ log }, { start, epochs }, ctx) => {
+  logStart: onLeaderResponse<Messages['logStart']>(({ log }, { start, epochs }, ctx) => {
     ctx.note('a follower is behind all that is retained')
-    Object.assign(log, partitionLog(start, epochs))
+    Object.assign(log, createPartitionLog(start, epochs))
   }),
   fetchRefused(broker: KafkaBroker, { id }: Messages['fetchRefused'], ctx: Ctx): void {
-    if (awaiting(broker, id) !== null) ctx.after(ctx.options.backoff, 'fetch', id.partition)
+    if (matchPendingFetch(broker, id) !== null) ctx.after(ctx.options.backoff, 'fetch', id.partition)
   },
 }

@@ -3,33 +3,38 @@ import type { NodeId } from '../../../node/context.ts'
 import { setHighWatermark } from '../log/partition-log.ts'
 import type { Messages } from '../messages.ts'
 import { isEligible, type PartitionState } from '../metadata.ts'
-import { released } from '../purgatory.ts'
+import { takeCommitted } from '../purgatory.ts'
 import { wakeReaders } from './reading.ts'
-import { type Ctx, isUnderMinIsr, type Led } from './state.ts'
+import { type Ctx, isUnderMinIsr, type LeaderPartition } from './state.ts'
 
-/** Commits what all of the maximal ISR have. */
-export function advanceWatermark(at: Led, ctx: Ctx): void {
-  const { log, role, replica } = at
-  if (log.highWatermark === log.endOffset || (isUnderMinIsr(at) && ctx.options.rules.hasEligibleLeaders))
+/** Advances the high watermark to the lowest end offset in the maximal ISR. */
+export function advanceWatermark(local: LeaderPartition, ctx: Ctx): void {
+  const { log, role, replica } = local
+  if (log.highWatermark === log.endOffset || (isUnderMinIsr(local) && ctx.options.rules.hasEligibleLeaders))
     return
-  let reached = log.endOffset
+  let minEndOffset = log.endOffset
   for (const follower of replica.metadata.replicas)
-    if (follower !== ctx.self && (role.maximalIsr.includes(follower) || isAboutToJoin(at, follower, ctx)))
-      reached = Math.min(reached, role.followers[follower]?.endOffset ?? 0)
-  if (reached <= log.highWatermark) return
-  setHighWatermark(log, reached)
-  for (const { to, message } of released(role.purgatory, reached)) {
-    const isTooFew = message.type === 'produced' && isUnderMinIsr(at)
+    if (follower !== ctx.self && (role.maximalIsr.includes(follower) || isAboutToJoin(local, follower, ctx)))
+      minEndOffset = Math.min(minEndOffset, role.followers[follower]?.endOffset ?? 0)
+  if (minEndOffset <= log.highWatermark) return
+  setHighWatermark(log, minEndOffset)
+  for (const { to, message } of takeCommitted(role.purgatory, minEndOffset)) {
+    const hasTooFewReplicas = message.type === 'produced' && isUnderMinIsr(local)
     ctx.replyTo(
       to,
-      isTooFew ? { type: 'refused', error: 'notEnoughReplicasAfterAppend', header: message.header } : message,
+      hasTooFewReplicas
+        ? { type: 'refused', error: 'notEnoughReplicasAfterAppend', header: message.header }
+        : message,
     )
   }
-  wakeReaders(at, ctx)
+  wakeReaders(local, ctx)
 }
 
-/** Under steady writes a follower would never reach a watermark that did not wait for it. */
-function isAboutToJoin({ broker, role }: Led, follower: NodeId, ctx: Ctx): boolean {
+/**
+ * The watermark also waits for a caught-up follower outside the ISR, which under steady writes
+ * could otherwise never reach it.
+ */
+function isAboutToJoin({ broker, role }: LeaderPartition, follower: NodeId, ctx: Ctx): boolean {
   const progress = role.followers[follower]
   if (progress === undefined || progress.caughtUpAt === null) return false
   return isRecent(progress.caughtUpAt, ctx) && isEligible(broker.image, follower, progress.id.brokerEpoch)
@@ -37,23 +42,23 @@ function isAboutToJoin({ broker, role }: Led, follower: NodeId, ctx: Ctx): boole
 
 const isRecent = (time: Micros, ctx: Ctx) => ctx.steadyNow - time <= ctx.options.replicaLagTime
 
-/** A follower joins once it has all that may be committed. */
-export function expandIsr(at: Led, follower: NodeId, ctx: Ctx): void {
-  const { broker, log, role } = at
-  const { isr } = at.replica.metadata
+/** Proposes adding a follower to the ISR once it has every record that may be committed. */
+export function expandIsr(local: LeaderPartition, follower: NodeId, ctx: Ctx): void {
+  const { broker, log, role } = local
+  const { isr } = local.replica.metadata
   if (role.pending !== null || isr.includes(follower)) return
   const { endOffset, id } = role.followers[follower]!
-  const needed = Math.max(
+  const requiredOffset = Math.max(
     log.highWatermark,
     ctx.options.rules.joinsFromEpochStart ? role.epochStartOffset : 0,
   )
-  if (endOffset >= needed && isEligible(broker.image, follower, id.brokerEpoch))
-    propose(at, [...isr, follower], { broker: follower, brokerEpoch: id.brokerEpoch }, ctx)
+  if (endOffset >= requiredOffset && isEligible(broker.image, follower, id.brokerEpoch))
+    proposeIsr(local, [...isr, follower], { broker: follower, brokerEpoch: id.brokerEpoch }, ctx)
 }
 
-export function shrinkIsr(at: Led, ctx: Ctx): void {
-  const { log, role } = at
-  const { isr } = at.replica.metadata
+export function shrinkIsr(local: LeaderPartition, ctx: Ctx): void {
+  const { log, role } = local
+  const { isr } = local.replica.metadata
   const inSync = isr.filter((follower) => {
     const progress = role.followers[follower]
     return (
@@ -62,17 +67,17 @@ export function shrinkIsr(at: Led, ctx: Ctx): void {
       isRecent(progress?.caughtUpAt ?? role.since, ctx)
     )
   })
-  if (role.pending === null && inSync.length < isr.length) propose(at, inSync, null, ctx)
-  advanceWatermark(at, ctx)
+  if (role.pending === null && inSync.length < isr.length) proposeIsr(local, inSync, null, ctx)
+  advanceWatermark(local, ctx)
 }
 
-function propose(
-  at: Led,
+function proposeIsr(
+  local: LeaderPartition,
   isr: readonly NodeId[],
   joining: Messages['alterPartition']['joining'],
   ctx: Ctx,
 ): void {
-  const { partition, role, replica } = at
+  const { partition, role, replica } = local
   role.pending = {
     type: 'alterPartition',
     partition,
@@ -81,18 +86,21 @@ function propose(
     joining,
   }
   role.maximalIsr = ctx.options.rules.maximalIsr(replica.metadata.isr, isr)
-  sendProposal(at, ctx)
+  sendAlterPartition(local, ctx)
 }
 
-export function sendProposal({ broker, partition, role }: Led, ctx: Ctx): void {
+export function sendAlterPartition({ broker, partition, role }: LeaderPartition, ctx: Ctx): void {
   if (role.pending === null) return
   ctx.send(broker.controller, role.pending)
   ctx.after(ctx.options.heartbeatInterval, 'alterPartition', partition)
 }
 
-/** Any later partition epoch settles what was proposed: it is granted, or never will be. */
-export function adopt(at: Led, metadata: PartitionState, ctx: Ctx): void {
-  const { replica, role } = at
+/**
+ * Applies newer partition state. A later partition epoch resolves the pending proposal: it was
+ * either granted or never will be.
+ */
+export function adoptPartitionState(local: LeaderPartition, metadata: PartitionState, ctx: Ctx): void {
+  const { replica, role } = local
   if (
     metadata.leaderEpoch !== replica.metadata.leaderEpoch ||
     metadata.partitionEpoch <= replica.metadata.partitionEpoch
@@ -101,5 +109,5 @@ export function adopt(at: Led, metadata: PartitionState, ctx: Ctx): void {
   replica.metadata = metadata
   role.pending = null
   role.maximalIsr = metadata.isr
-  advanceWatermark(at, ctx)
+  advanceWatermark(local, ctx)
 }

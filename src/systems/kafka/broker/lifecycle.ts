@@ -1,23 +1,31 @@
 import { resumeGroups } from '../coordinators/groups.ts'
-import { loaded } from '../coordinators/state.ts'
+import { loadCoordinator } from '../coordinators/state.ts'
 import { resumeTransactions } from '../coordinators/transactions.ts'
 import { beginEpoch, truncate } from '../log/log.ts'
-import { type PartitionLog, partitionLog } from '../log/partition-log.ts'
+import { createPartitionLog, type PartitionLog } from '../log/partition-log.ts'
 import type { Messages } from '../messages.ts'
 import { applyEntry, type PartitionState } from '../metadata.ts'
 import { isInternal } from '../partitions.ts'
-import { follow } from './following.ts'
-import { adopt, advanceWatermark } from './isr.ts'
-import { answerReader } from './reading.ts'
-import { type Ctx, type Follower, hosted, isLed, type KafkaBroker, type Leader, type Led } from './state.ts'
+import { becomeFollower } from './following.ts'
+import { adoptPartitionState, advanceWatermark } from './isr.ts'
+import { completeConsumerFetch } from './reading.ts'
+import {
+  type Ctx,
+  type Follower,
+  getLocalPartition,
+  isLeader,
+  type KafkaBroker,
+  type Leader,
+  type LeaderPartition,
+} from './state.ts'
 
-/** Registers, until the metadata shows that it has. */
-export function heartbeat({ image, incarnation, controller }: KafkaBroker, ctx: Ctx): void {
-  const own = image.brokers[ctx.self]
+/** Sends a heartbeat, or a registration until the metadata shows this incarnation. */
+export function sendHeartbeat({ image, incarnation, controller }: KafkaBroker, ctx: Ctx): void {
+  const registration = image.brokers[ctx.self]
   ctx.send(
     controller,
-    own?.incarnation === incarnation
-      ? { type: 'brokerHeartbeat', brokerEpoch: own.brokerEpoch }
+    registration?.incarnation === incarnation
+      ? { type: 'brokerHeartbeat', brokerEpoch: registration.brokerEpoch }
       : { type: 'registerBroker', incarnation },
   )
   ctx.after(ctx.options.heartbeatInterval, 'heartbeat')
@@ -34,7 +42,11 @@ export function tryNextController(broker: KafkaBroker, ctx: Ctx): void {
   fetchMetadata(broker, ctx)
 }
 
-export function notController(broker: KafkaBroker, { leader }: Messages['notController'], ctx: Ctx): void {
+export function handleNotController(
+  broker: KafkaBroker,
+  { leader }: Messages['notController'],
+  ctx: Ctx,
+): void {
   if (ctx.from !== broker.controller) return
   if (leader === null) ctx.after(ctx.options.fetchWait, 'metadata')
   else {
@@ -43,8 +55,11 @@ export function notController(broker: KafkaBroker, { leader }: Messages['notCont
   }
 }
 
-/** A broker acts on what a fetch comes to, and so may never see the epochs in between. */
-export function metadataFetched(
+/**
+ * Applies a batch of metadata. The broker acts only on the resulting state, so it may skip leader
+ * epochs.
+ */
+export function handleMetadataFetched(
   broker: KafkaBroker,
   { offset, entries }: Messages['metadataFetched'],
   ctx: Ctx,
@@ -54,51 +69,53 @@ export function metadataFetched(
   fetchMetadata(broker, ctx)
   if (entries.length === 0) return
   const { image } = broker
-  const before = image.brokers[ctx.self]
+  const previous = image.brokers[ctx.self]
   let changed = entries.flatMap((entry) => Object.keys(applyEntry(image, entry).partitions))
-  const own = image.brokers[ctx.self]
-  if (own === undefined ? offset === 0 : own !== before && own.isFenced) heartbeat(broker, ctx)
-  if (own?.incarnation === broker.incarnation && own.brokerEpoch !== broker.brokerEpoch) {
-    broker.brokerEpoch = own.brokerEpoch
+  const registration = image.brokers[ctx.self]
+  if (registration === undefined ? offset === 0 : registration !== previous && registration.isFenced)
+    sendHeartbeat(broker, ctx)
+  if (registration?.incarnation === broker.incarnation && registration.brokerEpoch !== broker.brokerEpoch) {
+    broker.brokerEpoch = registration.brokerEpoch
     changed = Object.keys(image.partitions)
   }
-  // What stands before its registration was meant for the broker that crashed.
-  if (broker.brokerEpoch !== null) for (const partition of new Set(changed)) takeRole(broker, partition, ctx)
+  // Metadata from before this incarnation's registration was meant for the previous incarnation.
+  if (broker.brokerEpoch !== null)
+    for (const partition of new Set(changed)) applyPartitionMetadata(broker, partition, ctx)
 }
 
-function takeRole(broker: KafkaBroker, partition: string, ctx: Ctx): void {
+function applyPartitionMetadata(broker: KafkaBroker, partition: string, ctx: Ctx): void {
   const metadata = broker.image.partitions[partition]!
-  const before = hosted(broker, partition)
-  if (before?.replica.metadata.leaderEpoch === metadata.leaderEpoch) {
-    if (isLed(before)) adopt(before, metadata, ctx)
-    else before.replica.metadata = metadata
+  const previous = getLocalPartition(broker, partition)
+  if (previous?.replica.metadata.leaderEpoch === metadata.leaderEpoch) {
+    if (isLeader(previous)) adoptPartitionState(previous, metadata, ctx)
+    else previous.replica.metadata = metadata
     return
   }
-  if (isLed(before)) resign(before, ctx)
+  if (isLeader(previous)) resign(previous, ctx)
   if (!metadata.replicas.includes(ctx.self)) {
-    for (const consumer in before?.replica.readers) answerReader(before, consumer, ctx)
+    for (const consumer in previous?.replica.readers) completeConsumerFetch(previous, consumer, ctx)
     delete broker.replicas[partition]
     delete broker.logs[partition]
     return
   }
-  const log = (broker.logs[partition] ??= partitionLog())
+  const log = (broker.logs[partition] ??= createPartitionLog())
   const role: Leader | Follower =
     metadata.leader === ctx.self
-      ? leaderOf(partition, log, metadata, ctx)
+      ? createLeaderRole(partition, log, metadata, ctx)
       : { type: 'follower', isTruncating: false, serial: 0 }
-  const replica = { metadata, role, readers: before?.replica.readers ?? {} }
+  const replica = { metadata, role, readers: previous?.replica.readers ?? {} }
   broker.replicas[partition] = replica
-  if (role.type === 'leader') lead({ broker, partition, log, replica, role }, ctx)
+  if (role.type === 'leader') becomeLeader({ broker, partition, log, replica, role }, ctx)
   else
-    follow(
+    becomeFollower(
       { broker, partition, log, replica, role },
-      before?.replica.metadata.leader === metadata.leader,
+      previous?.replica.metadata.leader === metadata.leader,
       ctx,
     )
 }
 
-function leaderOf(partition: string, log: PartitionLog, { isr }: PartitionState, ctx: Ctx): Leader {
-  const coordinator = isInternal(partition) ? loaded(log.entries) : null
+function createLeaderRole(partition: string, log: PartitionLog, { isr }: PartitionState, ctx: Ctx): Leader {
+  const coordinator = isInternal(partition) ? loadCoordinator(log.entries) : null
   return {
     type: 'leader',
     since: ctx.steadyNow,
@@ -111,17 +128,17 @@ function leaderOf(partition: string, log: PartitionLog, { isr }: PartitionState,
   }
 }
 
-function lead(at: Led, ctx: Ctx): void {
-  beginEpoch(at.log, at.replica.metadata.leaderEpoch)
-  advanceWatermark(at, ctx)
-  if (at.role.coordinator === null) return
-  if (at.log.endOffset > 0) ctx.note('another coordinator takes over')
-  resumeGroups(at, ctx)
-  resumeTransactions(at, ctx)
+function becomeLeader(local: LeaderPartition, ctx: Ctx): void {
+  beginEpoch(local.log, local.replica.metadata.leaderEpoch)
+  advanceWatermark(local, ctx)
+  if (local.role.coordinator === null) return
+  if (local.log.endOffset > 0) ctx.note('another coordinator takes over')
+  resumeGroups(local, ctx)
+  resumeTransactions(local, ctx)
 }
 
-function resign({ log, role }: Led, ctx: Ctx): void {
-  // An epoch in which nothing was written leaves no trace.
+function resign({ log, role }: LeaderPartition, ctx: Ctx): void {
+  // Removes the epoch from the log's epoch cache if nothing was written in it.
   truncate(log, log.endOffset)
   for (const { to, message } of role.purgatory)
     if ('header' in message)

@@ -1,34 +1,44 @@
 import type { NodeId } from '../../../node/context.ts'
-import { divergence, read } from '../log/log.ts'
+import { findDivergence, read } from '../log/log.ts'
 import { isAborted } from '../log/producers.ts'
 import type { Messages } from '../messages.ts'
-import { type Ctx, type Hosted, hosted, isLed, type KafkaBroker, type Led } from './state.ts'
+import {
+  type Ctx,
+  getLocalPartition,
+  isLeader,
+  type KafkaBroker,
+  type LeaderPartition,
+  type LocalPartition,
+} from './state.ts'
 
-/** Consumers read what is committed, from the leader or from a follower in sync (KIP-392). */
-export function fetch(broker: KafkaBroker, request: Messages['fetch'], ctx: Ctx): void {
+/** Consumers read committed records from the leader or from an in-sync follower (KIP-392). */
+export function handleConsumerFetch(broker: KafkaBroker, request: Messages['fetch'], ctx: Ctx): void {
   const { header, position } = request
-  const at = hosted(broker, header.partition)
+  const local = getLocalPartition(broker, header.partition)
   if (
-    at?.replica.metadata.leaderEpoch !== header.leaderEpoch ||
-    !at.replica.metadata.isr.includes(ctx.self)
+    local?.replica.metadata.leaderEpoch !== header.leaderEpoch ||
+    !local.replica.metadata.isr.includes(ctx.self)
   ) {
     ctx.reply({ type: 'refused', error: 'notLeader', header })
     return
   }
-  const diverging = isLed(at) ? divergence(at.log, position) : null
+  const diverging = isLeader(local) ? findDivergence(local.log, position) : null
   if (diverging !== null)
     ctx.reply({ type: 'truncated', offset: Math.min(diverging.offset, position.offset), header })
-  else if (position.offset < at.log.start.offset || (isLed(at) && position.offset > at.log.endOffset))
-    ctx.reply({ type: 'refused', error: isLed(at) ? 'offsetOutOfRange' : 'notLeader', header })
+  else if (
+    position.offset < local.log.start.offset ||
+    (isLeader(local) && position.offset > local.log.endOffset)
+  )
+    ctx.reply({ type: 'refused', error: isLeader(local) ? 'offsetOutOfRange' : 'notLeader', header })
   else {
-    at.replica.readers[ctx.from] = { to: ctx.caller, request }
-    if (position.offset < readableEnd(at, request, ctx)) answerReader(at, ctx.from, ctx)
-    else ctx.after(ctx.options.fetchWait, 'fetchWait', `${at.partition} ${ctx.from}`)
+    local.replica.readers[ctx.from] = { to: ctx.caller, request }
+    if (position.offset < readableEnd(local, request, ctx)) completeConsumerFetch(local, ctx.from, ctx)
+    else ctx.after(ctx.options.fetchWait, 'fetchWait', `${local.partition} ${ctx.from}`)
   }
 }
 
 function readableEnd(
-  { log }: Hosted,
+  { log }: LocalPartition,
   { readsCommitted }: Messages['fetch' | 'listOffsets'],
   ctx: Ctx,
 ): number {
@@ -37,17 +47,17 @@ function readableEnd(
     : log.highWatermark
 }
 
-/** The watermark has moved. */
-export function wakeReaders(at: Hosted, ctx: Ctx): void {
-  for (const consumer in at.replica.readers) {
-    const request = at.replica.readers[consumer]?.request
-    if (request !== undefined && request.position.offset < readableEnd(at, request, ctx))
-      answerReader(at, consumer, ctx)
+/** Completes the waiting consumer fetches that have data after the watermark has advanced. */
+export function wakeReaders(local: LocalPartition, ctx: Ctx): void {
+  for (const consumer in local.replica.readers) {
+    const request = local.replica.readers[consumer]?.request
+    if (request !== undefined && request.position.offset < readableEnd(local, request, ctx))
+      completeConsumerFetch(local, consumer, ctx)
   }
 }
 
-export function answerReader(at: Hosted, consumer: NodeId, ctx: Ctx): void {
-  const { log, replica } = at
+export function completeConsumerFetch(local: LocalPartition, consumer: NodeId, ctx: Ctx): void {
+  const { log, replica } = local
   const reader = replica.readers[consumer]
   if (!reader) return
   replica.readers[consumer] = null
@@ -55,7 +65,7 @@ export function answerReader(at: Hosted, consumer: NodeId, ctx: Ctx): void {
   const entries =
     position.offset < log.start.offset
       ? []
-      : read(log, position.offset, readableEnd(at, reader.request, ctx), most)
+      : read(log, position.offset, readableEnd(local, reader.request, ctx), most)
   const last = entries.at(-1)
   const records = entries
     .filter((entry) => entry.kind === 'data' && !(readsCommitted && isAborted(log.producers, entry)))
@@ -69,9 +79,9 @@ export function answerReader(at: Hosted, consumer: NodeId, ctx: Ctx): void {
   })
 }
 
-/** A new leader does not tell its watermark while that may be behind the old leader's. */
-export function listOffsets(at: Led, request: Messages['listOffsets'], ctx: Ctx): void {
-  const { log, role } = at
+/** A new leader refuses while its watermark may be behind the previous leader's. */
+export function listOffsets(local: LeaderPartition, request: Messages['listOffsets'], ctx: Ctx): void {
+  const { log, role } = local
   const { header } = request
   if (log.highWatermark < role.epochStartOffset)
     ctx.reply({ type: 'refused', error: 'offsetNotAvailable', header })
@@ -79,7 +89,7 @@ export function listOffsets(at: Led, request: Messages['listOffsets'], ctx: Ctx)
     ctx.reply({
       type: 'offsetRange',
       earliest: log.start.offset,
-      latest: readableEnd(at, request, ctx),
+      latest: readableEnd(local, request, ctx),
       header,
     })
 }

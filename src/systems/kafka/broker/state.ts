@@ -3,18 +3,20 @@ import type { Caller, Context, NodeId } from '../../../node/context.ts'
 import type { Coordinator } from '../coordinators/state.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { FetchId, Message, Messages } from '../messages.ts'
-import type { Image, PartitionState } from '../metadata.ts'
+import type { MetadataImage, PartitionState } from '../metadata.ts'
 import type { Settings } from '../options.ts'
-import type { Delayed } from '../purgatory.ts'
+import type { DelayedMessage } from '../purgatory.ts'
 
-/** What a leader knows of a follower, by its last fetch. */
-export interface Progress {
+/** A leader's view of a follower, as of its last fetch. */
+export interface FollowerProgress {
   readonly id: FetchId
   readonly endOffset: number
   readonly fetchedAt: Micros
-  /** Where the leader's log ended then. */
+  /** The leader's end offset at the time of that fetch. */
   readonly leaderEndOffset: number
-  /** The last time of which it has all that the leader had; `null` if there is none in this epoch. */
+  /**
+   * The last time at which the follower had the leader's whole log; `null` if never in this epoch.
+   */
   readonly caughtUpAt: Micros | null
   isWaiting: boolean
 }
@@ -23,20 +25,20 @@ export interface Leader {
   readonly type: 'leader'
   readonly since: Micros
   readonly epochStartOffset: number
-  readonly followers: Record<NodeId, Progress>
-  /** Whom the watermark waits for. */
+  readonly followers: Record<NodeId, FollowerProgress>
+  /** The replicas that the high watermark waits for. */
   maximalIsr: readonly NodeId[]
   pending: Messages['alterPartition'] | null
-  readonly purgatory: Delayed[]
-  /** What the log says, of a partition of an internal topic. */
+  readonly purgatory: DelayedMessage[]
+  /** The coordinator state, if the partition belongs to an internal topic. */
   readonly coordinator: Coordinator | null
 }
 
 export interface Follower {
   readonly type: 'follower'
-  /** It has yet to ask where its log leaves the leader's. */
+  /** The follower has yet to find where its log diverges from the leader's. */
   isTruncating: boolean
-  /** Of the request whose answer it waits for. */
+  /** Serial of the outstanding request. */
   serial: number
 }
 
@@ -47,20 +49,23 @@ export interface Replica {
   readonly readers: Record<NodeId, { readonly to: Caller; readonly request: Messages['fetch'] } | null>
 }
 
-/** A broker; `logs` and `replicas` go by partitions, such as `orders-0`. */
+/** State of a broker. `logs` and `replicas` are keyed by partition, such as `orders-0`. */
 export interface KafkaBroker {
   logs: Record<string, PartitionLog>
   replicas: Record<string, Replica>
   incarnation: number
   /** `null` until it has seen its own registration. */
   brokerEpoch: number | null
-  /** Whom it takes for the active controller. */
+  /** The presumed active controller. */
   controller: NodeId
-  image: Image
+  image: MetadataImage
   metadataOffset: number
-  /** Numbers its requests and the producer ids that it hands out. */
+  /** Counter for request serials and producer ids. */
   serial: number
-  /** How often it has turned to a partition, and to which last: so properties need not look at all after every event. */
+  /**
+   * Number of partition accesses and the last partition accessed, so that properties can check only
+   * what changed.
+   */
   visits: number
   visited: string
 }
@@ -81,8 +86,8 @@ export const timers = [
 
 export type Ctx = Context<Message, Settings, (typeof timers)[number]>
 
-/** All that a broker has of one partition, for the time of a handler. */
-export interface Hosted<Role = Leader | Follower> {
+/** A handler's view of one partition on this broker. */
+export interface LocalPartition<Role = Leader | Follower> {
   readonly broker: KafkaBroker
   readonly partition: string
   readonly log: PartitionLog
@@ -90,9 +95,12 @@ export interface Hosted<Role = Leader | Follower> {
   readonly role: Role
 }
 
-export type Led = Hosted<Leader>
+export type LeaderPartition = LocalPartition<Leader>
 
-export function hosted(broker: KafkaBroker, partition: string): Hosted | null {
+/**
+ * Returns the broker's replica of a partition, or `null`, and records the access for properties.
+ */
+export function getLocalPartition(broker: KafkaBroker, partition: string): LocalPartition | null {
   broker.visits++
   broker.visited = partition
   const replica = broker.replicas[partition]
@@ -101,9 +109,11 @@ export function hosted(broker: KafkaBroker, partition: string): Hosted | null {
     : { broker, partition, log: broker.logs[partition]!, replica, role: replica.role }
 }
 
-export const isLed = (at: Hosted | null): at is Led => at?.role.type === 'leader'
+export const isLeader = (local: LocalPartition | null): local is LeaderPartition =>
+  local?.role.type === 'leader'
 
-export const isFollowed = (at: Hosted | null): at is Hosted<Follower> => at?.role.type === 'follower'
+export const isFollower = (local: LocalPartition | null): local is LocalPartition<Follower> =>
+  local?.role.type === 'follower'
 
-export const isUnderMinIsr = ({ replica: { metadata } }: Hosted): boolean =>
+export const isUnderMinIsr = ({ replica: { metadata } }: LocalPartition): boolean =>
   metadata.isr.length < metadata.minIsr

@@ -8,27 +8,30 @@ import { withoutUndefined } from '../../../options/defaults.ts'
 import { invalid } from '../../../options/messages.ts'
 import type { Message, Messages } from '../messages.ts'
 import { checkName } from '../names.ts'
-import { nodesOfCluster } from './calls.ts'
+import { findClusterNodes } from './calls.ts'
 
-/** What an operator does to a partition, such as `orders-0`: one of `replicas` and `leader`. */
+/**
+ * An operator command for a partition such as `orders-0`. Set exactly one of `replicas` and
+ * `leader`.
+ */
 export interface KafkaCommand {
-  /** When, µs; not before the controller has taken the command before it. */
+  /** Send time in µs. A command also waits until the controller has accepted the previous one. */
   readonly at: Micros
   readonly partition: string
-  /** The brokers that it is to move to. */
+  /** Reassigns the partition to these brokers. */
   readonly replicas?: readonly NodeId[]
-  /** The replica that is to lead, as soon as it is in sync. */
+  /** Makes this replica the leader as soon as it is in sync. */
   readonly leader?: NodeId
 }
 
-/** What an operator does, one after the other. */
+/** Options of `kafkaAdmin`. The commands run in sequence. */
 export interface KafkaAdminOptions {
   readonly commands: readonly KafkaCommand[]
 }
 
-/** An operator. */
+/** State of a `kafkaAdmin`. */
 export interface KafkaAdmin {
-  /** How many commands the controller has taken. */
+  /** Number of commands that the controller has accepted. */
   done: number
 }
 
@@ -36,12 +39,12 @@ const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kaf
   client: true,
   initial: () => ({ done: 0 }),
   persistent: ['done'],
-  boot: awaitNext,
+  boot: scheduleNextCommand,
   on: {
     administered(state, { command }, ctx) {
       if (command !== state.done) return
       state.done++
-      awaitNext(state, ctx)
+      scheduleNextCommand(state, ctx)
     },
     confirmCommand({ done }, { command, epoch }, ctx) {
       if (command === done) ctx.reply({ ...createRequest(done, ctx.options), confirmedIn: epoch })
@@ -49,7 +52,7 @@ const admin = defineNode<KafkaAdmin, Message, KafkaAdminOptions, 'command'>('kaf
   },
   timeout: {
     command({ done }, ctx) {
-      ctx.broadcast(createRequest(done, ctx.options), nodesOfCluster(/^c\d+$/, ctx))
+      ctx.broadcast(createRequest(done, ctx.options), findClusterNodes(/^c\d+$/, ctx))
       ctx.after(ms(500), 'command')
     },
   },
@@ -60,13 +63,16 @@ function createRequest(command: number, { commands }: KafkaAdminOptions): Messag
   return { type: 'administer', command, partition, replicas, leader }
 }
 
-function awaitNext({ done }: KafkaAdmin, ctx: Context<Message, KafkaAdminOptions, 'command'>): void {
+function scheduleNextCommand(
+  { done }: KafkaAdmin,
+  ctx: Context<Message, KafkaAdminOptions, 'command'>,
+): void {
   const next = ctx.options.commands[done]
   if (next === undefined) ctx.cancel('command')
   else ctx.after(Math.max(0, next.at - ctx.now), 'command')
 }
 
-/** An operator, who moves partitions and their leadership. */
+/** An operator that reassigns partitions and changes their leaders. */
 export const kafkaAdmin: NodeFactory<KafkaAdmin, KafkaAdminOptions> = Object.assign(
   (options: KafkaAdminOptions) => {
     const where = 'a command of kafkaAdmin(…)'

@@ -5,25 +5,34 @@ import type { Message, Messages } from '../messages.ts'
 import type { PartitionState } from '../metadata.ts'
 import type { KafkaError, Request, Response } from '../requests.ts'
 
-/** What all clients can be told. Times are in µs. */
+/** Options common to all Kafka clients. Times are in µs. */
 export interface KafkaClientOptions {
-  /** When it begins; at once unless told. */
+  /**
+   * Start time.
+   * @defaultValue 0
+   */
   readonly startAt?: Micros
-  /** `request.timeout.ms`; 30 s unless told. A connection that breaks is noticed sooner. */
+  /**
+   * `request.timeout.ms`. A broken connection is detected sooner.
+   * @defaultValue 30 s
+   */
   readonly requestTimeout?: Micros
-  /** `retry.backoff.ms`, which doubles up to ten times as much; 100 ms unless told. */
+  /**
+   * `retry.backoff.ms`. It doubles with each retry, up to ten times this value.
+   * @defaultValue 100 ms
+   */
   readonly retryBackoff?: Micros
 }
 
-/** A request until it has an answer that trying again would not change. */
+/** A request that is retried until it succeeds or fails with a non-retriable error. */
 export interface Call {
   readonly partition: string
-  /** A partition has one call of each name: a new one takes the place of the old. */
+  /** A partition has at most one call per slot; a new call replaces the old one. */
   readonly slot: string
   readonly request: Request
-  /** `null` for any number. */
+  /** Remaining retries; `null` for unlimited. */
   retries: number | null
-  /** A follower that is asked first. */
+  /** A follower to prefer over the leader. */
   readonly replica: NodeId | null
   correlation: number
   /** `null` between two attempts. */
@@ -36,9 +45,9 @@ export interface Call {
 export interface Client {
   cluster: Omit<Messages['topics'], 'type' | 'header'> | null
   brokers: readonly NodeId[]
-  /** By partition; `turn` says which broker is asked for its leader next. */
+  /** Routing state by partition. `turn` selects the broker for the next leader lookup. */
   readonly routes: Record<string, { metadata: PartitionState | null; turn: number; readonly calls: Call[] }>
-  /** By partition, the leader epoch before which no leader is asked. */
+  /** The lowest acceptable leader epoch, by partition. */
   readonly leastEpochs: Record<string, number>
   readonly connections: Record<NodeId, Connection>
   correlation: number
@@ -46,17 +55,17 @@ export interface Client {
 
 export type Ctx<Options = unknown> = Context<Message, Options & KafkaClientOptions>
 
-export type Answered<State, Options> = (
+export type ResponseHandler<State, Options> = (
   state: State,
-  call: Call,
+  sendRequest: Call,
   response: Response,
   ctx: Ctx<Options>,
 ) => void
 
-/** In the place of a partition, for what any broker answers. */
+/** A pseudo-partition for requests that any broker can serve. */
 export const anyBroker = ''
 
-export const newClient = (): Client => ({
+export const createClientState = (): Client => ({
   cluster: null,
   brokers: [],
   routes: {},
@@ -65,8 +74,8 @@ export const newClient = (): Client => ({
   correlation: 0,
 })
 
-/** Asks the leader of a partition, whoever that is or comes to be. */
-export function call(
+/** Sends a request to the partition's leader, following leader changes and retrying. */
+export function sendRequest(
   client: Client,
   partition: string,
   slot: string,
@@ -74,8 +83,8 @@ export function call(
   ctx: Ctx,
   { retries = null, replica = null }: Partial<Pick<Call, 'retries' | 'replica'>> = {},
 ): void {
-  abandon(client, partition, slot, ctx)
-  const made: Call = {
+  cancelCall(client, partition, slot, ctx)
+  const pending: Call = {
     partition,
     slot,
     request,
@@ -86,60 +95,65 @@ export function call(
     backoffs: 0,
     isInDoubt: false,
   }
-  const route = (client.routes[partition] ??= { metadata: null, turn: made.correlation, calls: [] })
-  route.calls.push(made)
-  transmit(client, made, ctx)
+  const route = (client.routes[partition] ??= { metadata: null, turn: pending.correlation, calls: [] })
+  route.calls.push(pending)
+  transmit(client, pending, ctx)
 }
 
-export function callIn({ routes }: Client, partition: string, slot: string): Call | undefined {
-  return routes[partition]?.calls.find((made) => made.slot === slot)
+export function findCall({ routes }: Client, partition: string, slot: string): Call | undefined {
+  return routes[partition]?.calls.find((pending) => pending.slot === slot)
 }
 
-export function abandon(client: Client, partition: string, slot: string, ctx: Ctx): void {
-  const made = callIn(client, partition, slot)
-  if (made === undefined) return
+export function cancelCall(client: Client, partition: string, slot: string, ctx: Ctx): void {
+  const pending = findCall(client, partition, slot)
+  if (pending === undefined) return
   const { calls } = client.routes[partition]!
-  calls.splice(calls.indexOf(made), 1)
-  ctx.cancel('call', keyOf(made))
+  calls.splice(calls.indexOf(pending), 1)
+  ctx.cancel('call', timerKey(pending))
 }
 
-const keyOf = ({ partition, slot }: Call) => `${partition} ${slot}`
+const timerKey = ({ partition, slot }: Call) => `${partition} ${slot}`
 
 const isOneWay = ({ request }: Call) => request.type === 'produce' && request.acks === 0
 
-function transmit(client: Client, made: Call, ctx: Ctx): void {
-  const { partition, slot, request, replica } = made
+function transmit(client: Client, pending: Call, ctx: Ctx): void {
+  const { partition, slot, request, replica } = pending
   const { metadata } = client.routes[partition]!
-  const header = { partition, leaderEpoch: metadata?.leaderEpoch ?? -1, slot, correlation: made.correlation }
+  const header = {
+    partition,
+    leaderEpoch: metadata?.leaderEpoch ?? -1,
+    slot,
+    correlation: pending.correlation,
+  }
   if (!metadata?.leader || metadata.leaderEpoch < (client.leastEpochs[partition] ?? 0)) {
     if (partition === anyBroker) ctx.send(nextBroker(client, partition), { ...request, header })
     else findLeader(client, partition, ctx)
-    backOff(made, ctx)
+    backOff(pending, ctx)
     return
   }
   const to = replica !== null && metadata.isr.includes(replica) ? replica : metadata.leader
-  made.sentTo = to
+  pending.sentTo = to
   ctx.send((client.connections[to] ??= ctx.connect(to)), { ...request, header })
   const timeout =
     (ctx.options.requestTimeout ?? seconds(30)) + (request.type === 'fetch' ? client.cluster!.fetchWait : 0)
-  ctx.after(isOneWay(made) ? 0 : timeout, 'call', keyOf(made))
+  ctx.after(isOneWay(pending) ? 0 : timeout, 'call', timerKey(pending))
 }
 
-function backOff(made: Call, ctx: Ctx): void {
+function backOff(pending: Call, ctx: Ctx): void {
   ctx.after(
-    (ctx.options.retryBackoff ?? ms(100)) * Math.min(10, 1 << Math.min(4, made.backoffs++)),
+    (ctx.options.retryBackoff ?? ms(100)) * Math.min(10, 1 << Math.min(4, pending.backoffs++)),
     'call',
-    keyOf(made),
+    timerKey(pending),
   )
 }
 
-/** The brokers or controllers of the scenario, which `kafka(…)` has named. */
-export function nodesOfCluster(names: RegExp, ctx: Pick<Ctx, 'nodes' | 'self'>): NodeId[] {
+/** Finds the scenario's brokers or controllers by the names that `kafka(…)` gave them. */
+export function findClusterNodes(namePattern: RegExp, ctx: Pick<Ctx, 'nodes' | 'self'>): NodeId[] {
   if (/^[bc]\d+$/.test(ctx.self))
     throw new UsageError(
       `Expected a client of Kafka to leave the names b1, b2, … and c1, c2, … to the cluster, got '${ctx.self}'; call it 'reader1', say.`,
     )
-  const found = ctx.nodes.filter((node) => names.test(node))
+  const found = ctx.nodes.filter((node) => namePattern.test(node))
   if (found.length === 0)
     throw new UsageError(
       `Expected a cluster for ${ctx.self}, got none; add ...kafka({ topics }) to the nodes.`,
@@ -154,7 +168,7 @@ function findLeader(client: Client, partition: string, ctx: Ctx): void {
   ctx.send(nextBroker(client, partition), { type: 'findLeader', partition })
 }
 
-/** Errors that pass, and whether the attempt may have taken effect. */
+/** The retriable errors, each mapped to whether the failed attempt may have taken effect. */
 const retriable: Partial<Record<KafkaError, boolean>> = {
   notLeader: false,
   notEnoughReplicas: false,
@@ -166,29 +180,37 @@ const retriable: Partial<Record<KafkaError, boolean>> = {
   requestTimedOut: true,
 }
 
-/** The handlers by which calls come to their answers. */
-export function callHandlers<State extends Client, Options>(answered: Answered<State, Options>) {
-  const finish: Answered<State, Options> = (state, made, response, ctx) => {
-    abandon(state, made.partition, made.slot, ctx)
-    answered(state, made, response, ctx)
+/** Creates the handlers that match responses to calls, track leaders and retry. */
+export function createCallHandlers<State extends Client, Options>(
+  onResponse: ResponseHandler<State, Options>,
+) {
+  const finish: ResponseHandler<State, Options> = (state, pending, response, ctx) => {
+    cancelCall(state, pending.partition, pending.slot, ctx)
+    onResponse(state, pending, response, ctx)
   }
-  const fail = (state: State, made: Call, error: KafkaError, ctx: Ctx<Options>) => {
-    if (made.sentTo === null || isOneWay(made) || callIn(state, made.partition, made.slot) !== made) return
-    made.isInDoubt ||= retriable[error]!
-    made.sentTo = null
-    made.correlation = ++state.correlation
-    if (made.retries !== null && made.retries-- === 0) finish(state, made, { type: 'refused', error }, ctx)
-    else backOff(made, ctx)
+  const fail = (state: State, pending: Call, error: KafkaError, ctx: Ctx<Options>) => {
+    if (
+      pending.sentTo === null ||
+      isOneWay(pending) ||
+      findCall(state, pending.partition, pending.slot) !== pending
+    )
+      return
+    pending.isInDoubt ||= retriable[error]!
+    pending.sentTo = null
+    pending.correlation = ++state.correlation
+    if (pending.retries !== null && pending.retries-- === 0)
+      finish(state, pending, { type: 'refused', error }, ctx)
+    else backOff(pending, ctx)
   }
   return {
     response(state: State, response: Messages[Response['type']], ctx: Ctx<Options>): void {
       const { partition, slot, correlation } = response.header
-      const made = callIn(state, partition, slot)
-      const passes = response.type === 'refused' && response.error in retriable
-      if (passes && partition !== anyBroker) findLeader(state, partition, ctx)
-      if (made?.correlation !== correlation) return
-      if (passes) fail(state, made, response.error, ctx)
-      else finish(state, made, response, ctx)
+      const pending = findCall(state, partition, slot)
+      const isRetriable = response.type === 'refused' && response.error in retriable
+      if (isRetriable && partition !== anyBroker) findLeader(state, partition, ctx)
+      if (pending?.correlation !== correlation) return
+      if (isRetriable) fail(state, pending, response.error, ctx)
+      else finish(state, pending, response, ctx)
     },
     /** A client never goes back to an earlier leader (KIP-320). */
     leaderFound(state: State, { partition, state: found }: Messages['leaderFound'], ctx: Ctx<Options>): void {
@@ -197,8 +219,8 @@ export function callHandlers<State extends Client, Options>(answered: Answered<S
       const isNew = found.leaderEpoch !== route.metadata?.leaderEpoch
       route.metadata = found
       if (!isNew) return
-      for (const made of [...route.calls]) fail(state, made, 'requestTimedOut', ctx)
-      for (const made of route.calls) if (made.sentTo === null) transmit(state, made, ctx)
+      for (const pending of [...route.calls]) fail(state, pending, 'requestTimedOut', ctx)
+      for (const pending of route.calls) if (pending.sentTo === null) transmit(state, pending, ctx)
     },
     disconnected(state: State, _message: unknown, ctx: Ctx<Options>): void {
       if (state.connections[ctx.from] !== ctx.connection) return
@@ -206,17 +228,17 @@ export function callHandlers<State extends Client, Options>(answered: Answered<S
       for (const [partition, { metadata, calls }] of Object.entries(state.routes)) {
         const broken = calls.filter(({ sentTo }) => sentTo === ctx.from)
         if (broken.length > 0 || metadata?.leader === ctx.from) findLeader(state, partition, ctx)
-        for (const made of broken) fail(state, made, 'requestTimedOut', ctx)
+        for (const pending of broken) fail(state, pending, 'requestTimedOut', ctx)
       }
     },
     timeout(state: State, ctx: Ctx<Options>, key: string): void {
       const [partition, slot] = key.split(' ') as [string, string]
-      const made = callIn(state, partition, slot)!
-      if (made.sentTo === null) transmit(state, made, ctx)
-      else if (isOneWay(made)) finish(state, made, { type: 'done' }, ctx)
+      const pending = findCall(state, partition, slot)!
+      if (pending.sentTo === null) transmit(state, pending, ctx)
+      else if (isOneWay(pending)) finish(state, pending, { type: 'done' }, ctx)
       else {
         findLeader(state, partition, ctx)
-        fail(state, made, 'requestTimedOut', ctx)
+        fail(state, pending, 'requestTimedOut', ctx)
       }
     },
   }

@@ -4,47 +4,48 @@ import type { NodeParts } from '../../../node/definition-fields.ts'
 import * as is from '../../../options/checks.ts'
 import { invalid } from '../../../options/messages.ts'
 import type { Message } from '../messages.ts'
-import { partitionsOf } from '../partitions.ts'
+import { listPartitions } from '../partitions.ts'
 import {
-  type Answered,
   anyBroker,
   type Client,
   type Ctx,
-  call,
-  callHandlers,
+  createCallHandlers,
+  findClusterNodes,
   type KafkaClientOptions,
-  nodesOfCluster,
+  type ResponseHandler,
+  sendRequest,
 } from './calls.ts'
 
-export const ofEveryClient = {
+export const commonClientShape = {
   startAt: is.time(undefined, 0),
   requestTimeout: is.time(),
   retryBackoff: is.time(),
 }
 
-interface ClientParts<State, Options, Settings> extends NodeParts<State, Message, Settings, string, never> {
+interface ClientDefinition<State, Options, Settings>
+  extends NodeParts<State, Message, Settings, string, never> {
   readonly settings: (options: Options) => Settings
-  /** Runs once it knows the topics. */
+  /** Runs once the client has the topic metadata. */
   readonly ready: (state: State, ctx: Ctx<Settings>) => void
-  readonly answered: Answered<State, Settings>
+  readonly answered: ResponseHandler<State, Settings>
 }
 
-/** A kind of client, with all that it takes to find leaders and to try again. */
+/** Defines a client node type with leader discovery and retries built in. */
 export function defineClient<
   State extends Client,
   Options,
   Settings extends KafkaClientOptions = Options & KafkaClientOptions,
 >(
   kind: string,
-  { settings, ready, answered, ...parts }: ClientParts<State, Options, Settings>,
+  { settings, ready, answered, ...parts }: ClientDefinition<State, Options, Settings>,
 ): NodeFactory<State, Options> {
-  const { response, leaderFound, disconnected, timeout } = callHandlers<State, Settings>(
-    (state, made, answer, ctx) => {
-      if (answer.type === 'topics') {
-        const { partitionCounts, fetchWait, heartbeatInterval } = answer
+  const { response, leaderFound, disconnected, timeout } = createCallHandlers<State, Settings>(
+    (state, pending, reply, ctx) => {
+      if (reply.type === 'topics') {
+        const { partitionCounts, fetchWait, heartbeatInterval } = reply
         state.cluster = { partitionCounts, fetchWait, heartbeatInterval }
         ready(state, ctx)
-      } else answered(state, made, answer, ctx)
+      } else answered(state, pending, reply, ctx)
     },
   )
   const responses = [
@@ -65,8 +66,8 @@ export function defineClient<
     client: true,
     ...parts,
     boot(state, ctx) {
-      state.brokers = nodesOfCluster(/^b\d+$/, ctx)
-      // From anywhere, so that no answer from before a crash fits a call after it.
+      state.brokers = findClusterNodes(/^b\d+$/, ctx)
+      // Start at a random id, so that a response from before a crash cannot match a new call.
       state.correlation = ctx.random.int(0, 1_000_000_000)
       ctx.after(Math.max(0, (ctx.options.startAt ?? 0) - ctx.now), 'start')
     },
@@ -77,17 +78,17 @@ export function defineClient<
       ...parts.on,
     },
     timeout: {
-      start: (state, ctx) => call(state, anyBroker, 'topics', { type: 'describeTopics' }, ctx),
+      start: (state, ctx) => sendRequest(state, anyBroker, 'topics', { type: 'describeTopics' }, ctx),
       call: timeout,
       ...parts.timeout,
     },
     steady: ['call', ...Object.keys(parts.timeout ?? {})],
   })
-  const make = (options: Options) => ({ kind, definition, options: settings(options) })
-  return Object.assign(make, { kind }) as NodeFactory<State, Options>
+  const factory = (options: Options) => ({ kind, definition, options: settings(options) })
+  return Object.assign(factory, { kind }) as NodeFactory<State, Options>
 }
 
-/** @throws UsageError for a topic that the cluster has not. */
+/** @throws UsageError if the cluster has no such topic. */
 export function partitionCount({ cluster }: Client, topic: string, ctx: Ctx): number {
   const count = cluster!.partitionCounts[topic]
   if (count === undefined)
@@ -97,6 +98,6 @@ export function partitionCount({ cluster }: Client, topic: string, ctx: Ctx): nu
   return count
 }
 
-export function partitionsOfAll(client: Client, topics: readonly string[], ctx: Ctx): string[] {
-  return topics.flatMap((topic) => partitionsOf(topic, partitionCount(client, topic, ctx)))
+export function listTopicPartitions(client: Client, topics: readonly string[], ctx: Ctx): string[] {
+  return topics.flatMap((topic) => listPartitions(topic, partitionCount(client, topic, ctx)))
 }

@@ -9,55 +9,74 @@ import { assignorBugs, type KafkaBug, selectKafkaRules } from '../bugs.ts'
 import { checkName } from '../names.ts'
 import type { ConsumedRecord, GroupProtocol } from '../requests.ts'
 import type { Ctx, KafkaClientOptions } from './calls.ts'
-import { defineClient, ofEveryClient, partitionsOfAll } from './client.ts'
+import { commonClientShape, defineClient, listTopicPartitions } from './client.ts'
 import {
-  aProtocol,
-  enter,
-  groupAnswered,
-  heartbeat,
-  leave,
+  checkGroupProtocol,
+  createMemberState,
+  handleGroupResponse,
+  joinAsNewMember,
+  leaveGroup,
   type Member,
   type MemberSettings,
-  newMember,
+  sendHeartbeat,
 } from './member.ts'
-import { type KafkaReadingOptions, offsetReached, poll, pollOf, readAnswered, take } from './reader.ts'
+import {
+  assignPartitions,
+  handleReadResponse,
+  type KafkaReadingOptions,
+  offsetToCommit,
+  poll,
+  toHistoryPoll,
+} from './reader.ts'
 
-/** What a consumer reads, and with whom. */
+/** Options of `kafkaConsumer`. */
 export interface KafkaConsumerOptions extends KafkaClientOptions, KafkaReadingOptions {
   readonly topics: readonly string[]
-  /** The same for all of a group; `eager` unless told. */
+  /**
+   * The rebalance protocol, which must be the same for all members of a group.
+   * @defaultValue `'eager'`
+   */
   readonly protocol?: GroupProtocol
-  /** For how long it works on the records of a fetch, µs; no time unless told. */
+  /**
+   * Time to process the records of one fetch, in µs.
+   * @defaultValue 0
+   */
   readonly processing?: Micros
-  /** When it commits its offsets and leaves, µs; never unless told. */
+  /**
+   * Time in µs at which the consumer commits its offsets and leaves.
+   * @defaultValue never
+   */
   readonly stopAt?: Micros
-  /** A node of your own that is sent all `records`. */
+  /** An application node to which all `records` are forwarded. */
   readonly forwardTo?: NodeId
-  /** Measures `<measure> end to end`: how old records are as it gets them. */
+  /** Records the metric `<measure> end to end`: the age of records on arrival. */
   readonly measure?: string
   /** A planted bug of the cooperative assignor, by its name in `kafkaBugs`. */
   readonly bug?: KafkaBug
 }
 
-/** A consumer. */
+/** State of a Kafka consumer. */
 export interface KafkaConsumer extends Member {
   readonly topics: readonly string[]
   readonly readsCommitted: boolean
-  /** How many records it has got since it started. */
+  /** Number of records consumed since the last start. */
   consumed: number
-  /** By partition, the latest value of each key. Only one that is in no group and reads from the start keeps it. */
+  /**
+   * The latest value of each key, by partition. `null` unless the consumer has no group and reads
+   * from the start.
+   */
   readonly table: Record<string, Record<string, unknown>> | null
 }
 
 type Settings = KafkaConsumerOptions & MemberSettings
 
 function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
-  const { bug, ...given } = withoutUndefined(
+  const { bug, ...parsed } = withoutUndefined(
     is.options<typeof options>(
       {
         topics: is.list(checkName, { min: 1, distinct: true }),
         group: checkName,
-        protocol: aProtocol,
+        protocol: checkGroupProtocol,
         isolation: is.oneOf(['read_uncommitted', 'read_committed']),
         offsetReset: is.oneOf(['earliest', 'latest']),
         maxPollRecords: is.integer(),
@@ -67,19 +86,19 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
         forwardTo: is.string(),
         measure: is.string(),
         bug: is.oneOf(assignorBugs),
-        ...ofEveryClient,
+        ...commonClientShape,
       },
       ['topics'],
     )(options, 'kafkaConsumer()'),
   )
-  if (given.protocol !== undefined && given.group === undefined)
+  if (parsed.protocol !== undefined && parsed.group === undefined)
     throw invalid(
-      `Expected kafkaConsumer({ protocol: '${given.protocol}' }) to have a group, such as group: 'billing', got none.`,
+      `Expected kafkaConsumer({ protocol: '${parsed.protocol}' }) to have a group, such as group: 'billing', got none.`,
     )
-  return { protocol: 'eager', ...given, rules: selectKafkaRules(bug) }
+  return { protocol: 'eager', ...parsed, rules: selectKafkaRules(bug) }
 }
 
-/** A consumer, alone or in a group. */
+/** A Kafka consumer, standalone or in a group. */
 export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = defineClient<
   KafkaConsumer,
   KafkaConsumerOptions,
@@ -87,7 +106,7 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
 >('kafka-consumer', {
   settings: resolveConsumerOptions,
   initial: ({ topics, group, offsetReset, isolation }) => ({
-    ...newMember(),
+    ...createMemberState(),
     topics,
     readsCommitted: isolation === 'read_committed',
     consumed: 0,
@@ -96,22 +115,24 @@ export const kafkaConsumer: NodeFactory<KafkaConsumer, KafkaConsumerOptions> = d
   ready(state, ctx) {
     const { topics, group, stopAt, fetchFrom } = ctx.options
     if (fetchFrom !== undefined) is.oneOf(state.brokers)(fetchFrom, `fetchFrom of ${ctx.self}`)
-    const partitions = partitionsOfAll(state, topics, ctx)
-    // After a crash it begins anew, which is no step back.
+    const partitions = listTopicPartitions(state, topics, ctx)
+    // Reset the assignment in the history, so that rereading after a crash is not reported as going
+    // backwards.
     ctx.complete(ctx.invoke({ f: 'assign', value: [] }))
     ctx.complete(ctx.invoke({ f: group === undefined ? 'assign' : 'subscribe', value: partitions }))
-    if (group === undefined) take(state, partitions, ctx)
-    else enter(state, ctx)
+    if (group === undefined) assignPartitions(state, partitions, ctx)
+    else joinAsNewMember(state, ctx)
     if (stopAt !== undefined) ctx.after(Math.max(0, stopAt - ctx.now), 'stop')
   },
-  answered(state, made, response, ctx) {
-    if (made.slot === 'read') consume(state, made.partition, readAnswered(state, made, response, ctx), ctx)
-    else groupAnswered(state, made, response, ctx)
+  answered(state, pending, response, ctx) {
+    if (pending.slot === 'read')
+      consume(state, pending.partition, handleReadResponse(state, pending, response, ctx), ctx)
+    else handleGroupResponse(state, pending, response, ctx)
   },
   timeout: {
-    heartbeat,
+    heartbeat: sendHeartbeat,
     poll: (state, ctx, partition) => poll(state, partition, ctx),
-    stop: leave,
+    stop: leaveGroup,
   },
 })
 
@@ -123,9 +144,9 @@ function consume(
 ): void {
   if (records.length === 0) return
   const { processing = 0, forwardTo, measure } = ctx.options
-  ctx.complete(ctx.invoke({ f: 'poll', value: [['poll']] }), [pollOf(partition, records)])
+  ctx.complete(ctx.invoke({ f: 'poll', value: [['poll']] }), [toHistoryPoll(partition, records)])
   state.consumed += records.length
-  if (state.membership !== null) state.uncommitted[partition] = offsetReached(state, partition)
+  if (state.membership !== null) state.uncommitted[partition] = offsetToCommit(state, partition)
   for (const { key, value, timestamp } of records) {
     if (measure !== undefined) ctx.measure(`${measure} end to end`, ctx.now - timestamp, 'µs')
     if (key === null || state.table === null) continue

@@ -6,54 +6,63 @@ import { checkName } from '../names.ts'
 import type { CommittedOffset, ConsumedRecord, GroupProtocol, Membership } from '../requests.ts'
 import { rules } from '../rules.ts'
 import type { Ctx, KafkaClientOptions } from './calls.ts'
-import { defineClient, ofEveryClient, partitionsOfAll } from './client.ts'
+import { commonClientShape, defineClient, listTopicPartitions } from './client.ts'
 import {
-  aProtocol,
-  enter,
-  groupAnswered,
-  heartbeat,
-  leave,
+  checkGroupProtocol,
+  createMemberState,
+  handleGroupResponse,
+  joinAsNewMember,
+  leaveGroup,
   type Member,
   type MemberSettings,
-  newMember,
+  sendHeartbeat,
 } from './member.ts'
-import { offsetReached, poll, pollOf, readAnswered, take } from './reader.ts'
-import { partitionOf, usualSending } from './sender.ts'
+import { assignPartitions, handleReadResponse, offsetToCommit, poll, toHistoryPoll } from './reader.ts'
+import { choosePartition, defaultSenderSettings } from './sender.ts'
 import {
   beginTransaction,
+  createTransactionalState,
   endTransaction,
+  handleTransactionResponse,
   initTransactions,
-  isOfTransaction,
-  newTransactor,
+  isTransactionCall,
+  type TransactionalSender,
+  type TransactionEvent,
   type TransactionSettings,
-  type Transactor,
-  type Turn,
-  transactionAnswered,
 } from './transaction.ts'
 
-/** From which topic to which records go, and what becomes of their values. */
+/** The source topic, target topic and value transformation of a processor. */
 export interface KafkaPipeline {
   readonly from: string
   readonly to: string
-  /** A pure function; values stay as they are unless told. */
+  /**
+   * A pure function of a record's value.
+   * @defaultValue the identity
+   */
   readonly transform?: (value: unknown) => unknown
 }
 
-/** How a processor works. */
+/** Options of `kafkaProcessor`. */
 export interface KafkaProcessorOptions extends KafkaClientOptions, KafkaPipeline {
   readonly group: string
-  /** One of its own for each processor. */
+  /** Must be unique to each processor. */
   readonly transactionalId: string
-  /** `cooperative` unless told. */
+  /**
+   * The rebalance protocol.
+   * @defaultValue `'cooperative'`
+   */
   readonly protocol?: GroupProtocol
-  /** For how long a transaction stays open once all is written, µs; not at all unless told. */
+  /**
+   * How long a transaction stays open after its last write, in µs.
+   * @defaultValue 0
+   */
   readonly openFor?: Micros
 }
 
-/** A processor. */
-export interface KafkaProcessor extends Member, Transactor {
+/** State of a Kafka processor. */
+export interface KafkaProcessor extends Member, TransactionalSender {
   readonly topics: readonly string[]
-  /** What it has read for its next transaction, and as whom. */
+  /** Records read for the next transaction, with the membership under which they were read. */
   polled: {
     readonly partition: string
     readonly records: readonly ConsumedRecord[]
@@ -64,16 +73,20 @@ export interface KafkaProcessor extends Member, Transactor {
 
 type Settings = KafkaProcessorOptions & MemberSettings & TransactionSettings
 
-/** Consumes, transforms and produces: what it writes and the offsets of what it has read commit in one transaction. */
+/**
+ * A consume-transform-produce node that commits its output and its input offsets in one
+ * transaction.
+ */
 export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> = defineClient<
   KafkaProcessor,
   KafkaProcessorOptions,
   Settings
 >('kafka-processor', {
-  // That it may crash and stall is what transactions are for, so fault generators strike it too.
+  // Fault generators target processors too, because transactions exist to handle their crashes and
+  // pauses.
   client: false,
   settings(options) {
-    const given = withoutUndefined(
+    const parsed = withoutUndefined(
       is.options<typeof options>(
         {
           from: checkName,
@@ -81,64 +94,72 @@ export const kafkaProcessor: NodeFactory<KafkaProcessor, KafkaProcessorOptions> 
           transform: is.callback(),
           group: checkName,
           transactionalId: checkName,
-          protocol: aProtocol,
+          protocol: checkGroupProtocol,
           openFor: is.time(undefined, 0),
-          ...ofEveryClient,
+          ...commonClientShape,
         },
         ['from', 'to', 'group', 'transactionalId'],
       )(options, 'kafkaProcessor()'),
     )
     return {
-      ...usualSending,
+      ...defaultSenderSettings,
       protocol: 'cooperative',
-      ...given,
-      topics: [given.from],
+      ...parsed,
+      topics: [parsed.from],
       isolation: 'read_committed',
       rules,
     }
   },
-  initial: ({ topics }) => ({ ...newMember(), ...newTransactor(), topics, polled: [] }),
+  initial: ({ topics }) => ({ ...createMemberState(), ...createTransactionalState(), topics, polled: [] }),
   ready(state, ctx) {
-    ctx.complete(ctx.invoke({ f: 'subscribe', value: partitionsOfAll(state, state.topics, ctx) }))
+    ctx.complete(ctx.invoke({ f: 'subscribe', value: listTopicPartitions(state, state.topics, ctx) }))
     initTransactions(state, ctx)
   },
-  answered(state, made, response, ctx) {
-    if (isOfTransaction(made)) goOn(state, transactionAnswered(state, made, response, ctx), ctx)
-    else if (made.slot === 'read') {
-      const records = readAnswered(state, made, response, ctx)
+  answered(state, pending, response, ctx) {
+    if (isTransactionCall(pending))
+      handleTransactionEvent(state, handleTransactionResponse(state, pending, response, ctx), ctx)
+    else if (pending.slot === 'read') {
+      const records = handleReadResponse(state, pending, response, ctx)
       if (records.length > 0)
         state.polled.push({
-          partition: made.partition,
+          partition: pending.partition,
           records,
-          reached: offsetReached(state, made.partition),
+          reached: offsetToCommit(state, pending.partition),
           member: state.membership!,
         })
-    } else groupAnswered(state, made, response, ctx)
-    if (state.transaction === null && state.polled.length > 0) process(state, ctx)
+    } else handleGroupResponse(state, pending, response, ctx)
+    if (state.transaction === null && state.polled.length > 0) processPolledRecords(state, ctx)
   },
-  timeout: { heartbeat, endTransaction },
+  timeout: { heartbeat: sendHeartbeat, endTransaction },
 })
 
-function goOn(state: KafkaProcessor, turn: Turn | null, ctx: Ctx<Settings>): void {
-  if (turn === null || turn === 'committed') return
+function handleTransactionEvent(
+  state: KafkaProcessor,
+  event: TransactionEvent | null,
+  ctx: Ctx<Settings>,
+): void {
+  if (event === null || event === 'committed') return
   state.polled = []
-  if (turn === 'ready') enter(state, ctx)
-  else if (turn === 'aborted') take(state, Object.keys(state.positions), ctx)
-  else leave(state, ctx)
+  if (event === 'ready') joinAsNewMember(state, ctx)
+  else if (event === 'aborted') assignPartitions(state, Object.keys(state.positions), ctx)
+  else leaveGroup(state, ctx)
 }
 
-/** The offsets go in the generation of the oldest read: if the group has changed since, they are refused and all is aborted. */
-function process(state: KafkaProcessor, ctx: Ctx<Settings>): void {
+/**
+ * Commits offsets under the generation of the oldest read. If the group has rebalanced since, the
+ * commit is refused and the transaction aborts.
+ */
+function processPolledRecords(state: KafkaProcessor, ctx: Ctx<Settings>): void {
   const { to, transform = (value) => value } = ctx.options
   const polled = state.polled.splice(0)
   const sends = polled
     .flatMap(({ records }) => records)
     .map(({ key, value, timestamp }) => ({
-      partition: partitionOf(state, to, key, ctx),
+      partition: choosePartition(state, to, key, ctx),
       record: { key, value: transform(value), timestamp },
     }))
   const offsets = Object.fromEntries(polled.map(({ partition, reached }) => [partition, reached]))
-  const polls = polled.map(({ partition, records }) => pollOf(partition, records))
+  const polls = polled.map(({ partition, records }) => toHistoryPoll(partition, records))
   beginTransaction(
     state,
     { sends, consumed: { member: polled[0]!.member, offsets, polls }, commits: true },

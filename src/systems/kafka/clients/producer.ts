@@ -4,82 +4,113 @@ import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
 import { invalid } from '../../../options/messages.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from '../../../workloads/pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../../workloads/pace.ts'
 import { batchesRemembered } from '../log/producers.ts'
 import { checkName } from '../names.ts'
 import type { Acks, Response } from '../requests.ts'
-import { anyBroker, type Ctx, call, type KafkaClientOptions, newClient } from './calls.ts'
-import { defineClient, ofEveryClient } from './client.ts'
+import { anyBroker, type Ctx, createClientState, type KafkaClientOptions, sendRequest } from './calls.ts'
+import { commonClientShape, defineClient } from './client.ts'
 import {
+  choosePartition,
+  defaultSenderSettings,
   drain,
-  type Parcel,
-  partitionOf,
-  queueOf,
+  getQueue,
+  handleProduceResponse,
+  type QueuedRecord,
   type Sender,
   type SenderSettings,
-  settled,
-  usualSending,
 } from './sender.ts'
 
-/** A record, and when it is sent, µs. */
+/** A record and its send time in µs. */
 export interface PlannedRecord {
   readonly at: Micros
   readonly key?: string
   readonly value: unknown
 }
 
-/** What a producer sends, and how. It keeps its pace whether or not answers come. */
+/**
+ * Options of `kafkaProducer`. The producer is open-loop: it sends on schedule regardless of
+ * responses.
+ */
 export interface KafkaProducerOptions extends KafkaClientOptions, PaceOptions {
   readonly topic: string
-  /** How many records, each with a value of its own, or the records themselves; 20 unless told. */
+  /**
+   * The number of records to generate with unique values, or the records themselves.
+   * @defaultValue 20
+   */
   readonly records?: number | readonly PlannedRecord[]
-  /** Among how many keys they are drawn; unless told they have none, and go to the partitions in turn. */
+  /**
+   * Number of distinct random keys. By default records have no key and are partitioned round-robin.
+   */
   readonly keys?: number
-  /** `all` unless told. */
+  /**
+   * Required acknowledgements.
+   * @defaultValue `'all'`
+   */
   readonly acks?: Acks
-  /** `enable.idempotence`; on unless told, if `acks` and `maxInFlight` allow it. */
+  /**
+   * `enable.idempotence`.
+   * @defaultValue true if `acks` and `maxInFlight` allow it
+   */
   readonly idempotence?: boolean
-  /** How often a batch goes again; without end unless told. */
+  /**
+   * Maximum retries of a batch.
+   * @defaultValue unlimited
+   */
   readonly retries?: number
-  /** How many batches of a partition are under way at once; 5 unless told. */
+  /**
+   * Maximum batches in flight per partition.
+   * @defaultValue 5
+   */
   readonly maxInFlight?: number
-  /** How many records a batch has at most; 100 unless told. */
+  /**
+   * Maximum records per batch.
+   * @defaultValue 100
+   */
   readonly batchSize?: number
-  /** `linger.ms`: for how long a record waits for others, µs; not at all unless told. */
+  /**
+   * `linger.ms`: how long a record waits for a batch to fill, in µs.
+   * @defaultValue 0
+   */
   readonly linger?: Micros
-  /** Measures `<measure> latency`, and `<measure> throughput` in records a second for as long as it sends. */
+  /**
+   * Records the metrics `<measure> latency` and, while sending, `<measure> throughput` in records
+   * per second.
+   */
   readonly measure?: string
 }
 
 type Settings = Omit<KafkaProducerOptions, keyof SenderSettings> & SenderSettings
 
-interface Tag {
+interface SendContext {
   readonly operation: number
   readonly caller: Caller | null
 }
 
-/** A producer. */
-export interface KafkaProducer extends Sender<Tag> {
-  /** How many of its records it has begun to send. */
+/** State of a Kafka producer. */
+export interface KafkaProducer extends Sender<SendContext> {
+  /** Number of planned records started so far. */
   begun: number
+  /** All planned records have been started. */
   isThrough: boolean
+  /** Number of records that are neither acknowledged nor failed. */
   unsettled: number
   acknowledged: number
-  /** How many were acknowledged when throughput was last measured. */
+  /** The value of `acknowledged` at the last throughput sample. */
   measured: number
-  /** What other nodes have asked it to send before it could; `null` once it can. */
+  /** `send` requests that arrived before the producer was ready; `null` once it is. */
   early: { readonly key: string | null; readonly value: unknown; readonly caller: Caller }[] | null
 }
 
-/** How many records may wait for a partition; further ones fail. */
+/** Maximum queued records per partition; further sends fail. */
 const bufferSize = 10_000
 
-const measureEvery = ms(250)
+const measureInterval = ms(250)
 
 function resolveProducerOptions(options: KafkaProducerOptions): Settings {
   const where = 'kafkaProducer()'
   const settings = {
-    ...usualSending,
+    ...defaultSenderSettings,
     ...withoutUndefined(
       is.options<typeof options>(
         {
@@ -94,13 +125,13 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
           linger: is.time(undefined, 0),
           measure: is.string(),
           ...paceShape,
-          ...ofEveryClient,
+          ...commonClientShape,
         },
         ['topic'],
       )(options, where),
     ),
   }
-  pauseDrawer(settings)
+  createThinkTimeSampler(settings)
   const { records, acks, maxInFlight } = settings
   if (typeof records === 'object')
     for (const record of records)
@@ -110,15 +141,18 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
           'value',
         ])(record, `a record of ${where}`),
       )
-  const isPossible = acks === 'all' && maxInFlight <= batchesRemembered
-  if (settings.idempotence && !isPossible)
+  const supportsIdempotence = acks === 'all' && maxInFlight <= batchesRemembered
+  if (settings.idempotence && !supportsIdempotence)
     throw invalid(
       `Expected ${where} with idempotence to have acks: 'all' and a maxInFlight of at most ${batchesRemembered}, got ${acks} and ${maxInFlight}.`,
     )
-  return { idempotence: isPossible, ...settings }
+  return { idempotence: supportsIdempotence, ...settings }
 }
 
-/** A producer of records of its own, and of those that other nodes `send` it. */
+/**
+ * A Kafka producer. It sends its planned records and any that other nodes pass to it in `send`
+ * messages.
+ */
 export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = defineClient<
   KafkaProducer,
   KafkaProducerOptions,
@@ -126,7 +160,7 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
 >('kafka-producer', {
   settings: resolveProducerOptions,
   initial: () => ({
-    ...newClient(),
+    ...createClientState(),
     producer: null,
     queues: {},
     turn: 0,
@@ -140,26 +174,26 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
   persistent: ['begun'],
   operations({ records = 20, keys, startAt = 0, ...pace }, random, { self }): PlannedRecord[] {
     if (typeof records === 'object') return [...records].sort((a, b) => a.at - b.at)
-    const pause = pauseDrawer(pace)
+    const pause = createThinkTimeSampler(pace)
     let at = startAt
-    return Array.from({ length: records }, (_, place) => ({
+    return Array.from({ length: records }, (_, index) => ({
       at: (at += pause(random)),
       ...(keys && { key: `k${random.int(1, keys)}` }),
-      value: `${self}.${place + 1}`,
+      value: `${self}.${index + 1}`,
     }))
   },
   ready: (state, ctx) =>
     ctx.options.idempotence
-      ? call(state, anyBroker, 'id', { type: 'initProducerId' }, ctx)
-      : begin(state, ctx),
-  answered(state, made, response, ctx) {
+      ? sendRequest(state, anyBroker, 'id', { type: 'initProducerId' }, ctx)
+      : startSending(state, ctx),
+  answered(state, pending, response, ctx) {
     if (response.type === 'producerId') {
       state.producer = response.producer
-      begin(state, ctx)
+      startSending(state, ctx)
       return
     }
-    const batch = settled(state, made, response, ctx)
-    if (batch !== null) report(state, made.partition, batch.parcels, response, batch.isInDoubt, ctx)
+    const batch = handleProduceResponse(state, pending, response, ctx)
+    if (batch !== null) reportResults(state, pending.partition, batch.parcels, response, batch.isInDoubt, ctx)
   },
   on: {
     send(state, { key = null, value }, ctx) {
@@ -171,29 +205,29 @@ export const kafkaProducer: NodeFactory<KafkaProducer, KafkaProducerOptions> = d
     next(state, ctx) {
       const { key = null, value } = ctx.operations[state.begun++] as PlannedRecord
       send(state, key, value, null, ctx)
-      awaitNext(state, ctx)
+      scheduleNextRecord(state, ctx)
     },
     linger: (state, ctx, partition) => drain(state, partition, ctx),
     measure(state, ctx) {
       if (state.isThrough && ctx.operations.length > 0) return
       ctx.measure(
         `${ctx.options.measure} throughput`,
-        ((state.acknowledged - state.measured) * 1_000_000) / measureEvery,
+        ((state.acknowledged - state.measured) * 1_000_000) / measureInterval,
       )
       state.measured = state.acknowledged
-      ctx.after(measureEvery, 'measure')
+      ctx.after(measureInterval, 'measure')
     },
   },
 })
 
-function begin(state: KafkaProducer, ctx: Ctx<Settings>): void {
+function startSending(state: KafkaProducer, ctx: Ctx<Settings>): void {
   for (const { key, value, caller } of state.early!) send(state, key, value, caller, ctx)
   state.early = null
-  if (ctx.options.measure !== undefined) ctx.after(measureEvery, 'measure')
-  awaitNext(state, ctx)
+  if (ctx.options.measure !== undefined) ctx.after(measureInterval, 'measure')
+  scheduleNextRecord(state, ctx)
 }
 
-function awaitNext(state: KafkaProducer, ctx: Ctx<Settings>): void {
+function scheduleNextRecord(state: KafkaProducer, ctx: Ctx<Settings>): void {
   const next = ctx.operations[state.begun] as PlannedRecord | undefined
   if (next === undefined) state.isThrough = true
   else ctx.after(Math.max(0, next.at - ctx.now), 'next')
@@ -207,35 +241,38 @@ function send(
   ctx: Ctx<Settings>,
 ): void {
   const { topic, linger = 0, batchSize } = ctx.options
-  const partition = partitionOf(state, topic, key, ctx)
-  const { waiting } = queueOf(state, partition)
+  const partition = choosePartition(state, topic, key, ctx)
+  const { waiting } = getQueue(state, partition)
   const operation = ctx.invoke({ f: 'send', value: [['send', partition, value]] })
-  const parcel = { record: { key, value, timestamp: ctx.now }, tag: { operation, caller } }
+  const queued = { record: { key, value, timestamp: ctx.now }, tag: { operation, caller } }
   state.unsettled++
   if (waiting.length >= bufferSize)
-    report(state, partition, [parcel], { type: 'refused', error: 'bufferExhausted' }, false, ctx)
-  else if (waiting.push(parcel) >= batchSize || linger === 0) drain(state, partition, ctx)
+    reportResults(state, partition, [queued], { type: 'refused', error: 'bufferExhausted' }, false, ctx)
+  else if (waiting.push(queued) >= batchSize || linger === 0) drain(state, partition, ctx)
   else if (waiting.length === 1) ctx.after(linger, 'linger', partition)
 }
 
-/** With acks 0 a record counts as sent when it has left, and the history does not know what became of it. */
-function report(
+/**
+ * Reports results to the history and to callers. With acks 0 a record counts as sent at once, and
+ * its operation stays open in the history.
+ */
+function reportResults(
   state: KafkaProducer,
   partition: string,
-  parcels: readonly Parcel<Tag>[],
+  parcels: readonly QueuedRecord<SendContext>[],
   response: Response,
   isInDoubt: boolean,
   ctx: Ctx<Settings>,
 ): void {
   const { measure } = ctx.options
   state.unsettled -= parcels.length
-  for (const [place, { record, tag }] of parcels.entries()) {
+  for (const [index, { record, tag }] of parcels.entries()) {
     if (response.type === 'refused') {
       if (!isInDoubt) ctx.fail(tag.operation, response.error)
       if (tag.caller !== null) ctx.replyTo(tag.caller, { type: 'notSent', error: response.error, isInDoubt })
       continue
     }
-    const offset = response.type === 'produced' ? response.baseOffset + place : null
+    const offset = response.type === 'produced' ? response.baseOffset + index : null
     state.acknowledged++
     if (offset !== null) ctx.complete(tag.operation, [['send', partition, [offset, record.value]]])
     if (tag.caller !== null) ctx.replyTo(tag.caller, { type: 'sent', partition, offset })

@@ -3,53 +3,73 @@ import type { NodeId } from '../../../node/context.ts'
 import type { Position } from '../log/log.ts'
 import { groupPartition } from '../partitions.ts'
 import type { CommittedOffset, ConsumedRecord, Response } from '../requests.ts'
-import { abandon, type Call, type Client, type Ctx, call, callIn } from './calls.ts'
+import { type Call, type Client, type Ctx, cancelCall, findCall, sendRequest } from './calls.ts'
 
-/** How a consumer reads. */
+/** Options that control how a consumer reads. */
 export interface KafkaReadingOptions {
-  /** `group.id`; without one it reads all partitions, and commits no offsets. */
+  /** `group.id`. Without a group the consumer reads all partitions and commits no offsets. */
   readonly group?: string
-  /** `isolation.level`; `read_uncommitted` unless told. */
+  /**
+   * `isolation.level`.
+   * @defaultValue `'read_uncommitted'`
+   */
   readonly isolation?: 'read_uncommitted' | 'read_committed'
-  /** `auto.offset.reset`; `earliest` unless told. */
+  /**
+   * `auto.offset.reset`.
+   * @defaultValue `'earliest'`
+   */
   readonly offsetReset?: 'earliest' | 'latest'
-  /** How many records a fetch brings, and the rest of the last one's batch; 500 unless told. */
+  /**
+   * Maximum records per fetch, rounded up to a whole batch.
+   * @defaultValue 500
+   */
   readonly maxPollRecords?: number
-  /** A broker to read from in the place of the leader, where it is in sync. */
+  /** A broker to read from instead of the leader, for partitions where it is in sync. */
   readonly fetchFrom?: NodeId
 }
 
 export interface Reader extends Client {
-  /** The partitions that it owns, and how far it is in each; `null` while it finds out. */
+  /** The read position in each owned partition; `null` while it is being looked up. */
   readonly positions: Record<string, Position | null>
-  /** The partition of which it last got something. */
+  /** The partition of the last fetch response. */
   lastRead: string
 }
 
 type ReaderCtx = Ctx<KafkaReadingOptions>
 
-/** Reads partitions from where the group has committed. */
-export function take(reader: Reader, partitions: readonly string[], ctx: ReaderCtx): void {
+/**
+ * Starts reading partitions from the group's committed offsets, or from the reset offset without a
+ * group.
+ */
+export function assignPartitions(reader: Reader, partitions: readonly string[], ctx: ReaderCtx): void {
   const { group } = ctx.options
   for (const partition of partitions) {
-    abandon(reader, partition, 'read', ctx)
+    cancelCall(reader, partition, 'read', ctx)
     reader.positions[partition] = null
     if (group === undefined) resetOffset(reader, partition, ctx)
   }
   if (group === undefined || partitions.length === 0) return
-  const unknown = Object.keys(reader.positions).filter((partition) => reader.positions[partition] === null)
-  call(reader, groupPartition(group), 'read', { type: 'offsetFetch', group, partitions: unknown }, ctx)
+  const withoutPosition = Object.keys(reader.positions).filter(
+    (partition) => reader.positions[partition] === null,
+  )
+  sendRequest(
+    reader,
+    groupPartition(group),
+    'read',
+    { type: 'offsetFetch', group, partitions: withoutPosition },
+    ctx,
+  )
 }
 
-export function release(reader: Reader, partitions: readonly string[], ctx: ReaderCtx): void {
+export function releasePartitions(reader: Reader, partitions: readonly string[], ctx: ReaderCtx): void {
   for (const partition of partitions) {
-    abandon(reader, partition, 'read', ctx)
+    cancelCall(reader, partition, 'read', ctx)
     delete reader.positions[partition]
   }
 }
 
 function resetOffset(reader: Reader, partition: string, ctx: ReaderCtx): void {
-  call(
+  sendRequest(
     reader,
     partition,
     'read',
@@ -59,12 +79,12 @@ function resetOffset(reader: Reader, partition: string, ctx: ReaderCtx): void {
 }
 
 function seek(reader: Reader, partition: string, offset: number, ctx: ReaderCtx): void {
-  abandon(reader, partition, 'read', ctx)
+  cancelCall(reader, partition, 'read', ctx)
   reader.positions[partition] = { epoch: -1, offset }
   poll(reader, partition, ctx)
 }
 
-function resume(
+function resumeFromCommitted(
   reader: Reader,
   partition: string,
   { offset, leaderEpoch }: CommittedOffset,
@@ -74,16 +94,16 @@ function resume(
   seek(reader, partition, offset, ctx)
 }
 
-/** What to commit of a partition that has just been read. */
-export function offsetReached({ positions, routes }: Reader, partition: string): CommittedOffset {
+/** The offset to commit for a partition that was just read. */
+export function offsetToCommit({ positions, routes }: Reader, partition: string): CommittedOffset {
   return { offset: positions[partition]!.offset, leaderEpoch: routes[partition]!.metadata!.leaderEpoch }
 }
 
 export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {
   const position = reader.positions[partition]
-  if (!position || callIn(reader, partition, 'read') !== undefined) return
+  if (!position || findCall(reader, partition, 'read') !== undefined) return
   const { isolation, maxPollRecords: most = 500, fetchFrom: replica = null } = ctx.options
-  call(
+  sendRequest(
     reader,
     partition,
     'read',
@@ -93,8 +113,11 @@ export function poll(reader: Reader, partition: string, ctx: ReaderCtx): void {
   )
 }
 
-/** The records that an answer brings. If there are any, their partition rests until it is polled again. */
-export function readAnswered(
+/**
+ * Handles a response and returns its records. If there are any, the partition is not fetched until
+ * the caller polls again.
+ */
+export function handleReadResponse(
   reader: Reader,
   { partition, request }: Call,
   response: Response,
@@ -103,7 +126,8 @@ export function readAnswered(
   if (response.type === 'fetched') {
     reader.positions[partition] = response.next
     reader.lastRead = partition
-    // A leader of an epoch in between may lack these records, and would say that they are gone.
+    // Skip ahead to the new leader: that of an intermediate epoch may lack these records and report
+    // a truncation.
     if (response.changed !== null) reader.routes[partition]!.metadata = response.changed
     if (response.records.length === 0) poll(reader, partition, ctx)
     return response.records
@@ -114,9 +138,10 @@ export function readAnswered(
     ctx.note('a consumer finds that what it has read is gone')
     seek(reader, partition, response.offset, ctx)
   } else if (response.type === 'offsets' && request.type === 'offsetFetch') {
-    for (const asked of request.partitions.filter((each) => reader.positions[each] === null))
-      if (asked in response.offsets) resume(reader, asked, response.offsets[asked]!, ctx)
-      else resetOffset(reader, asked, ctx)
+    for (const requested of request.partitions.filter((name) => reader.positions[name] === null))
+      if (requested in response.offsets)
+        resumeFromCommitted(reader, requested, response.offsets[requested]!, ctx)
+      else resetOffset(reader, requested, ctx)
   } else {
     ctx.note("a consumer's offset is out of range")
     resetOffset(reader, partition, ctx)
@@ -124,7 +149,7 @@ export function readAnswered(
   return []
 }
 
-/** As histories have it. */
-export function pollOf(partition: string, records: readonly ConsumedRecord[]): SendOrPoll {
+/** Converts records to a `poll` entry of the history. */
+export function toHistoryPoll(partition: string, records: readonly ConsumedRecord[]): SendOrPoll {
   return ['poll', { [partition]: records.map(({ offset, value }) => [offset, value]) }]
 }

@@ -2,7 +2,7 @@ import { kafkaPartition } from '../../../protocols/consistent-hashing/placement/
 import type { KafkaRecord } from '../log/log.ts'
 import { batchesRemembered, sequenceAfter } from '../log/producers.ts'
 import type { Acks, ProducerIdentity, Response } from '../requests.ts'
-import { abandon, type Call, type Client, type Ctx, call } from './calls.ts'
+import { type Call, type Client, type Ctx, cancelCall, sendRequest } from './calls.ts'
 import { partitionCount } from './client.ts'
 
 export interface SenderSettings {
@@ -13,35 +13,38 @@ export interface SenderSettings {
   readonly transactionalId?: string
 }
 
-export const usualSending: SenderSettings = {
+export const defaultSenderSettings: SenderSettings = {
   acks: 'all',
   retries: null,
   maxInFlight: batchesRemembered,
   batchSize: 100,
 }
 
-/** A record, and what its sender wants to know again when it is settled. */
-export interface Parcel<Tag> {
+/** A record with a tag that identifies it to the caller on completion. */
+export interface QueuedRecord<Tag> {
   readonly record: KafkaRecord
   readonly tag: Tag
 }
 
 export interface Batch<Tag> {
   readonly slot: string
-  readonly parcels: readonly Parcel<Tag>[]
+  readonly parcels: readonly QueuedRecord<Tag>[]
   sequence: number
-  /** `first`: all before it were settled as it left. `early`: it came before its turn, and waits for that. */
+  /**
+   * `first`: sent after all earlier batches completed. `behind`: sent while some were in flight.
+   * `early`: rejected as out of order, and waiting to be resent. `settled`: completed.
+   */
   status: 'first' | 'behind' | 'early' | 'settled'
   isInDoubt: boolean
 }
 
 interface Queue<Tag> {
-  readonly waiting: Parcel<Tag>[]
-  /** From the oldest batch that is not settled on. */
+  readonly waiting: QueuedRecord<Tag>[]
+  /** Batches from the oldest incomplete one on. */
   readonly window: Batch<Tag>[]
   batches: number
   sequence: number
-  /** How often its sequences have begun anew. */
+  /** Number of producer epoch bumps, each of which restarts the sequence numbers. */
   bumps: number
 }
 
@@ -52,24 +55,29 @@ export interface Sender<Tag> extends Client {
   turn: number
 }
 
-/** By its key, or else in turn. */
-export function partitionOf(sender: Sender<unknown>, topic: string, key: string | null, ctx: Ctx): string {
+/** Picks a partition by key hash, or round-robin for records without a key. */
+export function choosePartition(
+  sender: Sender<unknown>,
+  topic: string,
+  key: string | null,
+  ctx: Ctx,
+): string {
   const count = partitionCount(sender, topic, ctx)
   return `${topic}-${key === null ? sender.turn++ % count : kafkaPartition(key, count)}`
 }
 
-export function queueOf<Tag>({ queues }: Sender<Tag>, partition: string): Queue<Tag> {
+export function getQueue<Tag>({ queues }: Sender<Tag>, partition: string): Queue<Tag> {
   return (queues[partition] ??= { waiting: [], window: [], batches: 0, sequence: 0, bumps: 0 })
 }
 
-/** Sends what waits, as far as the window has room. */
+/** Sends queued records while the in-flight window has room. */
 export function drain<Tag>(sender: Sender<Tag>, partition: string, ctx: Ctx<SenderSettings>): void {
   const { maxInFlight, batchSize } = ctx.options
-  const queue = queueOf(sender, partition)
+  const queue = getQueue(sender, partition)
   const { waiting, window } = queue
   while (window[0]?.status === 'settled') window.shift()
   if (window[0]?.status === 'early')
-    for (const batch of window) if (batch.status === 'early') send(sender, partition, batch, ctx)
+    for (const batch of window) if (batch.status === 'early') sendBatch(sender, partition, batch, ctx)
   while (waiting.length > 0 && window.length < maxInFlight) {
     const batch: Batch<Tag> = {
       slot: `batch${queue.batches++ % maxInFlight}`,
@@ -79,24 +87,24 @@ export function drain<Tag>(sender: Sender<Tag>, partition: string, ctx: Ctx<Send
       isInDoubt: false,
     }
     window.push(batch)
-    number(queue, batch)
-    send(sender, partition, batch, ctx)
+    assignSequence(queue, batch)
+    sendBatch(sender, partition, batch, ctx)
   }
 }
 
-function number(queue: Queue<unknown>, batch: Batch<unknown>): void {
+function assignSequence(queue: Queue<unknown>, batch: Batch<unknown>): void {
   batch.sequence = queue.sequence
   queue.sequence = sequenceAfter(queue.sequence, batch.parcels.length)
 }
 
-function send<Tag>(
+function sendBatch<Tag>(
   sender: Sender<Tag>,
   partition: string,
   batch: Batch<Tag>,
   ctx: Ctx<SenderSettings>,
 ): void {
   const { acks, retries, transactionalId } = ctx.options
-  const { window, bumps } = queueOf(sender, partition)
+  const { window, bumps } = getQueue(sender, partition)
   const { producer } = sender
   const records = batch.parcels.map(({ record }) => record)
   const stamp = producer && {
@@ -107,29 +115,32 @@ function send<Tag>(
     isTransactional: transactionalId !== undefined,
   }
   batch.status = batch === window[0] ? 'first' : 'behind'
-  call(sender, partition, batch.slot, { type: 'produce', acks, records, stamp }, ctx, { retries })
+  sendRequest(sender, partition, batch.slot, { type: 'produce', acks, records, stamp }, ctx, { retries })
 }
 
-/** The batch whose fate an answer tells; `null` if it goes again. */
-export function settled<Tag>(
+/** Returns the batch that a response completes, or `null` if it will be resent. */
+export function handleProduceResponse<Tag>(
   sender: Sender<Tag>,
   { partition, slot, isInDoubt }: Call,
   response: Response,
   ctx: Ctx<SenderSettings>,
 ): Batch<Tag> | null {
-  const queue = queueOf(sender, partition)
-  const batch = queue.window.find((each) => each.slot === slot)!
+  const queue = getQueue(sender, partition)
+  const batch = queue.window.find((candidate) => candidate.slot === slot)!
   const isOutOfOrder = response.type === 'refused' && response.error === 'outOfOrderSequence'
   batch.isInDoubt ||= isInDoubt
   if (isOutOfOrder && batch.status === 'behind') batch.status = 'early'
-  else if (isOutOfOrder && ctx.options.transactionalId === undefined) renumber(queue, ctx)
+  else if (isOutOfOrder && ctx.options.transactionalId === undefined) restartSequences(queue, ctx)
   else batch.status = 'settled'
   drain(sender, partition, ctx)
   return batch.status === 'settled' ? batch : null
 }
 
-/** The batch before was given up or lost, so the gap would stay: sequences begin anew in the next epoch (KIP-360). */
-function renumber(queue: Queue<unknown>, ctx: Ctx): void {
+/**
+ * An earlier batch was abandoned or lost, leaving a permanent gap, so sequences restart in a new
+ * epoch (KIP-360).
+ */
+function restartSequences(queue: Queue<unknown>, ctx: Ctx): void {
   ctx.note('a producer begins its sequences anew')
   queue.bumps++
   queue.sequence = 0
@@ -137,13 +148,13 @@ function renumber(queue: Queue<unknown>, ctx: Ctx): void {
     if (batch.status === 'settled') continue
     batch.status = 'early'
     batch.isInDoubt = true
-    number(queue, batch)
+    assignSequence(queue, batch)
   }
 }
 
-/** Gives up all batches, and forgets the sequences. */
+/** Abandons all batches and resets the sequence numbers. */
 export function resetQueues(sender: Sender<unknown>, ctx: Ctx): void {
   for (const [partition, { window }] of Object.entries(sender.queues))
-    for (const { slot } of window) abandon(sender, partition, slot, ctx)
+    for (const { slot } of window) cancelCall(sender, partition, slot, ctx)
   sender.queues = {}
 }

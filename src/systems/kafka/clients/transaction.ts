@@ -3,18 +3,25 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { KafkaRecord } from '../log/log.ts'
 import { groupPartition, transactionPartition } from '../partitions.ts'
 import type { Membership, Offsets, Request, Response } from '../requests.ts'
-import { abandon, type Call, type Ctx, call, newClient } from './calls.ts'
-import { drain, queueOf, resetQueues, type Sender, type SenderSettings, settled } from './sender.ts'
+import { type Call, type Ctx, cancelCall, createClientState, sendRequest } from './calls.ts'
+import {
+  drain,
+  getQueue,
+  handleProduceResponse,
+  resetQueues,
+  type Sender,
+  type SenderSettings,
+} from './sender.ts'
 
 export interface TransactionSettings extends SenderSettings {
   readonly transactionalId: string
   readonly openFor?: Micros
 }
 
-/** What a transaction is to do. */
-interface Intent {
+/** The contents of a transaction. */
+interface TransactionPlan {
   readonly sends: readonly { readonly partition: string; readonly record: KafkaRecord }[]
-  /** What was read for it, whose offsets it commits. */
+  /** The input records, whose offsets the transaction commits. */
   readonly consumed: {
     readonly member: Membership
     readonly offsets: Offsets
@@ -23,15 +30,19 @@ interface Intent {
   readonly commits: boolean
 }
 
-export interface Transactor extends Sender<number> {
+export interface TransactionalSender extends Sender<number> {
   transaction:
-    | (Intent & { readonly operation: number; readonly offsets: (number | null)[]; outstanding: number })
+    | (TransactionPlan & {
+        readonly operation: number
+        readonly offsets: (number | null)[]
+        outstanding: number
+      })
     | null
   isFenced: boolean
 }
 
-export const newTransactor = (): Transactor => ({
-  ...newClient(),
+export const createTransactionalState = (): TransactionalSender => ({
+  ...createClientState(),
   producer: null,
   queues: {},
   turn: 0,
@@ -39,22 +50,28 @@ export const newTransactor = (): Transactor => ({
   isFenced: false,
 })
 
-/** `ready` for the first transaction, or how one has ended. */
-export type Turn = 'ready' | 'committed' | 'aborted' | 'fenced'
+/** `ready` after initialization, or the outcome of a transaction. */
+export type TransactionEvent = 'ready' | 'committed' | 'aborted' | 'fenced'
 
-type TransactorCtx = Ctx<TransactionSettings>
+type TransactionCtx = Ctx<TransactionSettings>
 
-function ask(state: Transactor, request: Request, ctx: TransactorCtx): void {
-  call(state, transactionPartition(ctx.options.transactionalId), 'transaction', request, ctx)
+function sendToCoordinator(state: TransactionalSender, request: Request, ctx: TransactionCtx): void {
+  sendRequest(state, transactionPartition(ctx.options.transactionalId), 'transaction', request, ctx)
 }
 
-export function initTransactions(state: Transactor, ctx: TransactorCtx): void {
-  ask(state, { type: 'initTransactions', producerId: ctx.options.transactionalId }, ctx)
+export function initTransactions(state: TransactionalSender, ctx: TransactionCtx): void {
+  sendToCoordinator(state, { type: 'initTransactions', producerId: ctx.options.transactionalId }, ctx)
 }
 
-/** The coordinator hears of all partitions before anything is written to them, so that each will get a marker. */
-export function beginTransaction(state: Transactor, intent: Intent, ctx: TransactorCtx): void {
-  const { sends, consumed } = intent
+/**
+ * Registers all partitions with the coordinator before writing, so that each of them gets a marker.
+ */
+export function beginTransaction(
+  state: TransactionalSender,
+  plan: TransactionPlan,
+  ctx: TransactionCtx,
+): void {
+  const { sends, consumed } = plan
   const operation = ctx.invoke({
     f: 'txn',
     value: [
@@ -65,22 +82,26 @@ export function beginTransaction(state: Transactor, intent: Intent, ctx: Transac
   const partitions = new Set(sends.map(({ partition }) => partition))
   if (consumed !== null) partitions.add(groupPartition(consumed.member.group))
   state.transaction = {
-    ...intent,
+    ...plan,
     operation,
     offsets: sends.map(() => null),
     outstanding: sends.length + (consumed === null ? 0 : 1),
   }
-  ask(state, { type: 'addPartitionsToTxn', producer: state.producer!, partitions: [...partitions] }, ctx)
+  sendToCoordinator(
+    state,
+    { type: 'addPartitionsToTxn', producer: state.producer!, partitions: [...partitions] },
+    ctx,
+  )
 }
 
-function writeAll(state: Transactor, ctx: TransactorCtx): void {
+function writeAll(state: TransactionalSender, ctx: TransactionCtx): void {
   const { sends, consumed } = state.transaction!
   for (const [tag, { partition, record }] of sends.entries())
-    queueOf(state, partition).waiting.push({ record, tag })
+    getQueue(state, partition).waiting.push({ record, tag })
   for (const partition in state.queues) drain(state, partition, ctx)
   if (consumed === null) return
   const { member, offsets } = consumed
-  call(
+  sendRequest(
     state,
     groupPartition(member.group),
     'transaction',
@@ -89,47 +110,57 @@ function writeAll(state: Transactor, ctx: TransactorCtx): void {
   )
 }
 
-function written(state: Transactor, count: number, ctx: TransactorCtx): void {
+function countCompletedWrites(state: TransactionalSender, count: number, ctx: TransactionCtx): void {
   state.transaction!.outstanding -= count
   if (state.transaction!.outstanding === 0) ctx.after(ctx.options.openFor ?? 0, 'endTransaction')
 }
 
-/** It commits if it was meant to and all is written. */
-export function endTransaction(state: Transactor, ctx: TransactorCtx): void {
+/** Commits if the plan says so and all writes succeeded; otherwise aborts. */
+export function endTransaction(state: TransactionalSender, ctx: TransactionCtx): void {
   const { consumed, commits, outstanding } = state.transaction!
   resetQueues(state, ctx)
-  if (consumed !== null) abandon(state, groupPartition(consumed.member.group), 'transaction', ctx)
-  ask(state, { type: 'endTxn', producer: state.producer!, commits: commits && outstanding === 0 }, ctx)
+  if (consumed !== null) cancelCall(state, groupPartition(consumed.member.group), 'transaction', ctx)
+  sendToCoordinator(
+    state,
+    { type: 'endTxn', producer: state.producer!, commits: commits && outstanding === 0 },
+    ctx,
+  )
 }
 
-export const isOfTransaction = ({ slot, request }: Call): boolean =>
+export const isTransactionCall = ({ slot, request }: Call): boolean =>
   slot === 'transaction' || request.type === 'produce'
 
-export function transactionAnswered(
-  state: Transactor,
-  made: Call,
+export function handleTransactionResponse(
+  state: TransactionalSender,
+  pending: Call,
   response: Response,
-  ctx: TransactorCtx,
-): Turn | null {
-  const { request } = made
+  ctx: TransactionCtx,
+): TransactionEvent | null {
+  const { request } = pending
   if (response.type === 'producerId') {
     state.producer = response.producer
     return 'ready'
   }
-  if (request.type === 'endTxn') return ended(state, response, request.commits && made.isInDoubt, ctx)
-  const batch = request.type === 'produce' ? settled(state, made, response, ctx) : undefined
+  if (request.type === 'endTxn')
+    return handleEndTxnResponse(state, response, request.commits && pending.isInDoubt, ctx)
+  const batch = request.type === 'produce' ? handleProduceResponse(state, pending, response, ctx) : undefined
   if (batch === null) return null
   if (response.type === 'refused') endTransaction(state, ctx)
   else if (request.type === 'addPartitionsToTxn') writeAll(state, ctx)
   else if (response.type === 'produced') {
-    for (const [place, { tag }] of batch!.parcels.entries())
-      state.transaction!.offsets[tag] = response.baseOffset + place
-    written(state, batch!.parcels.length, ctx)
-  } else written(state, 1, ctx)
+    for (const [index, { tag }] of batch!.parcels.entries())
+      state.transaction!.offsets[tag] = response.baseOffset + index
+    countCompletedWrites(state, batch!.parcels.length, ctx)
+  } else countCompletedWrites(state, 1, ctx)
   return null
 }
 
-function ended(state: Transactor, response: Response, isInDoubt: boolean, ctx: TransactorCtx): Turn {
+function handleEndTxnResponse(
+  state: TransactionalSender,
+  response: Response,
+  isInDoubt: boolean,
+  ctx: TransactionCtx,
+): TransactionEvent {
   const { operation, sends, consumed, offsets } = state.transaction!
   state.transaction = null
   if (response.type !== 'txnEnded') {
@@ -146,7 +177,7 @@ function ended(state: Transactor, response: Response, isInDoubt: boolean, ctx: T
   }
   ctx.complete(operation, [
     ...(consumed?.polls ?? []),
-    ...sends.map(({ partition, record }, place) => ['send', partition, [offsets[place], record.value]]),
+    ...sends.map(({ partition, record }, index) => ['send', partition, [offsets[index], record.value]]),
   ])
   return 'committed'
 }

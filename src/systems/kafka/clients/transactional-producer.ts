@@ -2,50 +2,59 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
-import { type PaceOptions, paceShape, pauseDrawer } from '../../../workloads/pace.ts'
+import { createThinkTimeSampler, type PaceOptions, paceShape } from '../../../workloads/pace.ts'
 import { checkName } from '../names.ts'
 import type { KafkaClientOptions } from './calls.ts'
-import { defineClient, ofEveryClient } from './client.ts'
-import { partitionOf, usualSending } from './sender.ts'
+import { commonClientShape, defineClient } from './client.ts'
+import { choosePartition, defaultSenderSettings } from './sender.ts'
 import {
   beginTransaction,
+  createTransactionalState,
   endTransaction,
+  handleTransactionResponse,
   initTransactions,
-  newTransactor,
+  type TransactionalSender,
   type TransactionSettings,
-  type Transactor,
-  transactionAnswered,
 } from './transaction.ts'
 
-/** What a transactional producer sends. */
+/** Options of `kafkaTransactionalProducer`. */
 export interface KafkaTransactionalProducerOptions extends KafkaClientOptions, PaceOptions {
   readonly topic: string
-  /** Whoever begins with the same id later fences this producer. */
+  /** A later producer with the same id fences this one. */
   readonly transactionalId: string
-  /** How many, one after the other; 5 unless told. */
+  /**
+   * Number of sequential transactions.
+   * @defaultValue 5
+   */
   readonly transactions?: number
-  /** How many records each sends, to the partitions in turn; 2 unless told. */
+  /**
+   * Records per transaction, partitioned round-robin.
+   * @defaultValue 2
+   */
   readonly size?: number
-  /** For how long each stays open once all is written, µs; not at all unless told. */
+  /**
+   * How long a transaction stays open after its last write, in µs.
+   * @defaultValue 0
+   */
   readonly openFor?: Micros
-  /** With 3, every third is aborted; none unless told. */
+  /** Abort every n-th transaction. By default none is aborted. */
   readonly abortEvery?: number
 }
 
-/** A transactional producer. */
-export interface KafkaTransactionalProducer extends Transactor {
+/** State of a transactional producer. */
+export interface KafkaTransactionalProducer extends TransactionalSender {
   begun: number
-  /** It has ended all its transactions, or is fenced. */
+  /** The producer has ended all its transactions or was fenced. */
   isThrough: boolean
 }
 
-interface Planned {
+interface PlannedTransaction {
   readonly pause: Micros
   readonly values: readonly string[]
   readonly commits: boolean
 }
 
-/** A producer whose records are read all or none, across partitions. */
+/** A producer that writes to several partitions atomically. */
 export const kafkaTransactionalProducer: NodeFactory<
   KafkaTransactionalProducer,
   KafkaTransactionalProducerOptions
@@ -55,7 +64,7 @@ export const kafkaTransactionalProducer: NodeFactory<
   KafkaTransactionalProducerOptions & TransactionSettings
 >('kafka-transactional-producer', {
   settings(options) {
-    const given = withoutUndefined(
+    const parsed = withoutUndefined(
       is.options<typeof options>(
         {
           topic: checkName,
@@ -65,36 +74,36 @@ export const kafkaTransactionalProducer: NodeFactory<
           openFor: is.time(undefined, 0),
           abortEvery: is.integer(),
           ...paceShape,
-          ...ofEveryClient,
+          ...commonClientShape,
         },
         ['topic', 'transactionalId'],
       )(options, 'kafkaTransactionalProducer()'),
     )
-    pauseDrawer(given)
-    return { ...usualSending, ...given }
+    createThinkTimeSampler(parsed)
+    return { ...defaultSenderSettings, ...parsed }
   },
-  initial: () => ({ ...newTransactor(), begun: 0, isThrough: false }),
+  initial: () => ({ ...createTransactionalState(), begun: 0, isThrough: false }),
   persistent: ['begun'],
-  operations({ transactions = 5, size = 2, abortEvery, ...pace }, random, { self }): Planned[] {
-    const pause = pauseDrawer(pace)
-    return Array.from({ length: transactions }, (_, before) => ({
+  operations({ transactions = 5, size = 2, abortEvery, ...pace }, random, { self }): PlannedTransaction[] {
+    const pause = createThinkTimeSampler(pace)
+    return Array.from({ length: transactions }, (_, txnIndex) => ({
       pause: pause(random),
-      values: Array.from({ length: size }, (_, place) => `${self}.${before + 1}.${place + 1}`),
-      commits: abortEvery === undefined || (before + 1) % abortEvery !== 0,
+      values: Array.from({ length: size }, (_, index) => `${self}.${txnIndex + 1}.${index + 1}`),
+      commits: abortEvery === undefined || (txnIndex + 1) % abortEvery !== 0,
     }))
   },
   ready: initTransactions,
-  answered(state, made, response, ctx) {
-    if (transactionAnswered(state, made, response, ctx) === null) return
-    const next = ctx.operations[state.begun] as Planned | undefined
+  answered(state, pending, response, ctx) {
+    if (handleTransactionResponse(state, pending, response, ctx) === null) return
+    const next = ctx.operations[state.begun] as PlannedTransaction | undefined
     if (next === undefined || state.isFenced) state.isThrough = true
     else ctx.after(next.pause, 'next')
   },
   timeout: {
     next(state, ctx) {
-      const { values, commits } = ctx.operations[state.begun++] as Planned
+      const { values, commits } = ctx.operations[state.begun++] as PlannedTransaction
       const sends = values.map((value) => ({
-        partition: partitionOf(state, ctx.options.topic, null, ctx),
+        partition: choosePartition(state, ctx.options.topic, null, ctx),
         record: { key: null, value, timestamp: ctx.now },
       }))
       beginTransaction(state, { sends, consumed: null, commits }, ctx)

@@ -6,18 +6,26 @@ import {
   administer,
   alterPartition,
   brokerHeartbeat,
-  create,
+  createPartitions,
   createTopics,
-  fence,
+  fenceBroker,
   registerBroker,
 } from './decisions.ts'
-import { awaitLeader, campaign, checkQuorum, endQuorumEpoch, observe, vote, voted } from './election.ts'
-import { answerFetch, fetch, fetched, serveObserver, serveVoter } from './replication.ts'
-import type { Active, Ctx, KafkaController, Timer } from './state.ts'
+import {
+  campaign,
+  checkQuorum,
+  endQuorumEpoch,
+  handleVoteRequest,
+  handleVoteResponse,
+  observeEpoch,
+  resetElectionTimer,
+} from './election.ts'
+import { completeFetch, handleFetchResponse, sendFetch, serveObserver, serveVoter } from './replication.ts'
+import type { ActiveController, Ctx, KafkaController, Timer } from './state.ts'
 
-/** A handler of a message or a timer that only concerns the active controller. */
+/** Wraps a message or timer handler so that it runs only on the active controller. */
 function ifActive<Second, Third>(
-  handle: (state: KafkaController, active: Active, second: Second, third: Third) => void,
+  handle: (state: KafkaController, active: ActiveController, second: Second, third: Third) => void,
 ) {
   return (state: KafkaController, second: Second, third: Third): void => {
     if (state.role.type === 'leader') handle(state, state.role, second, third)
@@ -39,38 +47,40 @@ export const controller = defineNode<KafkaController, Message, Settings, Timer>(
   }),
   persistent: ['epoch', 'votedFor', 'log'],
   logs: ['log.entries'],
-  boot: (state, ctx) => (ctx.peers.length === 0 ? campaign(state, ctx) : awaitLeader(ctx)),
+  boot: (state, ctx) => (ctx.peers.length === 0 ? campaign(state, ctx) : resetElectionTimer(ctx)),
   on: {
-    vote,
-    voted,
+    vote: handleVoteRequest,
+    voted: handleVoteResponse,
     beginQuorumEpoch(state, { epoch }, ctx) {
-      observe(state, epoch, ctx.from, ctx)
+      observeEpoch(state, epoch, ctx.from, ctx)
       if (epoch < state.epoch) redirect(state, ctx)
     },
     endQuorumEpoch,
-    notController: (state, { epoch, leader }, ctx) => observe(state, epoch, leader, ctx),
+    notController: (state, { epoch, leader }, ctx) => observeEpoch(state, epoch, leader, ctx),
     quorumFetch(state, message, ctx) {
       if (state.role.type === 'leader' && message.epoch === state.epoch)
         serveVoter(state, state.role, message, ctx)
       else redirect(state, ctx)
     },
-    quorumFetched: fetched,
+    quorumFetched: handleFetchResponse,
     metadataFetch(state, message, ctx) {
       if (state.role.type === 'leader') serveObserver(state, state.role, message, ctx)
       else redirect(state, ctx)
     },
     registerBroker: ifActive(registerBroker),
     brokerHeartbeat: ifActive(brokerHeartbeat),
-    createPartition: ifActive((state, active, { partition }, ctx) => create(state, active, [partition], ctx)),
+    createPartition: ifActive((state, active, { partition }, ctx) =>
+      createPartitions(state, active, [partition], ctx),
+    ),
     alterPartition: ifActive(alterPartition),
     administer: ifActive(administer),
   },
   timeout: {
     election: campaign,
-    fetch,
-    fetchWait: ifActive((state, active, ctx, node) => answerFetch(state, active, node, ctx)),
+    fetch: sendFetch,
+    fetchWait: ifActive((state, active, ctx, node) => completeFetch(state, active, node, ctx)),
     checkQuorum: ifActive(checkQuorum),
-    session: ifActive(fence),
+    session: ifActive(fenceBroker),
     createTopics: ifActive(createTopics),
   },
   steady: ['election', 'fetch', 'fetchWait', 'checkQuorum', 'session', 'createTopics'],

@@ -3,72 +3,95 @@ import { UsageError } from '../../../kernel/errors.ts'
 import type { NodeId } from '../../../node/context.ts'
 import * as is from '../../../options/checks.ts'
 import type { Messages } from '../messages.ts'
-import { type Image, isEligible, isUnfenced, type PartitionState, type Registration } from '../metadata.ts'
-import { topicWith } from '../options.ts'
-import { indexOf, partitionsOf, topicOf } from '../partitions.ts'
+import {
+  isEligible,
+  isUnfenced,
+  type MetadataImage,
+  type PartitionState,
+  type Registration,
+} from '../metadata.ts'
+import { getTopicSettings } from '../options.ts'
+import { listPartitions, partitionIndex, topicName } from '../partitions.ts'
 import { findDisplaced } from './displaced.ts'
-import { changed, reassignmentTo, type Wish } from './partition-change.ts'
-import { record, replyOnceCommitted } from './replication.ts'
-import type { Active, Ctx, KafkaController } from './state.ts'
+import { applyPartitionChange, type PartitionChange, startReassignment } from './partition-change.ts'
+import { appendMetadata, replyOnceCommitted } from './replication.ts'
+import type { ActiveController, Ctx, KafkaController } from './state.ts'
 
-function decided(
+function decidePartitionState(
   { log }: KafkaController,
-  { image }: Active,
+  { image }: ActiveController,
   partition: string,
   before: PartitionState,
-  wish: Wish,
+  requested: PartitionChange,
   ctx: Ctx,
 ): PartitionState {
   const { hasEligibleLeaders, awaitsDisplaced } = ctx.options.rules
-  const after = changed(before, wish, {
+  const after = applyPartitionChange(before, requested, {
     isUnfenced: (broker) => isUnfenced(image, broker),
     hasEligibleLeaders,
     hasDisplaced() {
-      const displacedNow = before.elr.filter((broker) => wish.elr?.includes(broker) === false)
+      const displacedNow = before.elr.filter((broker) => requested.elr?.includes(broker) === false)
       const displaced = [...findDisplaced(log, partition).keys(), ...displacedNow]
       return awaitsDisplaced && displaced.some((broker) => !isUnfenced(image, broker))
     },
-    uncleanLeaderElection: topicWith(ctx.options, partition).uncleanLeaderElection,
+    uncleanLeaderElection: getTopicSettings(ctx.options, partition).uncleanLeaderElection,
   })
   const { leader } = after
   if (leader !== null && leader !== before.leader) {
     if (before.isr.includes(leader)) ctx.note('a replica in sync is elected')
     else
       ctx.note(
-        (wish.elr ?? before.elr).includes(leader)
+        (requested.elr ?? before.elr).includes(leader)
           ? 'an eligible leader replica is elected'
           : 'an election is unclean',
       )
   }
   if (after.isr.length !== before.isr.length)
     ctx.note(after.isr.length < before.isr.length ? 'an ISR shrinks' : 'an ISR grows')
-  if ((wish.reassignment ?? before.reassignment) !== null && after.reassignment === null)
+  if ((requested.reassignment ?? before.reassignment) !== null && after.reassignment === null)
     ctx.note('a reassignment ends')
   return after
 }
 
-function change(state: KafkaController, active: Active, partition: string, wish: Wish, ctx: Ctx): void {
-  const after = decided(state, active, partition, active.image.partitions[partition]!, wish, ctx)
-  record(state, active, { brokers: {}, partitions: { [partition]: after } }, ctx)
+function changePartition(
+  state: KafkaController,
+  active: ActiveController,
+  partition: string,
+  requested: PartitionChange,
+  ctx: Ctx,
+): void {
+  const after = decidePartitionState(
+    state,
+    active,
+    partition,
+    active.image.partitions[partition]!,
+    requested,
+    ctx,
+  )
+  appendMetadata(state, active, { brokers: {}, partitions: { [partition]: after } }, ctx)
 }
 
-/** Changes a broker's registration, and with it the partitions for which there is a wish. */
+/**
+ * Changes a broker's registration and, in the same entry, each partition for which `changeFor`
+ * returns a change.
+ */
 function changeBroker(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   broker: NodeId,
   registration: Registration,
   ctx: Ctx,
-  wishFor: (before: PartitionState, partition: string) => Wish | null,
+  changeFor: (before: PartitionState, partition: string) => PartitionChange | null,
 ): void {
   const { image } = active
-  const delta: Image = { brokers: { [broker]: registration }, partitions: {} }
+  const delta: MetadataImage = { brokers: { [broker]: registration }, partitions: {} }
   image.brokers[broker] = registration
   for (const [partition, before] of Object.entries(image.partitions)) {
-    const wish = wishFor(before, partition)
-    if (wish !== null) delta.partitions[partition] = decided(state, active, partition, before, wish, ctx)
+    const requested = changeFor(before, partition)
+    if (requested !== null)
+      delta.partitions[partition] = decidePartitionState(state, active, partition, before, requested, ctx)
   }
-  record(state, active, delta, ctx)
+  appendMetadata(state, active, delta, ctx)
 }
 
 /**
@@ -77,13 +100,13 @@ function changeBroker(
  */
 export function registerBroker(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   { incarnation }: Messages['registerBroker'],
   ctx: Ctx,
 ): void {
   const { from } = ctx
-  const known = active.image.brokers[from]
-  if (known !== undefined && (known.incarnation === incarnation || !known.isFenced)) return
+  const registered = active.image.brokers[from]
+  if (registered !== undefined && (registered.incarnation === incarnation || !registered.isFenced)) return
   changeBroker(
     state,
     active,
@@ -91,25 +114,27 @@ export function registerBroker(
     { incarnation, brokerEpoch: state.log.endOffset, isFenced: true },
     ctx,
     ({ elr }) =>
-      known !== undefined && elr.includes(from) ? { elr: elr.filter((broker) => broker !== from) } : null,
+      registered !== undefined && elr.includes(from)
+        ? { elr: elr.filter((broker) => broker !== from) }
+        : null,
   )
 }
 
 export function brokerHeartbeat(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   { brokerEpoch }: Messages['brokerHeartbeat'],
   ctx: Ctx,
 ): void {
   const { from } = ctx
-  const known = active.image.brokers[from]
-  if (known?.brokerEpoch !== brokerEpoch) return
+  const registered = active.image.brokers[from]
+  if (registered?.brokerEpoch !== brokerEpoch) return
   ctx.after(ctx.options.sessionTimeout, 'session', from)
-  if (!known.isFenced) return
-  changeBroker(state, active, from, { ...known, isFenced: false }, ctx, (before, partition) => {
+  if (!registered.isFenced) return
+  changeBroker(state, active, from, { ...registered, isFenced: false }, ctx, (before, partition) => {
     if (!before.replicas.includes(from)) return null
     const mayBeDisplaced = ctx.options.rules.awaitsDisplaced && before.isr.length < before.minIsr
-    if (mayBeDisplaced && findDisplaced(state.log, partition).get(from) === known.incarnation) {
+    if (mayBeDisplaced && findDisplaced(state.log, partition).get(from) === registered.incarnation) {
       ctx.note('a displaced broker returns to the ELR')
       return { elr: [...before.elr, from] }
     }
@@ -119,7 +144,12 @@ export function brokerHeartbeat(
     createTopics(state, active, ctx)
 }
 
-export function fence(state: KafkaController, active: Active, ctx: Ctx, broker: NodeId): void {
+export function fenceBroker(
+  state: KafkaController,
+  active: ActiveController,
+  ctx: Ctx,
+  broker: NodeId,
+): void {
   if (!isUnfenced(active.image, broker)) return
   ctx.note('a broker is fenced')
   changeBroker(state, active, broker, { ...active.image.brokers[broker]!, isFenced: true }, ctx, ({ isr }) =>
@@ -127,31 +157,38 @@ export function fence(state: KafkaController, active: Active, ctx: Ctx, broker: 
   )
 }
 
-/** When all brokers are there, or have had a session's time to come. */
-export function createTopics(state: KafkaController, active: Active, ctx: Ctx): void {
-  create(
+/**
+ * Creates the configured topics. Called once all brokers are unfenced, or after one session
+ * timeout.
+ */
+export function createTopics(state: KafkaController, active: ActiveController, ctx: Ctx): void {
+  createPartitions(
     state,
     active,
-    Object.entries(ctx.options.partitionCounts).flatMap(([topic, count]) => partitionsOf(topic, count)),
+    Object.entries(ctx.options.partitionCounts).flatMap(([topic, count]) => listPartitions(topic, count)),
     ctx,
   )
 }
 
-export function create(
+export function createPartitions(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   partitions: readonly string[],
   ctx: Ctx,
 ): void {
   const created = partitions
     .filter((partition) => !(partition in active.image.partitions))
     .map((partition) => {
-      const { brokers, replicationFactor, minInsyncReplicas: minIsr } = topicWith(ctx.options, partition)
+      const {
+        brokers,
+        replicationFactor,
+        minInsyncReplicas: minIsr,
+      } = getTopicSettings(ctx.options, partition)
       const replicas = Array.from(
         { length: replicationFactor },
-        (_, place) => brokers[(indexOf(partition) + place) % brokers.length]!,
+        (_, index) => brokers[(partitionIndex(partition) + index) % brokers.length]!,
       )
-      const unborn = {
+      const initialState = {
         replicas,
         leader: replicas[0]!,
         isr: replicas,
@@ -162,14 +199,15 @@ export function create(
         minIsr,
         reassignment: null,
       }
-      return [partition, decided(state, active, partition, unborn, {}, ctx)] as const
+      return [partition, decidePartitionState(state, active, partition, initialState, {}, ctx)] as const
     })
-  if (created.length > 0) record(state, active, { brokers: {}, partitions: Object.fromEntries(created) }, ctx)
+  if (created.length > 0)
+    appendMetadata(state, active, { brokers: {}, partitions: Object.fromEntries(created) }, ctx)
 }
 
 export function alterPartition(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   { partition, partitionEpoch, isr, joining }: Messages['alterPartition'],
   ctx: Ctx,
 ): void {
@@ -178,9 +216,10 @@ export function alterPartition(
   // A deposed controller may not know a partition that its successor has created.
   if (before === undefined) return
   if (partitionEpoch === before.partitionEpoch) {
-    // A refusal takes a partition epoch too, lest a late copy of the request be granted after the leader has given it up.
+    // A refusal also bumps the partition epoch, so that a late duplicate cannot be granted after
+    // the leader has dropped the request.
     const isGranted = joining === null || isEligible(image, joining.broker, joining.brokerEpoch)
-    change(state, active, partition, isGranted ? { isr } : {}, ctx)
+    changePartition(state, active, partition, isGranted ? { isr } : {}, ctx)
   }
   replyOnceCommitted(
     state,
@@ -193,7 +232,7 @@ export function alterPartition(
 /** Runs an operator's command. If the new leader is not in sync yet, the operator must retry. */
 export function administer(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   message: Messages['administer'],
   ctx: Ctx,
 ): void {
@@ -207,7 +246,13 @@ export function administer(
       return
     }
     active.commands[ctx.from] = command
-    change(state, active, partition, replicas === null ? { leader } : reassignmentTo(replicas, before), ctx)
+    changePartition(
+      state,
+      active,
+      partition,
+      replicas === null ? { leader } : startReassignment(replicas, before),
+      ctx,
+    )
   }
   replyOnceCommitted(state, active, { type: 'administered', command }, ctx)
 }
@@ -218,16 +263,16 @@ export function administer(
  */
 function mayBeOutdated(
   { log }: KafkaController,
-  { image, epochStartOffset }: Active,
+  { image, epochStartOffset }: ActiveController,
   { partition, replicas, leader }: Messages['administer'],
 ): boolean {
-  const showsEffect = ({ partitions: { [partition]: state } }: Image) =>
+  const showsEffect = ({ partitions: { [partition]: state } }: MetadataImage) =>
     state !== undefined &&
     (replicas === null
       ? state.leader === leader
       : equal(state.reassignment?.target ?? state.replicas, replicas))
   const inherited = log.entries.slice(0, epochStartOffset)
-  return !showsEffect(image) && inherited.some(({ value }) => showsEffect(value as Image))
+  return !showsEffect(image) && inherited.some(({ value }) => showsEffect(value as MetadataImage))
 }
 
 function validateCommand(
@@ -235,16 +280,18 @@ function validateCommand(
   { options, from }: Ctx,
 ): void {
   const where = `a command of ${from}`
-  const topic = options.topics[topicOf(partition)]
-  if (topic === undefined || !(indexOf(partition) < topic.partitions)) {
-    const known = Object.entries(options.partitionCounts).map(
+  const topic = options.topics[topicName(partition)]
+  if (topic === undefined || !(partitionIndex(partition) < topic.partitions)) {
+    const validNames = Object.entries(options.partitionCounts).map(
       ([name, count]) => `${name}-0${count > 1 ? ` to ${name}-${count - 1}` : ''}`,
     )
-    throw new UsageError(`Expected ${where} to name a partition (${known.join(', ')}), got '${partition}'.`)
+    throw new UsageError(
+      `Expected ${where} to name a partition (${validNames.join(', ')}), got '${partition}'.`,
+    )
   }
-  const aBroker = is.oneOf(options.brokers)
-  is.nullable(is.list(aBroker, { min: 1, distinct: true }))(replicas, `replicas of ${where}`)
-  is.nullable(aBroker)(leader, `leader of ${where}`)
+  const checkBroker = is.oneOf(options.brokers)
+  is.nullable(is.list(checkBroker, { min: 1, distinct: true }))(replicas, `replicas of ${where}`)
+  is.nullable(checkBroker)(leader, `leader of ${where}`)
   if (replicas !== null && replicas.length < topic.minInsyncReplicas)
     throw new UsageError(
       `Expected ${where} to leave ${partition} its minInsyncReplicas of ${topic.minInsyncReplicas}, got ${replicas.join(', ')}.`,

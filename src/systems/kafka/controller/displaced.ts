@@ -12,7 +12,7 @@
  */
 import type { NodeId } from '../../../node/context.ts'
 import type { Log } from '../log/log.ts'
-import type { Image, PartitionState } from '../metadata.ts'
+import type { MetadataImage, PartitionState } from '../metadata.ts'
 
 /** The brokers displaced from a partition's ELR, each with its last unfenced incarnation. */
 export function findDisplaced(log: Log, partition: string): Map<NodeId, number | undefined> {
@@ -20,7 +20,7 @@ export function findDisplaced(log: Log, partition: string): Map<NodeId, number |
   const unfenced = new Map<NodeId, number>()
   let before: PartitionState | undefined
   for (const { value } of log.entries) {
-    const { brokers, partitions } = value as Image
+    const { brokers, partitions } = value as MetadataImage
     const after = partitions[partition]
     if (before !== undefined && after !== undefined) {
       for (const broker of before.elr)

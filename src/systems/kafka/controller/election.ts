@@ -1,32 +1,33 @@
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { configurationOf, isMajority } from '../../../protocols/raft/configuration.ts'
+import { createConfiguration, isMajority } from '../../../protocols/raft/configuration.ts'
 import { rules as raft } from '../../../protocols/raft/rules.ts'
-import { endOf, type Position } from '../log/log.ts'
+import { endPosition, type Position } from '../log/log.ts'
 import type { Messages } from '../messages.ts'
 import { applyEntry, emptyImage, isUnfenced } from '../metadata.ts'
-import { fetch, fetchTimeout, record } from './replication.ts'
-import type { Active, Ctx, KafkaController } from './state.ts'
+import { appendMetadata, fetchTimeout, sendFetch } from './replication.ts'
+import type { ActiveController, Ctx, KafkaController } from './state.ts'
 
-export function awaitLeader(ctx: Ctx, backoff: Micros = 0): void {
+export function resetElectionTimer(ctx: Ctx, backoff: Micros = 0): void {
   const { electionTimeout } = ctx.options
   ctx.after([electionTimeout + backoff, 2 * electionTimeout + backoff], 'election')
 }
 
-/** Takes in what a message says of an epoch and its leader. */
-export function observe(state: KafkaController, epoch: number, leader: NodeId | null, ctx: Ctx): void {
+/** Updates the epoch and role from the epoch and leader that a message names. */
+export function observeEpoch(state: KafkaController, epoch: number, leader: NodeId | null, ctx: Ctx): void {
   if (epoch > state.epoch) {
-    // Others keep their timers, lest a candidate that can't win hold them back for ever.
-    if (state.role.type === 'leader') awaitLeader(ctx)
+    // Only a leader starts its timer here. Resetting the others' would let a candidate that cannot
+    // win block elections forever.
+    if (state.role.type === 'leader') resetElectionTimer(ctx)
     state.epoch = epoch
     state.votedFor = null
     state.role = { type: 'unattached' }
   }
   if (epoch < state.epoch || leader === null || leader === ctx.self || state.role.type === 'follower') return
-  // From anywhere, so that an answer to a fetch from before a crash fits none after it.
+  // Start at a random serial, so that a response from before a crash cannot match a new fetch.
   state.role = { type: 'follower', leader, serial: ctx.random.int(0, 1_000_000_000) }
   ctx.after(fetchTimeout(ctx), 'election')
-  fetch(state, ctx)
+  sendFetch(state, ctx)
 }
 
 export function campaign(state: KafkaController, ctx: Ctx): void {
@@ -35,38 +36,42 @@ export function campaign(state: KafkaController, ctx: Ctx): void {
   state.epoch++
   state.votedFor = ctx.self
   state.role = { type: 'candidate', votes: [], retries }
-  ctx.broadcast({ type: 'vote', epoch: state.epoch, end: endOf(state.log) })
+  ctx.broadcast({ type: 'vote', epoch: state.epoch, end: endPosition(state.log) })
   const slots = ctx.random.int(0, (1 << Math.min(retries, 20)) - 1)
-  awaitLeader(ctx, Math.min(Math.ceil(electionTimeout / 10) * slots, electionTimeout))
-  count(state, ctx.self, ctx)
+  resetElectionTimer(ctx, Math.min(Math.ceil(electionTimeout / 10) * slots, electionTimeout))
+  recordVote(state, ctx.self, ctx)
 }
 
-const asOfRaft = ({ epoch, offset }: Position) => ({ lastLogTerm: epoch, lastLogIndex: offset })
+const toRaftPosition = ({ epoch, offset }: Position) => ({ lastLogTerm: epoch, lastLogIndex: offset })
 
-export function vote(state: KafkaController, { epoch, end }: Messages['vote'], ctx: Ctx): void {
-  observe(state, epoch, null, ctx)
-  const isFree =
+export function handleVoteRequest(state: KafkaController, { epoch, end }: Messages['vote'], ctx: Ctx): void {
+  observeEpoch(state, epoch, null, ctx)
+  const canVote =
     epoch === state.epoch && state.role.type === 'unattached' && (state.votedFor ?? ctx.from) === ctx.from
-  const isGranted = isFree && raft.isUpToDate(asOfRaft(end), asOfRaft(endOf(state.log)))
+  const isGranted = canVote && raft.isUpToDate(toRaftPosition(end), toRaftPosition(endPosition(state.log)))
   if (isGranted) {
     state.votedFor = ctx.from
-    awaitLeader(ctx)
+    resetElectionTimer(ctx)
   }
   ctx.reply({ type: 'voted', epoch: state.epoch, isGranted })
 }
 
-export function voted(state: KafkaController, { epoch, isGranted }: Messages['voted'], ctx: Ctx): void {
-  observe(state, epoch, null, ctx)
-  if (isGranted && epoch === state.epoch) count(state, ctx.from, ctx)
+export function handleVoteResponse(
+  state: KafkaController,
+  { epoch, isGranted }: Messages['voted'],
+  ctx: Ctx,
+): void {
+  observeEpoch(state, epoch, null, ctx)
+  if (isGranted && epoch === state.epoch) recordVote(state, ctx.from, ctx)
 }
 
-function count(state: KafkaController, voter: NodeId, ctx: Ctx): void {
+function recordVote(state: KafkaController, voter: NodeId, ctx: Ctx): void {
   if (state.role.type !== 'candidate') return
   raft.countVote(state.role.votes, voter)
-  if (raft.isElected(configurationOf(ctx.options.controllers), state.role.votes)) lead(state, ctx)
+  if (raft.isElected(createConfiguration(ctx.options.controllers), state.role.votes)) becomeLeader(state, ctx)
 }
 
-function lead(state: KafkaController, ctx: Ctx): void {
+function becomeLeader(state: KafkaController, ctx: Ctx): void {
   const { brokers, sessionTimeout, electionTimeout } = ctx.options
   const image = emptyImage()
   for (const entry of state.log.entries) applyEntry(image, entry)
@@ -85,18 +90,21 @@ function lead(state: KafkaController, ctx: Ctx): void {
   if (state.log.endOffset > 0) ctx.note('another controller takes over')
   ctx.cancel('election')
   ctx.broadcast({ type: 'beginQuorumEpoch', epoch: state.epoch })
-  record(state, state.role, emptyImage(), ctx)
+  appendMetadata(state, state.role, emptyImage(), ctx)
   if (ctx.peers.length > 0) ctx.after(electionTimeout, 'checkQuorum')
   ctx.after(sessionTimeout, 'createTopics')
   for (const broker of brokers) if (isUnfenced(image, broker)) ctx.after(sessionTimeout, 'session', broker)
 }
 
-/** A leader sends nothing unasked, so it has to find out by itself that it is cut off, and tell those who don't know of it. */
-export function checkQuorum(state: KafkaController, { voters }: Active, ctx: Ctx): void {
+/**
+ * Replication is pull-based, so the leader must detect its own isolation and announce itself to
+ * voters that are not fetching.
+ */
+export function checkQuorum(state: KafkaController, { voters }: ActiveController, ctx: Ctx): void {
   const { controllers, electionTimeout } = ctx.options
   const silence = (voter: NodeId) => ctx.steadyNow - (voters[voter]?.fetchedAt ?? ctx.steadyNow)
-  const heard = controllers.filter((voter) => silence(voter) < 1.5 * fetchTimeout(ctx))
-  if (isMajority(configurationOf(controllers), heard)) {
+  const responsive = controllers.filter((voter) => silence(voter) < 1.5 * fetchTimeout(ctx))
+  if (isMajority(createConfiguration(controllers), responsive)) {
     ctx.broadcast(
       { type: 'beginQuorumEpoch', epoch: state.epoch },
       controllers.filter((voter) => silence(voter) >= electionTimeout),
@@ -108,12 +116,15 @@ export function checkQuorum(state: KafkaController, { voters }: Active, ctx: Ctx
   const successors = [...ctx.peers].sort((a, b) => voters[b]!.endOffset - voters[a]!.endOffset)
   ctx.broadcast({ type: 'endQuorumEpoch', epoch: state.epoch, successors })
   state.role = { type: 'unattached' }
-  awaitLeader(ctx)
+  resetElectionTimer(ctx)
 }
 
-/** The successor with the longest log stands at once, and each further one waits twice as long as the one before. */
-export function successorBackoff(place: number, successors: number, longest: Micros): Micros {
-  return place === 0 ? 0 : Math.floor(longest / (1 << Math.min(successors - place, 20)))
+/**
+ * The successor with the longest log campaigns at once. Each later one waits twice as long as its
+ * predecessor.
+ */
+export function successorBackoff(rank: number, successors: number, backoffMax: Micros): Micros {
+  return rank === 0 ? 0 : Math.floor(backoffMax / (1 << Math.min(successors - rank, 20)))
 }
 
 export function endQuorumEpoch(
@@ -121,7 +132,7 @@ export function endQuorumEpoch(
   { epoch, successors }: Messages['endQuorumEpoch'],
   ctx: Ctx,
 ): void {
-  observe(state, epoch, null, ctx)
+  observeEpoch(state, epoch, null, ctx)
   if (epoch < state.epoch) return
   state.role = { type: 'unattached' }
   ctx.after(

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../node/context.ts'
 import type { PartitionState } from '../metadata.ts'
 
-/** What a change of a partition goes by. */
-export interface Circumstances {
+/** The cluster facts and settings that a partition change depends on. */
+export interface ElectionContext {
   isUnfenced(broker: NodeId): boolean
   readonly hasEligibleLeaders: boolean
   readonly uncleanLeaderElection: boolean
@@ -10,25 +10,36 @@ export interface Circumstances {
   hasDisplaced(): boolean
 }
 
-/** What is asked for; all else follows. */
-export type Wish = Partial<Pick<PartitionState, 'isr' | 'elr' | 'leader' | 'replicas' | 'reassignment'>>
+/** The requested fields of a change. All other fields are derived. */
+export type PartitionChange = Partial<
+  Pick<PartitionState, 'isr' | 'elr' | 'leader' | 'replicas' | 'reassignment'>
+>
 
-/** The next state of a partition: without fenced brokers, with a leader if one can be had, and moved if it is ready. */
-export function changed(before: PartitionState, wish: Wish, given: Circumstances): PartitionState {
-  const wished = { ...before, ...wish }
-  const live = wished.isr.filter(given.isUnfenced)
-  const isMoved = isReassigned(wished, live)
-  const replicas = isMoved ? wished.reassignment!.target : wished.replicas
+/**
+ * Computes a partition's next state: drops fenced brokers from the ISR, elects a leader if
+ * possible, and completes a reassignment that is ready.
+ */
+export function applyPartitionChange(
+  before: PartitionState,
+  change: PartitionChange,
+  context: ElectionContext,
+): PartitionState {
+  const requested = { ...before, ...change }
+  const live = requested.isr.filter(context.isUnfenced)
+  const isMoved = isReassigned(requested, live)
+  const replicas = isMoved ? requested.reassignment!.target : requested.replicas
   let isr = replicas.filter((broker) => live.includes(broker))
-  let candidates = given.hasEligibleLeaders ? [...before.isr, ...wished.elr] : []
-  let leader = wished.leader !== null && isr.includes(wished.leader) ? wished.leader : (isr[0] ?? null)
-  leader ??= replicas.find((broker) => candidates.includes(broker) && given.isUnfenced(broker)) ?? null
+  let candidates = context.hasEligibleLeaders ? [...before.isr, ...requested.elr] : []
+  let leader =
+    requested.leader !== null && isr.includes(requested.leader) ? requested.leader : (isr[0] ?? null)
+  leader ??= replicas.find((broker) => candidates.includes(broker) && context.isUnfenced(broker)) ?? null
   if (leader === null) {
-    leader = lastResort(wished, candidates, given)
-    // Its log is the truth from now on, whatever others have.
+    leader = electUncleanLeader(requested, candidates, context)
+    // After an unclean election the new leader's log is authoritative, so no other replica stays
+    // eligible.
     if (leader !== null) candidates = []
   }
-  if (isr.length === 0) isr = leader !== null ? [leader] : given.hasEligibleLeaders ? [] : [...before.isr]
+  if (isr.length === 0) isr = leader !== null ? [leader] : context.hasEligibleLeaders ? [] : [...before.isr]
   return {
     replicas,
     leader,
@@ -41,7 +52,7 @@ export function changed(before: PartitionState, wish: Wish, given: Circumstances
     leaderEpoch: before.leaderEpoch + (leader !== before.leader || isMoved ? 1 : 0),
     partitionEpoch: before.partitionEpoch + 1,
     minIsr: before.minIsr,
-    reassignment: isMoved ? null : wished.reassignment,
+    reassignment: isMoved ? null : requested.reassignment,
   }
 }
 
@@ -51,25 +62,31 @@ function isReassigned({ reassignment, minIsr }: PartitionState, isr: readonly No
   return reassignment.adding.every(isInSync) && reassignment.target.filter(isInSync).length >= minIsr
 }
 
-/** Who leads though it may lack committed records: the last leader once all candidates have crashed, or anybody if that is allowed. */
-function lastResort(
+/**
+ * Picks a leader that may lack committed records: the last known leader once all candidates have
+ * crashed, or any replica if unclean election is enabled.
+ */
+function electUncleanLeader(
   { replicas, lastKnownLeader }: PartitionState,
   candidates: readonly NodeId[],
-  given: Circumstances,
+  context: ElectionContext,
 ): NodeId | null {
   if (
-    given.hasEligibleLeaders &&
+    context.hasEligibleLeaders &&
     candidates.length === 0 &&
     lastKnownLeader !== null &&
-    given.isUnfenced(lastKnownLeader) &&
-    (given.uncleanLeaderElection || !given.hasDisplaced())
+    context.isUnfenced(lastKnownLeader) &&
+    (context.uncleanLeaderElection || !context.hasDisplaced())
   )
     return lastKnownLeader
-  return given.uncleanLeaderElection ? (replicas.find(given.isUnfenced) ?? null) : null
+  return context.uncleanLeaderElection ? (replicas.find(context.isUnfenced) ?? null) : null
 }
 
-/** The replicas first grow by the new ones. A reassignment takes the place of one that is under way. */
-export function reassignmentTo(target: readonly NodeId[], { replicas, reassignment }: PartitionState): Wish {
+/** Starts a reassignment by adding the new replicas. It replaces any reassignment in progress. */
+export function startReassignment(
+  target: readonly NodeId[],
+  { replicas, reassignment }: PartitionState,
+): PartitionChange {
   const adding = target.filter(
     (broker) => !replicas.includes(broker) || reassignment?.adding.includes(broker),
   )

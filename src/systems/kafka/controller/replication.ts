@@ -1,23 +1,37 @@
 import type { NodeId } from '../../../node/context.ts'
-import { configurationOf, reachedByMajority } from '../../../protocols/raft/configuration.ts'
-import { append, commonEnd, divergence, endOf, entriesOf, type Position, read, truncate } from '../log/log.ts'
+import { createConfiguration, findMajorityValue } from '../../../protocols/raft/configuration.ts'
+import {
+  append,
+  commonPrefixEnd,
+  createEntries,
+  endPosition,
+  findDivergence,
+  type Position,
+  read,
+  truncate,
+} from '../log/log.ts'
 import type { Message, Messages } from '../messages.ts'
-import { applyEntry, type Image } from '../metadata.ts'
-import { released } from '../purgatory.ts'
-import type { Active, Ctx, KafkaController } from './state.ts'
+import { applyEntry, type MetadataImage } from '../metadata.ts'
+import { takeCommitted } from '../purgatory.ts'
+import type { ActiveController, Ctx, KafkaController } from './state.ts'
 
-/** Appends changes of the metadata that take effect together. */
-export function record(state: KafkaController, active: Active, delta: Image, ctx: Ctx): void {
-  const entry = entriesOf(state.log, state.epoch, [{ key: null, value: delta, timestamp: ctx.now }])[0]!
+/** Appends a metadata delta as one atomic entry. */
+export function appendMetadata(
+  state: KafkaController,
+  active: ActiveController,
+  delta: MetadataImage,
+  ctx: Ctx,
+): void {
+  const entry = createEntries(state.log, state.epoch, [{ key: null, value: delta, timestamp: ctx.now }])[0]!
   append(state.log, entry)
   applyEntry(active.image, entry)
-  for (const voter in active.voters) answerFetch(state, active, voter, ctx)
-  commit(state, active, ctx)
+  for (const voter in active.voters) completeFetch(state, active, voter, ctx)
+  advanceHighWatermark(state, active, ctx)
 }
 
 export function replyOnceCommitted(
   { log, highWatermark }: KafkaController,
-  { purgatory }: Active,
+  { purgatory }: ActiveController,
   message: Message,
   ctx: Ctx,
 ): void {
@@ -25,54 +39,57 @@ export function replyOnceCommitted(
   else purgatory.push({ offset: log.endOffset, to: ctx.caller, message })
 }
 
-/** As in Raft: what a majority has, once that includes an entry of the leader's epoch. */
-function commit(state: KafkaController, active: Active, ctx: Ctx): void {
+/**
+ * As in Raft, commits the prefix that a majority has, once it includes an entry of the leader's
+ * epoch.
+ */
+function advanceHighWatermark(state: KafkaController, active: ActiveController, ctx: Ctx): void {
   if (state.highWatermark === state.log.endOffset) return
-  const reached = reachedByMajority(
-    configurationOf(ctx.options.controllers),
+  const majorityOffset = findMajorityValue(
+    createConfiguration(ctx.options.controllers),
     (voter) => (active.voters[voter] ?? state.log).endOffset,
   )
-  if (reached <= Math.max(active.epochStartOffset, state.highWatermark)) return
-  state.highWatermark = reached
-  for (const { to, message } of released(active.purgatory, reached)) ctx.replyTo(to, message)
-  for (const broker in active.observers) answerFetch(state, active, broker, ctx)
+  if (majorityOffset <= Math.max(active.epochStartOffset, state.highWatermark)) return
+  state.highWatermark = majorityOffset
+  for (const { to, message } of takeCommitted(active.purgatory, majorityOffset)) ctx.replyTo(to, message)
+  for (const broker in active.observers) completeFetch(state, active, broker, ctx)
 }
 
 export function serveVoter(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   { serial, end }: Messages['quorumFetch'],
   ctx: Ctx,
 ): void {
   const voter = active.voters[ctx.from]!
-  const diverging = divergence(state.log, end)
+  const diverging = findDivergence(state.log, end)
   if (diverging === null && end.offset < voter.endOffset) return
   voter.fetchedAt = ctx.steadyNow
   voter.waiting = serial
   if (diverging === null) {
     voter.endOffset = end.offset
-    commit(state, active, ctx)
+    advanceHighWatermark(state, active, ctx)
   }
   if (diverging !== null || end.offset < state.log.endOffset)
-    answerFetch(state, active, ctx.from, ctx, diverging)
+    completeFetch(state, active, ctx.from, ctx, diverging)
   else ctx.after(ctx.options.fetchWait, 'fetchWait', ctx.from)
 }
 
 export function serveObserver(
   state: KafkaController,
-  active: Active,
+  active: ActiveController,
   { offset }: Messages['metadataFetch'],
   ctx: Ctx,
 ): void {
   active.observers[ctx.from] = offset
-  if (offset < state.highWatermark) answerFetch(state, active, ctx.from, ctx)
+  if (offset < state.highWatermark) completeFetch(state, active, ctx.from, ctx)
   else ctx.after(ctx.options.fetchWait, 'fetchWait', ctx.from)
 }
 
-/** Answers the fetch of a voter or a broker, if one waits. */
-export function answerFetch(
+/** Responds to a voter's or broker's pending fetch, if there is one. */
+export function completeFetch(
   { log, epoch, highWatermark }: KafkaController,
-  { voters, observers }: Active,
+  { voters, observers }: ActiveController,
   node: NodeId,
   ctx: Ctx,
   diverging: Position | null = null,
@@ -89,13 +106,13 @@ export function answerFetch(
   }
 }
 
-export function fetch({ role, epoch, log }: KafkaController, ctx: Ctx): void {
+export function sendFetch({ role, epoch, log }: KafkaController, ctx: Ctx): void {
   if (role.type !== 'follower') return
-  ctx.send(role.leader, { type: 'quorumFetch', epoch, serial: ++role.serial, end: endOf(log) })
+  ctx.send(role.leader, { type: 'quorumFetch', epoch, serial: ++role.serial, end: endPosition(log) })
   ctx.after(ctx.options.fetchWait + Math.ceil(ctx.options.electionTimeout / 2), 'fetch')
 }
 
-export function fetched(
+export function handleFetchResponse(
   state: KafkaController,
   { epoch, serial, diverging, entries, highWatermark }: Messages['quorumFetched'],
   ctx: Ctx,
@@ -103,11 +120,11 @@ export function fetched(
   const { role, log } = state
   if (role.type !== 'follower' || epoch !== state.epoch || serial !== role.serial) return
   for (const entry of entries) append(log, entry)
-  if (diverging !== null) truncate(log, commonEnd(log, diverging))
+  if (diverging !== null) truncate(log, commonPrefixEnd(log, diverging))
   else state.highWatermark = Math.max(state.highWatermark, Math.min(highWatermark, log.endOffset))
   ctx.after(fetchTimeout(ctx), 'election')
-  fetch(state, ctx)
+  sendFetch(state, ctx)
 }
 
-/** After how long without an answer a follower stands for election. */
+/** A follower starts an election after this long without a fetch response. */
 export const fetchTimeout = ({ options }: Ctx): number => 2 * options.electionTimeout

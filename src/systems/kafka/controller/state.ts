@@ -2,21 +2,24 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
 import type { Log } from '../log/log.ts'
 import type { Message } from '../messages.ts'
-import type { Image } from '../metadata.ts'
+import type { MetadataImage } from '../metadata.ts'
 import type { Settings } from '../options.ts'
-import type { Delayed } from '../purgatory.ts'
+import type { DelayedMessage } from '../purgatory.ts'
 
 /** The leader of the quorum. */
-export interface Active {
+export interface ActiveController {
   readonly type: 'leader'
   readonly epochStartOffset: number
-  /** `waiting` is the serial of a fetch that is not answered yet. */
+  /** `waiting` is the serial of the voter's pending fetch. */
   readonly voters: Record<NodeId, { endOffset: number; fetchedAt: Micros; waiting: number | null }>
-  /** From which offset on brokers wait for metadata. */
+  /** The offset of each broker's pending metadata fetch. */
   readonly observers: Record<NodeId, number | null>
-  /** With what is not committed yet: each decision stands on those before it, and none is told early. */
-  readonly image: Image
-  readonly purgatory: Delayed[]
+  /**
+   * Includes uncommitted entries: each decision builds on the earlier ones, and none is revealed
+   * before it commits.
+   */
+  readonly image: MetadataImage
+  readonly purgatory: DelayedMessage[]
   /** The last command of each operator. */
   readonly commands: Record<NodeId, number>
 }
@@ -31,7 +34,7 @@ export interface KafkaController {
     | { readonly type: 'unattached' }
     | { readonly type: 'candidate'; readonly votes: NodeId[]; readonly retries: number }
     | { readonly type: 'follower'; readonly leader: NodeId; serial: number }
-    | Active
+    | ActiveController
 }
 
 export type Timer = 'election' | 'fetch' | 'fetchWait' | 'checkQuorum' | 'session' | 'createTopics'

@@ -1,18 +1,21 @@
-import { onceCommitted } from '../broker/leading.ts'
-import type { Ctx, Led } from '../broker/state.ts'
+import { replyWhenCommitted } from '../broker/leading.ts'
+import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import type { Assignment, Subscription } from '../requests.ts'
-import { heardIn } from './sessions.ts'
-import { type Group, groupIn, type Parked, type Rebalance, rosterOf } from './state.ts'
-import { coordinatorOf, refuse, write } from './writing.ts'
+import { admitMember } from './sessions.ts'
+import { currentMembers, type Group, getOrCreateGroup, type ParkedRequest, type Rebalance } from './state.ts'
+import { appendAndApply, getCoordinator, refuse } from './writing.ts'
 
-/** All members have to join again; they find out by their heartbeats. */
-function rebalancing(group: Group, ctx: Ctx): Rebalance {
+/**
+ * Starts a rebalance, or returns the one that is collecting joins. Members learn from their
+ * heartbeats that they must rejoin.
+ */
+function startRebalance(group: Group, ctx: Ctx): Rebalance {
   const { rebalance } = group
   if (rebalance !== null && rebalance.phase !== 'syncing') return rebalance
   for (const { to, header } of Object.values(rebalance?.parked ?? {}))
     ctx.replyTo(to, { type: 'refused', error: 'rebalanceInProgress', header })
-  const members = Object.keys(rosterOf(group))
+  const members = Object.keys(currentMembers(group))
   group.rebalance = {
     phase: members.length === 0 ? 'delayed' : 'joining',
     subscriptions: Object.fromEntries(members.map((id) => [id, null])),
@@ -21,27 +24,29 @@ function rebalancing(group: Group, ctx: Ctx): Rebalance {
   return group.rebalance
 }
 
-export function joinGroup(at: Led, request: Messages['joinGroup'], ctx: Ctx): void {
+export function joinGroup(local: LeaderPartition, request: Messages['joinGroup'], ctx: Ctx): void {
   const { member, protocol, subscription, header } = request
-  const group = heardIn(at, request, ctx, protocol)
+  const group = admitMember(local, request, ctx, protocol)
   if (group === null) return
-  const rebalance = rebalancing(group, ctx)
+  const rebalance = startRebalance(group, ctx)
   if (rebalance.phase === 'delayed' && !(member.memberId in rebalance.subscriptions))
-    ctx.after(ctx.options.initialRebalanceDelay, 'rebalance', `${at.partition} ${member.group}`)
+    ctx.after(ctx.options.initialRebalanceDelay, 'rebalance', `${local.partition} ${member.group}`)
   rebalance.subscriptions[member.memberId] = subscription
   rebalance.parked[member.memberId] = { to: ctx.caller, header }
-  completeJoin(at, member.group, group, ctx)
+  completeJoin(local, member.group, group, ctx)
 }
 
-export function endInitialDelay(at: Led, ctx: Ctx, name: string): void {
-  const group = groupIn(coordinatorOf(at), name)
+export function endInitialDelay(local: LeaderPartition, ctx: Ctx, name: string): void {
+  const group = getOrCreateGroup(getCoordinator(local), name)
   if (group.rebalance?.phase !== 'delayed') return
   group.rebalance.phase = 'joining'
-  completeJoin(at, name, group, ctx)
+  completeJoin(local, name, group, ctx)
 }
 
-/** Once all have joined a generation begins, for which the oldest member assigns the partitions. */
-function completeJoin(at: Led, name: string, group: Group, ctx: Ctx): void {
+/**
+ * Starts a new generation once all members have joined. The oldest member computes the assignment.
+ */
+function completeJoin(local: LeaderPartition, name: string, group: Group, ctx: Ctx): void {
   const rebalance = group.rebalance!
   const { phase, subscriptions, parked } = rebalance
   if (phase !== 'joining' || Object.values(subscriptions).includes(null)) return
@@ -56,52 +61,69 @@ function completeJoin(at: Led, name: string, group: Group, ctx: Ctx): void {
       members: id === leader ? ({ ...subscriptions } as Record<string, Subscription>) : null,
       header,
     })
-  if (leader === undefined) settle(at, name, group, {}, ctx)
+  if (leader === undefined) completeRebalance(local, name, group, {}, ctx)
 }
 
-export function syncGroup(at: Led, request: Messages['syncGroup'], ctx: Ctx): void {
+export function syncGroup(local: LeaderPartition, request: Messages['syncGroup'], ctx: Ctx): void {
   const { member, assignment, header } = request
-  const group = heardIn(at, request, ctx)
+  const group = admitMember(local, request, ctx)
   if (group === null) return
   const { rebalance } = group
-  if (member.generation !== group.generation) refuse(at, header, 'illegalGeneration', ctx)
-  else if (rebalance === null) tellAssignment(at, group, member.memberId, { to: ctx.caller, header }, ctx)
-  else if (rebalance.phase !== 'syncing') refuse(at, header, 'rebalanceInProgress', ctx)
+  if (member.generation !== group.generation) refuse(local, header, 'illegalGeneration', ctx)
+  else if (rebalance === null) sendAssignment(local, group, member.memberId, { to: ctx.caller, header }, ctx)
+  else if (rebalance.phase !== 'syncing') refuse(local, header, 'rebalanceInProgress', ctx)
   else {
     rebalance.parked[member.memberId] = { to: ctx.caller, header }
-    if (assignment !== null) settle(at, member.group, group, assignment, ctx)
+    if (assignment !== null) completeRebalance(local, member.group, group, assignment, ctx)
   }
 }
 
-function settle(at: Led, name: string, group: Group, assignment: Assignment, ctx: Ctx): void {
-  const { protocol, generation, rebalance } = group
-  group.rebalance = null
-  write(at, [[`group ${name}`, { protocol, generation, assignment }]], ctx)
-  for (const [id, parked] of Object.entries(rebalance!.parked)) tellAssignment(at, group, id, parked, ctx)
-}
-
-function tellAssignment(
-  at: Led,
-  { generation, assignment }: Group,
-  memberId: string,
-  { to, header }: Parked,
+function completeRebalance(
+  local: LeaderPartition,
+  name: string,
+  group: Group,
+  assignment: Assignment,
   ctx: Ctx,
 ): void {
-  onceCommitted(at, { type: 'assigned', generation, partitions: assignment[memberId]!, header }, ctx, to)
+  const { protocol, generation, rebalance } = group
+  group.rebalance = null
+  appendAndApply(local, [[`group ${name}`, { protocol, generation, assignment }]], ctx)
+  for (const [id, parked] of Object.entries(rebalance!.parked)) sendAssignment(local, group, id, parked, ctx)
 }
 
-export function groupHeartbeat(at: Led, request: Messages['heartbeat'], ctx: Ctx): void {
+function sendAssignment(
+  local: LeaderPartition,
+  { generation, assignment }: Group,
+  memberId: string,
+  { to, header }: ParkedRequest,
+  ctx: Ctx,
+): void {
+  replyWhenCommitted(
+    local,
+    { type: 'assigned', generation, partitions: assignment[memberId]!, header },
+    ctx,
+    to,
+  )
+}
+
+export function groupHeartbeat(local: LeaderPartition, request: Messages['heartbeat'], ctx: Ctx): void {
   const { member, header } = request
-  const group = heardIn(at, request, ctx)
+  const group = admitMember(local, request, ctx)
   if (group === null) return
-  if (group.rebalance !== null) refuse(at, header, 'rebalanceInProgress', ctx)
-  else if (member.generation !== group.generation) refuse(at, header, 'illegalGeneration', ctx)
+  if (group.rebalance !== null) refuse(local, header, 'rebalanceInProgress', ctx)
+  else if (member.generation !== group.generation) refuse(local, header, 'illegalGeneration', ctx)
   else ctx.reply({ type: 'done', header })
 }
 
-export function removeClassicMember(at: Led, name: string, group: Group, memberId: string, ctx: Ctx): void {
-  const { subscriptions, parked } = rebalancing(group, ctx)
+export function removeClassicMember(
+  local: LeaderPartition,
+  name: string,
+  group: Group,
+  memberId: string,
+  ctx: Ctx,
+): void {
+  const { subscriptions, parked } = startRebalance(group, ctx)
   delete subscriptions[memberId]
   delete parked[memberId]
-  completeJoin(at, name, group, ctx)
+  completeJoin(local, name, group, ctx)
 }

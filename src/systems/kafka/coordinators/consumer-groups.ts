@@ -1,36 +1,48 @@
 import { stickyAssignment } from '../assignors.ts'
-import { onceCommitted } from '../broker/leading.ts'
-import type { Ctx, Led } from '../broker/state.ts'
+import { replyWhenCommitted } from '../broker/leading.ts'
+import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
-import { heardIn } from './sessions.ts'
+import { admitMember } from './sessions.ts'
 import type { Group, Member } from './state.ts'
-import { write } from './writing.ts'
+import { appendAndApply } from './writing.ts'
 
-/** KIP-848: the coordinator assigns, and each heartbeat takes its member a step towards that, while the others read on. */
-export function consumerGroupHeartbeat(at: Led, request: Messages['consumerGroupHeartbeat'], ctx: Ctx): void {
+/**
+ * KIP-848: the coordinator computes a target assignment, and each heartbeat moves one member a step
+ * towards it while the others keep consuming.
+ */
+export function consumerGroupHeartbeat(
+  local: LeaderPartition,
+  request: Messages['consumerGroupHeartbeat'],
+  ctx: Ctx,
+): void {
   const { topics, owned, header } = request
   const { group: name, memberId } = request.member
-  const group = heardIn(at, request, ctx, 'kip-848')
+  const group = admitMember(local, request, ctx, 'kip-848')
   if (group === null) return
   if (!(memberId in group.members))
-    setMember(at, name, group, memberId, { topics, epoch: 0, assigned: [], revoking: [] }, ctx)
+    setMember(local, name, group, memberId, { topics, epoch: 0, assigned: [], revoking: [] }, ctx)
   const before = group.members[memberId]!
-  const after = reconciled(before, owned, group.generation, group.assignment[memberId]!, () =>
+  const after = reconcileMember(before, owned, group.generation, group.assignment[memberId]!, () =>
     ctx.options.rules.awaitsRevocation
       ? Object.values(group.members).flatMap((other) =>
           other === before ? [] : [...other.assigned, ...other.revoking],
         )
       : [],
   )
-  if (after !== before) write(at, [[`member ${name} ${memberId}`, after]], ctx)
-  onceCommitted(at, { type: 'assigned', generation: after.epoch, partitions: after.assigned, header }, ctx)
+  if (after !== before) appendAndApply(local, [[`member ${name} ${memberId}`, after]], ctx)
+  replyWhenCommitted(
+    local,
+    { type: 'assigned', generation: after.epoch, partitions: after.assigned, header },
+    ctx,
+  )
 }
 
 /**
- * A member first gives back what is no longer for it, in its old epoch; then it enters the group's, and gets its new partitions
- * as others let go of them (`CurrentAssignmentBuilder`).
+ * A member first revokes, in its old epoch, the partitions that are not in its target. It then
+ * moves to the group epoch and receives new partitions as others release them (Kafka's
+ * `CurrentAssignmentBuilder`).
  */
-export function reconciled(
+export function reconcileMember(
   member: Member,
   owned: readonly string[],
   epoch: number,
@@ -51,21 +63,24 @@ export function reconciled(
     : { ...member, epoch, assigned, revoking }
 }
 
-/** A member comes, or with `null` goes: the group gets a new epoch and a new target. */
+/**
+ * Adds a member, or removes it if `member` is `null`, and gives the group a new epoch and target
+ * assignment.
+ */
 export function setMember(
-  at: Led,
+  local: LeaderPartition,
   name: string,
   group: Group,
   memberId: string,
   member: Member | null,
   ctx: Ctx,
 ): void {
-  const claims = Object.entries({ ...group.members, [memberId]: member }).flatMap(([id, each]) =>
-    each === null ? [] : [[id, { topics: each.topics, owned: group.assignment[id] ?? [] }] as const],
+  const claims = Object.entries({ ...group.members, [memberId]: member }).flatMap(([id, entry]) =>
+    entry === null ? [] : [[id, { topics: entry.topics, owned: group.assignment[id] ?? [] }] as const],
   )
   const assignment = stickyAssignment(Object.fromEntries(claims), ctx.options.partitionCounts)
-  write(
-    at,
+  appendAndApply(
+    local,
     [
       [`member ${name} ${memberId}`, member],
       [`group ${name}`, { protocol: 'kip-848', generation: group.generation + 1, assignment }],

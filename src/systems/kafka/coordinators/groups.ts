@@ -1,41 +1,44 @@
-import { onceCommitted } from '../broker/leading.ts'
-import type { Ctx, Led } from '../broker/state.ts'
+import { replyWhenCommitted } from '../broker/leading.ts'
+import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import type { Membership, Offsets } from '../requests.ts'
 import { removeClassicMember } from './classic-groups.ts'
 import { setMember } from './consumer-groups.ts'
-import { heardIn, renewSession } from './sessions.ts'
-import { type Change, type Group, groupIn, rosterOf } from './state.ts'
-import { coordinatorOf, refuse, stampFor, write } from './writing.ts'
+import { admitMember, renewSession } from './sessions.ts'
+import { type CoordinatorRecord, currentMembers, type Group, getOrCreateGroup } from './state.ts'
+import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './writing.ts'
 
-export function resumeGroups(at: Led, ctx: Ctx): void {
-  for (const [name, { assignment }] of Object.entries(coordinatorOf(at).groups))
-    for (const memberId in assignment) renewSession(at, name, memberId, ctx)
+export function resumeGroups(local: LeaderPartition, ctx: Ctx): void {
+  for (const [name, { assignment }] of Object.entries(getCoordinator(local).groups))
+    for (const memberId in assignment) renewSession(local, name, memberId, ctx)
 }
 
-function remove(at: Led, name: string, group: Group, memberId: string, ctx: Ctx): void {
-  if (group.protocol === 'kip-848') setMember(at, name, group, memberId, null, ctx)
-  else removeClassicMember(at, name, group, memberId, ctx)
+function removeMember(local: LeaderPartition, name: string, group: Group, memberId: string, ctx: Ctx): void {
+  if (group.protocol === 'kip-848') setMember(local, name, group, memberId, null, ctx)
+  else removeClassicMember(local, name, group, memberId, ctx)
 }
 
-export function expireMember(at: Led, ctx: Ctx, name: string, memberId: string): void {
-  const group = groupIn(coordinatorOf(at), name)
-  // Who waits for the others sends no heartbeats.
-  if (group.rebalance?.parked[memberId] !== undefined) renewSession(at, name, memberId, ctx)
-  else if (memberId in rosterOf(group)) {
+export function expireMember(local: LeaderPartition, ctx: Ctx, name: string, memberId: string): void {
+  const group = getOrCreateGroup(getCoordinator(local), name)
+  // A member whose request is parked sends no heartbeats.
+  if (group.rebalance?.parked[memberId] !== undefined) renewSession(local, name, memberId, ctx)
+  else if (memberId in currentMembers(group)) {
     ctx.note('a member is expelled')
-    remove(at, name, group, memberId, ctx)
+    removeMember(local, name, group, memberId, ctx)
   }
 }
 
-export function leaveGroup(at: Led, request: Messages['leaveGroup'], ctx: Ctx): void {
-  const group = heardIn(at, request, ctx)
+export function leaveGroup(local: LeaderPartition, request: Messages['leaveGroup'], ctx: Ctx): void {
+  const group = admitMember(local, request, ctx)
   if (group === null) return
-  remove(at, request.member.group, group, request.member.memberId, ctx)
-  onceCommitted(at, { type: 'done', header: request.header }, ctx)
+  removeMember(local, request.member.group, group, request.member.memberId, ctx)
+  replyWhenCommitted(local, { type: 'done', header: request.header }, ctx)
 }
 
-/** Whether nobody else can have been given these partitions since the member read them. */
+/**
+ * Whether the member's ownership of these partitions is still current, so that no other member can
+ * have read them since.
+ */
 function mayCommit(group: Group, { memberId, generation }: Membership, offsets: Offsets): boolean {
   const member = group.members[memberId]
   if (member === undefined) return generation === group.generation
@@ -44,50 +47,50 @@ function mayCommit(group: Group, { memberId, generation }: Membership, offsets: 
 }
 
 export function commitOffsets(
-  at: Led,
+  local: LeaderPartition,
   request: Messages['offsetCommit' | 'txnOffsetCommit'],
   ctx: Ctx,
 ): void {
   const { member, offsets, header } = request
-  const group = heardIn(at, request, ctx)
+  const group = admitMember(local, request, ctx)
   if (group === null) return
-  const stamp = request.type === 'txnOffsetCommit' ? stampFor(request.producer) : null
-  if (!mayCommit(group, member, offsets)) refuse(at, header, 'illegalGeneration', ctx)
-  else if (stamp !== null && stamp.producerEpoch < (at.log.producers.byId[stamp.producerId]?.epoch ?? 0))
-    refuse(at, header, 'invalidProducerEpoch', ctx)
+  const stamp = request.type === 'txnOffsetCommit' ? createCoordinatorStamp(request.producer) : null
+  if (!mayCommit(group, member, offsets)) refuse(local, header, 'illegalGeneration', ctx)
+  else if (stamp !== null && stamp.producerEpoch < (local.log.producers.byId[stamp.producerId]?.epoch ?? 0))
+    refuse(local, header, 'invalidProducerEpoch', ctx)
   else {
-    write(
-      at,
+    appendAndApply(
+      local,
       Object.entries(offsets).map(
-        ([partition, offset]): Change => [`offset ${member.group} ${partition}`, offset],
+        ([partition, offset]): CoordinatorRecord => [`offset ${member.group} ${partition}`, offset],
       ),
       ctx,
       stamp,
     )
-    onceCommitted(at, { type: 'done', header }, ctx)
+    replyWhenCommitted(local, { type: 'done', header }, ctx)
   }
 }
 
-/** A new owner waits for the end of a transaction that has the old owner's offsets (KIP-447). */
+/** A new owner must wait while an open transaction holds the previous owner's offsets (KIP-447). */
 export function fetchOffsets(
-  at: Led,
+  local: LeaderPartition,
   { group, partitions, header }: Messages['offsetFetch'],
   ctx: Ctx,
 ): void {
-  const coordinator = coordinatorOf(at)
-  const asked = new Set(partitions)
+  const coordinator = getCoordinator(local)
+  const requested = new Set(partitions)
   if (
     Object.values(coordinator.pendingOffsets)
       .flat()
-      .some((pending) => pending.group === group && asked.has(pending.partition))
+      .some((pending) => pending.group === group && requested.has(pending.partition))
   ) {
-    refuse(at, header, 'unstableOffsetCommit', ctx)
+    refuse(local, header, 'unstableOffsetCommit', ctx)
     return
   }
-  const { offsets } = groupIn(coordinator, group)
+  const { offsets } = getOrCreateGroup(coordinator, group)
   const known = partitions.filter((partition) => partition in offsets)
-  onceCommitted(
-    at,
+  replyWhenCommitted(
+    local,
     {
       type: 'offsets',
       offsets: Object.fromEntries(known.map((partition) => [partition, offsets[partition]!])),

@@ -4,15 +4,17 @@ import type { Assignment, CommittedOffset, GroupProtocol, Header, Subscription }
 
 export interface Transaction {
   readonly producerEpoch: number
-  /** `prepared` is decided, and `complete` once all partitions have its marker. */
+  /** `prepared`: the outcome is decided. `complete`: all partitions have the marker. */
   readonly status: 'ongoing' | 'prepared' | 'complete'
   readonly commits: boolean
   readonly partitions: readonly string[]
-  /** Whether the epoch before this one was the same producer's, which may yet ask how its transaction has ended. */
+  /**
+   * Whether the previous epoch belonged to the same producer, which may still retry its `endTxn`.
+   */
   readonly isSameProducer: boolean
 }
 
-/** A member by KIP-848, on its way to what the group's assignment has for it. */
+/** A KIP-848 member, which converges towards its target assignment. */
 export interface Member {
   readonly topics: readonly string[]
   readonly epoch: number
@@ -21,22 +23,22 @@ export interface Member {
 }
 
 /** A request that waits for other members. */
-export interface Parked {
+export interface ParkedRequest {
   readonly to: Caller
   readonly header: Header
 }
 
-/** A classic group between two assignments; it is in no log, and another coordinator begins it anew. */
+/** A classic group's rebalance in progress. It is not logged, so a new coordinator starts over. */
 export interface Rebalance {
   phase: 'delayed' | 'joining' | 'syncing'
-  /** `null` of those who have not joined again. */
+  /** `null` for members that have not rejoined yet. */
   readonly subscriptions: Record<string, Subscription | null>
-  parked: Record<string, Parked>
+  parked: Record<string, ParkedRequest>
 }
 
 export interface Group {
   protocol: GroupProtocol | null
-  /** By KIP-848, the group's epoch and its target assignment. */
+  /** Under KIP-848, the group epoch and the target assignment. */
   generation: number
   assignment: Assignment
   rebalance: Rebalance | null
@@ -46,13 +48,16 @@ export interface Group {
 
 export type GroupRecord = Pick<Group, 'protocol' | 'generation' | 'assignment'>
 
-/** What a partition of an internal topic says, committed or not: answers wait until it is. */
+/**
+ * The state built from an internal partition's log, including uncommitted entries. Responses wait
+ * for the commit.
+ */
 export interface Coordinator {
   readonly transactions: Record<string, Transaction>
-  /** By producer, the partitions whose markers are still out. */
+  /** Partitions that have not acknowledged their marker, by producer. */
   readonly unmarked: Record<string, readonly string[]>
   readonly groups: Record<string, Group>
-  /** By producer, the offsets that count if its transaction commits. */
+  /** Offsets that take effect if the producer's transaction commits, by producer. */
   readonly pendingOffsets: Record<
     string,
     { readonly group: string; readonly partition: string; readonly offset: CommittedOffset }[]
@@ -60,19 +65,19 @@ export interface Coordinator {
 }
 
 /** A key and a value of a coordinator's log. */
-export type Change =
+export type CoordinatorRecord =
   | readonly [`transaction ${string}`, Transaction]
   | readonly [`group ${string}`, GroupRecord]
   | readonly [`member ${string} ${string}`, Member | null]
   | readonly [`offset ${string} ${string}`, CommittedOffset]
 
-export function loaded(entries: readonly Entry[]): Coordinator {
+export function loadCoordinator(entries: readonly Entry[]): Coordinator {
   const coordinator = { transactions: {}, unmarked: {}, groups: {}, pendingOffsets: {} }
-  for (const entry of entries) apply(coordinator, entry)
+  for (const entry of entries) applyCoordinatorEntry(coordinator, entry)
   return coordinator
 }
 
-export function groupIn({ groups }: Coordinator, name: string): Group {
+export function getOrCreateGroup({ groups }: Coordinator, name: string): Group {
   return (groups[name] ??= {
     protocol: null,
     generation: 0,
@@ -83,34 +88,35 @@ export function groupIn({ groups }: Coordinator, name: string): Group {
   })
 }
 
-export function apply(coordinator: Coordinator, { kind, key, value, stamp }: Entry): void {
+export function applyCoordinatorEntry(coordinator: Coordinator, { kind, key, value, stamp }: Entry): void {
   const { transactions, unmarked, pendingOffsets } = coordinator
   if (kind === 'cleaned') return
   if (kind !== 'data') {
     if (kind === 'commit')
       for (const { group, partition, offset } of pendingOffsets[stamp!.producerId] ?? [])
-        groupIn(coordinator, group).offsets[partition] = offset
+        getOrCreateGroup(coordinator, group).offsets[partition] = offset
     delete pendingOffsets[stamp!.producerId]
     return
   }
-  const [what, name, part] = key!.split(' ') as [string, string, string]
-  if (what === 'transaction') {
+  const [recordType, name, subkey] = key!.split(' ') as [string, string, string]
+  if (recordType === 'transaction') {
     transactions[name] = value as Transaction
     unmarked[name] = transactions[name].partitions
     return
   }
-  const group = groupIn(coordinator, name)
-  if (what === 'group') Object.assign(group, value)
-  else if (what === 'member' && value === null) delete group.members[part]
-  else if (what === 'member') group.members[part] = value as Member
-  else if (stamp === null) group.offsets[part] = value as CommittedOffset
+  const group = getOrCreateGroup(coordinator, name)
+  if (recordType === 'group') Object.assign(group, value)
+  else if (recordType === 'member' && value === null) delete group.members[subkey]
+  else if (recordType === 'member') group.members[subkey] = value as Member
+  else if (stamp === null) group.offsets[subkey] = value as CommittedOffset
   else
     (pendingOffsets[stamp.producerId] ??= []).push({
       group: name,
-      partition: part,
+      partition: subkey,
       offset: value as CommittedOffset,
     })
 }
 
-/** Those who are in a group, as the keys of a record. */
-export const rosterOf = ({ rebalance, assignment }: Group): object => rebalance?.subscriptions ?? assignment
+/** An object whose keys are the group's member ids. */
+export const currentMembers = ({ rebalance, assignment }: Group): object =>
+  rebalance?.subscriptions ?? assignment

@@ -1,11 +1,18 @@
-import { appendBatch, onceCommitted } from '../broker/leading.ts'
-import { type Ctx, hosted, isLed, isUnderMinIsr, type KafkaBroker, type Led } from '../broker/state.ts'
+import { appendBatch, replyWhenCommitted } from '../broker/leading.ts'
+import {
+  type Ctx,
+  getLocalPartition,
+  isLeader,
+  isUnderMinIsr,
+  type KafkaBroker,
+  type LeaderPartition,
+} from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import { transactionPartition } from '../partitions.ts'
-import { apply, type Transaction } from './state.ts'
-import { coordinatorOf, refuse, stampFor, write } from './writing.ts'
+import { applyCoordinatorEntry, type Transaction } from './state.ts'
+import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './writing.ts'
 
-const unborn: Transaction = {
+const initialTransaction: Transaction = {
   producerEpoch: -1,
   status: 'complete',
   commits: false,
@@ -13,120 +20,135 @@ const unborn: Transaction = {
   isSameProducer: false,
 }
 
-const transactionOf = (at: Led, id: string): Transaction => coordinatorOf(at).transactions[id] ?? unborn
+const getTransaction = (local: LeaderPartition, id: string): Transaction =>
+  getCoordinator(local).transactions[id] ?? initialTransaction
 
-function update(at: Led, id: string, change: Partial<Transaction>, ctx: Ctx): void {
-  write(at, [[`transaction ${id}`, { ...transactionOf(at, id), ...change }]], ctx)
+function updateTransaction(local: LeaderPartition, id: string, change: Partial<Transaction>, ctx: Ctx): void {
+  appendAndApply(local, [[`transaction ${id}`, { ...getTransaction(local, id), ...change }]], ctx)
 }
 
 export function initTransactions(
-  at: Led,
+  local: LeaderPartition,
   { producerId, header }: Messages['initTransactions'],
   ctx: Ctx,
 ): void {
-  const known = transactionOf(at, producerId)
-  if (known.status === 'prepared') {
-    refuse(at, header, 'concurrentTransactions', ctx)
+  const current = getTransaction(local, producerId)
+  if (current.status === 'prepared') {
+    refuse(local, header, 'concurrentTransactions', ctx)
     return
   }
-  if (known === unborn || ctx.options.rules.fencesProducers)
-    decide(at, producerId, { commits: false, isSameProducer: false }, ctx)
-  const { producerEpoch } = transactionOf(at, producerId)
-  onceCommitted(at, { type: 'producerId', producer: { producerId, producerEpoch }, header }, ctx)
+  if (current === initialTransaction || ctx.options.rules.fencesProducers)
+    decideOutcome(local, producerId, { commits: false, isSameProducer: false }, ctx)
+  const { producerEpoch } = getTransaction(local, producerId)
+  replyWhenCommitted(local, { type: 'producerId', producer: { producerId, producerEpoch }, header }, ctx)
 }
 
 export function addPartitionsToTxn(
-  at: Led,
+  local: LeaderPartition,
   { producer, partitions, header }: Messages['addPartitionsToTxn'],
   ctx: Ctx,
 ): void {
-  const known = transactionOf(at, producer.producerId)
-  if (producer.producerEpoch !== known.producerEpoch) refuse(at, header, 'invalidProducerEpoch', ctx)
-  else if (known.status === 'prepared') refuse(at, header, 'concurrentTransactions', ctx)
+  const current = getTransaction(local, producer.producerId)
+  if (producer.producerEpoch !== current.producerEpoch) refuse(local, header, 'invalidProducerEpoch', ctx)
+  else if (current.status === 'prepared') refuse(local, header, 'concurrentTransactions', ctx)
   else {
-    if (known.status === 'complete') startTimeout(at, producer.producerId, ctx)
-    update(
-      at,
+    if (current.status === 'complete') startTimeout(local, producer.producerId, ctx)
+    updateTransaction(
+      local,
       producer.producerId,
       {
         status: 'ongoing',
-        partitions: [...new Set([...known.partitions, ...partitions])],
+        partitions: [...new Set([...current.partitions, ...partitions])],
         isSameProducer: false,
       },
       ctx,
     )
-    onceCommitted(at, { type: 'done', header }, ctx)
+    replyWhenCommitted(local, { type: 'done', header }, ctx)
   }
 }
 
-export function endTxn(at: Led, { producer, commits, header }: Messages['endTxn'], ctx: Ctx): void {
+export function endTxn(
+  local: LeaderPartition,
+  { producer, commits, header }: Messages['endTxn'],
+  ctx: Ctx,
+): void {
   const { producerId } = producer
-  const before = transactionOf(at, producerId)
+  const before = getTransaction(local, producerId)
   if (producer.producerEpoch === before.producerEpoch) {
     if (before.status === 'prepared') {
-      refuse(at, header, 'concurrentTransactions', ctx)
+      refuse(local, header, 'concurrentTransactions', ctx)
       return
     }
-    decide(at, producerId, { commits, isSameProducer: true }, ctx)
+    decideOutcome(local, producerId, { commits, isSameProducer: true }, ctx)
   }
-  const { producerEpoch, isSameProducer, commits: isCommitted } = transactionOf(at, producerId)
+  const { producerEpoch, isSameProducer, commits: isCommitted } = getTransaction(local, producerId)
   if (isSameProducer && producerEpoch === producer.producerEpoch + 1)
-    onceCommitted(at, { type: 'txnEnded', producer: { producerId, producerEpoch }, isCommitted, header }, ctx)
-  else refuse(at, header, 'producerFenced', ctx)
+    replyWhenCommitted(
+      local,
+      { type: 'txnEnded', producer: { producerId, producerEpoch }, isCommitted, header },
+      ctx,
+    )
+  else refuse(local, header, 'producerFenced', ctx)
 }
 
-/** Every end takes a new epoch, so that nothing late of one transaction gets into the next (KIP-890). */
-function decide(
-  at: Led,
+/**
+ * Every transaction ends with an epoch bump, so that late requests cannot leak into the next one
+ * (KIP-890).
+ */
+function decideOutcome(
+  local: LeaderPartition,
   id: string,
   outcome: Pick<Transaction, 'commits' | 'isSameProducer'>,
   ctx: Ctx,
 ): void {
-  const { producerEpoch, partitions } = transactionOf(at, id)
-  update(
-    at,
+  const { producerEpoch, partitions } = getTransaction(local, id)
+  updateTransaction(
+    local,
     id,
     { ...outcome, producerEpoch: producerEpoch + 1, status: partitions.length > 0 ? 'prepared' : 'complete' },
     ctx,
   )
-  sendMarkers(at, id, ctx)
+  sendMarkers(local, id, ctx)
 }
 
-function sendMarkers(at: Led, producerId: string, ctx: Ctx): void {
-  const { status, producerEpoch, commits } = transactionOf(at, producerId)
+function sendMarkers(local: LeaderPartition, producerId: string, ctx: Ctx): void {
+  const { status, producerEpoch, commits } = getTransaction(local, producerId)
   if (status !== 'prepared') return
-  for (const partition of coordinatorOf(at).unmarked[producerId]!) {
-    const node = at.broker.image.partitions[partition]?.leader
+  for (const partition of getCoordinator(local).unmarked[producerId]!) {
+    const node = local.broker.image.partitions[partition]?.leader
     if (node)
-      onceCommitted(
-        at,
+      replyWhenCommitted(
+        local,
         { type: 'writeTxnMarker', partition, producer: { producerId, producerEpoch }, commits },
         ctx,
         { node, call: 0 },
       )
   }
-  ctx.after(ctx.options.heartbeatInterval, 'transaction', `${at.partition} ${producerId}`)
+  ctx.after(ctx.options.heartbeatInterval, 'transaction', `${local.partition} ${producerId}`)
 }
 
-/** At the leader of a partition that took part. A marker that comes again must not end the producer's next transaction. */
+/**
+ * Runs on the leader of a participating partition. A duplicate marker must not end the producer's
+ * next transaction.
+ */
 export function writeTxnMarker(
   broker: KafkaBroker,
   { partition, producer, commits }: Messages['writeTxnMarker'],
   ctx: Ctx,
 ): void {
-  const at = hosted(broker, partition)
-  if (!isLed(at) || isUnderMinIsr(at)) return
-  if (producer.producerEpoch > (at.log.producers.byId[producer.producerId]?.epoch ?? -1)) {
+  const local = getLocalPartition(broker, partition)
+  if (!isLeader(local) || isUnderMinIsr(local)) return
+  if (producer.producerEpoch > (local.log.producers.byId[producer.producerId]?.epoch ?? -1)) {
     const [marker] = appendBatch(
-      at,
+      local,
       [{ key: null, value: null, timestamp: ctx.now }],
-      stampFor(producer),
+      createCoordinatorStamp(producer),
       commits ? 'commit' : 'abort',
       ctx,
     )
-    if (at.role.coordinator !== null) apply(at.role.coordinator, marker!)
+    if (local.role.coordinator !== null) applyCoordinatorEntry(local.role.coordinator, marker!)
   }
-  onceCommitted(at, { type: 'txnMarkerWritten', partition, producer }, ctx)
+  replyWhenCommitted(local, { type: 'txnMarkerWritten', partition, producer }, ctx)
 }
 
 export function txnMarkerWritten(
@@ -135,29 +157,30 @@ export function txnMarkerWritten(
   ctx: Ctx,
 ): void {
   const { producerId } = producer
-  const at = hosted(broker, transactionPartition(producerId))
-  if (!isLed(at)) return
-  const { status, producerEpoch } = transactionOf(at, producerId)
+  const local = getLocalPartition(broker, transactionPartition(producerId))
+  if (!isLeader(local)) return
+  const { status, producerEpoch } = getTransaction(local, producerId)
   if (status !== 'prepared' || producerEpoch !== producer.producerEpoch) return
-  const { unmarked } = coordinatorOf(at)
+  const { unmarked } = getCoordinator(local)
   unmarked[producerId] = unmarked[producerId]!.filter((other) => other !== partition)
-  if (unmarked[producerId].length === 0) update(at, producerId, { status: 'complete', partitions: [] }, ctx)
+  if (unmarked[producerId].length === 0)
+    updateTransaction(local, producerId, { status: 'complete', partitions: [] }, ctx)
 }
 
-function startTimeout(at: Led, id: string, ctx: Ctx): void {
-  ctx.after(ctx.options.transactionTimeout, 'transaction', `${at.partition} ${id}`)
+function startTimeout(local: LeaderPartition, id: string, ctx: Ctx): void {
+  ctx.after(ctx.options.transactionTimeout, 'transaction', `${local.partition} ${id}`)
 }
 
-/** A transaction has been open for too long, or its markers have been out. */
-export function pressTransaction(at: Led, ctx: Ctx, id: string): void {
-  if (transactionOf(at, id).status === 'ongoing') {
+/** Aborts a transaction that has been open too long, or resends its unacknowledged markers. */
+export function handleTransactionTimeout(local: LeaderPartition, ctx: Ctx, id: string): void {
+  if (getTransaction(local, id).status === 'ongoing') {
     ctx.note('a transaction times out')
-    decide(at, id, { commits: false, isSameProducer: true }, ctx)
-  } else sendMarkers(at, id, ctx)
+    decideOutcome(local, id, { commits: false, isSameProducer: true }, ctx)
+  } else sendMarkers(local, id, ctx)
 }
 
-export function resumeTransactions(at: Led, ctx: Ctx): void {
-  for (const [id, { status }] of Object.entries(coordinatorOf(at).transactions))
-    if (status === 'ongoing') startTimeout(at, id, ctx)
-    else sendMarkers(at, id, ctx)
+export function resumeTransactions(local: LeaderPartition, ctx: Ctx): void {
+  for (const [id, { status }] of Object.entries(getCoordinator(local).transactions))
+    if (status === 'ongoing') startTimeout(local, id, ctx)
+    else sendMarkers(local, id, ctx)
 }

@@ -1,23 +1,32 @@
-import { appendBatch, onceCommitted } from '../broker/leading.ts'
-import type { Ctx, Led } from '../broker/state.ts'
-import type { Stamp } from '../log/log.ts'
+import { appendBatch, replyWhenCommitted } from '../broker/leading.ts'
+import type { Ctx, LeaderPartition } from '../broker/state.ts'
+import type { ProducerStamp } from '../log/log.ts'
 import type { Header, KafkaError, ProducerIdentity } from '../requests.ts'
-import { apply, type Change, type Coordinator } from './state.ts'
+import { applyCoordinatorEntry, type Coordinator, type CoordinatorRecord } from './state.ts'
 
-export const coordinatorOf = ({ role }: Led): Coordinator => role.coordinator!
+export const getCoordinator = ({ role }: LeaderPartition): Coordinator => role.coordinator!
 
-/** Appends changes as one batch, and goes by them at once. */
-export function write(at: Led, changes: readonly Change[], ctx: Ctx, stamp: Stamp | null = null): void {
+/** Appends records as one batch and applies them to the coordinator state at once. */
+export function appendAndApply(
+  local: LeaderPartition,
+  changes: readonly CoordinatorRecord[],
+  ctx: Ctx,
+  stamp: ProducerStamp | null = null,
+): void {
   const records = changes.map(([key, value]) => ({ key, value, timestamp: ctx.now }))
-  for (const entry of appendBatch(at, records, stamp, 'data', ctx)) apply(coordinatorOf(at), entry)
+  for (const entry of appendBatch(local, records, stamp, 'data', ctx))
+    applyCoordinatorEntry(getCoordinator(local), entry)
 }
 
-/** A refusal, too, may rest on what the next coordinator will never know. */
-export function refuse(at: Led, header: Header, error: KafkaError, ctx: Ctx): void {
-  onceCommitted(at, { type: 'refused', error, header }, ctx)
+/**
+ * A refusal also waits for the commit, because it may depend on entries that the next coordinator
+ * lacks.
+ */
+export function refuse(local: LeaderPartition, header: Header, error: KafkaError, ctx: Ctx): void {
+  replyWhenCommitted(local, { type: 'refused', error, header }, ctx)
 }
 
-/** What a coordinator writes for a producer takes none of its sequences. */
-export function stampFor({ producerId, producerEpoch }: ProducerIdentity): Stamp {
+/** Batches that a coordinator writes for a producer use none of its sequence numbers. */
+export function createCoordinatorStamp({ producerId, producerEpoch }: ProducerIdentity): ProducerStamp {
   return { producerId, producerEpoch, sequence: 0, count: 0, isTransactional: true }
 }

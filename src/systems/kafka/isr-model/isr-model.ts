@@ -4,24 +4,40 @@ import type { Property } from '../../../checkers/property.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { withoutUndefined } from '../../../options/defaults.ts'
-import { stepModel } from '../../../problems/step-model.ts'
+import { defineStepModel } from '../../../problems/step-model.ts'
 import { selectKafkaRules } from '../bugs.ts'
 import type { ReplicationVariant } from '../rules.ts'
-import { type IsrModel, type ModelSettings, stepsOf } from './steps.ts'
+import { enabledSteps, type IsrModel, type ModelSettings } from './steps.ts'
 
-/** How large the model is, and which rules it goes by; all of it optional. */
+/** Options of `isrModel`. */
 export interface IsrModelOptions {
-  /** 3 unless told. */
+  /**
+   * Number of replicas.
+   * @defaultValue 3
+   */
   readonly replicas?: number
-  /** How many are written; 2 unless told. */
+  /**
+   * Number of records to write.
+   * @defaultValue 2
+   */
   readonly records?: number
-  /** Epochs count from 0; 2 unless told. */
+  /**
+   * Highest leader epoch, counting from 0.
+   * @defaultValue 2
+   */
   readonly maxLeaderEpoch?: number
-  /** Whether of replicas that are alike only the first takes a step: fewer states, counterexamples as short. Not so unless told. */
+  /**
+   * Symmetry reduction: among interchangeable replicas only the first takes a step. Gives fewer
+   * states and equally short counterexamples.
+   * @defaultValue false
+   */
   readonly symmetry?: boolean
-  /** `kip-320` unless told. */
+  /**
+   * Version of the replication protocol.
+   * @defaultValue `'kip-320'`
+   */
   readonly replication?: Exclude<ReplicationVariant, 'kip-966'>
-  /** One of the planted bugs that the model is fine enough for. */
+  /** A planted bug. Only these four can be expressed in the model. */
   readonly bug?:
     | 'truncates-to-its-watermark'
     | 'asks-for-one-epoch'
@@ -29,10 +45,10 @@ export interface IsrModelOptions {
     | 'joins-at-the-watermark'
 }
 
-const model = stepModel<IsrModel, ModelSettings>(
+const model = defineStepModel<IsrModel, ModelSettings>(
   'isr-model',
   ({ replicas }) => {
-    const ids = Array.from({ length: replicas }, (_, place) => `b${place + 1}`)
+    const ids = Array.from({ length: replicas }, (_, index) => `b${index + 1}`)
     return {
       replicas: Object.fromEntries(
         ids.map((id) => [id, { leader: null, isr: [], epoch: -1, highWatermark: 0, log: [] }]),
@@ -42,19 +58,19 @@ const model = stepModel<IsrModel, ModelSettings>(
       written: 0,
     }
   },
-  stepsOf,
+  enabledSteps,
 )
 
 /**
- * The replication of one partition as one node without messages, small enough for `verify`. Its steps are those of the TLA+
- * modules in hachikuji/kafka-specification.
+ * An abstract model of one partition's replication as a single node without messages, small enough
+ * for `verify`. Its steps follow the TLA+ modules in hachikuji/kafka-specification.
  */
 export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
   (options: IsrModelOptions = {}) => {
     const {
       replication = 'kip-320',
       bug,
-      ...given
+      ...overrides
     } = withoutUndefined(
       is.options<typeof options>({
         replicas: is.integer(),
@@ -75,21 +91,24 @@ export const isrModel: NodeFactory<IsrModel, IsrModelOptions> = Object.assign(
       records: 2,
       maxLeaderEpoch: 2,
       symmetry: false,
-      ...given,
+      ...overrides,
       rules: selectKafkaRules(bug, replication),
     })
   },
   { kind: model.kind },
 )
 
-function inSync(name: string, isrOf: (state: IsrModel, leader: string) => readonly string[]): Property {
+function isrCompleteness(
+  name: string,
+  getIsr: (state: IsrModel, leader: string) => readonly string[],
+): Property {
   return always(
     name,
     isrModel,
     each((state) => {
       for (const [id, { leader, log, highWatermark }] of Object.entries(state.replicas))
         for (let offset = 0; leader === id && offset < highWatermark; offset++) {
-          const lacking = isrOf(state, id).find(
+          const lacking = getIsr(state, id).find(
             (other) => state.replicas[other]!.log[offset]?.id !== log[offset]!.id,
           )
           if (lacking !== undefined)
@@ -100,8 +119,10 @@ function inSync(name: string, isrOf: (state: IsrModel, leader: string) => readon
   )
 }
 
-/** All whom a leader takes to be in sync have what is below its watermark. */
-export const weakIsr: Property = inSync('WeakIsr', ({ replicas }, leader) => replicas[leader]!.isr)
+/**
+ * Every replica in a leader's own view of the ISR has all records below that leader's watermark.
+ */
+export const weakIsr: Property = isrCompleteness('WeakIsr', ({ replicas }, leader) => replicas[leader]!.isr)
 
-/** All whom the controller may elect have what is below the watermark of any leader. */
-export const strongIsr: Property = inSync('StrongIsr', ({ isr }) => isr)
+/** Every replica in the controller's ISR has all records below any leader's watermark. */
+export const strongIsr: Property = isrCompleteness('StrongIsr', ({ isr }) => isr)

@@ -1,63 +1,76 @@
 import type { Micros } from '../../../kernel/time.ts'
-import { type Entry, placeOf } from './log.ts'
+import { type Entry, indexForOffset } from './log.ts'
 import { flush, type PartitionLog } from './partition-log.ts'
-import { batchesRemembered, isAborted, lastStableOffset, replayed, snapshotOf } from './producers.ts'
+import {
+  batchesRemembered,
+  isAborted,
+  lastStableOffset,
+  replayProducers,
+  snapshotProducers,
+} from './producers.ts'
 
-/** Deletes the stable batches at the start of a log that were made before a time; whether there were any. */
+/**
+ * Deletes the stable batches at the start of a log that are older than `time`. Returns whether
+ * there were any.
+ */
 export function deleteBefore(log: PartitionLog, time: Micros): boolean {
   const { entries } = log
-  const stable = placeOf(log, lastStableOffset(log.producers, log.highWatermark))
+  const stable = indexForOffset(log, lastStableOffset(log.producers, log.highWatermark))
   let count = 0
   while (count < stable && entries[count]!.timestamp < time) count++
   while (count > 0 && entries[count]?.baseOffset === entries[count - 1]!.baseOffset) count--
   if (count === 0) return false
   const deleted = entries.splice(0, count)
-  // A producer may still send again what is deleted here.
+  // Keep the producer state, because a producer may still retry a deleted batch.
   log.start = {
     offset: deleted.at(-1)!.offset + 1,
-    producers: snapshotOf(replayed(log.start.producers, deleted)),
+    producers: snapshotProducers(replayProducers(log.start.producers, deleted)),
   }
   flush(log)
   return true
 }
 
 /**
- * Keeps the latest stable record of each key, once half of the log is new (`min.cleanable.dirty.ratio`) or a tombstone is due.
- * Tombstones that it meets for the first time stay until `horizon`. Whether it was time.
+ * Compacts the log to the latest stable record of each key, once half of it is dirty
+ * (`min.cleanable.dirty.ratio`) or a tombstone is due. Newly seen tombstones stay until `horizon`.
+ * Returns whether compaction ran.
  */
 export function compact(log: PartitionLog, now: Micros, horizon: Micros): boolean {
   const stableOffset = lastStableOffset(log.producers, log.highWatermark)
-  const clean = placeOf(log, log.cleanOffset)
-  if (placeOf(log, stableOffset) >= Math.max(1, 2 * clean)) log.cleanOffset = stableOffset
+  const cleanCount = indexForOffset(log, log.cleanOffset)
+  if (indexForOffset(log, stableOffset) >= Math.max(1, 2 * cleanCount)) log.cleanOffset = stableOffset
   else if (log.deleteHorizon === null || now < log.deleteHorizon) return false
-  const end = placeOf(log, log.cleanOffset)
-  const isLandmark = landmarks(log.entries, end)
+  const end = indexForOffset(log, log.cleanOffset)
+  const mustRetain = createMustRetainCheck(log.entries, end)
   const keys = new Set<string | null>()
-  const kept: Entry[] = []
+  const retained: Entry[] = []
   log.deleteHorizon = null
-  for (let place = end - 1; place >= 0; place--) {
-    const entry = log.entries[place]!
+  for (let index = end - 1; index >= 0; index--) {
+    const entry = log.entries[index]!
     const { kind, key, value, deleteHorizon = horizon } = entry
     const isLatest = kind === 'data' && !isAborted(log.producers, entry) && (key === null || !keys.has(key))
-    const isNeeded = isLandmark(place)
+    const isNeeded = mustRetain(index)
     if (isLatest) keys.add(key)
-    if (kind === 'commit' || kind === 'abort' || (isLatest && value !== null)) kept.push(entry)
+    if (kind === 'commit' || kind === 'abort' || (isLatest && value !== null)) retained.push(entry)
     else if (isLatest && now < deleteHorizon) {
-      kept.push({ ...entry, deleteHorizon })
+      retained.push({ ...entry, deleteHorizon })
       log.deleteHorizon = Math.min(deleteHorizon, log.deleteHorizon ?? deleteHorizon)
-    } else if (isNeeded) kept.push({ ...entry, kind: 'cleaned', key: null, value: null })
+    } else if (isNeeded) retained.push({ ...entry, kind: 'cleaned', key: null, value: null })
   }
-  log.entries = kept.reverse().concat(log.entries.slice(end))
+  log.entries = retained.reverse().concat(log.entries.slice(end))
   flush(log)
   return true
 }
 
-/** Asked from the end backwards: by which entries a follower learns where the log and its epochs end, and producers' last batches. */
-function landmarks(entries: readonly Entry[], end: number): (place: number) => boolean {
+/**
+ * Returns a predicate for the entries that must survive as placeholders: the last of each epoch and
+ * of each producer's recent batches. Call it with descending indexes.
+ */
+function createMustRetainCheck(entries: readonly Entry[], end: number): (index: number) => boolean {
   const batches = new Map<string, number>()
-  return (place) => {
-    const { epoch, stamp, baseOffset } = entries[place]!
-    const next = place + 1 < end ? entries[place + 1] : undefined
+  return (index) => {
+    const { epoch, stamp, baseOffset } = entries[index]!
+    const next = index + 1 < end ? entries[index + 1] : undefined
     if (stamp !== null && next?.baseOffset !== baseOffset) {
       const later = batches.get(stamp.producerId) ?? 0
       batches.set(stamp.producerId, later + 1)

@@ -1,8 +1,15 @@
 import type { Micros } from '../../../kernel/time.ts'
 import { append, type Entry, type Log, truncate } from './log.ts'
-import { noProducers, type Producers, replayed, snapshotOf, stabilize, track } from './producers.ts'
+import {
+  dropStableTransactions,
+  noProducers,
+  type Producers,
+  replayProducers,
+  snapshotProducers,
+  trackProducer,
+} from './producers.ts'
 
-/** Where a log begins, and what is still known of the entries that retention has deleted. */
+/** A log's first offset, and the producer state of the entries that retention has deleted. */
 export interface LogStart {
   readonly offset: number
   readonly producers: Producers
@@ -13,16 +20,18 @@ export interface PartitionLog extends Log {
   start: LogStart
   highWatermark: number
   producers: Producers
-  /** What a crash leaves: the entries up to here, and this watermark. */
+  /** The end offset and high watermark that survive a crash. */
   flushedOffset: number
   flushedWatermark: number
-  /** Up to where it is compacted, and when the first tombstone there may go. */
+  /**
+   * The end of the compacted prefix, and the earliest time at which a tombstone in it may be
+   * dropped.
+   */
   cleanOffset: number
   deleteHorizon: Micros | null
 }
 
-/** A log without entries. */
-export function partitionLog(
+export function createPartitionLog(
   start: LogStart = { offset: 0, producers: noProducers() },
   epochs: Readonly<Log['epochs']> = [],
 ): PartitionLog {
@@ -33,7 +42,7 @@ export function partitionLog(
     endOffset: offset,
     start,
     highWatermark: offset,
-    producers: snapshotOf(start.producers),
+    producers: snapshotProducers(start.producers),
     flushedOffset: offset,
     flushedWatermark: offset,
     cleanOffset: offset,
@@ -41,17 +50,17 @@ export function partitionLog(
   }
 }
 
-export function appendAll(log: PartitionLog, entries: readonly Entry[], flushes: boolean): void {
+export function appendAll(log: PartitionLog, entries: readonly Entry[], shouldFlush: boolean): void {
   for (const entry of entries) {
     append(log, entry)
-    track(log.producers, entry)
+    trackProducer(log.producers, entry)
   }
-  if (flushes) flush(log)
+  if (shouldFlush) flush(log)
 }
 
 export function setHighWatermark(log: PartitionLog, offset: number): void {
   log.highWatermark = Math.max(log.start.offset, Math.min(offset, log.endOffset))
-  stabilize(log.producers, log.highWatermark)
+  dropStableTransactions(log.producers, log.highWatermark)
 }
 
 export function flush(log: PartitionLog): void {
@@ -59,20 +68,20 @@ export function flush(log: PartitionLog): void {
   log.flushedWatermark = log.highWatermark
 }
 
-/** Drops all from an offset on, and what it said of producers. */
+/** Removes all entries from `offset` on and rebuilds the producer state. */
 export function truncateTo(log: PartitionLog, offset: number): void {
-  if (offset < log.start.offset) Object.assign(log, partitionLog())
+  if (offset < log.start.offset) Object.assign(log, createPartitionLog())
   const isShorter = offset < log.endOffset
   truncate(log, offset)
   if (!isShorter) return
-  log.producers = replayed(log.start.producers, log.entries)
+  log.producers = replayProducers(log.start.producers, log.entries)
   log.flushedOffset = Math.min(log.flushedOffset, offset)
   log.flushedWatermark = Math.min(log.flushedWatermark, offset)
   log.cleanOffset = Math.min(log.cleanOffset, offset)
   setHighWatermark(log, log.highWatermark)
 }
 
-/** What was only in the page cache is gone. */
+/** After a crash, drops everything that was only in the page cache. */
 export function recover(log: PartitionLog): void {
   setHighWatermark(log, log.flushedWatermark)
   truncateTo(log, log.flushedOffset)

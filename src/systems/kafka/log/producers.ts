@@ -1,6 +1,9 @@
-import type { Entry, Stamp } from './log.ts'
+import type { Entry, ProducerStamp } from './log.ts'
 
-/** How many batches of a producer a partition remembers, and so how many may be in flight. */
+/**
+ * Batches per producer that a partition remembers for deduplication, and hence the limit on batches
+ * in flight.
+ */
 export const batchesRemembered = 5
 
 interface ProducerState {
@@ -13,10 +16,10 @@ interface ProducerState {
   readonly isInTransaction: boolean
 }
 
-/** What the entries of a partition say of their producers. */
+/** Producer state derived from a partition's entries. */
 export interface Producers {
   readonly byId: Record<string, ProducerState>
-  /** Transactions in the order of their beginning, until their markers are below the high watermark. */
+  /** Transactions in start order. Each stays until its marker is below the high watermark. */
   readonly unstable: {
     readonly producerId: string
     readonly firstOffset: number
@@ -28,8 +31,8 @@ export interface Producers {
 
 export const noProducers = (): Producers => ({ byId: {}, unstable: [], aborted: {} })
 
-/** All that is needed to go on with the entries that follow. */
-export function snapshotOf({ byId, unstable }: Producers): Producers {
+/** Copies the state that is needed to process later entries. */
+export function snapshotProducers({ byId, unstable }: Producers): Producers {
   return {
     byId: { ...byId },
     unstable: unstable.filter(({ markerOffset }) => markerOffset === null),
@@ -37,65 +40,68 @@ export function snapshotOf({ byId, unstable }: Producers): Producers {
   }
 }
 
-/** What follows from a snapshot and the entries behind it. */
-export function replayed(snapshot: Producers, entries: readonly Entry[]): Producers {
-  const producers = snapshotOf(snapshot)
-  for (const entry of entries) track(producers, entry)
+/** Rebuilds the producer state from a snapshot and the entries after it. */
+export function replayProducers(snapshot: Producers, entries: readonly Entry[]): Producers {
+  const producers = snapshotProducers(snapshot)
+  for (const entry of entries) trackProducer(producers, entry)
   return producers
 }
 
-export function track(
+export function trackProducer(
   { byId, unstable, aborted }: Producers,
   { stamp, kind, offset, baseOffset }: Entry,
 ): void {
   if (stamp === null) return
   const { producerId, producerEpoch: epoch, sequence, count, isTransactional } = stamp
-  const known = byId[producerId]
+  const producer = byId[producerId]
   if (kind === 'commit' || kind === 'abort') {
     byId[producerId] = { epoch, batches: [], isInTransaction: false }
-    if (!known?.isInTransaction) return
-    const place = unstable.findLastIndex((open) => open.producerId === producerId)
-    unstable[place] = { ...unstable[place]!, markerOffset: offset }
-    if (kind === 'abort') aborted[`${producerId} ${known.epoch}`] = true
+    if (!producer?.isInTransaction) return
+    const index = unstable.findLastIndex((open) => open.producerId === producerId)
+    unstable[index] = { ...unstable[index]!, markerOffset: offset }
+    if (kind === 'abort') aborted[`${producerId} ${producer.epoch}`] = true
     return
   }
-  if (known?.batches.at(-1)?.baseOffset === baseOffset) return
-  if (isTransactional && !known?.isInTransaction)
+  if (producer?.batches.at(-1)?.baseOffset === baseOffset) return
+  if (isTransactional && !producer?.isInTransaction)
     unstable.push({ producerId, firstOffset: offset, markerOffset: null })
-  const batches = known?.epoch === epoch ? known.batches.slice(1 - batchesRemembered) : []
+  const batches = producer?.epoch === epoch ? producer.batches.slice(1 - batchesRemembered) : []
   batches.push({ sequence, count, baseOffset })
   byId[producerId] = { epoch, batches, isInTransaction: isTransactional }
 }
 
-/** After 2³¹ − 1 comes 0. */
+/** Sequence numbers wrap from 2³¹ − 1 to 0. */
 export const sequenceAfter = (sequence: number, count: number): number => (sequence + count) % 0x8000_0000
 
-/** Whether a batch is the next of its producer; of one that is there already, the offset (`ProducerAppendInfo`). */
+/**
+ * Checks a batch's epoch and sequence number. Returns `next` if it can be appended, the base offset
+ * if it is a duplicate, or an error (Kafka's `ProducerAppendInfo`).
+ */
 export function admission(
   { byId }: Producers,
-  { producerId, producerEpoch, sequence, count }: Stamp,
+  { producerId, producerEpoch, sequence, count }: ProducerStamp,
   remembered = batchesRemembered,
 ): number | 'next' | 'invalidProducerEpoch' | 'outOfOrderSequence' {
-  const known = byId[producerId]
-  if (known !== undefined && producerEpoch < known.epoch) return 'invalidProducerEpoch'
-  const batches = known?.epoch === producerEpoch ? known.batches.slice(-remembered) : []
-  const same = batches.find((batch) => batch.sequence === sequence && batch.count === count)
-  if (same !== undefined) return same.baseOffset
+  const producer = byId[producerId]
+  if (producer !== undefined && producerEpoch < producer.epoch) return 'invalidProducerEpoch'
+  const batches = producer?.epoch === producerEpoch ? producer.batches.slice(-remembered) : []
+  const duplicate = batches.find((batch) => batch.sequence === sequence && batch.count === count)
+  if (duplicate !== undefined) return duplicate.baseOffset
   const last = batches.at(-1)
   return sequence === (last === undefined ? 0 : sequenceAfter(last.sequence, last.count))
     ? 'next'
     : 'outOfOrderSequence'
 }
 
-/** Forgets the oldest transactions, as far as their markers are committed. */
-export function stabilize({ unstable }: Producers, highWatermark: number): void {
+/** Drops the leading transactions whose markers are committed. */
+export function dropStableTransactions({ unstable }: Producers, highWatermark: number): void {
   let stable = 0
   while (stable < unstable.length && (unstable[stable]!.markerOffset ?? highWatermark) < highWatermark)
     stable++
   if (stable > 0) unstable.splice(0, stable)
 }
 
-/** Below it, all is committed and every transaction decided. */
+/** The offset below which all entries are committed and all transactions are decided. */
 export function lastStableOffset({ unstable }: Producers, highWatermark: number): number {
   return unstable.length === 0 ? highWatermark : Math.min(highWatermark, unstable[0]!.firstOffset)
 }

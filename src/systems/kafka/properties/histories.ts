@@ -1,29 +1,38 @@
-import { identity } from '../../../checkers/isolation/transaction.ts'
-import { operationsOnLogs, type Seen, type SendOrPoll } from '../../../checkers/logs/operations.ts'
-import { ofHistory, type Said } from '../../../checkers/of-history.ts'
+import { toIdentity } from '../../../checkers/isolation/transaction.ts'
+import {
+  type ObservedRecord,
+  parseLogOperations,
+  type SendOrPoll,
+} from '../../../checkers/logs/operations.ts'
+import { createHistoryProperty, type HistoryCheckResult } from '../../../checkers/of-history.ts'
 import type { Property } from '../../../checkers/property.ts'
 import * as is from '../../../options/checks.ts'
 import type { KafkaPipeline } from '../clients/processor.ts'
-import { topicOf } from '../partitions.ts'
+import { topicName } from '../partitions.ts'
 
-const invalid = (sentence: string): Said => ({ verdict: 'invalid', sentences: [sentence] })
+const invalid = (message: string): HistoryCheckResult => ({ verdict: 'invalid', messages: [message] })
 
-const validIf = (wasAtRisk: boolean): Said => ({ verdict: wasAtRisk ? 'valid' : 'unknown', sentences: [] })
+const validIf = (wasExercised: boolean): HistoryCheckResult => ({
+  verdict: wasExercised ? 'valid' : 'unknown',
+  messages: [],
+})
 
-const nameOf = ({ log, value }: Seen) => `${value} of ${log}`
+const describeRecord = ({ log, value }: ObservedRecord) => `${value} of ${log}`
 
-/** What a producer sent to a partition stands there in that order, though it had several batches in flight. */
-export const producerOrder: Property = ofHistory('order of a producer', (history) => {
-  const latest = new Map<string, Seen>()
-  for (const [place, { sends }] of operationsOnLogs(history).entries())
+/**
+ * A producer's records appear in a partition in send order, even with several batches in flight.
+ */
+export const producerOrder: Property = createHistoryProperty('order of a producer', (history) => {
+  const latest = new Map<string, ObservedRecord>()
+  for (const [index, { sends }] of parseLogOperations(history).entries())
     for (const sent of sends) {
       if (sent.offset === null) continue
-      // Each operation that overlaps another is of a process of its own.
-      const [producer] = history[place]!.process.split('#')
-      const before = latest.get(`${producer} ${sent.log}`)
-      if (before !== undefined && before.offset! >= sent.offset)
+      // Concurrent operations of one producer have separate process names, `producer#n`.
+      const [producer] = history[index]!.process.split('#')
+      const previous = latest.get(`${producer} ${sent.log}`)
+      if (previous !== undefined && previous.offset! >= sent.offset)
         return invalid(
-          `${producer} sent ${nameOf(sent)} after ${before.value}, and they stand at ${sent.offset} and ${before.offset}.`,
+          `${producer} sent ${describeRecord(sent)} after ${previous.value}, and they stand at ${sent.offset} and ${previous.offset}.`,
         )
       latest.set(`${producer} ${sent.log}`, sent)
     }
@@ -31,36 +40,42 @@ export const producerOrder: Property = ofHistory('order of a producer', (history
 })
 
 /**
- * Once a record of a transaction is read, its others stand before all that is sent later: nobody gets that and misses them. For
- * consumers that read committed records, from the start of logs that are not cleaned.
+ * Once any record of a transaction has been read, its other records precede everything sent later,
+ * so no consumer reads a later record and misses them. Assumes `read_committed` consumers that read
+ * uncleaned logs from the start.
  */
-export const atomicTransactions: Property = ofHistory('atomic transactions', (history) => {
-  const operations = operationsOnLogs(history)
+export const atomicTransactions: Property = createHistoryProperty('atomic transactions', (history) => {
+  const operations = parseLogOperations(history)
   const firstRead = new Map<string, number>()
-  for (const [place, { polls }] of operations.entries())
-    for (const got of polls.flat()) if (!firstRead.has(nameOf(got))) firstRead.set(nameOf(got), place)
-  const senders = new Map<string, number>()
+  for (const [index, { polls }] of operations.entries())
+    for (const received of polls.flat())
+      if (!firstRead.has(describeRecord(received))) firstRead.set(describeRecord(received), index)
+  const sendCounts = new Map<string, number>()
   for (const { sends } of operations)
-    for (const sent of sends) senders.set(nameOf(sent), (senders.get(nameOf(sent)) ?? 0) + 1)
-  // Of what was sent again after an abort, nobody can tell which send was read.
-  const isTelling = (sent: Seen) => senders.get(nameOf(sent)) === 1 && firstRead.has(nameOf(sent))
+    for (const sent of sends)
+      sendCounts.set(describeRecord(sent), (sendCounts.get(describeRecord(sent)) ?? 0) + 1)
+  // If a value was resent after an abort, it is unknown which send was read.
+  const isUniquelyRead = (sent: ObservedRecord) =>
+    sendCounts.get(describeRecord(sent)) === 1 && firstRead.has(describeRecord(sent))
   const readUpTo = new Map<string, number>()
-  for (const [place, { sends }] of operations.entries())
-    for (const sent of sends) if (isTelling(sent)) readUpTo.set(sent.log, place)
-  let wasAtRisk = false
-  for (const [place, { sends }] of operations.entries()) {
-    const got = sends.length > 1 ? sends.find(isTelling) : undefined
-    if (got === undefined) continue
-    wasAtRisk = true
+  for (const [index, { sends }] of operations.entries())
+    for (const sent of sends) if (isUniquelyRead(sent)) readUpTo.set(sent.log, index)
+  let wasExercised = false
+  for (const [index, { sends }] of operations.entries()) {
+    const received = sends.length > 1 ? sends.find(isUniquelyRead) : undefined
+    if (received === undefined) continue
+    wasExercised = true
     const missed = sends.find(
-      (sent) => !firstRead.has(nameOf(sent)) && (readUpTo.get(sent.log) ?? -1) > firstRead.get(nameOf(got))!,
+      (sent) =>
+        !firstRead.has(describeRecord(sent)) &&
+        (readUpTo.get(sent.log) ?? -1) > firstRead.get(describeRecord(received))!,
     )
     if (missed !== undefined)
       return invalid(
-        `Of operation ${place} (process ${history[place]!.process}), ${nameOf(got)} was read, and ${nameOf(missed)} passed over.`,
+        `Of operation ${index} (process ${history[index]!.process}), ${describeRecord(received)} was read, and ${describeRecord(missed)} passed over.`,
       )
   }
-  return validIf(wasAtRisk)
+  return validIf(wasExercised)
 })
 
 const checkPipeline = is.options<KafkaPipeline>(
@@ -68,29 +83,32 @@ const checkPipeline = is.options<KafkaPipeline>(
   ['from', 'to'],
 )
 
-/** By the end of the run, consumers of `to` have found one result for each record that `from` has acknowledged, and none twice. */
+/**
+ * By the end of the run, consumers of `to` have read exactly one result for each record that `from`
+ * acknowledged.
+ */
 export function exactlyOnce(pipeline: KafkaPipeline): Property {
   const { from, to, transform = (value) => value } = checkPipeline(pipeline, 'exactlyOnce()')
-  return ofHistory('exactly once', (history, isCutShort) => {
-    const results = new Map<unknown, { least: number; most: number; places: Set<string> }>()
-    const resultOf = (value: unknown) =>
-      results.get(value) ?? results.set(value, { least: 0, most: 0, places: new Set() }).get(value)!
-    for (const [place, { sends, polls }] of operationsOnLogs(history).entries()) {
+  return createHistoryProperty('exactly once', (history, isCutShort) => {
+    const results = new Map<unknown, { min: number; most: number; locations: Set<string> }>()
+    const getTally = (value: unknown) =>
+      results.get(value) ?? results.set(value, { min: 0, most: 0, locations: new Set() }).get(value)!
+    for (const [index, { sends, polls }] of parseLogOperations(history).entries()) {
       for (const { log, value, offset } of polls.flat())
-        if (topicOf(log) === to) resultOf(value).places.add(`${offset} of ${log}`)
-      const { input, outcome } = history[place]!
+        if (topicName(log) === to) getTally(value).locations.add(`${offset} of ${log}`)
+      const { input, outcome } = history[index]!
       if (sends.length === 0 || outcome === 'failed') continue
       for (const [f, log, value] of (input as { readonly value: readonly SendOrPoll[] }).value) {
-        if (f !== 'send' || topicOf(String(log)) !== from) continue
-        const result = resultOf(identity(transform(value)))
+        if (f !== 'send' || topicName(String(log)) !== from) continue
+        const result = getTally(toIdentity(transform(value)))
         result.most++
-        if (outcome === 'ok') result.least++
+        if (outcome === 'ok') result.min++
       }
     }
-    for (const [value, { least, most, places }] of results)
-      if ((places.size < least && !isCutShort) || places.size > most)
+    for (const [value, { min, most: max, locations }] of results)
+      if ((locations.size < min && !isCutShort) || locations.size > max)
         return invalid(
-          `${most} of the records of ${from} came to ${value}, which was read ${places.size === 0 ? `nowhere in ${to}` : `at ${[...places].join(' and ')}`}.`,
+          `${max} of the records of ${from} came to ${value}, which was read ${locations.size === 0 ? `nowhere in ${to}` : `at ${[...locations].join(' and ')}`}.`,
         )
     return validIf(results.size > 0)
   })

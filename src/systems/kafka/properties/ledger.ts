@@ -1,9 +1,9 @@
 import {
   type Answer,
+  filterByKind,
   type NodeView,
-  ofKind,
   type Property,
-  violation,
+  toViolationMessage,
   type WatchedNodes,
 } from '../../../checkers/property.ts'
 import { formatValue } from '../../../data/format.ts'
@@ -16,37 +16,46 @@ import { type Entry, read } from '../log/log.ts'
 import { applyEntry, emptyImage } from '../metadata.ts'
 import { isInternal } from '../partitions.ts'
 
-const nothing: readonly never[] = []
+const emptyList: readonly never[] = []
 
-/** All that was ever committed in a run, which no node knows. Properties share it, so that it is written once. */
-export class Ledger {
+/**
+ * The global record of everything committed in a run, which no single node has. All properties of a
+ * run share one instance.
+ */
+export class CommitTracker {
   readonly brokers: ReadonlyMap<string, NodeView<KafkaBroker>>
   readonly image = emptyImage()
   readonly metadata: Entry[] = []
   readonly groups = new Map<string, GroupRecord>()
-  /** By partition and offset: what first stood below a leader's watermark. */
+  /** By partition and offset: the first entry seen below a leader's watermark. */
   readonly #committed = new Map<string, Entry[]>()
-  /** By node, how far it had come when it was last seen, and the partitions that were new then. */
+  /**
+   * By node: its state and visit count at the last observation, and the partitions that had
+   * changed.
+   */
   readonly #seen: { state: unknown; count: number; partitions: readonly string[] }[]
 
   constructor(nodes: WatchedNodes) {
-    this.brokers = new Map(ofKind(nodes, kafkaBroker).map((node) => [node.id, node]))
-    this.#seen = nodes.map(() => ({ state: null, count: 0, partitions: nothing }))
+    this.brokers = new Map(filterByKind(nodes, kafkaBroker).map((node) => [node.id, node]))
+    this.#seen = nodes.map(() => ({ state: null, count: 0, partitions: emptyList }))
   }
 
   committed(partition: string): readonly Entry[] {
-    return this.#committed.get(partition) ?? nothing
+    return this.#committed.get(partition) ?? emptyList
   }
 
-  /** Takes in a node. The partitions of which something may have changed with it; the same list until something changes again. */
-  see({ kind, index, state }: WatchedNodes[number]): readonly string[] {
+  /**
+   * Records a node's new commits and returns the partitions that may have changed. Returns the same
+   * array until something changes again.
+   */
+  observe({ kind, index, state }: WatchedNodes[number]): readonly string[] {
     const seen = this.#seen[index]!
     if (kind === kafkaController.kind) {
       const { log, highWatermark } = state as KafkaController
       if (highWatermark > this.metadata.length)
         seen.partitions = log.entries
           .slice(this.metadata.length, highWatermark)
-          .flatMap((entry) => this.#decide(entry))
+          .flatMap((entry) => this.#commitMetadata(entry))
     } else if (kind === kafkaBroker.kind) {
       const broker = state as KafkaBroker
       const visits = seen.state === state ? broker.visits - seen.count : -1
@@ -54,17 +63,17 @@ export class Ledger {
       seen.state = state
       seen.count = broker.visits
       seen.partitions = visits === 1 ? [broker.visited] : Object.keys(this.image.partitions)
-      for (const partition of seen.partitions) this.#commit(broker, partition)
+      for (const partition of seen.partitions) this.#commitRecords(broker, partition)
     }
     return seen.partitions
   }
 
-  #decide(entry: Entry): string[] {
+  #commitMetadata(entry: Entry): string[] {
     this.metadata.push(entry)
     return Object.keys(applyEntry(this.image, entry).partitions)
   }
 
-  #commit({ logs, replicas }: KafkaBroker, partition: string): void {
+  #commitRecords({ logs, replicas }: KafkaBroker, partition: string): void {
     if (replicas[partition]?.role.type !== 'leader') return
     const log = logs[partition]!
     const committed = this.#committed.get(partition) ?? []
@@ -78,59 +87,61 @@ export class Ledger {
   }
 }
 
-const ledgers = new WeakMap<WatchedNodes, Ledger>()
+const trackers = new WeakMap<WatchedNodes, CommitTracker>()
 
-/** What a property asks in one run; `null` says that nothing was at risk. */
-interface Questions {
-  /** Something of a partition may have changed, at that broker or controller. */
+/**
+ * A property's callbacks for one run. Returning `null` means that the property was not exercised.
+ */
+interface PropertyChecks {
+  /** Called when a partition may have changed on this broker or controller. */
   readonly partition?: (partition: string, node: NodeView) => Answer | null
-  /** A node of the further kinds has changed. */
+  /** Called when a node of one of the extra kinds has changed. */
   readonly node?: (node: NodeView) => Answer | null
   readonly end?: () => Answer | null
 }
 
-/** A safety property that compares nodes with what was committed. */
-export function byLedger(
+/** Builds a safety property that compares nodes with the committed history. */
+export function commitProperty(
   name: string,
-  further: readonly NodeKind<unknown>[],
-  begin: (ledger: Ledger, nodes: WatchedNodes) => Questions,
+  extraKinds: readonly NodeKind<unknown>[],
+  createChecks: (tracker: CommitTracker, nodes: WatchedNodes) => PropertyChecks,
 ): Property {
-  const kinds = further.map(({ kind }) => kind)
+  const kinds = extraKinds.map(({ kind }) => kind)
   return {
     name,
     type: 'always',
     kinds: [...new Set([kafkaBroker.kind, kafkaController.kind, ...kinds])],
     optionalKinds: kinds,
     monitor(nodes) {
-      const ledger = ledgers.get(nodes) ?? new Ledger(nodes)
-      ledgers.set(nodes, ledger)
-      const { partition: ofPartition, node: ofNode, end } = begin(ledger, nodes)
-      const judged = nodes.map((): readonly string[] => nothing)
+      const tracker = trackers.get(nodes) ?? new CommitTracker(nodes)
+      trackers.set(nodes, tracker)
+      const { partition: checkPartition, node: checkNode, end } = createChecks(tracker, nodes)
+      const lastChecked = nodes.map((): readonly string[] => emptyList)
       let exercised = 0
-      const wrong = (answer: Answer | null) => {
-        if (answer === null) return null
+      const toViolation = (result: Answer | null) => {
+        if (result === null) return null
         exercised++
-        return violation(answer)
+        return toViolationMessage(result)
       }
       return {
         changed({ index }) {
           const node = nodes[index]!
-          const partitions = ledger.see(node)
-          if (ofPartition === undefined)
-            return ofNode !== undefined && kinds.includes(node.kind) ? wrong(ofNode(node)) : null
-          if (partitions === judged[index]) return null
-          judged[index] = partitions
-          let sentence: string | null = null
-          for (const partition of partitions) sentence ??= wrong(ofPartition(partition, node))
-          return sentence
+          const partitions = tracker.observe(node)
+          if (checkPartition === undefined)
+            return checkNode !== undefined && kinds.includes(node.kind) ? toViolation(checkNode(node)) : null
+          if (partitions === lastChecked[index]) return null
+          lastChecked[index] = partitions
+          let message: string | null = null
+          for (const partition of partitions) message ??= toViolation(checkPartition(partition, node))
+          return message
         },
-        ended: () => wrong(end?.() ?? null),
+        ended: () => toViolation(end?.() ?? null),
         exercised: () => exercised,
       }
     },
   }
 }
 
-export function shown({ kind, value, offset, epoch }: Entry): string {
+export function formatEntry({ kind, value, offset, epoch }: Entry): string {
   return `${kind === 'data' ? formatValue(value) : `the ${kind} entry`} (offset ${offset}, epoch ${epoch})`
 }

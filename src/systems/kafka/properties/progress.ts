@@ -2,9 +2,9 @@ import { each } from '../../../checkers/each.ts'
 import { eventually } from '../../../checkers/eventually.ts'
 import {
   type Answer,
-  ofKind,
+  filterByKind,
   type Property,
-  violation,
+  toViolationMessage,
   type WatchedNodes,
 } from '../../../checkers/property.ts'
 import { kafkaConsumer } from '../clients/consumer.ts'
@@ -13,7 +13,7 @@ import { kafkaProducer } from '../clients/producer.ts'
 import { kafkaTransactionalProducer } from '../clients/transactional-producer.ts'
 import { kafkaBroker } from '../kafka.ts'
 import { lastStableOffset } from '../log/producers.ts'
-import { partitionsOf } from '../partitions.ts'
+import { listPartitions } from '../partitions.ts'
 
 /** Every record of every producer is acknowledged or refused. */
 export const everySendReturns: Property = eventually(
@@ -26,26 +26,32 @@ export const everySendReturns: Property = eventually(
   ),
 )
 
-/** Every transactional producer ends all its transactions, or finds that it is fenced. */
+/** Every transactional producer ends all its transactions or learns that it is fenced. */
 export const everyTransactionEnds: Property = eventually(
   'every transaction ends',
   kafkaTransactionalProducer,
   each(({ isThrough, begun }, { id }) => isThrough || `${id} has not got beyond transaction ${begun}`),
 )
 
-/** Asked when the run ends: right after a fault, a cluster that has not noticed it yet looks well too. */
-function inTheEnd(name: string, holds: (nodes: WatchedNodes) => Answer): Property {
+/**
+ * Builds a property that is checked when the run ends. A plain `eventually` would be satisfied by a
+ * cluster that has not yet detected a fault.
+ */
+function atEndOfRun(name: string, predicate: (nodes: WatchedNodes) => Answer): Property {
   return {
     name,
     type: 'eventually',
     kinds: [],
-    monitor: (nodes) => ({ ended: () => violation(holds(nodes)), exercised: () => 1 }),
+    monitor: (nodes) => ({ ended: () => toViolationMessage(predicate(nodes)), exercised: () => 1 }),
   }
 }
 
-/** In the end each partition has a leader, all its replicas in sync, and neither a reassignment nor a transaction under way. */
-export const partitionsRecover: Property = inTheEnd('partitions recover', (nodes) => {
-  const brokers = new Map(ofKind(nodes, kafkaBroker).map(({ id, state }) => [id, state]))
+/**
+ * At the end of the run each partition has a leader, all replicas in sync, and no open reassignment
+ * or transaction.
+ */
+export const partitionsRecover: Property = atEndOfRun('partitions recover', (nodes) => {
+  const brokers = new Map(filterByKind(nodes, kafkaBroker).map(({ id, state }) => [id, state]))
   const [latest] = [...brokers.values()].sort((a, b) => b.metadataOffset - a.metadataOffset)
   const partitions = Object.entries(latest?.image.partitions ?? {})
   for (const [partition, { leader, isr, replicas, reassignment }] of partitions) {
@@ -63,20 +69,29 @@ export const partitionsRecover: Property = inTheEnd('partitions recover', (nodes
   return partitions.length > 0 || 'no topic was created'
 })
 
-/** In the end the members of each group are in one generation, and each partition of their topics has one owner. */
-export const groupsConverge: Property = inTheEnd('groups converge', (nodes) => {
+/**
+ * At the end of the run each group's members share a generation, and each subscribed partition has
+ * one owner.
+ */
+export const groupsConverge: Property = atEndOfRun('groups converge', (nodes) => {
   const groups = new Map<string, { generation: number; owners: Map<string, number> }>()
-  for (const { id, state } of [...ofKind(nodes, kafkaConsumer), ...ofKind(nodes, kafkaProcessor)]) {
+  for (const { id, state } of [
+    ...filterByKind(nodes, kafkaConsumer),
+    ...filterByKind(nodes, kafkaProcessor),
+  ]) {
     if (state.membership === null) continue
     const { group, generation } = state.membership
-    const known = groups.get(group) ?? { generation, owners: new Map<string, number>() }
-    groups.set(group, known)
-    if (generation !== known.generation)
-      return `${id} is in generation ${generation} of ${group}, another member in ${known.generation}`
+    const summary = groups.get(group) ?? { generation, owners: new Map<string, number>() }
+    groups.set(group, summary)
+    if (generation !== summary.generation)
+      return `${id} is in generation ${generation} of ${group}, another member in ${summary.generation}`
     for (const partition of state.topics.flatMap((topic) =>
-      partitionsOf(topic, state.cluster!.partitionCounts[topic]!),
+      listPartitions(topic, state.cluster!.partitionCounts[topic]!),
     ))
-      known.owners.set(partition, (known.owners.get(partition) ?? 0) + (partition in state.positions ? 1 : 0))
+      summary.owners.set(
+        partition,
+        (summary.owners.get(partition) ?? 0) + (partition in state.positions ? 1 : 0),
+      )
   }
   for (const [group, { owners }] of groups)
     for (const [partition, count] of owners)

@@ -3,17 +3,17 @@ import type { Answer, Property } from '../../../checkers/property.ts'
 import type { KafkaController } from '../controller/state.ts'
 import { kafkaController } from '../kafka.ts'
 import { type Entry, endOfEpoch, type Log, read } from '../log/log.ts'
-import { byLedger, type Ledger, shown } from './ledger.ts'
+import { type CommitTracker, commitProperty, formatEntry } from './ledger.ts'
 
-/** Whether a log has an entry, or had it until it was cleaned: an offset and an epoch name one. */
-function has(log: Log | undefined, { offset, epoch }: Entry): boolean {
+/** Whether a log contains an entry, or did before cleaning. Offset and epoch identify an entry. */
+function containsEntry(log: Log | undefined, { offset, epoch }: Entry): boolean {
   if (log === undefined) return false
   const end = endOfEpoch(log, epoch)
   return end?.epoch === epoch && offset < end.offset
 }
 
-/** The broker that the controller has elected, once it knows. */
-function trueLeader({ image, brokers }: Ledger, partition: string) {
+/** The leader that the controller has elected, or `null` until that broker has taken the role. */
+function findElectedLeader({ image, brokers }: CommitTracker, partition: string) {
   const decided = image.partitions[partition]
   if (!decided?.leader) return null
   const { replicas, logs } = brokers.get(decided.leader)!.state
@@ -22,68 +22,87 @@ function trueLeader({ image, brokers }: Ledger, partition: string) {
   return { decided, role: replica.role, log: logs[partition] }
 }
 
-/** The leader of a partition has all that was ever committed. */
-export const leaderCompleteness: Property = byLedger('leader completeness', [], (ledger) => ({
+/** The leader of a partition has every committed record. */
+export const leaderCompleteness: Property = commitProperty('leader completeness', [], (commits) => ({
   partition(partition) {
-    const last = ledger.committed(partition).at(-1)
-    const leader = trueLeader(ledger, partition)
+    const last = commits.committed(partition).at(-1)
+    const leader = findElectedLeader(commits, partition)
     if (last === undefined || leader === null) return null
     return (
-      has(leader.log, last) ||
-      `${leader.decided.leader} leads ${partition} in epoch ${leader.decided.leaderEpoch} without the committed ${shown(last)}`
+      containsEntry(leader.log, last) ||
+      `${leader.decided.leader} leads ${partition} in epoch ${leader.decided.leaderEpoch} without the committed ${formatEntry(last)}`
     )
   },
 }))
 
-/** Whom the controller may elect has all that is committed, unless it has crashed since it registered. */
-export const leaderCandidateCompleteness: Property = byLedger(
+/**
+ * Every electable replica (ISR or ELR) has every committed record, unless it has crashed since it
+ * registered.
+ */
+export const leaderCandidateCompleteness: Property = commitProperty(
   'leader candidate completeness',
   [],
-  (ledger) => ({
+  (commits) => ({
     partition(partition) {
-      const last = ledger.committed(partition).at(-1)
+      const last = commits.committed(partition).at(-1)
       if (last === undefined) return null
-      const { isr, elr } = ledger.image.partitions[partition]!
+      const { isr, elr } = commits.image.partitions[partition]!
       for (const candidate of elr.length === 0 ? isr : [...isr, ...elr]) {
-        const { brokerEpoch, logs } = ledger.brokers.get(candidate)!.state
-        if (!has(logs[partition], last) && brokerEpoch === ledger.image.brokers[candidate]?.brokerEpoch)
-          return `${candidate} is in the ${isr.includes(candidate) ? 'ISR' : 'ELR'} of ${partition} without the committed ${shown(last)}`
+        const { brokerEpoch, logs } = commits.brokers.get(candidate)!.state
+        if (
+          !containsEntry(logs[partition], last) &&
+          brokerEpoch === commits.image.brokers[candidate]?.brokerEpoch
+        )
+          return `${candidate} is in the ${isr.includes(candidate) ? 'ISR' : 'ELR'} of ${partition} without the committed ${formatEntry(last)}`
       }
       return true
     },
   }),
 )
 
-/** The leader's watermark waits for all whom the controller takes to be in sync. */
-export const replicationQuorumSuperset: Property = byLedger('replication quorum superset', [], (ledger) => ({
-  partition(partition) {
-    const leader = trueLeader(ledger, partition)
-    if (leader === null) return null
-    const { decided, role } = leader
-    const passed = decided.isr.find((broker) => !role.maximalIsr.includes(broker))
-    return (
-      passed === undefined ||
-      `the controller has ${passed} in the ISR of ${partition}, and ${decided.leader} commits by ${role.maximalIsr.join(', ')}`
-    )
-  },
-}))
+/** The leader's watermark waits for every replica in the controller's ISR. */
+export const replicationQuorumSuperset: Property = commitProperty(
+  'replication quorum superset',
+  [],
+  (commits) => ({
+    partition(partition) {
+      const leader = findElectedLeader(commits, partition)
+      if (leader === null) return null
+      const { decided, role } = leader
+      const omitted = decided.isr.find((broker) => !role.maximalIsr.includes(broker))
+      return (
+        omitted === undefined ||
+        `the controller has ${omitted} in the ISR of ${partition}, and ${decided.leader} commits by ${role.maximalIsr.join(', ')}`
+      )
+    },
+  }),
+)
 
-/** Some broker has all that was committed; of one that is down, what it had flushed counts. */
-export const noLossOfCommittedRecords: Property = byLedger('no loss of committed records', [], (ledger) => ({
-  partition(partition) {
-    const last = ledger.committed(partition).at(-1)
-    if (last === undefined) return null
-    for (const broker of ledger.image.partitions[partition]!.replicas) {
-      const { up, state } = ledger.brokers.get(broker)!
-      const log = state.logs[partition]
-      if (has(log, last) && (up || last.offset < log!.flushedOffset)) return true
-    }
-    return `no replica of ${partition} has the committed ${shown(last)}`
-  },
-}))
+/**
+ * Some replica has every committed record. For a broker that is down, only flushed records count.
+ */
+export const noLossOfCommittedRecords: Property = commitProperty(
+  'no loss of committed records',
+  [],
+  (commits) => ({
+    partition(partition) {
+      const last = commits.committed(partition).at(-1)
+      if (last === undefined) return null
+      for (const broker of commits.image.partitions[partition]!.replicas) {
+        const { up, state } = commits.brokers.get(broker)!
+        const log = state.logs[partition]
+        if (containsEntry(log, last) && (up || last.offset < log!.flushedOffset)) return true
+      }
+      return `no replica of ${partition} has the committed ${formatEntry(last)}`
+    },
+  }),
+)
 
-/** Compares what is new below the watermarks of logs with what was committed. */
-function matcher(): (
+/**
+ * Returns an incremental check that compares a log's entries below its watermark with the committed
+ * ones.
+ */
+function createLogMatcher(): (
   log: Log,
   highWatermark: number,
   committed: readonly Entry[],
@@ -95,38 +114,38 @@ function matcher(): (
     const from = compared.get(log) ?? 0
     if (from === highWatermark) return null
     compared.set(log, highWatermark)
-    const other = read(log, from, highWatermark, highWatermark).find(
+    const mismatch = read(log, from, highWatermark, highWatermark).find(
       ({ offset, epoch }) => committed[offset]?.epoch !== epoch,
     )
-    if (other === undefined) return true
-    const right = committed[other.offset]
-    return `${node} has ${shown(other)} below its watermark of ${name}, where ${right ? shown(right) : 'nothing'} was committed`
+    if (mismatch === undefined) return true
+    const expected = committed[mismatch.offset]
+    return `${node} has ${formatEntry(mismatch)} below its watermark of ${name}, where ${expected ? formatEntry(expected) : 'nothing'} was committed`
   }
 }
 
-/** Below their watermarks, all replicas have the same records, and always had. */
-export const logMatching: Property = byLedger('log matching', [], (ledger) => {
-  const matches = matcher()
+/** Below their watermarks, all replicas have the same records at all times. */
+export const logMatching: Property = commitProperty('log matching', [], (commits) => {
+  const matches = createLogMatcher()
   return {
     partition(partition, { id }) {
-      const log = ledger.brokers.get(id)?.state.logs[partition]
+      const log = commits.brokers.get(id)?.state.logs[partition]
       return log === undefined
         ? null
-        : matches(log, log.highWatermark, ledger.committed(partition), id, partition)
+        : matches(log, log.highWatermark, commits.committed(partition), id, partition)
     },
   }
 })
 
-/** Below their watermarks, all controllers have the same metadata, and always had. */
-export const metadataLogMatching: Property = byLedger(
+/** Below their watermarks, all controllers have the same metadata at all times. */
+export const metadataLogMatching: Property = commitProperty(
   'metadata log matching',
   [kafkaController],
-  (ledger) => {
-    const matches = matcher()
+  (commits) => {
+    const matches = createLogMatcher()
     return {
       node({ id, state }) {
         const { log, highWatermark } = state as KafkaController
-        return matches(log, highWatermark, ledger.metadata, id, 'the metadata')
+        return matches(log, highWatermark, commits.metadata, id, 'the metadata')
       },
     }
   },
@@ -143,7 +162,10 @@ export const oneControllerAnEpoch: Property = alwaysWithMemory(
     `${leaders[epoch]} and ${id} lead epoch ${epoch}`,
 )
 
-/** What a cluster promises while no election is unclean, and fewer than min ISR replicas lose their tails at a time. */
+/**
+ * Kafka's safety properties. They assume no unclean election, and that fewer than min ISR replicas
+ * lose unflushed records at a time.
+ */
 export const kafkaSafety: readonly Property[] = [
   leaderCompleteness,
   leaderCandidateCompleteness,
@@ -158,7 +180,7 @@ export const kafkaSafety: readonly Property[] = [
  * A leader counts only records that the follower has, unless the follower has restarted or moved on
  * to a later leader epoch since.
  */
-export const fetchOffsetsAreTrue: Property = byLedger('fetch offsets are true', [], ({ brokers }) => ({
+export const fetchOffsetsAreTrue: Property = commitProperty('fetch offsets are true', [], ({ brokers }) => ({
   partition(partition, { id }) {
     const leader = brokers.get(id)?.state
     const replica = leader?.replicas[partition]
@@ -168,8 +190,8 @@ export const fetchOffsetsAreTrue: Property = byLedger('fetch offsets are true', 
       const leaderEpoch = replicas[partition]?.metadata.leaderEpoch ?? Number.POSITIVE_INFINITY
       if (brokerEpoch !== progress.id.brokerEpoch || leaderEpoch > replica.metadata.leaderEpoch) continue
       const [last] = read(leader.logs[partition]!, progress.endOffset - 1, progress.endOffset, 1)
-      if (last !== undefined && !has(logs[partition], last))
-        return `${id} counts ${shown(last)} of ${partition} for ${name}, which lacks it`
+      if (last !== undefined && !containsEntry(logs[partition], last))
+        return `${id} counts ${formatEntry(last)} of ${partition} for ${name}, which lacks it`
     }
     return true
   },

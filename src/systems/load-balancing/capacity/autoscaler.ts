@@ -1,62 +1,86 @@
 import { UsageError } from '../../../kernel/errors.ts'
 import { type Micros, minutes, seconds } from '../../../kernel/time.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import type { Context, NodeId } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import { withBug } from '../../../problems/planted-bug.ts'
-import { beginLife } from '../../../problems/request-ids.ts'
+import { startRequestIdRange } from '../../../problems/request-ids.ts'
 import type { ServingMessage } from '../messages.ts'
 import { type AutoscalerBug, autoscalerBugs } from './bugs.ts'
-import { recommend } from './recommendation.ts'
+import { recommendSize } from './recommendation.ts'
 import { rules } from './rules.ts'
 
-/** How an autoscaler is set up. Times are µs, shares millionths. */
+/** Options of `autoscaler`. Times are in µs and shares in parts per million. */
 export interface AutoscalerOptions {
-  /** The backends that are there at first. */
+  /** The initial backends. */
   readonly servers: readonly NodeId[]
-  /** Those that it may add, declared with `later`. */
+  /** Backends that it may add; declare them with `later`. */
   readonly spare: readonly NodeId[]
-  /** Who is told which servers there are. */
+  /** The balancers to notify of changes. */
   readonly balancers: readonly NodeId[]
-  /** The fewest servers; 1 unless told. */
+  /**
+   * Minimum number of servers.
+   * @defaultValue 1
+   */
   readonly min?: number
-  /** How busy servers are to be; 60 % unless told. */
+  /**
+   * Target utilisation.
+   * @defaultValue 60%
+   */
   readonly target?: number
-  /** By which share of the target they may miss it; 10 % unless told. */
+  /**
+   * Allowed deviation, as a share of the target.
+   * @defaultValue 10%
+   */
   readonly tolerance?: number
-  /** How often it looks; 15 s unless told. */
+  /**
+   * Polling interval.
+   * @defaultValue 15 s
+   */
   readonly every?: Micros
-  /** For how long fewer servers must have been enough before it shrinks; 5 min unless told. */
+  /**
+   * How long fewer servers must have sufficed before it scales down.
+   * @defaultValue 5 min
+   */
   readonly stabilisation?: Micros
-  /** How long a server takes to start; 30 s unless told. */
+  /**
+   * Start-up time of a server.
+   * @defaultValue 30 s
+   */
   readonly startUp?: Micros
   /** A planted bug, by its name in `autoscalerBugs`. */
   readonly bug?: AutoscalerBug
 }
 
-/** An autoscaler with its fleet. */
+/** State of an autoscaler. */
 export interface Autoscaler {
   readonly balancers: readonly NodeId[]
   boots: number
-  /** The current round of questions. */
+  /** The current polling round. */
   lastId: number
   fleet: Record<NodeId, 'spare' | 'starting' | 'serving' | 'draining'>
   /** How many are starting or serving. */
   size: number
-  /** Counts the changes of who serves. */
+  /** Incremented whenever the set of serving backends changes. */
   version: number
   removals: number
-  /** What servers have said in this round, from 0 to 1. */
+  /** Utilisations reported in this round, from 0 to 1. */
   utilisations: Record<NodeId, number>
-  /** Of the balancers that go by the current version: which former servers they wait for. */
+  /**
+   * Per balancer that has acknowledged the current version: the removed servers with requests still
+   * in flight.
+   */
   awaited: Record<NodeId, readonly NodeId[]>
-  /** Those of the stabilisation window that no later one has reached: the first is the highest. */
+  /**
+   * The recommendations in the stabilisation window as a decreasing sequence, so the first is the
+   * maximum.
+   */
   recommendations: { at: Micros; size: number }[]
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   servers: is.names(),
   spare: is.names([]),
   balancers: is.names(),
@@ -70,7 +94,7 @@ const checked = is.settings({
 })
 
 function resolveAutoscalerOptions(options: AutoscalerOptions) {
-  const { bug, ...settings } = checked(options, 'autoscaler')
+  const { bug, ...settings } = parseOptions(options, 'autoscaler')
   const { servers, spare, min, target, tolerance } = settings
   const all = is.names()([...servers, ...spare], 'autoscaler.servers with autoscaler.spare')
   if (min > all.length)
@@ -89,10 +113,11 @@ type Timeout = 'ask' | 'decide'
 type Ctx = Context<ServingMessage, Settings, Timeout>
 
 /**
- * Adds and removes backends to keep their utilisation near a target. Each round it measures `servers` and how `busy` they are.
- * @throws UsageError for options that make no sense.
+ * Adds and removes backends to keep their utilisation near a target. Each round it records the
+ * metrics `servers` and `busy`.
+ * @throws UsageError if the options are invalid.
  */
-export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = configured(
+export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = withParsedOptions(
   defineNode<Autoscaler, ServingMessage, Settings, Timeout>('autoscaler', {
     initial: ({ servers, spare, balancers }) => ({
       balancers: [...balancers],
@@ -112,9 +137,9 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = configured
     persistent: ['boots', 'fleet', 'size', 'version', 'removals'],
     steady: ['ask', 'decide'],
     boot(state, ctx) {
-      beginLife(state)
-      // It has forgotten what was needed lately, and so keeps what it has for a whole window.
-      remember(state, state.size, ctx)
+      startRequestIdRange(state)
+      // Recent recommendations were lost in the crash, so keep the current size for a full window.
+      recordRecommendation(state, state.size, ctx)
       ctx.after(ctx.options.every, 'ask')
     },
     on: {
@@ -131,8 +156,8 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = configured
       ask(state, ctx) {
         state.utilisations = {}
         ctx.broadcast({ type: 'getUsage', round: ++state.lastId }, [
-          ...those(state, 'serving'),
-          ...those(state, 'starting'),
+          ...listServers(state, 'serving'),
+          ...listServers(state, 'starting'),
         ])
         ctx.after(Math.ceil(ctx.options.every / 10), 'decide')
         ctx.after(ctx.options.every, 'ask')
@@ -145,35 +170,40 @@ export const autoscaler: NodeFactory<Autoscaler, AutoscalerOptions> = configured
 
 function decide(state: Autoscaler, ctx: Ctx): void {
   const { options } = ctx
-  const [serving, starting] = [those(state, 'serving'), those(state, 'starting')]
-  const known = serving.flatMap((server) => state.utilisations[server] ?? [])
-  const unknown = { silent: serving.length - known.length, starting: starting.length }
-  const wanted = Math.max(options.min, recommend(known, unknown, options))
-  const kept = options.rules.sizeToKeep(remember(state, wanted, ctx), wanted)
-  for (const server of starting) if (server in state.utilisations) move(state, server, 'serving')
-  for (const server of those(state, 'spare').slice(0, Math.max(0, wanted - state.size))) {
+  const [serving, starting] = [listServers(state, 'serving'), listServers(state, 'starting')]
+  const reported = serving.flatMap((server) => state.utilisations[server] ?? [])
+  const unknown = { silent: serving.length - reported.length, starting: starting.length }
+  const recommended = Math.max(options.min, recommendSize(reported, unknown, options))
+  const keptCount = options.rules.sizeToKeep(recordRecommendation(state, recommended, ctx), recommended)
+  for (const server of starting) if (server in state.utilisations) setPhase(state, server, 'serving')
+  for (const server of listServers(state, 'spare').slice(0, Math.max(0, recommended - state.size))) {
     state.fleet[server] = 'starting'
     state.size++
     ctx.addNode(server, options.startUp)
     ctx.note('a server is added')
   }
-  // Silent servers are the first to go.
+  // Drain unresponsive servers first.
   const isSilent = (server: NodeId) => Number(!(server in state.utilisations))
-  for (const server of serving.sort((a, b) => isSilent(a) - isSilent(b)).slice(kept)) {
-    move(state, server, 'draining')
+  for (const server of serving.sort((a, b) => isSilent(a) - isSilent(b)).slice(keptCount)) {
+    setPhase(state, server, 'draining')
     state.size--
   }
   state.awaited = {}
   ctx.broadcast(
-    { type: 'scaleTo', version: state.version, servers: those(state, 'serving') },
+    { type: 'scaleTo', version: state.version, servers: listServers(state, 'serving') },
     options.balancers,
   )
   ctx.measure('servers', state.size)
-  if (known.length > 0) ctx.measure('busy', (100 * known.reduce((sum, one) => sum + one)) / known.length, '%')
+  if (reported.length > 0)
+    ctx.measure(
+      'busy',
+      (100 * reported.reduce((sum, utilisation) => sum + utilisation)) / reported.length,
+      '%',
+    )
 }
 
-/** Adds a recommendation to the window; the highest in it. */
-function remember(state: Autoscaler, size: number, { steadyNow, options }: Ctx): number {
+/** Adds a recommendation to the window and returns the window's maximum. */
+function recordRecommendation(state: Autoscaler, size: number, { steadyNow, options }: Ctx): number {
   const higher = state.recommendations.filter(
     (earlier) => earlier.size > size && steadyNow - earlier.at < options.stabilisation,
   )
@@ -183,21 +213,21 @@ function remember(state: Autoscaler, size: number, { steadyNow, options }: Ctx):
 
 function removeDrained(state: Autoscaler, ctx: Ctx): void {
   const awaited = new Set(Object.values(state.awaited).flat())
-  for (const server of those(state, 'draining')) {
+  for (const server of listServers(state, 'draining')) {
     if (!ctx.options.rules.mayRemove(!awaited.has(server))) continue
     state.fleet[server] = 'spare'
     state.removals++
-    // Its count of boots keeps the ids of its next life apart from those of this one.
+    // Keep the disk: the boot count keeps the next incarnation's request ids distinct.
     ctx.removeNode(server, { keepsDisk: true })
     ctx.note('a server is removed')
   }
 }
 
-function move(state: Autoscaler, server: NodeId, phase: 'serving' | 'draining'): void {
+function setPhase(state: Autoscaler, server: NodeId, phase: 'serving' | 'draining'): void {
   state.fleet[server] = phase
   state.version++
 }
 
-function those({ fleet }: Autoscaler, phase: Autoscaler['fleet'][NodeId]): NodeId[] {
+function listServers({ fleet }: Autoscaler, phase: Autoscaler['fleet'][NodeId]): NodeId[] {
   return Object.keys(fleet).filter((server) => fleet[server] === phase)
 }

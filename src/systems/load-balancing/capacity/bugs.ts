@@ -1,13 +1,13 @@
 import type { Mutant } from '../../../problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
-/** An autoscaler with one rule broken, by the names that its option `bug` takes. */
+/** Planted bugs, each breaking one rule of the autoscaler. Pass a key as its `bug` option. */
 export const autoscalerBugs = {
   'counts-starting-servers-as-busy': {
     id: 'AS1',
     brokenRule: 'Servers that are still starting are taken to be as busy as the others.',
     violates: 'the size stays within bounds',
-    rules: { assumedUtilisation: (ofOthers) => ofOthers },
+    rules: { assumedUtilisation: (meanUtilisation) => meanUtilisation },
   },
   'shrinks-at-once': {
     id: 'AS2',

@@ -1,22 +1,25 @@
 import type { Micros } from '../../../kernel/time.ts'
-import { configured } from '../../../node/configured.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
 import type { AnyMessage } from '../../../node/context.ts'
 import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import * as is from '../../../options/checks.ts'
 import type { Equilibrium } from './queueing.ts'
 
-/** What a formula predicts, and under which name. */
+/** Options of `prediction`. */
 export interface PredictionOptions {
   /** The queue: `mmc({ rate, work, servers })`. */
   readonly of: Equilibrium
-  /** When it is written down, µs: not before the scenario's warm-up is over. */
+  /** When the metric is recorded, in µs. Must not be before the end of the scenario's warm-up. */
   readonly at: Micros
-  /** 'formula' unless told. */
+  /**
+   * The metric's name.
+   * @defaultValue 'formula'
+   */
   readonly measure?: string
 }
 
-const checked = is.settings({
+const parseOptions = is.settings({
   of: is.satisfying<Equilibrium>(
     'a queue, such as mmc({ rate: 50, work: ms(10) })',
     ({ percentile }) => typeof percentile === 'function',
@@ -26,16 +29,16 @@ const checked = is.settings({
 })
 
 function resolvePredictionOptions(options: PredictionOptions) {
-  const { of, ...settings } = checked(options, 'prediction')
+  const { of, ...settings } = parseOptions(options, 'prediction')
   const length = of.utilisation < 1 ? 999 : 0
   return { ...settings, quantiles: Array.from({ length }, (_, index) => of.percentile((index + 1) / 10)) }
 }
 
 /**
- * Writes a formula's latencies down as a measure, a value for each tenth of a percentile, so that tables and sweeps show
- * them beside those of the run. Of a queue without an equilibrium it writes nothing.
+ * Records a queueing formula's latencies as a metric, one value per 0.1 percentile, so that tables
+ * and sweeps show them beside the simulated ones. Records nothing for an unstable queue.
  */
-export const prediction: NodeFactory<object, PredictionOptions> = configured(
+export const prediction: NodeFactory<object, PredictionOptions> = withParsedOptions(
   defineNode<object, AnyMessage, ReturnType<typeof resolvePredictionOptions>, 'predict'>('prediction', {
     client: true,
     initial: () => ({}),

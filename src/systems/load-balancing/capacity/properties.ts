@@ -1,13 +1,13 @@
 import { always } from '../../../checkers/always.ts'
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import { each } from '../../../checkers/each.ts'
-import { ofKind, type Property, remembering } from '../../../checkers/property.ts'
+import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
 import type { NodeId } from '../../../node/context.ts'
 import * as is from '../../../options/checks.ts'
 import { balancer } from '../balancer.ts'
 import { type Autoscaler, autoscaler } from './autoscaler.ts'
 
-/** The servers that are starting or serving are never fewer than `min`, nor more than `max`. */
+/** The number of starting and serving servers stays between `min` and `max`. */
 export function sizeStaysWithin(min: number, max: number): Property {
   is.integer(undefined, is.integer()(min, 'min of sizeStaysWithin(min, max)'))(
     max,
@@ -22,7 +22,10 @@ export function sizeStaysWithin(min: number, max: number): Property {
   )
 }
 
-/** An autoscaler turns from growing to shrinking, or back, at most so often in a run: a day with one peak takes one turn. */
+/**
+ * An autoscaler reverses between growing and shrinking at most `turns` times per run. A day with
+ * one peak needs one reversal.
+ */
 export function sizeDoesNotSwing(turns: number): Property {
   is.integer(undefined, 0)(turns, 'turns of sizeDoesNotSwing(turns)')
   return alwaysWithMemory(
@@ -31,7 +34,7 @@ export function sizeDoesNotSwing(turns: number): Property {
     (): Record<NodeId, number[]> => ({}),
     (memory, { size }, { id }) => {
       memory[id] ??= [size]
-      // The first size, those at which it turned, and the latest.
+      // The initial size, the sizes at each reversal, and the latest.
       const sizes = memory[id]
       const last = sizes.at(-1)!
       if (size === last) return true
@@ -42,23 +45,28 @@ export function sizeDoesNotSwing(turns: number): Property {
   )
 }
 
-/** As a server is removed, none of the autoscaler's balancers lists it or waits for it. */
-export const onlyDrainedServersGo: Property = remembering<Record<NodeId, number>>(
+/**
+ * When a server is removed, none of the autoscaler's balancers lists it or has a request in flight
+ * to it.
+ */
+export const onlyDrainedServersGo: Property = createMemoryProperty<Record<NodeId, number>>(
   'only drained servers go',
   [autoscaler.kind],
   {
     memory: () => ({}),
     observer:
       (nodes) =>
-      (judged, scaler, { id }) => {
+      (checkedRemovals, scaler, { id }) => {
         const { removals, fleet, balancers } = scaler as Autoscaler
-        if (removals === (judged[id] ?? 0)) return null
-        judged[id] = removals
-        const own = new Set(balancers)
-        for (const { id: user, state } of ofKind(nodes, balancer).filter((node) => own.has(node.id))) {
+        if (removals === (checkedRemovals[id] ?? 0)) return null
+        checkedRemovals[id] = removals
+        const balancerIds = new Set(balancers)
+        for (const { id: balancerId, state } of filterByKind(nodes, balancer).filter((node) =>
+          balancerIds.has(node.id),
+        )) {
           const used = [...state.servers, ...Object.values(state.attempts).map(({ server }) => server!)]
-          const gone = used.find((server) => fleet[server] === 'spare')
-          if (gone !== undefined) return `${id} removed ${gone}, which ${user} still uses`
+          const removed = used.find((server) => fleet[server] === 'spare')
+          if (removed !== undefined) return `${id} removed ${removed}, which ${balancerId} still uses`
         }
         return true
       },

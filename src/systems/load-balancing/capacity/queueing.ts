@@ -3,58 +3,64 @@ import { exp } from '../../../kernel/exponential.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import * as is from '../../../options/checks.ts'
 
-/** Poisson arrivals, and what each costs. */
+/** A Poisson arrival rate and a mean service time. */
 export interface Demand {
-  /** Requests a second. */
+  /** Requests per second. */
   readonly rate: number
-  /** The mean work of one, µs. */
+  /** Mean service time in µs. */
   readonly work: Micros
 }
 
-/** A queue in equilibrium. Times are µs from arrival to answer, and infinite where the servers can't keep up. */
+/**
+ * A queue's steady state. Latencies are in µs from arrival to response, and infinite if the queue
+ * is unstable.
+ */
 export interface Equilibrium {
-  /** The share of time that a server is busy; 1 or more where they can't keep up. */
+  /** The share of time that a server is busy; 1 or more if the queue is unstable. */
   readonly utilisation: number
-  /** The chance that a request has to wait, from 0 to 1. */
+  /** The probability that a request has to wait. */
   readonly waits: number
   readonly mean: number
-  /** What so many of a hundred requests don't exceed. */
+  /** The latency at a percentile, such as 99. */
   percentile(percent: number): number
 }
 
-const demand = { rate: is.number(undefined, 0), work: is.time() }
-const percentage = is.satisfying<number>(
+const demandValidators = { rate: is.number(undefined, 0), work: is.time() }
+const validatePercentile = is.satisfying<number>(
   'above 0 and below 100, such as 99',
-  (given) => given > 0 && given < 100,
+  (value) => value > 0 && value < 100,
 )
-const loadOf = ({ rate, work }: Demand) => (rate * work) / 1_000_000
-/** Erlang's recurrence takes a step for each server. */
-const loadMax = 10_000_000
-const offered = is.satisfying<number>(
-  `from 0 to ${loadMax} busy servers`,
-  (given) => given >= 0 && given <= loadMax,
+const getOfferedLoad = ({ rate, work }: Demand) => (rate * work) / 1_000_000
+/** Erlang's recurrence takes one step per server. */
+const maxLoad = 10_000_000
+const validateLoad = is.satisfying<number>(
+  `from 0 to ${maxLoad} busy servers`,
+  (value) => value >= 0 && value <= maxLoad,
 )
 
-/** The chance that all servers are busy where nobody waits; `load` is the rate times the mean work, in busy servers. */
+/**
+ * Erlang B: the probability that all servers are busy in a system without a queue. `load` is the
+ * offered load in erlangs (rate × mean service time).
+ */
 export function erlangB(servers: number, load: number): number {
   is.integer()(servers, 'the number of servers')
-  offered(load, 'the load')
+  validateLoad(load, 'the load')
   let blocked = 1
   for (let server = 1; server <= servers && blocked > 0; server++)
     blocked = (load * blocked) / (server + load * blocked)
   return blocked
 }
 
-/** The chance that a request has to wait in one queue for so many servers. */
+/** Erlang C: the probability that a request has to wait when `servers` share one queue. */
 export function erlangC(servers: number, load: number): number {
   const blocked = erlangB(servers, load)
   return load >= servers ? 1 : (servers * blocked) / (servers - load * (1 - blocked))
 }
 
-/** M/M/c: exponential work, and one queue for all `servers`, of which there is one unless told. */
+/** M/M/c: exponential service times and one queue shared by `servers` (default 1). */
 export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium {
-  const { work, servers } = is.settings({ ...demand, servers: is.integer(1) })(queue, 'mmc')
-  const load = loadOf(queue)
+  const { work, servers } = is.settings({ ...demandValidators, servers: is.integer(1) })(queue, 'mmc')
+  const load = getOfferedLoad(queue)
   const spare = servers - load
   const waits = erlangC(servers, load)
   return {
@@ -62,16 +68,19 @@ export function mmc(queue: Demand & { readonly servers?: number }): Equilibrium 
     waits,
     mean: spare > 0 ? work * (1 + waits / spare) : Number.POSITIVE_INFINITY,
     percentile(percent) {
-      const beyond = 1 - percentage(percent, 'a percentile') / 100
+      const tailShare = 1 - validatePercentile(percent, 'a percentile') / 100
       return spare > 0
-        ? leastFrom(0, (time) => tail(time / work, waits, spare) <= beyond)
+        ? findSmallestAbove(0, (time) => getTailProbability(time / work, waits, spare) <= tailShare)
         : Number.POSITIVE_INFINITY
     },
   }
 }
 
-/** The chance of taking more than `time` mean works: who waits does so for an exponential time at the rate `spare`. */
-function tail(time: number, waits: number, spare: number): number {
+/**
+ * P(latency > `time`), in units of the mean service time. A request that waits does so for an
+ * exponential time with rate `spare`.
+ */
+function getTailProbability(time: number, waits: number, spare: number): number {
   const working = decay(time)
   const both =
     Math.abs(spare - 1) < 1e-7 ? (1 + time) * working : (spare * working - decay(spare * time)) / (spare - 1)
@@ -80,8 +89,8 @@ function tail(time: number, waits: number, spare: number): number {
 
 const decay = (exponent: number) => (exponent > 700 ? 0 : exp(-exponent))
 
-/** The least whole number above `floor` that is enough, where all greater ones are too. */
-function leastFrom(floor: number, isEnough: (value: number) => boolean): number {
+/** The smallest integer above `floor` that satisfies a monotonic predicate. */
+function findSmallestAbove(floor: number, isEnough: (value: number) => boolean): number {
   let step = 1
   while (!isEnough(floor + step)) step *= 2
   let enough = floor + step
@@ -89,19 +98,31 @@ function leastFrom(floor: number, isEnough: (value: number) => boolean): number 
   return enough
 }
 
-/** M/G/1: the mean latency, µs, at one server whose work has the standard `deviation`, µs (Pollaczek–Khinchine). */
+/**
+ * M/G/1 mean latency in µs, given the service time's standard `deviation` in µs
+ * (Pollaczek–Khinchine).
+ */
 export function mg1Mean(queue: Demand & { readonly deviation: number }): number {
-  const { work, deviation } = is.settings({ ...demand, deviation: is.number(undefined, 0) })(queue, 'mg1Mean')
-  const load = loadOf(queue)
+  const { work, deviation } = is.settings({ ...demandValidators, deviation: is.number(undefined, 0) })(
+    queue,
+    'mg1Mean',
+  )
+  const load = getOfferedLoad(queue)
   return load < 1
     ? work + (load * (work + (deviation * deviation) / work)) / (2 * (1 - load))
     : Number.POSITIVE_INFINITY
 }
 
-/** The mean latency, µs, where each request joins the shorter of two queues; exact in the limit of many `servers`. */
+/**
+ * The mean latency in µs when each request joins the shorter of two random queues; exact in the
+ * limit of many `servers`.
+ */
 export function twoChoicesMean(queues: Demand & { readonly servers: number }): number {
-  const { work, servers } = is.settings({ ...demand, servers: is.integer() })(queues, 'twoChoicesMean')
-  const load = loadOf(queues) / servers
+  const { work, servers } = is.settings({ ...demandValidators, servers: is.integer() })(
+    queues,
+    'twoChoicesMean',
+  )
+  const load = getOfferedLoad(queues) / servers
   if (load >= 1) return Number.POSITIVE_INFINITY
   let sum = 0
   // The sum of load^(2^i − 2) from i = 1.
@@ -110,13 +131,13 @@ export function twoChoicesMean(queues: Demand & { readonly servers: number }): n
 }
 
 /**
- * The fewest servers of an M/M/c queue that keep a `percentile` of latency `below` so many µs.
- * @throws UsageError where the work alone takes longer.
+ * The fewest M/M/c servers that keep the latency at `percentile` under `below` µs.
+ * @throws UsageError if the service time alone exceeds that.
  */
 export function serversFor(goal: Demand & { readonly percentile: number; readonly below: Micros }): number {
   const { rate, work, percentile, below } = is.settings({
-    ...demand,
-    percentile: percentage,
+    ...demandValidators,
+    percentile: validatePercentile,
     below: is.time(),
   })(goal, 'serversFor')
   const unqueued = mmc({ rate: 0, work }).percentile(percentile)
@@ -124,8 +145,8 @@ export function serversFor(goal: Demand & { readonly percentile: number; readonl
     throw new UsageError(
       `Expected serversFor.below to be above ${unqueued} µs, which the work alone takes at percentile ${percentile} with any number of servers, got ${below}.`,
     )
-  return leastFrom(
-    Math.floor(loadOf(goal)),
+  return findSmallestAbove(
+    Math.floor(getOfferedLoad(goal)),
     (servers) => mmc({ rate, work, servers }).percentile(percentile) < below,
   )
 }

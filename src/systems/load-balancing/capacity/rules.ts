@@ -1,10 +1,13 @@
 /** The rules of autoscaling that planted bugs break. */
 export const rules = {
-  /** When growing, servers without a figure count as idle: those that are starting are the help already called for. */
-  assumedUtilisation: (_ofOthers: number): number => 0,
-  /** It shrinks no further than to the highest recommendation of the stabilisation window. */
+  /**
+   * When growing, servers without a measurement count as idle: starting ones are capacity already
+   * on order.
+   */
+  assumedUtilisation: (_meanUtilisation: number): number => 0,
+  /** Never shrink below the highest recommendation in the stabilisation window. */
   sizeToKeep: (highest: number, _latest: number): number => highest,
-  /** A server goes when no balancer sends to it, or waits for it. */
+  /** Remove a server only when no balancer sends to it or waits for it. */
   mayRemove: (isDrained: boolean): boolean => isDrained,
 }
 

@@ -1,17 +1,17 @@
 import { createRuleSelector, type Mutant } from '../../../problems/planted-bug.ts'
-import { isAfter, lastZxidOf, zxidAt } from './history.ts'
+import { isAfter, lastLoggedZxid, zxidAt } from './history.ts'
 import { type Rules, rules } from './rules.ts'
 
-/** Zab with one rule broken, by the names that `zab({ bug })` takes. */
+/** Planted bugs, each of which breaks one rule. Select one with `zab({ bug })`. */
 export const zabBugs = {
   'tells-what-it-applied': {
     id: 'Z1',
     brokenRule:
-      'A server that goes on after an election tells the last transaction that it has delivered, not the last in its history.',
+      'After an election, a server reports its last delivered transaction instead of the last one in its history.',
     violates: 'prefix consistency',
     rules: {
       lastZxid: (server) =>
-        server.lastCommitted > 0 ? zxidAt(server, server.lastCommitted) : lastZxidOf(server),
+        server.lastCommitted > 0 ? zxidAt(server, server.lastCommitted) : lastLoggedZxid(server),
     },
   },
   'acknowledges-before-it-logs': {
@@ -24,13 +24,14 @@ export const zabBugs = {
   'acknowledges-before-its-disk-does': {
     id: 'Z3',
     brokenRule:
-      'A follower acknowledges its new leader while the transactions that it was sent wait for its disk.',
+      'A follower acknowledges its new leader before the transactions that it was sent are on disk.',
     violates: 'leader log completeness',
     rules: { waitsForDisk: (sent) => sent === 'diff' },
   },
   'proposes-to-who-acknowledged': {
     id: 'Z5',
-    brokenRule: 'Proposals go to those who have acknowledged NEWLEADER, not to all to whom it was sent.',
+    brokenRule:
+      'Proposals go only to followers that have acknowledged NEWLEADER, not to all that were sent it.',
     violates: 'total order',
     rules: { hearsProposals: ({ acknowledged }) => acknowledged !== null },
   },
@@ -41,7 +42,7 @@ export const zabBugs = {
     violates: 'prefix consistency',
     rules: {
       commonZxid(log, lastZxid) {
-        const last = lastZxidOf(log)
+        const last = lastLoggedZxid(log)
         return isAfter(lastZxid, last) ? last : lastZxid
       },
     },
@@ -49,18 +50,18 @@ export const zabBugs = {
   'writes-on-after-it-has-left': {
     id: 'Z7',
     brokenRule:
-      'What a leader proposed and waits for the disk is written even if the follower has another leader by then.',
+      'A proposal that is queued for the disk is still written after the follower has switched leaders.',
     violates: 'prefix consistency',
     rules: { waitsForDisk: (sent) => sent === 'proposal', stopsWriting: () => false },
   },
   'compares-zxids-before-epochs': {
     id: 'Z9',
-    brokenRule: 'The history with the greater zxid counts as more recent, whatever epoch its server was in.',
+    brokenRule: 'Histories are compared by zxid before the current epoch of their servers.',
     violates: 'leader log completeness',
     rules: {
-      isMoreRecent: (one, other) =>
-        isAfter(one.lastZxid, other.lastZxid) ||
-        (!isAfter(other.lastZxid, one.lastZxid) && one.currentEpoch > other.currentEpoch),
+      isMoreRecent: (a, b) =>
+        isAfter(a.lastZxid, b.lastZxid) ||
+        (!isAfter(b.lastZxid, a.lastZxid) && a.currentEpoch > b.currentEpoch),
     },
   },
 } as const satisfies Readonly<Record<string, Mutant<Rules>>>

@@ -6,7 +6,7 @@ export type Timeout = 'tellAgain' | 'decide' | 'limit' | 'ping' | 'write' | 'sna
 
 export type Ctx = Context<ZabMessage, ZabSettings, Timeout>
 
-/** Whether so many servers are a majority of the ensemble. */
+/** Whether `count` servers are a majority of the ensemble. */
 export function isQuorum(count: number, { peers }: Ctx): boolean {
   return 2 * count > peers.length + 1
 }

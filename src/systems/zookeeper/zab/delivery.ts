@@ -1,13 +1,13 @@
 import { type Applied, applyOnce } from '../../../problems/sessions.ts'
 import type { Ctx } from './context.ts'
-import { isAfter, lengthOf, type Transaction, transactionAt, type Zxid } from './history.ts'
+import { isAfter, logLength, type Transaction, transactionAt, type Zxid } from './history.ts'
 import { isSnapshotDue } from './snapshots.ts'
 import type { ZabServer } from './state.ts'
 
-/** Delivers what is in the history up to a zxid; a leader answers who asked for it. */
+/** Delivers the history up to a zxid. A leader also replies to the waiting clients. */
 export function deliver(server: ZabServer, upTo: Zxid, ctx: Ctx): void {
   const { role } = server
-  while (server.lastCommitted < lengthOf(server)) {
+  while (server.lastCommitted < logLength(server)) {
     const transaction = transactionAt(server, server.lastCommitted)!
     if (isAfter(transaction.zxid, upTo)) break
     const applied = apply(server, transaction, ctx)
@@ -15,7 +15,7 @@ export function deliver(server: ZabServer, upTo: Zxid, ctx: Ctx): void {
     if (role.type === 'leading' && role.waiting[0]?.place === server.lastCommitted)
       ctx.replyTo(role.waiting.shift()!.caller, applied)
   }
-  // In a step of its own, so that properties see each transaction before it is purged.
+  // Snapshot in a separate event, so that properties see each transaction before it is purged.
   if (isSnapshotDue(server, ctx.options.snapCount)) ctx.after(0, 'snapshot')
 }
 

@@ -1,53 +1,56 @@
 import { type Ctx, isQuorum } from './context.ts'
 import { follow } from './following.ts'
 import { lead } from './leading.ts'
-import { count, notificationOf, ownVote, tellAll, votesFor } from './looking.ts'
+import { broadcastVote, checkVoteQuorum, countVotesFor, createNotification, ownVote } from './looking.ts'
 import type { Messages, Notification, Vote } from './messages.ts'
 import type { Looking, ZabServer } from './state.ts'
 
-export function notification(server: ZabServer, message: Messages['notification'], ctx: Ctx): void {
+export function handleNotification(server: ZabServer, message: Messages['notification'], ctx: Ctx): void {
   const { role } = server
   const { vote, electionEpoch, state } = message
   if (role.type !== 'looking') {
-    if (state === 'looking') ctx.reply(notificationOf(server))
+    if (state === 'looking') ctx.reply(createNotification(server))
     return
   }
   if (state !== 'looking') {
-    hearOfLeader(server, role, message, ctx)
+    handleEstablishedPeer(server, role, message, ctx)
     return
   }
   if (electionEpoch < server.electionEpoch) {
-    ctx.reply(notificationOf(server))
+    ctx.reply(createNotification(server))
     return
   }
   if (electionEpoch > server.electionEpoch) {
     server.electionEpoch = electionEpoch
     role.votes = {}
-    const own = ownVote(server, ctx)
-    role.vote = isBetter(vote, own, ctx) ? vote : own
-    tellAll(server, role, ctx)
+    const selfVote = ownVote(server, ctx)
+    role.vote = isBetter(vote, selfVote, ctx) ? vote : selfVote
+    broadcastVote(server, role, ctx)
   } else if (isBetter(vote, role.vote, ctx)) {
     role.vote = vote
-    tellAll(server, role, ctx)
+    broadcastVote(server, role, ctx)
   }
   role.votes[ctx.from] = vote
-  count(role, ctx)
+  checkVoteQuorum(role, ctx)
 }
 
-/** Of two servers whose histories are as recent, the one with the later name. */
-function isBetter(vote: Vote, than: Vote, { options: { rules }, nodes }: Ctx): boolean {
-  if (rules.isMoreRecent(vote, than)) return true
-  return !rules.isMoreRecent(than, vote) && nodes.indexOf(vote.leader) > nodes.indexOf(than.leader)
+/** The more recent history wins; ties go to the node that comes later in the node list. */
+function isBetter(vote: Vote, other: Vote, { options: { rules }, nodes }: Ctx): boolean {
+  if (rules.isMoreRecent(vote, other)) return true
+  return !rules.isMoreRecent(other, vote) && nodes.indexOf(vote.leader) > nodes.indexOf(other.leader)
 }
 
-/** No better vote has come for a while. */
-export function decide(server: ZabServer, ctx: Ctx): void {
+/** Ends the election after no better vote has arrived for `finalizeWait`. */
+export function finalizeElection(server: ZabServer, ctx: Ctx): void {
   const { role } = server
-  if (role.type === 'looking') settle(server, role, role.vote, ctx)
+  if (role.type === 'looking') leaveElection(server, role, role.vote, ctx)
 }
 
-/** Others have a leader: one that says so itself, and has a majority, is joined. */
-function hearOfLeader(
+/**
+ * Handles a notification from a server that is already following or leading. Joins a leader that
+ * has a majority and confirms that it leads.
+ */
+function handleEstablishedPeer(
   server: ZabServer,
   role: Looking,
   { vote, electionEpoch }: Notification,
@@ -58,16 +61,16 @@ function hearOfLeader(
   settled[ctx.from] = leader
   if (electionEpoch === server.electionEpoch) {
     votes[ctx.from] = vote
-    count(role, ctx)
+    checkVoteQuorum(role, ctx)
   }
   const followers = Object.values(settled).filter((other) => other === leader).length
-  const isElected = isQuorum(followers, ctx) || isQuorum(votesFor(leader, votes), ctx)
+  const isElected = isQuorum(followers, ctx) || isQuorum(countVotesFor(leader, votes), ctx)
   if (!isElected || settled[leader] !== leader) return
   server.electionEpoch = electionEpoch
-  settle(server, role, vote, ctx)
+  leaveElection(server, role, vote, ctx)
 }
 
-function settle(server: ZabServer, { early }: Looking, vote: Vote, ctx: Ctx): void {
+function leaveElection(server: ZabServer, { early }: Looking, vote: Vote, ctx: Ctx): void {
   ctx.cancel('decide')
   ctx.cancel('tellAgain')
   if (vote.leader === ctx.self) lead(server, vote, early, ctx)

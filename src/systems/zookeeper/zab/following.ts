@@ -2,13 +2,13 @@ import { ms } from '../../../kernel/time.ts'
 import type { Connection } from '../../../node/context.ts'
 import type { Ctx } from './context.ts'
 import { deliver } from './delivery.ts'
-import { lengthOf, lengthUpTo, type Transaction } from './history.ts'
-import { look } from './looking.ts'
+import { lengthUpTo, logLength, type Transaction } from './history.ts'
+import { startElection } from './looking.ts'
 import type { Messages, Vote } from './messages.ts'
 import { installSnapshot } from './snapshots.ts'
 import type { Following, ZabServer } from './state.ts'
 
-/** Follows a leader, which has to bring it up to date in time. */
+/** Starts following a leader, which must synchronize this server within `initLimit` ticks. */
 export function follow(server: ZabServer, vote: Vote, ctx: Ctx): void {
   const { tick, initLimit } = ctx.options
   const connection = ctx.connect(vote.leader)
@@ -17,33 +17,34 @@ export function follow(server: ZabServer, vote: Vote, ctx: Ctx): void {
   ctx.after(tick * initLimit, 'limit')
 }
 
-/** What its leader says to a follower; anybody else has been left. */
+/** Wraps a handler so that it runs only for messages on the current leader's connection. */
 export function asFollower<Message>(
-  act: (server: ZabServer, role: Following, message: Message, ctx: Ctx) => void,
+  handler: (server: ZabServer, role: Following, message: Message, ctx: Ctx) => void,
 ): (server: ZabServer, message: Message, ctx: Ctx) => void {
   return (server, message, ctx) => {
     const { role } = server
-    if (role.type === 'following' && role.connection === ctx.connection) act(server, role, message, ctx)
+    if (role.type === 'following' && role.connection === ctx.connection) handler(server, role, message, ctx)
   }
 }
 
-export function leave(server: ZabServer, { connection }: Following, ctx: Ctx): void {
+export function leaveLeader(server: ZabServer, { connection }: Following, ctx: Ctx): void {
   ctx.close(connection)
-  look(server, ctx)
+  startElection(server, ctx)
 }
 
 /** Promises to follow no leader of an earlier epoch (phase 1). */
-export function newEpoch(
+export function handleNewEpoch(
   server: ZabServer,
   role: Following,
   { epoch }: Messages['newEpoch'],
   ctx: Ctx,
 ): void {
   if (epoch < server.acceptedEpoch) {
-    leave(server, role, ctx)
+    leaveLeader(server, role, ctx)
     return
   }
-  // The promise may have been given to another leader, which has the epoch then.
+  // A repeated promise does not count, because the first may have gone to another leader of this
+  // epoch.
   const isPromise = epoch > server.acceptedEpoch
   server.acceptedEpoch = epoch
   role.phase = 'synchronization'
@@ -51,27 +52,42 @@ export function newEpoch(
   ctx.reply({ type: 'ackEpoch', currentEpoch: isPromise ? server.currentEpoch : null, lastZxid })
 }
 
-/** Drops what its leader does not have (phase 2). */
-export function trunc(server: ZabServer, _role: Following, { zxid }: Messages['trunc'], ctx: Ctx): void {
+/** Drops the transactions that the leader does not have (phase 2). */
+export function handleTrunc(
+  server: ZabServer,
+  _role: Following,
+  { zxid }: Messages['trunc'],
+  ctx: Ctx,
+): void {
   ctx.note('a follower truncates its history')
   server.history.splice(lengthUpTo(server, zxid) - server.purged.length)
-  server.lastCommitted = Math.min(server.lastCommitted, lengthOf(server))
+  server.lastCommitted = Math.min(server.lastCommitted, logLength(server))
 }
 
-/** It lacks transactions that its leader has purged. */
-export function snap(server: ZabServer, _role: Following, { snapshot }: Messages['snap'], ctx: Ctx): void {
+/** Installs a snapshot, sent because the follower lacks transactions that the leader has purged. */
+export function handleSnap(
+  server: ZabServer,
+  _role: Following,
+  { snapshot }: Messages['snap'],
+  ctx: Ctx,
+): void {
   ctx.note('a follower is sent a snapshot')
   installSnapshot(server, snapshot)
 }
 
-export function diff(server: ZabServer, role: Following, { transactions }: Messages['diff'], ctx: Ctx): void {
+export function handleDiff(
+  server: ZabServer,
+  role: Following,
+  { transactions }: Messages['diff'],
+  ctx: Ctx,
+): void {
   const { rules } = ctx.options
   if (rules.waitsForDisk('diff')) {
     for (const transaction of transactions) writeLater(server, transaction, null, ctx)
     return
   }
   role.unlogged = role.unlogged.concat(transactions)
-  if (rules.logsAtOnce()) log(server, role)
+  if (rules.logsAtOnce()) appendUnlogged(server, role)
 }
 
 function writeLater(server: ZabServer, transaction: Transaction, leader: Connection | null, ctx: Ctx): void {
@@ -79,8 +95,8 @@ function writeLater(server: ZabServer, transaction: Transaction, leader: Connect
   server.unwritten.push({ transaction, leader })
 }
 
-/** The disk has come to what waits for it. */
-export function write(server: ZabServer, ctx: Ctx): void {
+/** Completes the delayed disk writes. */
+export function flushUnwritten(server: ZabServer, ctx: Ctx): void {
   const { role, unwritten, history } = server
   server.unwritten = []
   for (const { transaction, leader } of unwritten) {
@@ -90,13 +106,16 @@ export function write(server: ZabServer, ctx: Ctx): void {
   }
 }
 
-function log(server: ZabServer, role: Following): void {
+function appendUnlogged(server: ZabServer, role: Following): void {
   for (const transaction of role.unlogged) server.history.push(transaction)
   role.unlogged = []
 }
 
-/** The epoch comes after the history: should it crash between them, it has not been in that epoch. */
-export function newLeader(
+/**
+ * Records the epoch after the history, so that a crash between the two leaves the server in its old
+ * epoch.
+ */
+export function handleNewLeader(
   server: ZabServer,
   _role: Following,
   { epoch }: Messages['newLeader'],
@@ -106,15 +125,20 @@ export function newLeader(
   ctx.reply({ type: 'ackLd' })
 }
 
-export function commitLd(server: ZabServer, role: Following, { zxid }: Messages['commitLd'], ctx: Ctx): void {
-  log(server, role)
+export function handleCommitLd(
+  server: ZabServer,
+  role: Following,
+  { zxid }: Messages['commitLd'],
+  ctx: Ctx,
+): void {
+  appendUnlogged(server, role)
   role.phase = 'broadcast'
   deliver(server, zxid, ctx)
-  hearLeader(ctx)
+  resetSyncTimeout(ctx)
 }
 
-/** Phase 3. */
-export function propose(
+/** Logs and acknowledges a proposal (phase 3). */
+export function handlePropose(
   server: ZabServer,
   role: Following,
   { transaction }: Messages['propose'],
@@ -124,16 +148,21 @@ export function propose(
     writeLater(server, transaction, ctx.connection, ctx)
     return
   }
-  log(server, role)
+  appendUnlogged(server, role)
   server.history.push(transaction)
   ctx.reply({ type: 'ack', zxid: transaction.zxid })
 }
 
-export function commit(server: ZabServer, _role: Following, { zxid }: Messages['commit'], ctx: Ctx): void {
+export function handleCommit(
+  server: ZabServer,
+  _role: Following,
+  { zxid }: Messages['commit'],
+  ctx: Ctx,
+): void {
   deliver(server, zxid, ctx)
 }
 
-export function hearLeader(ctx: Ctx): void {
+export function resetSyncTimeout(ctx: Ctx): void {
   const { tick, syncLimit } = ctx.options
   ctx.after(tick * syncLimit, 'limit')
 }

@@ -1,67 +1,72 @@
 import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
 
-/** The number of a transaction: the epoch of the leader that proposed it, and its place among those of that epoch, from 1. */
+/**
+ * A transaction id: the epoch of the proposing leader, and a counter within that epoch that starts
+ * at 1.
+ */
 export type Zxid = readonly [epoch: number, counter: number]
 
-/** Changes of znodes that are made together, or not at all. */
+/** An entry of the history. */
 export interface Transaction {
   readonly zxid: Zxid
   readonly value:
     | LoggedCommand
     | { readonly type: 'query'; readonly command: unknown }
-    /** What a node that has Zab as a part makes something of by itself. */
+    /** An opaque value that the node embedding Zab applies itself. */
     | { readonly type: 'broadcast'; readonly value: unknown }
 }
 
-/** The beginning of a history: how many transactions, and the last of them. */
+/** A prefix of a history: its length and its last zxid. */
 export interface Prefix {
   readonly length: number
   readonly zxid: Zxid
 }
 
-/** What the first transactions have made, all of them committed. */
+/** The state after a committed prefix of the history. */
 export interface Snapshot extends Prefix {
   readonly replica: Replica
-  /** What a node that has Zab as a part has made of them. */
+  /** The application state of the node that embeds Zab. */
   readonly held: unknown
 }
 
-/** A history whose beginning may be gone; lengths and places count that too. */
+/** A history whose prefix may be purged. Lengths and indexes include the purged prefix. */
 export interface Log {
   readonly purged: Prefix
   readonly history: readonly Transaction[]
 }
 
-/** The last of a history without transactions. */
+/** The last zxid of an empty history. */
 export const noZxid: Zxid = [0, 0]
 
-export function isAfter([epoch, counter]: Zxid, than: Zxid): boolean {
-  return epoch > than[0] || (epoch === than[0] && counter > than[1])
+export function isAfter([epoch, counter]: Zxid, other: Zxid): boolean {
+  return epoch > other[0] || (epoch === other[0] && counter > other[1])
 }
 
 export function isSameZxid(a: Zxid, b: Zxid): boolean {
   return a[0] === b[0] && a[1] === b[1]
 }
 
-export function lengthOf({ purged, history }: Log): number {
+export function logLength({ purged, history }: Log): number {
   return purged.length + history.length
 }
 
-/** The transaction at a place, from 0; none of those that are purged. */
-export function transactionAt({ purged, history }: Log, place: number): Transaction | undefined {
-  return place < purged.length ? undefined : history[place - purged.length]
+/** The transaction at a zero-based index, or `undefined` if it is purged. */
+export function transactionAt({ purged, history }: Log, index: number): Transaction | undefined {
+  return index < purged.length ? undefined : history[index - purged.length]
 }
 
-/** The last of the first so many transactions, which are no fewer than those that are purged. */
+/**
+ * The last zxid of the first `length` transactions. `length` must be at least the purged length.
+ */
 export function zxidAt(log: Log, length: number): Zxid {
   return (transactionAt(log, length - 1) ?? log.purged).zxid
 }
 
-export function lastZxidOf(log: Log): Zxid {
-  return zxidAt(log, lengthOf(log))
+export function lastLoggedZxid(log: Log): Zxid {
+  return zxidAt(log, logLength(log))
 }
 
-/** How many transactions of a history come up to a zxid; no fewer than those that are purged. */
+/** The number of transactions up to and including `zxid`, but at least the purged length. */
 export function lengthUpTo({ purged, history }: Log, zxid: Zxid): number {
   return purged.length + history.findLastIndex((transaction) => !isAfter(transaction.zxid, zxid)) + 1
 }

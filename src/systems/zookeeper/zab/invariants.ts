@@ -1,7 +1,7 @@
 import { always } from '../../../checkers/always.ts'
 import { alwaysStep } from '../../../checkers/always-step.ts'
 import type { Property } from '../../../checkers/property.ts'
-import { lengthOf } from './history.ts'
+import { logLength } from './history.ts'
 import { zabSafety } from './properties.ts'
 import { zab } from './zab.ts'
 
@@ -24,8 +24,8 @@ export const acknowledgedIsLogged: Property = always('acknowledged is logged', z
       const follower = nodes.find((other) => other.id === node)?.state
       // The leader of a later epoch may truncate the follower's history.
       if (acknowledged === null || follower?.acceptedEpoch !== leader.currentEpoch) continue
-      if (lengthOf(follower) < acknowledged)
-        return `${id} counts ${acknowledged} transactions for ${node}, which has logged ${lengthOf(follower)}`
+      if (logLength(follower) < acknowledged)
+        return `${id} counts ${acknowledged} transactions for ${node}, which has logged ${logLength(follower)}`
     }
   }
   return true

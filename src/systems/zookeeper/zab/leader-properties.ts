@@ -1,139 +1,155 @@
 import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { isSameZxid, lengthOf, type Zxid, zxidAt } from './history.ts'
-import { isEstablished, nameOf, ofDeliveries } from './observing.ts'
+import { isSameZxid, logLength, type Zxid, zxidAt } from './history.ts'
+import { deliveryProperty, formatZxid, isEstablished } from './observing.ts'
 import type { ZabServer } from './state.ts'
 import { zab } from './zab.ts'
 
-/** The zxids of a leader's history, from the first place that it had not purged as it began to lead. */
-interface Leader {
+/** A leader's zxids, starting at the first index that it had not purged when it began to lead. */
+interface LeaderHistory {
   readonly id: NodeId
   readonly from: number
   readonly zxids: Zxid[]
 }
 
-function newLeader(id: NodeId, { purged }: ZabServer): Leader {
+function createLeaderHistory(id: NodeId, { purged }: ZabServer): LeaderHistory {
   return { id, from: purged.length, zxids: [] }
 }
 
-function extend({ from, zxids }: Leader, server: ZabServer, length: number): void {
+function extendHistory({ from, zxids }: LeaderHistory, server: ZabServer, length: number): void {
   while (from + zxids.length < length) zxids.push(zxidAt(server, from + zxids.length + 1))
 }
 
-/** What is purged was delivered, and is judged as that. */
-function has({ from, zxids }: Leader, place: number, zxid: Zxid): boolean {
-  return place < from || (place - from < zxids.length && isSameZxid(zxids[place - from]!, zxid))
+/**
+ * Purged entries count as matching: they were delivered, and the delivery properties check them.
+ */
+function hasZxidAt({ from, zxids }: LeaderHistory, position: number, zxid: Zxid): boolean {
+  return position < from || (position - from < zxids.length && isSameZxid(zxids[position - from]!, zxid))
 }
 
-interface Known {
-  /** What was delivered by anybody, by place, and in which epoch that one was. */
+interface DeliveryRecord {
+  /** By position: the first delivered zxid, and the epoch of the server that delivered it. */
   readonly delivered: { readonly zxid: Zxid; readonly epoch: number }[]
-  /** What each leader had as it came to the phase that matters, by epoch. */
-  readonly leaders: (Leader | null)[]
+  /** By epoch: the leader's history when it reached the checked phase. */
+  readonly leaders: (LeaderHistory | null)[]
 }
 
-/** What was delivered in the name of an earlier epoch is there when a leader comes to a phase. */
-function leadersHave(
+/**
+ * Builds a property: a leader that reaches `phase` has every transaction delivered in an earlier
+ * epoch.
+ */
+function leadersHaveDelivered(
   name: string,
   phase: 'synchronization' | 'broadcast',
   /** To which epoch a delivery belongs. */
-  epochOf: (delivered: Known['delivered'][number]) => number,
-  /** How much of its history counts. */
-  lengthAt: (server: ZabServer) => number,
+  deliveryEpoch: (delivered: DeliveryRecord['delivered'][number]) => number,
+  /** How much of the leader's history counts. */
+  relevantLength: (server: ZabServer) => number,
 ): Property {
-  const missing = (leader: Leader, epoch: number, place: number, zxid: Zxid) =>
-    has(leader, place, zxid)
+  const checkContains = (leader: LeaderHistory, epoch: number, position: number, zxid: Zxid) =>
+    hasZxidAt(leader, position, zxid)
       ? null
-      : `${leader.id} leads epoch ${epoch} without ${nameOf(zxid)}, which was delivered`
-  return ofDeliveries<Known>(
+      : `${leader.id} leads epoch ${epoch} without ${formatZxid(zxid)}, which was delivered`
+  return deliveryProperty<DeliveryRecord>(
     name,
     () => ({ delivered: [], leaders: [] }),
-    ({ delivered, leaders }, { transaction: { zxid }, place }, { currentEpoch }) => {
-      if (delivered[place] !== undefined) return true
+    ({ delivered, leaders }, { transaction: { zxid }, place: position }, { currentEpoch }) => {
+      if (delivered[position] !== undefined) return true
       const delivery = { zxid, epoch: currentEpoch }
-      delivered[place] = delivery
-      for (let epoch = leaders.length - 1; epoch > epochOf(delivery); epoch--) {
+      delivered[position] = delivery
+      for (let epoch = leaders.length - 1; epoch > deliveryEpoch(delivery); epoch--) {
         const leader = leaders[epoch]
-        const answer = leader ? missing(leader, epoch, place, zxid) : null
-        if (answer !== null) return answer
+        const violation = leader ? checkContains(leader, epoch, position, zxid) : null
+        if (violation !== null) return violation
       }
       return true
     },
     ({ delivered, leaders }, server, { id }) => {
       const { currentEpoch } = server
       if (!isEstablished(server, phase) || leaders[currentEpoch]) return true
-      const leader = newLeader(id, server)
-      extend(leader, server, lengthAt(server))
+      const leader = createLeaderHistory(id, server)
+      extendHistory(leader, server, relevantLength(server))
       while (leaders.length < currentEpoch) leaders.push(null)
       leaders[currentEpoch] = leader
-      for (const [place, delivery] of delivered.entries()) {
-        const answer =
-          epochOf(delivery) < currentEpoch ? missing(leader, currentEpoch, place, delivery.zxid) : null
-        if (answer !== null) return answer
+      for (const [position, delivery] of delivered.entries()) {
+        const violation =
+          deliveryEpoch(delivery) < currentEpoch
+            ? checkContains(leader, currentEpoch, position, delivery.zxid)
+            : null
+        if (violation !== null) return violation
       }
       return true
     },
   )
 }
 
-/** Primary integrity: before a primary broadcasts anything, it has delivered all of earlier epochs that anybody ever delivers. */
-export const primaryIntegrity: Property = leadersHave(
+/**
+ * Primary integrity: before a primary broadcasts, it has delivered every transaction of earlier
+ * epochs that any server ever delivers.
+ */
+export const primaryIntegrity: Property = leadersHaveDelivered(
   'primary integrity',
   'broadcast',
   ({ zxid }) => zxid[0],
   ({ lastCommitted }) => lastCommitted,
 )
 
-/** Leader log completeness: what was delivered in an epoch is in the histories of the leaders of all later ones. */
-export const leaderLogCompleteness: Property = leadersHave(
+/**
+ * Leader log completeness: a transaction delivered in one epoch is in the history of every later
+ * leader.
+ */
+export const leaderLogCompleteness: Property = leadersHaveDelivered(
   'leader log completeness',
   'synchronization',
   ({ epoch }) => epoch,
-  lengthOf,
+  logLength,
 )
 
 /** Process consistency: the history of a follower that has had NEWLEADER is a prefix of its leader's. */
 export const processConsistency: Property = alwaysWithMemory(
   'process consistency',
   zab,
-  () => ({ leaders: {} as Record<number, Leader>, compared: {} as Record<number, number> }),
+  () => ({ leaders: {} as Record<number, LeaderHistory>, compared: {} as Record<number, number> }),
   ({ leaders, compared }, server, { id, index }) => {
     const { role, currentEpoch, acceptedEpoch, purged } = server
-    const length = lengthOf(server)
+    const length = logLength(server)
     if (isEstablished(server, 'synchronization')) {
-      leaders[currentEpoch] ??= newLeader(id, server)
-      extend(leaders[currentEpoch], server, length)
+      leaders[currentEpoch] ??= createLeaderHistory(id, server)
+      extendHistory(leaders[currentEpoch], server, length)
     }
     const leader =
       role.type === 'following' && currentEpoch === acceptedEpoch ? leaders[currentEpoch] : undefined
     const from = Math.max(compared[index] ?? 0, purged.length)
     compared[index] = leader === undefined ? 0 : length
     if (leader === undefined) return true
-    for (let place = from; place < length; place++) {
-      const zxid = zxidAt(server, place + 1)
-      if (!has(leader, place, zxid))
-        return `${id} has ${nameOf(zxid)} in place ${place + 1}, and its leader ${leader.id} has not`
+    for (let position = from; position < length; position++) {
+      const zxid = zxidAt(server, position + 1)
+      if (!hasZxidAt(leader, position, zxid))
+        return `${id} has ${formatZxid(zxid)} in place ${position + 1}, and its leader ${leader.id} has not`
     }
     return true
   },
 )
 
-/** Monotonic read: what the latest leader has committed, and so shows, only grows, from one leader to the next too. */
+/**
+ * Monotonic read: the latest leader's committed history only grows, including across leader
+ * changes.
+ */
 export const monotonicRead: Property = alwaysWithMemory(
   'monotonic read',
   zab,
-  () => ({ epoch: 0, shown: { id: '', from: 0, zxids: [] } as Leader }),
+  () => ({ epoch: 0, shown: { id: '', from: 0, zxids: [] } as LeaderHistory }),
   (memory, server, { id }) => {
     const { currentEpoch, lastCommitted } = server
     if (!isEstablished(server, 'broadcast') || currentEpoch < memory.epoch) return true
-    const { id: by, from, zxids } = memory.shown
+    const { id: previousLeader, from, zxids } = memory.shown
     if (lastCommitted < from + zxids.length)
-      return `${id} shows ${lastCommitted} of the ${from + zxids.length} transactions that ${by} has shown`
+      return `${id} shows ${lastCommitted} of the ${from + zxids.length} transactions that ${previousLeader} has shown`
     const isNew = currentEpoch > memory.epoch
-    if (isNew) Object.assign(memory, { epoch: currentEpoch, shown: newLeader(id, server) })
-    extend(memory.shown, server, lastCommitted)
-    const gone = isNew ? zxids.find((zxid, index) => !has(memory.shown, from + index, zxid)) : undefined
-    return gone === undefined || `${id} does not show ${nameOf(gone)}, which ${by} has shown`
+    if (isNew) Object.assign(memory, { epoch: currentEpoch, shown: createLeaderHistory(id, server) })
+    extendHistory(memory.shown, server, lastCommitted)
+    const gone = isNew ? zxids.find((zxid, index) => !hasZxidAt(memory.shown, from + index, zxid)) : undefined
+    return gone === undefined || `${id} does not show ${formatZxid(gone)}, which ${previousLeader} has shown`
   },
 )

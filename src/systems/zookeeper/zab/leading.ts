@@ -1,13 +1,21 @@
 import type { LogRequest } from '../../../problems/replicated-log.ts'
 import { type Ctx, isQuorum } from './context.ts'
 import { deliver } from './delivery.ts'
-import { isAfter, isSameZxid, lastZxidOf, lengthOf, lengthUpTo, type Transaction, zxidAt } from './history.ts'
-import { look } from './looking.ts'
+import {
+  isAfter,
+  isSameZxid,
+  lastLoggedZxid,
+  lengthUpTo,
+  logLength,
+  type Transaction,
+  zxidAt,
+} from './history.ts'
+import { startElection } from './looking.ts'
 import type { Messages, Vote } from './messages.ts'
-import type { Hello, Leading, Learner, ZabServer } from './state.ts'
+import type { FollowerInfo, Leading, Learner, ZabServer } from './state.ts'
 
-/** Leads, should a majority follow in time. */
-export function lead(server: ZabServer, vote: Vote, early: readonly Hello[], ctx: Ctx): void {
+/** Starts leading. A majority must synchronize within `initLimit` ticks. */
+export function lead(server: ZabServer, vote: Vote, early: readonly FollowerInfo[], ctx: Ctx): void {
   const { tick, initLimit } = ctx.options
   const role: Leading = {
     type: 'leading',
@@ -20,19 +28,19 @@ export function lead(server: ZabServer, vote: Vote, early: readonly Hello[], ctx
   }
   server.role = role
   ctx.after(tick * initLimit, 'limit')
-  for (const hello of early) welcome(server, role, hello, ctx)
+  for (const hello of early) addLearner(server, role, hello, ctx)
   chooseEpoch(server, role, ctx)
 }
 
-/** What a follower says to its leader. */
+/** Wraps a handler so that it runs only on a leader, for messages from one of its learners. */
 export function asLeader<Message>(
-  act: (server: ZabServer, role: Leading, learner: Learner, message: Message, ctx: Ctx) => void,
+  handler: (server: ZabServer, role: Leading, learner: Learner, message: Message, ctx: Ctx) => void,
 ): (server: ZabServer, message: Message, ctx: Ctx) => void {
   return (server, message, ctx) => {
     const { role } = server
     if (role.type !== 'leading') return
     const learner = role.learners.find(({ connection }) => connection === ctx.connection)
-    if (learner !== undefined) act(server, role, learner, message, ctx)
+    if (learner !== undefined) handler(server, role, learner, message, ctx)
   }
 }
 
@@ -40,11 +48,11 @@ export function stepDown(server: ZabServer, { learners, waiting }: Leading, ctx:
   ctx.note('a leader steps down')
   for (const { connection } of learners) ctx.close(connection)
   for (const { caller } of waiting) ctx.replyTo(caller, { type: 'notLeader', leader: null })
-  look(server, ctx)
+  startElection(server, ctx)
 }
 
-/** A server asks to follow this one, which may not know yet that it leads. */
-export function cEpoch(server: ZabServer, { acceptedEpoch }: Messages['cEpoch'], ctx: Ctx): void {
+/** Handles a request to follow this server, which may still be looking. */
+export function handleCEpoch(server: ZabServer, { acceptedEpoch }: Messages['cEpoch'], ctx: Ctx): void {
   const { role } = server
   const hello = { connection: ctx.connection, node: ctx.from, acceptedEpoch }
   if (role.type === 'following') ctx.close(ctx.connection)
@@ -57,23 +65,23 @@ export function cEpoch(server: ZabServer, { acceptedEpoch }: Messages['cEpoch'],
     ctx.close(ctx.connection)
     stepDown(server, role, ctx)
   } else {
-    welcome(server, role, hello, ctx)
+    addLearner(server, role, hello, ctx)
     chooseEpoch(server, role, ctx)
   }
 }
 
-function welcome(server: ZabServer, role: Leading, hello: Hello, ctx: Ctx): void {
+function addLearner(server: ZabServer, role: Leading, hello: FollowerInfo, ctx: Ctx): void {
   role.learners = role.learners.filter(({ node }) => node !== hello.node)
   role.learners.push({ ...hello, lastZxid: null, sent: null, acknowledged: null })
   if (hasEpoch(role, ctx)) ctx.send(hello.connection, { type: 'newEpoch', epoch: server.acceptedEpoch })
 }
 
-/** The leader is the first to promise its epoch to itself. */
+/** Whether the epoch is chosen. The leader adds its own promise first. */
 function hasEpoch({ promises }: Leading, { self }: Ctx): boolean {
   return promises.includes(self)
 }
 
-/** Phase 1: an epoch later than any that a majority has promised. */
+/** Phase 1: chooses an epoch later than any that a majority has promised. */
 function chooseEpoch(server: ZabServer, role: Leading, ctx: Ctx): void {
   if (hasEpoch(role, ctx) || !isQuorum(role.learners.length + 1, ctx)) return
   const accepted = role.learners.map(({ acceptedEpoch }) => acceptedEpoch)
@@ -86,7 +94,7 @@ function chooseEpoch(server: ZabServer, role: Leading, ctx: Ctx): void {
   beginEpoch(server, role, ctx)
 }
 
-export function ackEpoch(
+export function handleAckEpoch(
   server: ZabServer,
   role: Leading,
   learner: Learner,
@@ -94,9 +102,10 @@ export function ackEpoch(
   ctx: Ctx,
 ): void {
   if (currentEpoch !== null && role.phase === 'discovery') {
-    const own = { currentEpoch: server.currentEpoch, lastZxid: ctx.options.rules.lastZxid(server) }
-    // Such a follower has to lead itself: there may be committed transactions that this leader does not have.
-    if (ctx.options.rules.isMoreRecent({ currentEpoch, lastZxid }, own)) {
+    const ownSummary = { currentEpoch: server.currentEpoch, lastZxid: ctx.options.rules.lastZxid(server) }
+    // Drop a follower with a more recent history: it may have committed transactions that this
+    // leader lacks.
+    if (ctx.options.rules.isMoreRecent({ currentEpoch, lastZxid }, ownSummary)) {
       role.learners = role.learners.filter((other) => other !== learner)
       ctx.close(learner.connection)
       return
@@ -108,12 +117,15 @@ export function ackEpoch(
   else synchronize(server, learner, ctx)
 }
 
-/** Phase 2: nobody else can have the epoch, and no committed transaction is missing from the leader's history. */
+/**
+ * Phase 2 starts once a majority has promised, so that the epoch is unique and the leader has every
+ * committed transaction.
+ */
 function beginEpoch(server: ZabServer, role: Leading, ctx: Ctx): void {
   if (!isQuorum(role.promises.length, ctx)) return
   server.currentEpoch = server.acceptedEpoch
   role.phase = 'synchronization'
-  role.initialLength = lengthOf(server)
+  role.initialLength = logLength(server)
   for (const learner of role.learners) if (learner.lastZxid !== null) synchronize(server, learner, ctx)
   beginBroadcast(server, role, ctx)
 }
@@ -130,10 +142,10 @@ function synchronize(server: ZabServer, learner: Learner, ctx: Ctx): void {
   const transactions = history.slice(lengthUpTo(server, common) - purged.length)
   if (transactions.length > 0) ctx.send(connection, { type: 'diff', transactions })
   ctx.send(connection, { type: 'newLeader', epoch: currentEpoch })
-  learner.sent = lengthOf(server)
+  learner.sent = logLength(server)
 }
 
-export function ackLd(
+export function handleAckLd(
   server: ZabServer,
   role: Leading,
   learner: Learner,
@@ -146,21 +158,21 @@ export function ackLd(
     return
   }
   ctx.reply({ type: 'commitLd', zxid: zxidAt(server, server.lastCommitted) })
-  advance(server, role, ctx)
+  commitAcknowledged(server, role, ctx)
 }
 
-/** Who has been synchronized. */
-function followersOf({ learners }: Leading): Learner[] {
+/** The learners that have acknowledged NEWLEADER. */
+function syncedFollowers({ learners }: Leading): Learner[] {
   return learners.filter(({ acknowledged }) => acknowledged !== null)
 }
 
-/** Phase 3: all that was in the leader's history as it began is committed. */
+/** Phase 3 starts once a majority is synchronized, which commits the leader's initial history. */
 function beginBroadcast(server: ZabServer, role: Leading, ctx: Ctx): void {
-  const followers = followersOf(role)
+  const followers = syncedFollowers(role)
   if (!isQuorum(followers.length + 1, ctx)) return
   ctx.note('a leader is established')
   role.phase = 'broadcast'
-  const zxid = lastZxidOf(server)
+  const zxid = lastLoggedZxid(server)
   deliver(server, zxid, ctx)
   ctx.broadcast(
     { type: 'commitLd', zxid },
@@ -170,28 +182,32 @@ function beginBroadcast(server: ZabServer, role: Leading, ctx: Ctx): void {
   ctx.after(ctx.options.tick, 'ping')
 }
 
-/** A client's request, to which the leader gives the next zxid. */
-export function request(server: ZabServer, message: LogRequest | Messages['broadcast'], ctx: Ctx): void {
+/** Assigns the next zxid to a client's request and proposes it. */
+export function handleRequest(
+  server: ZabServer,
+  message: LogRequest | Messages['broadcast'],
+  ctx: Ctx,
+): void {
   const { role, history, currentEpoch } = server
   if (role.type !== 'leading' || role.phase !== 'broadcast') {
     ctx.reply({ type: 'notLeader', leader: role.type === 'following' ? role.vote.leader : null })
     return
   }
   const transaction: Transaction = {
-    zxid: [currentEpoch, lengthOf(server) - role.initialLength + 1],
+    zxid: [currentEpoch, logLength(server) - role.initialLength + 1],
     value: message,
   }
   history.push(transaction)
-  role.waiting.push({ place: lengthOf(server), caller: ctx.caller })
+  role.waiting.push({ place: logLength(server), caller: ctx.caller })
   const { hearsProposals } = ctx.options.rules
   ctx.broadcast(
     { type: 'propose', transaction },
     role.learners.filter(hearsProposals).map(({ connection }) => connection),
   )
-  advance(server, role, ctx)
+  commitAcknowledged(server, role, ctx)
 }
 
-export function ack(
+export function handleAck(
   server: ZabServer,
   role: Leading,
   learner: Learner,
@@ -199,16 +215,16 @@ export function ack(
   ctx: Ctx,
 ): void {
   learner.acknowledged = role.initialLength + counter
-  advance(server, role, ctx)
+  commitAcknowledged(server, role, ctx)
 }
 
-/** Commits what a majority has in its history. */
-function advance(server: ZabServer, role: Leading, ctx: Ctx): void {
-  const followers = followersOf(role)
+/** Commits the transactions that a majority has logged. */
+function commitAcknowledged(server: ZabServer, role: Leading, ctx: Ctx): void {
+  const followers = syncedFollowers(role)
   let length = server.lastCommitted
-  const isAcknowledged = (place: number) =>
-    isQuorum(followers.filter(({ acknowledged }) => acknowledged! >= place).length + 1, ctx)
-  while (length < lengthOf(server) && isAcknowledged(length + 1)) {
+  const isAcknowledged = (count: number) =>
+    isQuorum(followers.filter(({ acknowledged }) => acknowledged! >= count).length + 1, ctx)
+  while (length < logLength(server) && isAcknowledged(length + 1)) {
     const zxid = zxidAt(server, ++length)
     deliver(server, zxid, ctx)
     ctx.broadcast(
@@ -218,17 +234,24 @@ function advance(server: ZabServer, role: Leading, ctx: Ctx): void {
   }
 }
 
-export function ping({ role }: ZabServer, ctx: Ctx): void {
+export function sendPings({ role }: ZabServer, ctx: Ctx): void {
   if (role.type !== 'leading') return
   ctx.broadcast(
     { type: 'ping' },
-    followersOf(role).map(({ connection }) => connection),
+    syncedFollowers(role).map(({ connection }) => connection),
   )
   ctx.after(ctx.options.tick, 'ping')
 }
 
-/** A leader without a majority can't commit anything, and lets another try. */
-export function lose(server: ZabServer, role: Leading, learner: Learner, _message: unknown, ctx: Ctx): void {
+/** A leader that loses its majority cannot commit, so it steps down. */
+export function handleLearnerDisconnect(
+  server: ZabServer,
+  role: Leading,
+  learner: Learner,
+  _message: unknown,
+  ctx: Ctx,
+): void {
   role.learners = role.learners.filter((other) => other !== learner)
-  if (role.phase === 'broadcast' && !isQuorum(followersOf(role).length + 1, ctx)) stepDown(server, role, ctx)
+  if (role.phase === 'broadcast' && !isQuorum(syncedFollowers(role).length + 1, ctx))
+    stepDown(server, role, ctx)
 }

@@ -4,22 +4,27 @@ import type { LogRequest, LogResponse } from '../../../problems/replicated-log.t
 import type { Snapshot, Transaction, Zxid } from './history.ts'
 
 /** How recent the history of a server is. */
-export interface Summary {
+export interface HistorySummary {
   readonly currentEpoch: number
   readonly lastZxid: Zxid
 }
 
-/** For whom a server is, and how recent that one's history was as the election began. */
-export interface Vote extends Summary {
+/** The proposed leader, and how recent its history was when the election began. */
+export interface Vote extends HistorySummary {
   readonly leader: NodeId
 }
 
-/** The messages of Zab by their names there; those of the first line travel alone, all others over connections. */
+/**
+ * Zab's messages, named as in the paper. Notifications are datagrams; all others use connections.
+ */
 export type ZabMessage =
   | Notification
   | { readonly type: 'cEpoch'; readonly acceptedEpoch: number }
   | { readonly type: 'newEpoch'; readonly epoch: number }
-  /** `currentEpoch` is `null` of a server that has promised the epoch before, perhaps to another: it does not count. */
+  /**
+   * `currentEpoch` is `null` if the server had already promised this epoch, possibly to another
+   * leader. Such an ack does not count.
+   */
   | { readonly type: 'ackEpoch'; readonly currentEpoch: number | null; readonly lastZxid: Zxid }
   | { readonly type: 'trunc'; readonly zxid: Zxid }
   | { readonly type: 'snap'; readonly snapshot: Snapshot }
@@ -32,7 +37,10 @@ export type ZabMessage =
   | { readonly type: 'commit'; readonly zxid: Zxid }
   | { readonly type: 'ping' }
   | { readonly type: 'broadcast'; readonly value: unknown }
-  /** From a node that has Zab as a part, with what it has made of all that is delivered. */
+  /**
+   * From the node that embeds Zab; `held` is its application state after all delivered
+   * transactions.
+   */
   | { readonly type: 'takeSnapshot'; readonly held: unknown }
   | Disconnected
   | LogRequest

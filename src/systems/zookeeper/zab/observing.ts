@@ -4,25 +4,26 @@ import { type Transaction, transactionAt, type Zxid } from './history.ts'
 import type { Phase, ZabServer } from './state.ts'
 import { zab } from './zab.ts'
 
-export const nameOf = ([epoch, counter]: Zxid) => `${epoch}.${counter}`
+export const formatZxid = ([epoch, counter]: Zxid) => `${epoch}.${counter}`
 
 interface Delivery {
   readonly transaction: Transaction
-  /** What was delivered before it; `null` for the first. */
+  /** The previously delivered transaction; `null` for the first. */
   readonly previous: Transaction | null
-  /** Its place in what the server has delivered, from 0. */
+  /** Zero-based position in the server's delivery sequence. */
   readonly place: number
 }
 
 /**
- * A property of each transaction that a server delivers; one that restarts delivers all anew. With a snapshot it delivers what was
- * first delivered in those places; `prefixConsistency` sees that the snapshot ends as they do.
+ * Builds a property that checks each transaction that a server delivers. A restarted server
+ * delivers everything again. A snapshot counts as delivering the transactions first delivered at
+ * its positions; `prefixConsistency` checks that its last zxid matches.
  */
-export function ofDeliveries<Memory extends object>(
+export function deliveryProperty<Memory extends object>(
   name: string,
   memory: () => Memory,
-  delivers: (memory: Memory, delivery: Delivery, server: ZabServer, node: NodeView<ZabServer>) => Answer,
-  changes: (memory: Memory, server: ZabServer, node: NodeView<ZabServer>) => Answer = () => true,
+  onDelivery: (memory: Memory, delivery: Delivery, server: ZabServer, node: NodeView<ZabServer>) => Answer,
+  onChange: (memory: Memory, server: ZabServer, node: NodeView<ZabServer>) => Answer = () => true,
 ): Property {
   return alwaysWithMemory(
     name,
@@ -30,22 +31,22 @@ export function ofDeliveries<Memory extends object>(
     () => ({ own: memory(), delivered: {} as Record<number, number>, first: [] as Transaction[] }),
     ({ own, delivered, first }, server, node) => {
       const { lastCommitted } = server
-      const before = delivered[node.index] ?? 0
+      const deliveredBefore = delivered[node.index] ?? 0
       delivered[node.index] = lastCommitted
-      for (let place = before; place < lastCommitted; place++) {
-        const transaction = transactionAt(server, place) ?? first[place]
+      for (let position = deliveredBefore; position < lastCommitted; position++) {
+        const transaction = transactionAt(server, position) ?? first[position]
         if (transaction === undefined) return `${node.id} has a snapshot of what nobody has delivered`
-        first[place] ??= transaction
-        const previous = place === 0 ? null : (transactionAt(server, place - 1) ?? first[place - 1]!)
-        const answer = delivers(own, { transaction, previous, place }, server, node)
-        if (answer !== true) return answer
+        first[position] ??= transaction
+        const previous = position === 0 ? null : (transactionAt(server, position - 1) ?? first[position - 1]!)
+        const result = onDelivery(own, { transaction, previous, place: position }, server, node)
+        if (result !== true) return result
       }
-      return changes(own, server, node)
+      return onChange(own, server, node)
     },
   )
 }
 
-/** Whether a server leads, and has come to a phase. */
+/** Whether a server is a leader that has reached at least the phase `since`. */
 export function isEstablished({ role }: ZabServer, since: Exclude<Phase, 'discovery'>): boolean {
   return role.type === 'leading' && (role.phase === 'broadcast' || role.phase === since)
 }

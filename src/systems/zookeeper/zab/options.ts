@@ -6,19 +6,37 @@ import { checkStateMachine } from '../../../problems/state-machine.ts'
 import { selectRules, type ZabBug } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
-/** How the servers of an ensemble are set up, all alike; all of it optional. */
+/** Options of `zab`. All servers of an ensemble should use the same ones. */
 export interface ZabOptions {
-  /** What is replicated; `keyValueStore` unless told. */
+  /**
+   * The replicated state machine.
+   * @defaultValue `keyValueStore`
+   */
   readonly machine?: StateMachine
-  /** How often a leader tells its followers that it is there, µs; 2 s unless told. */
+  /**
+   * The leader's ping interval, in µs.
+   * @defaultValue 2 s
+   */
   readonly tick?: Micros
-  /** Within how many ticks followers have to be synchronized with a new leader; 10 unless told. */
+  /**
+   * Ticks within which followers must synchronize with a new leader.
+   * @defaultValue 10
+   */
   readonly initLimit?: number
-  /** After how many ticks of silence a follower looks for another leader; 5 unless told. */
+  /**
+   * Ticks without a ping after which a follower starts an election.
+   * @defaultValue 5
+   */
   readonly syncLimit?: number
-  /** How long a server that has a majority's votes waits for a better one, µs; 200 ms unless told. */
+  /**
+   * How long a server that sees a majority for its vote waits for a better vote, in µs.
+   * @defaultValue 200 ms
+   */
   readonly finalizeWait?: Micros
-  /** After how many transactions a server takes a snapshot; 100,000 unless told, and `Infinity` for never. */
+  /**
+   * Transactions between snapshots; `Infinity` disables snapshots.
+   * @defaultValue 100,000
+   */
   readonly snapCount?: number
   /** A planted bug, by its name in `zabBugs`. */
   readonly bug?: ZabBug
@@ -38,8 +56,11 @@ export const zabShape = {
 
 const checkOptions = is.options<ZabOptions>({ ...zabShape, machine: checkStateMachine })
 
-/** @throws UsageError for options that make no sense. */
-export function zabSettings(options: ZabOptions): ZabSettings {
+/**
+ * Validates the options and fills in defaults.
+ * @throws UsageError if an option is invalid.
+ */
+export function resolveZabSettings(options: ZabOptions): ZabSettings {
   checkOptions(options, 'zab()')
   return {
     machine: options.machine ?? keyValueStore,

@@ -4,17 +4,17 @@ import type { Property } from '../../../checkers/property.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { isSameEntry } from '../../../problems/replicated-log.ts'
-import { isSameZxid, lengthOf, type Transaction, type Zxid, zxidAt } from './history.ts'
+import { isSameZxid, logLength, type Transaction, type Zxid, zxidAt } from './history.ts'
 import {
   leaderLogCompleteness,
   monotonicRead,
   primaryIntegrity,
   processConsistency,
 } from './leader-properties.ts'
-import { isEstablished, nameOf, ofDeliveries } from './observing.ts'
+import { deliveryProperty, formatZxid, isEstablished } from './observing.ts'
 import { zab } from './zab.ts'
 
-/** Leadership: an epoch has one established leader at most. */
+/** Leadership: each epoch has at most one established leader. */
 export const leadership: Property = alwaysWithMemory(
   'leadership',
   zab,
@@ -26,15 +26,15 @@ export const leadership: Property = alwaysWithMemory(
   },
 )
 
-/** Prefix consistency: what servers have delivered is the same, as far as the shorter goes. */
-export const prefixConsistency: Property = ofDeliveries(
+/** Prefix consistency: of any two servers' delivered sequences, one is a prefix of the other. */
+export const prefixConsistency: Property = deliveryProperty(
   'prefix consistency',
   () => ({ first: [] as { transaction: Transaction; by: NodeId }[] }),
-  ({ first }, { transaction, place }, _server, { id }) => {
-    const known = (first[place] ??= { transaction, by: id })
+  ({ first }, { transaction, place: position }, _server, { id }) => {
+    const known = (first[position] ??= { transaction, by: id })
     return (
       isSameEntry(known.transaction, transaction) ||
-      `${id} delivers ${nameOf(transaction.zxid)} in place ${place + 1}, where ${known.by} delivered ${nameOf(known.transaction.zxid)}`
+      `${id} delivers ${formatZxid(transaction.zxid)} in place ${position + 1}, where ${known.by} delivered ${formatZxid(known.transaction.zxid)}`
     )
   },
   ({ first }, { snapshot }, { id }) => {
@@ -42,24 +42,24 @@ export const prefixConsistency: Property = ofDeliveries(
     return (
       !known ||
       isSameZxid(known.transaction.zxid, snapshot.zxid) ||
-      `${id} has a snapshot that ends with ${nameOf(snapshot.zxid)}, where ${known.by} delivered ${nameOf(known.transaction.zxid)}`
+      `${id} has a snapshot that ends with ${formatZxid(snapshot.zxid)}, where ${known.by} delivered ${formatZxid(known.transaction.zxid)}`
     )
   },
 )
 
-/** Integrity: what is delivered was broadcast by some primary. */
-export const integrity: Property = ofDeliveries(
+/** Integrity: every delivered transaction was broadcast by some primary. */
+export const integrity: Property = deliveryProperty(
   'integrity',
   () => ({
     broadcast: {} as Record<string, Transaction>,
     lengths: {} as Record<number, readonly [number, number]>,
   }),
   ({ broadcast }, { transaction }, server, { id }) => {
-    // A leader delivers in the step in which it proposes, if it is alone.
-    const known = isEstablished(server, 'broadcast') ? transaction : broadcast[nameOf(transaction.zxid)]
+    // A leader without followers proposes and delivers in the same step.
+    const known = isEstablished(server, 'broadcast') ? transaction : broadcast[formatZxid(transaction.zxid)]
     return (
       (known !== undefined && isSameEntry(known, transaction)) ||
-      `${id} delivers ${nameOf(transaction.zxid)}, which no leader has broadcast`
+      `${id} delivers ${formatZxid(transaction.zxid)}, which no leader has broadcast`
     )
   },
   ({ broadcast, lengths }, server, { index }) => {
@@ -67,61 +67,66 @@ export const integrity: Property = ofDeliveries(
     const { history, purged, currentEpoch } = server
     const [epoch, length] = lengths[index] ?? [0, 0]
     for (const transaction of history.slice(epoch === currentEpoch ? Math.max(length - purged.length, 0) : 0))
-      broadcast[nameOf(transaction.zxid)] = transaction
-    lengths[index] = [currentEpoch, lengthOf(server)]
+      broadcast[formatZxid(transaction.zxid)] = transaction
+    lengths[index] = [currentEpoch, logLength(server)]
     return true
   },
 )
 
-/** Agreement: of two servers that deliver anything, one delivers all that the other does. */
-export const agreement: Property = ofDeliveries(
+/** Agreement: of any two servers, one delivers every transaction that the other delivers. */
+export const agreement: Property = deliveryProperty(
   'agreement',
   () => ({
-    /** Which servers have delivered what, how much each has, and how much each two have in common. */
+    /**
+     * `by`: the servers that delivered each zxid. `counts`: deliveries per server. `common`:
+     * deliveries shared by each pair.
+     */
     by: {} as Record<string, number[]>,
     counts: [] as number[],
     common: {} as Record<string, number>,
   }),
   ({ by, counts, common }, { transaction }, _server, { id, index }) => {
-    const others = (by[nameOf(transaction.zxid)] ??= [])
+    const others = (by[formatZxid(transaction.zxid)] ??= [])
     if (others.includes(index)) return true
     const pair = (other: number) => `${Math.min(index, other)} ${Math.max(index, other)}`
     for (const other of others) common[pair(other)] = (common[pair(other)] ?? 0) + 1
-    // In one order and without holes, so that a search takes the same for the same.
+    // Keep the arrays sorted and dense, so that the model checker recognizes equal states.
     others.push(index)
     others.sort((a, b) => a - b)
     while (counts.length <= index) counts.push(0)
     const count = counts[index]! + 1
     counts[index] = count
-    const apart = counts.findIndex(
-      (least, other) => other !== index && (common[pair(other)] ?? 0) < Math.min(least, count),
+    const divergent = counts.findIndex(
+      (otherCount, other) => other !== index && (common[pair(other)] ?? 0) < Math.min(otherCount, count),
     )
     return (
-      apart < 0 ||
-      `${id} delivers ${nameOf(transaction.zxid)}, and another server has not, but something that ${id} has not`
+      divergent < 0 ||
+      `${id} delivers ${formatZxid(transaction.zxid)}, and now it and another server have each delivered a transaction that the other has not`
     )
   },
 )
 
 /**
- * Total order: who delivers b has delivered before it whatever anybody else delivers before b. By induction: the transaction
- * before b is the same for all.
+ * Total order: if any server delivers a before b, every server that delivers b delivers a first. By
+ * induction, it suffices that b has the same predecessor everywhere.
  */
-export const totalOrder: Property = ofDeliveries(
+export const totalOrder: Property = deliveryProperty(
   'total order',
   () => ({ before: {} as Record<string, { name: string; by: NodeId }> }),
   ({ before }, { transaction, previous }, _server, { id }) => {
-    const name = previous === null ? 'nothing' : nameOf(previous.zxid)
-    const first = (before[nameOf(transaction.zxid)] ??= { name, by: id })
+    const name = previous === null ? 'nothing' : formatZxid(previous.zxid)
+    const first = (before[formatZxid(transaction.zxid)] ??= { name, by: id })
     return (
       first.name === name ||
-      `before ${nameOf(transaction.zxid)}, ${id} delivers ${name}, and ${first.by} delivered ${first.name}`
+      `before ${formatZxid(transaction.zxid)}, ${id} delivers ${name}, and ${first.by} delivered ${first.name}`
     )
   },
 )
 
-/** Local primary order: what one primary broadcasts is delivered in that order, without a gap. */
-export const localPrimaryOrder: Property = ofDeliveries(
+/**
+ * Local primary order: one primary's transactions are delivered in broadcast order, without gaps.
+ */
+export const localPrimaryOrder: Property = deliveryProperty(
   'local primary order',
   () => ({}),
   (_memory, { transaction: { zxid }, previous }, _server, { id }) => {
@@ -129,37 +134,42 @@ export const localPrimaryOrder: Property = ofDeliveries(
     return (
       counter === 1 ||
       (previous !== null && isSameZxid(previous.zxid, [epoch, counter - 1])) ||
-      `${id} delivers ${nameOf(zxid)} after ${previous === null ? 'nothing' : nameOf(previous.zxid)}`
+      `${id} delivers ${formatZxid(zxid)} after ${previous === null ? 'nothing' : formatZxid(previous.zxid)}`
     )
   },
 )
 
-/** Global primary order: what the primary of an earlier epoch has broadcast is delivered before what that of a later one has. */
-export const globalPrimaryOrder: Property = ofDeliveries(
+/**
+ * Global primary order: transactions of an earlier epoch are delivered before those of a later one.
+ */
+export const globalPrimaryOrder: Property = deliveryProperty(
   'global primary order',
   () => ({}),
   (_memory, { transaction, previous }, _server, { id }) =>
     previous === null ||
     previous.zxid[0] <= transaction.zxid[0] ||
-    `${id} delivers ${nameOf(transaction.zxid)} after ${nameOf(previous.zxid)}`,
+    `${id} delivers ${formatZxid(transaction.zxid)} after ${formatZxid(previous.zxid)}`,
 )
 
-/** Committed log durability: no server drops from its history what anybody has delivered. */
-export const committedLogDurability: Property = ofDeliveries(
+/**
+ * Committed log durability: no server drops a transaction from its history once any server has
+ * delivered it.
+ */
+export const committedLogDurability: Property = deliveryProperty(
   'committed log durability',
   () => ({ committed: [] as Zxid[], kept: {} as Record<number, number> }),
-  ({ committed }, { transaction, place }) => {
-    committed[place] ??= transaction.zxid
+  ({ committed }, { transaction, place: position }) => {
+    committed[position] ??= transaction.zxid
     return true
   },
   ({ committed, kept }, server, { id, index }) => {
-    const has = (place: number) =>
-      place < server.purged.length ||
-      (place < lengthOf(server) && isSameZxid(zxidAt(server, place + 1), committed[place]!))
+    const hasCommittedAt = (position: number) =>
+      position < server.purged.length ||
+      (position < logLength(server) && isSameZxid(zxidAt(server, position + 1), committed[position]!))
     let length = kept[index] ?? 0
-    if (length > 0 && !has(length - 1))
-      return `${id} has dropped ${nameOf(committed[length - 1]!)}, which was delivered`
-    while (length < committed.length && has(length)) length++
+    if (length > 0 && !hasCommittedAt(length - 1))
+      return `${id} has dropped ${formatZxid(committed[length - 1]!)}, which was delivered`
+    while (length < committed.length && hasCommittedAt(length)) length++
     kept[index] = length
     return true
   },
@@ -181,7 +191,10 @@ export const zabSafety: readonly Property[] = [
   monotonicRead,
 ]
 
-/** Once the ensemble is whole again, a leader is established, and every server delivers what it does. */
+/**
+ * Liveness: once the ensemble has healed, a leader is established and every server catches up with
+ * it.
+ */
 export function everyServerIsSynchronized(options: { readonly within?: Micros } = {}): Property {
   return eventually(
     'every server is synchronized',
@@ -189,11 +202,11 @@ export function everyServerIsSynchronized(options: { readonly within?: Micros } 
     (servers, nodes) => {
       const leader = servers.find((server) => isEstablished(server, 'broadcast'))
       if (leader === undefined) return 'no leader is established'
-      const late = nodes.filter(
+      const lagging = nodes.filter(
         ({ state: { role, lastCommitted } }) =>
           role.type === 'looking' || role.phase !== 'broadcast' || lastCommitted < leader.lastCommitted,
       )
-      return late.length === 0 || `${late.map(({ id }) => id).join(', ')} come late`
+      return lagging.length === 0 || `${lagging.map(({ id }) => id).join(', ')} come late`
     },
     options,
   )

@@ -1,24 +1,31 @@
-import { isAfter, type Log, lastZxidOf, lengthUpTo, type Zxid, zxidAt } from './history.ts'
-import type { Summary } from './messages.ts'
+import { isAfter, type Log, lastLoggedZxid, lengthUpTo, type Zxid, zxidAt } from './history.ts'
+import type { HistorySummary } from './messages.ts'
 import type { Learner, ZabServer } from './state.ts'
 
 /** The rules of Zab that planted bugs break. */
 export const rules = {
-  /** Whose history is more recent: that of the later epoch, and only within one the longer. */
-  isMoreRecent: (one: Summary, other: Summary): boolean =>
-    one.currentEpoch > other.currentEpoch ||
-    (one.currentEpoch === other.currentEpoch && isAfter(one.lastZxid, other.lastZxid)),
-  /** What a server tells of its history: where it ends, delivered or not. */
-  lastZxid: (server: ZabServer): Zxid => lastZxidOf(server),
-  /** How much of the leader's history a follower has whose own ends with `lastZxid`; what it has besides goes. */
+  /** Histories are compared by current epoch first and by last zxid second. */
+  isMoreRecent: (a: HistorySummary, b: HistorySummary): boolean =>
+    a.currentEpoch > b.currentEpoch || (a.currentEpoch === b.currentEpoch && isAfter(a.lastZxid, b.lastZxid)),
+  /** A server reports the last zxid in its history, whether delivered or not. */
+  lastZxid: (server: ZabServer): Zxid => lastLoggedZxid(server),
+  /**
+   * The last zxid that the leader shares with a follower whose history ends at `lastZxid`. The
+   * follower truncates the rest.
+   */
   commonZxid: (log: Log, lastZxid: Zxid): Zxid => zxidAt(log, lengthUpTo(log, lastZxid)),
-  /** What the leader sends to bring a follower up to date is in its history before it acknowledges that. */
+  /** A follower logs the leader's DIFF before it acknowledges NEWLEADER. */
   logsAtOnce: (): boolean => true,
-  /** What a leader sends is in the history before anything else happens, and does not wait for a slow disk. */
+  /**
+   * Whether a received transaction is written with a delay. A correct follower logs it before doing
+   * anything else.
+   */
   waitsForDisk: (_sent: 'diff' | 'proposal'): boolean => false,
-  /** Who leaves its leader writes nothing more that came from it. */
+  /** A follower that leaves its leader discards that leader's pending writes. */
   stopsWriting: (): boolean => true,
-  /** Proposals go to all to whom NEWLEADER was sent, as what that covers ends there. */
+  /**
+   * Proposals go to every follower that was sent NEWLEADER, because its synchronization ends there.
+   */
   hearsProposals: ({ sent }: Learner): boolean => sent !== null,
 }
 

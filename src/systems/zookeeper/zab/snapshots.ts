@@ -2,24 +2,24 @@ import { clone } from '../../../data/clone.ts'
 import { type Snapshot, zxidAt } from './history.ts'
 import type { ZabServer } from './state.ts'
 
-/** Whether so many transactions have been delivered since the last snapshot. */
+/** Whether `snapCount` transactions have been delivered since the last snapshot. */
 export function isSnapshotDue({ lastCommitted, snapshot }: ZabServer, snapCount: number): boolean {
   return lastCommitted - (snapshot?.length ?? 0) >= snapCount
 }
 
 /**
- * Keeps what the delivered transactions have made. Those since the snapshot before stay in the history, so that a follower that
- * is only a little behind needs none.
+ * Snapshots the delivered state. Transactions since the previous snapshot stay in the history, so
+ * that a slightly lagging follower needs no snapshot.
  */
 export function takeSnapshot(server: ZabServer, held: unknown): void {
-  const { snapshot: before, lastCommitted: length, replica } = server
+  const { snapshot: previous, lastCommitted: length, replica } = server
   server.snapshot = { length, zxid: zxidAt(server, length), ...clone({ replica, held }) }
-  if (before === null) return
-  server.history = server.history.slice(before.length - server.purged.length)
-  server.purged = { length: before.length, zxid: before.zxid }
+  if (previous === null) return
+  server.history = server.history.slice(previous.length - server.purged.length)
+  server.purged = { length: previous.length, zxid: previous.zxid }
 }
 
-/** A leader's snapshot takes the place of all that a follower has. */
+/** Replaces a follower's state and history with the leader's snapshot. */
 export function installSnapshot(server: ZabServer, snapshot: Snapshot): void {
   server.snapshot = snapshot
   server.history = []
@@ -27,7 +27,7 @@ export function installSnapshot(server: ZabServer, snapshot: Snapshot): void {
   loadSnapshot(server)
 }
 
-/** All that is in a snapshot was committed. */
+/** Restores the state from the snapshot, all of which is committed. */
 export function loadSnapshot(server: ZabServer): void {
   const { snapshot } = server
   if (snapshot === null) return

@@ -3,24 +3,24 @@ import type { Replica } from '../../../problems/sessions.ts'
 import type { Prefix, Snapshot, Transaction } from './history.ts'
 import type { Vote } from './messages.ts'
 
-/** A server of Zab. */
+/** State of a Zab server. */
 export interface ZabServer {
   // On stable storage
-  /** The last epoch that it has promised to a leader: it follows none of an earlier one. */
+  /** The last epoch promised to a leader. The server follows no leader of an earlier epoch. */
   acceptedEpoch: number
   /** The last epoch whose leader it was synchronized with. */
   currentEpoch: number
-  /** Its transactions, after those that are `purged`, which its latest `snapshot` covers. */
+  /** The transactions after the `purged` prefix, which `snapshot` covers. */
   history: Transaction[]
   purged: Prefix
   snapshot: Snapshot | null
 
   // In memory
-  /** How many transactions it has delivered, those of its snapshot included. */
+  /** Number of delivered transactions, including those in the snapshot. */
   lastCommitted: number
-  /** What they have made of the state machine, with the sessions of its clients. */
+  /** The state machine and client sessions after those transactions. */
   replica: Replica
-  /** Transactions that wait for a slow disk, with the leader to be told; there are none unless a bug is planted. */
+  /** Delayed disk writes, each with the leader to acknowledge to. Empty unless a bug is planted. */
   unwritten: { readonly transaction: Transaction; readonly leader: Connection | null }[]
   /** Counts elections. */
   electionEpoch: number
@@ -36,17 +36,17 @@ export interface Looking {
   vote: Vote
   /** Votes of this election. */
   votes: Record<NodeId, Vote>
-  /** Whom those follow who are not looking for a leader. */
+  /** The leader of each peer that has already left the election. */
   settled: Record<NodeId, NodeId>
-  /** A majority has the same vote as this server, which waits for a better one. */
+  /** A majority shares this server's vote, and it is waiting `finalizeWait` for a better one. */
   isDeciding: boolean
-  /** After how long it tells its vote again, µs. */
+  /** The current interval for resending the vote, in µs. */
   patience: number
-  /** Who follows this server before it knows itself that it leads. */
-  early: Hello[]
+  /** Followers that connected before this server knew that it leads. */
+  early: FollowerInfo[]
 }
 
-export interface Hello {
+export interface FollowerInfo {
   readonly connection: Connection
   readonly node: NodeId
   readonly acceptedEpoch: number
@@ -57,7 +57,7 @@ export interface Following {
   readonly vote: Vote
   readonly connection: Connection
   phase: Phase
-  /** Transactions that have come and are not in the history yet. */
+  /** Received transactions that are not yet in the history. */
   unlogged: Transaction[]
 }
 
@@ -66,19 +66,21 @@ export interface Leading {
   readonly vote: Vote
   phase: Phase
   learners: Learner[]
-  /** Who has promised the epoch to this leader. */
+  /** Servers that have promised the epoch to this leader. */
   promises: NodeId[]
-  /** How long its history was as it began the epoch: the transaction `[epoch, n]` is the n-th after those. */
+  /** History length at the start of the epoch. Transaction `[epoch, n]` is the n-th after that. */
   initialLength: number
-  /** Requests to be answered once the transaction at that place is delivered, in order. */
+  /**
+   * Clients awaiting a response, in order. Each gets it once `place` transactions are delivered.
+   */
   waiting: { readonly place: number; readonly caller: Caller }[]
 }
 
 /** A follower, as its leader sees it. */
-export interface Learner extends Hello {
-  /** The last transaction of its history, once it has told. */
+export interface Learner extends FollowerInfo {
+  /** The follower's last zxid, once reported. */
   lastZxid: Transaction['zxid'] | null
-  /** How long its history was to be as NEWLEADER was sent to it; `null` before. */
+  /** The leader's history length when it sent NEWLEADER to this follower; `null` before that. */
   sent: number | null
   /** How much of the leader's history it has acknowledged; `null` until it has acknowledged NEWLEADER. */
   acknowledged: number | null

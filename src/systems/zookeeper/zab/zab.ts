@@ -2,26 +2,36 @@ import { defineNode } from '../../../node/define-node.ts'
 import type { NodeFactory } from '../../../node/definition.ts'
 import { newReplica } from '../../../problems/sessions.ts'
 import type { Ctx, Timeout } from './context.ts'
-import { decide, notification } from './election.ts'
+import { finalizeElection, handleNotification } from './election.ts'
 import {
   asFollower,
-  commit,
-  commitLd,
-  diff,
-  hearLeader,
-  leave,
-  newEpoch,
-  newLeader,
-  propose,
-  snap,
-  trunc,
-  write,
+  flushUnwritten,
+  handleCommit,
+  handleCommitLd,
+  handleDiff,
+  handleNewEpoch,
+  handleNewLeader,
+  handlePropose,
+  handleSnap,
+  handleTrunc,
+  leaveLeader,
+  resetSyncTimeout,
 } from './following.ts'
 import { noZxid } from './history.ts'
-import { ack, ackEpoch, ackLd, asLeader, cEpoch, lose, ping, request, stepDown } from './leading.ts'
-import { look, tellAgain } from './looking.ts'
+import {
+  asLeader,
+  handleAck,
+  handleAckEpoch,
+  handleAckLd,
+  handleCEpoch,
+  handleLearnerDisconnect,
+  handleRequest,
+  sendPings,
+  stepDown,
+} from './leading.ts'
+import { resendVote, startElection } from './looking.ts'
 import type { Messages, ZabMessage } from './messages.ts'
-import { type ZabOptions, type ZabSettings, zabSettings } from './options.ts'
+import { resolveZabSettings, type ZabOptions, type ZabSettings } from './options.ts'
 import { loadSnapshot, takeSnapshot } from './snapshots.ts'
 import type { ZabServer } from './state.ts'
 
@@ -52,41 +62,49 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
   lane: ['role', 'currentEpoch'],
   boot(state, ctx) {
     loadSnapshot(state)
-    look(state, ctx)
+    startElection(state, ctx)
   },
   on: {
-    notification,
-    cEpoch,
-    newEpoch: asFollower(newEpoch),
-    ackEpoch: asLeader(ackEpoch),
-    trunc: asFollower(trunc),
-    snap: asFollower(snap),
-    diff: asFollower(diff),
-    newLeader: asFollower(newLeader),
-    ackLd: asLeader(ackLd),
-    commitLd: asFollower(commitLd),
-    propose: asFollower(propose),
-    ack: asLeader(ack),
-    commit: asFollower(commit),
-    ping: asFollower((_server, _role, _message, ctx) => hearLeader(ctx)),
+    notification: handleNotification,
+    cEpoch: handleCEpoch,
+    newEpoch: asFollower(handleNewEpoch),
+    ackEpoch: asLeader(handleAckEpoch),
+    trunc: asFollower(handleTrunc),
+    snap: asFollower(handleSnap),
+    diff: asFollower(handleDiff),
+    newLeader: asFollower(handleNewLeader),
+    ackLd: asLeader(handleAckLd),
+    commitLd: asFollower(handleCommitLd),
+    propose: asFollower(handlePropose),
+    ack: asLeader(handleAck),
+    commit: asFollower(handleCommit),
+    ping: asFollower((_server, _role, _message, ctx) => resetSyncTimeout(ctx)),
     disconnected,
-    register: request,
-    command: request,
-    query: request,
-    broadcast: request,
+    register: handleRequest,
+    command: handleRequest,
+    query: handleRequest,
+    broadcast: handleRequest,
     takeSnapshot: (state, { held }) => takeSnapshot(state, held),
   },
-  timeout: { tellAgain, decide, ping, limit, write, snapshot: (state) => takeSnapshot(state, null) },
+  timeout: {
+    tellAgain: resendVote,
+    decide: finalizeElection,
+    ping: sendPings,
+    limit: handleLimitTimeout,
+    write: flushUnwritten,
+    snapshot: (state) => takeSnapshot(state, null),
+  },
   steady: ['tellAgain', 'decide', 'ping', 'limit', 'write', 'snapshot'],
 })
 
 /**
- * A server of Zab, ZooKeeper's atomic broadcast, after its specification in TLA+ (`high-level-spec/Zab.tla` of
- * Disalg-ICS-NJU/zookeeper-tla-spec), with the election and synchronization of ZooKeeper. It solves the problem *replicated log*.
- * @throws UsageError for options that make no sense.
+ * A server of Zab, ZooKeeper's atomic broadcast protocol, which provides a replicated log. It
+ * follows the TLA+ specification (`high-level-spec/Zab.tla` in Disalg-ICS-NJU/zookeeper-tla-spec),
+ * with ZooKeeper's election and synchronization.
+ * @throws UsageError if an option is invalid.
  */
 export const zab: NodeFactory<ZabServer, ZabOptions> = Object.assign(
-  (options: ZabOptions = {}) => server(zabSettings(options)),
+  (options: ZabOptions = {}) => server(resolveZabSettings(options)),
   { kind: server.kind, definition: server.definition! },
 )
 
@@ -94,13 +112,16 @@ function disconnected(state: ZabServer, message: Messages['disconnected'], ctx: 
   const { role } = state
   if (role.type === 'looking')
     role.early = role.early.filter(({ connection }) => connection !== ctx.connection)
-  else if (role.type === 'leading') asLeader(lose)(state, message, ctx)
-  else if (role.connection === ctx.connection) look(state, ctx)
+  else if (role.type === 'leading') asLeader(handleLearnerDisconnect)(state, message, ctx)
+  else if (role.connection === ctx.connection) startElection(state, ctx)
 }
 
-/** A leader was not established in time, or is silent. */
-function limit(state: ZabServer, ctx: Ctx): void {
+/**
+ * `initLimit` or `syncLimit` has expired: the leader was not established in time, or has stopped
+ * sending pings.
+ */
+function handleLimitTimeout(state: ZabServer, ctx: Ctx): void {
   const { role } = state
-  if (role.type === 'following') leave(state, role, ctx)
+  if (role.type === 'following') leaveLeader(state, role, ctx)
   else if (role.type === 'leading') stepDown(state, role, ctx)
 }

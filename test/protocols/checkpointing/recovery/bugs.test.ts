@@ -1,5 +1,5 @@
 import { recoveryBugs } from '../../../../src/entries/checkpointing.ts'
 import { rules } from '../../../../src/protocols/checkpointing/recovery/rules.ts'
-import { plantedBugs } from '../../../systems/planted-bugs.ts'
+import { itFindsPlantedBugs } from '../../../systems/planted-bugs.ts'
 
-await plantedBugs('checkpointing', recoveryBugs, rules)
+await itFindsPlantedBugs('checkpointing', recoveryBugs, rules)

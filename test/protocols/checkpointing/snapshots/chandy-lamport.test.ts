@@ -36,7 +36,7 @@ const once: Process<{ at: string }, string> = {
 }
 
 describe('snapshots (Chandy & Lamport 1985)', () => {
-  it('records a state that never was: p in A, q in D, and M′ on its way (Example 2.2)', () => {
+  it('records a state that never occurred: p in A, q in D, and M′ in flight (Example 2.2)', () => {
     const run = new Simulation(
       scenario({
         title: 'Two processes',
@@ -57,7 +57,7 @@ describe('snapshots (Chandy & Lamport 1985)', () => {
   })
 
   it('sends one marker over each directed channel: n(n − 1) among n processes', () => {
-    const told = scenario({
+    const subject = scenario({
       title: 'Five processes, and one snapshot',
       nodes: {
         ...cluster(4, chandyLamport({ process: payments(), actEvery: seconds(1) })),
@@ -66,7 +66,7 @@ describe('snapshots (Chandy & Lamport 1985)', () => {
       network: { latency: constant(ms(5)), order: 'fifo' },
       until: ms(50),
     })
-    expect(simulate(told, { seed: 1 }).stats.messages.marker).toMatchObject({ sent: 5 * 4 })
+    expect(simulate(subject, { seed: 1 }).stats.messages.marker).toMatchObject({ sent: 5 * 4 })
   })
 
   it('is consistent in every order of two snapshots', () => {
@@ -74,15 +74,15 @@ describe('snapshots (Chandy & Lamport 1985)', () => {
     expect(verify({ ...everyOrder, verify: bounds })).toMatchObject({ verdict: 'verified' })
   })
 
-  it('asks for channels that keep the order, and for nothing more', () => {
+  it('needs only FIFO channels', () => {
     const ordered = { ...reordering, network: { ...reordering.network, order: 'fifo' as const } }
     for (let seed = 1; seed <= 5; seed++) {
-      const told = { ...ordered, holds: [snapshotsAreConsistent], violates: [] }
-      expect(simulate(told, { seed }).violations).toEqual([])
+      const subject = { ...ordered, holds: [snapshotsAreConsistent], violates: [] }
+      expect(simulate(subject, { seed }).violations).toEqual([])
     }
   })
 
-  it('takes no circle for a deadlock while something is on its way that ends it', () => {
+  it('does not report a cycle as a deadlock while an in-flight message will break it', () => {
     const states = { a: { waitsFor: 'b' }, b: { waitsFor: 'a' }, c: { waitsFor: 'a' } }
     expect(deadlock.holds({ states, messages: [] })).toBe(true)
     expect(deadlock.holds({ states, messages: [{ from: 'b', to: 'a', message: 'lend' }] })).toBe(false)

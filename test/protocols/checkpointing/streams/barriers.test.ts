@@ -21,7 +21,7 @@ const busy = (barriers: StreamTaskOptions['barriers']): Scenario =>
     until: seconds(2),
   })
 
-it('a barrier that overtakes what waits completes a checkpoint at once, where an aligned one waits as long', () => {
+it('an unaligned barrier completes a checkpoint promptly, while an aligned one waits for the backlog', () => {
   const longest = (barriers: StreamTaskOptions['barriers']) =>
     Math.max(...simulate(busy(barriers), { seed: 1 }).measures['time for a checkpoint']!.values)
   expect(longest('aligned')).toBeGreaterThan(ms(200))

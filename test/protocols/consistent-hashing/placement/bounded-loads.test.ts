@@ -44,7 +44,7 @@ test('with weights no node has more than ⌈c·m·w/W⌉', () => {
   )
 })
 
-test('the bound bites: the ring beneath exceeds it', () => {
+test('the bound has an effect: the underlying ring exceeds it', () => {
   const someKeys = keys(1_000)
   const placement = boundedLoads(nodes(10), someKeys, { balance: 1.1, virtualNodes: 4 })
   const unbounded = loadsOf(hashRing(nodes(10), { virtualNodes: 4 }), someKeys)
@@ -57,13 +57,13 @@ test('with c = 1 every node has exactly its share', () => {
   expect(placement.nodes.map((node) => placement.load(node))).toEqual([25, 25, 25, 25])
 })
 
-test('with room everywhere it is the hash ring', () => {
+test('with spare capacity everywhere it equals the hash ring', () => {
   const ring = hashRing(nodes(5))
   const placement = boundedLoads(nodes(5), keys(50), { balance: 5 })
   for (const key of [...keys(50), 'another']) expect(placement.place(key, 3)).toEqual(ring.place(key, 3))
 })
 
-test('a key that its node turns away goes to the first with room clockwise', () => {
+test('a key whose node is full goes clockwise to the first node with room', () => {
   const placement = boundedLoads(nodes(6), keys(60), { balance: 1, virtualNodes: 1 })
   const ring = hashRing(nodes(6), { virtualNodes: 1 })
   const passed: string[] = []
@@ -121,7 +121,7 @@ test('placements with bounded loads stay the same from version to version', () =
   ).toBe('n1 n1 n4 n2 n2 n1 n3 n3 n4 n3 n2 n3 n4 n1 n4 n2')
 })
 
-test('an impossible balance is refused with a sentence', () => {
+test('an invalid balance is rejected', () => {
   for (const c of [0.99, Number.NaN, Number.POSITIVE_INFINITY]) {
     expect(() => boundedLoads(nodes(2), [], { balance: c })).toThrow(
       expect.objectContaining({ code: 'invalid-value' }),

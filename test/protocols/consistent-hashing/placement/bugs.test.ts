@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
-  hashRingWith,
+  createHashRingWithBug,
   type PlacementBug,
   placementBugs,
 } from '../../../../src/protocols/consistent-hashing/placement/bugs.ts'
@@ -33,7 +33,7 @@ const checks: Record<string, Check> = {
 const members = memberships(8, { weighted: false }).filter((list) => list.length >= 4)
 
 function build(bug: PlacementBug | null): PlacementFactory {
-  return (some) => hashRingWith(bug, some, { virtualNodes: 32 })
+  return (some) => createHashRingWithBug(bug, some, { virtualNodes: 32 })
 }
 
 describe.each(Object.keys(placementBugs) as PlacementBug[])('%s', (bug) => {

@@ -55,7 +55,7 @@ test('the number of virtual nodes is rounded to the nearest', () => {
   expect([0.06, 0.24, 0.25, 0.34, 0.36].map(count)).toEqual([1, 2, 3, 3, 4])
 })
 
-test('ranges cover the ring without gap or overlap, and say of every position what `placeAt` says', () => {
+test('ranges cover the ring without gaps or overlap, and agree with `placeAt`', () => {
   fc.assert(
     fc.property(
       memberships(6, { weighted: true }),
@@ -77,7 +77,7 @@ test('ranges cover the ring without gap or overlap, and say of every position wh
   )
 })
 
-test('a ring of nobody is one range that nobody holds', () => {
+test('an empty ring is one range with no nodes', () => {
   const empty = hashRing([])
   expect(empty.ranges(3)).toEqual([{ from: 0, to: empty.circumference, nodes: [] }])
   expect(empty.placeAt(5, 1)).toEqual([])
@@ -119,7 +119,7 @@ test('placements on a hash ring stay the same from version to version', () => {
   ])
 })
 
-test('impossible numbers of virtual nodes are refused with a sentence', () => {
+test('invalid numbers of virtual nodes are rejected', () => {
   expect(() => hashRing(nodes(1), { virtualNodes: 0 })).toThrow(
     expect.objectContaining({ code: 'invalid-value' }),
   )

@@ -40,7 +40,7 @@ test('jump hash is the generator of the paper in 64-bit integers', () => {
   )
 })
 
-test('a bucket more moves a key there or nowhere', () => {
+test('adding a bucket moves a key to it or not at all', () => {
   fc.assert(
     fc.property(
       fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
@@ -56,8 +56,8 @@ test('every node is each of the three replicas of a key equally often', () => {
   const placement = jump(nodes(6))
   const counts = new Map<string, number>()
   for (const key of keys(12_000)) {
-    for (const [place, node] of placement.place(key, 3).entries()) {
-      counts.set(`${place} ${node}`, (counts.get(`${place} ${node}`) ?? 0) + 1)
+    for (const [rank, node] of placement.place(key, 3).entries()) {
+      counts.set(`${rank} ${node}`, (counts.get(`${rank} ${node}`) ?? 0) + 1)
     }
   }
   expect(counts.size).toBe(18)
@@ -66,7 +66,7 @@ test('every node is each of the three replicas of a key equally often', () => {
     expect(Math.abs(count - 2_000)).toBeLessThan(5 * Math.sqrt(2_000 * (5 / 6)))
 })
 
-test('the primary does not depend on the replicas, and a joiner takes it from every node alike', () => {
+test('the primary does not depend on the replica count, and a new node takes keys evenly from all others', () => {
   const five = jump(nodes(5))
   const six = five.join({ id: 'n6' })
   const taken = keys(12_000).filter((key) => six.place(key, 1)[0] === 'n6')
@@ -74,17 +74,17 @@ test('the primary does not depend on the replicas, and a joiner takes it from ev
   for (const count of lost.values()) expect(Math.abs(count - 400)).toBeLessThan(5 * Math.sqrt(400))
 })
 
-test('when a joiner takes a place the displaced node drops out, or takes the place that opens', () => {
+test('a node displaced by a new node drops out, or takes the newly opened replica position', () => {
   const three = jump(nodes(3))
   const four = three.join({ id: 'n4' })
   let took = 0
   for (const key of keys(500)) {
     const before = three.place(key, 3)
     const after = four.place(key, 4)
-    const place = after.indexOf('n4')
-    if (place < 3) {
+    const rank = after.indexOf('n4')
+    if (rank < 3) {
       took++
-      expect(after).toEqual([...before.with(place, 'n4'), before[place]])
+      expect(after).toEqual([...before.with(rank, 'n4'), before[rank]])
     } else {
       expect(after).toEqual([...before, 'n4'])
     }
@@ -92,6 +92,6 @@ test('when a joiner takes a place the displaced node drops out, or takes the pla
   expect(took).toBeGreaterThan(0)
 })
 
-test('an impossible number of buckets is refused with a sentence', () => {
+test('an invalid number of buckets is rejected', () => {
   expect(() => jumpHash(1n, 0)).toThrow(expect.objectContaining({ code: 'invalid-value' }))
 })

@@ -17,6 +17,6 @@ test('every key has a partition', () => {
   )
 })
 
-test('an impossible number of partitions is refused with a sentence', () => {
+test('an invalid number of partitions is rejected', () => {
   expect(() => kafkaPartition('abc', 0)).toThrow(expect.objectContaining({ code: 'invalid-value' }))
 })

@@ -15,7 +15,7 @@ function entriesPerNode(placement: MaglevPlacement): number[] {
   return placement.nodes.map((node) => entries.filter((entry) => entry === node).length)
 }
 
-/** The share of the table (0 to 1) that changes though its node did not leave. */
+/** Returns the fraction of table entries (0 to 1) that change although their node did not leave. */
 function disruptedShare(before: MaglevPlacement, leaver: string): number {
   const after = table(before.leave(leaver))
   return table(before).filter((node, index) => node !== leaver && node !== after[index]).length / after.length
@@ -94,7 +94,7 @@ test('the replicas are the next distinct nodes in the table', () => {
   }
 })
 
-test('impossible tables are refused with a sentence', () => {
+test('invalid table sizes are rejected', () => {
   for (const tableSize of [1, 8, 2.5, Number.NaN]) {
     expect(() => maglev(nodes(1), { tableSize })).toThrow(expect.objectContaining({ code: 'invalid-value' }))
   }

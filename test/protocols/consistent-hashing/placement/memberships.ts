@@ -11,7 +11,7 @@ import type {
 } from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
 import { rendezvous } from '../../../../src/protocols/consistent-hashing/placement/rendezvous.ts'
 
-/** Ids as people write them, and ids as nobody would. */
+/** Realistic ids, and unusual ones. */
 const id = fc.oneof(
   { weight: 4, arbitrary: fc.integer({ min: 1, max: 120 }).map((number) => `n${number}`) },
   { weight: 1, arbitrary: fc.string({ minLength: 1, maxLength: 6, unit: 'binary' }) },
@@ -22,7 +22,7 @@ const id = fc.oneof(
 export function memberships(max: number, { weighted }: { weighted: boolean }): fc.Arbitrary<Member[]> {
   const weight = fc.constantFrom(0.5, 1, 1, 2, 3)
   const member = weighted ? fc.oneof(fc.record({ id }), fc.record({ id, weight })) : fc.record({ id })
-  return fc.uniqueArray(member, { minLength: 1, maxLength: max, selector: (one) => one.id })
+  return fc.uniqueArray(member, { minLength: 1, maxLength: max, selector: (entry) => entry.id })
 }
 
 /** The nodes n1, n2, …, each of weight 1. */
@@ -30,12 +30,12 @@ export function nodes(count: number): Member[] {
   return Array.from({ length: count }, (_, index) => ({ id: `n${index + 1}` }))
 }
 
-/** That many distinct keys. */
+/** Returns `count` distinct keys. */
 export function keys(count: number, prefix = 'key-'): string[] {
   return Array.from({ length: count }, (_, index) => `${prefix}${index}`)
 }
 
-/** That many distinct keys that differ from run to run. */
+/** Generates `count` distinct keys with a random prefix. */
 export function keySets(count: number): fc.Arbitrary<string[]> {
   return fc.string({ maxLength: 12 }).map((prefix) => keys(count, prefix))
 }

@@ -69,7 +69,7 @@ describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted })
     }
   })
 
-  test('malformed members, replicas, joins and leaves are refused with a sentence', () => {
+  test('malformed members, replica counts, joins and leaves are rejected with an explanation', () => {
     const placement = build(nodes(2))
     expect(() => build([{ id: 'n1' }, { id: 'n1' }])).toThrow(
       new UsageError("Expected the members to have distinct ids, got 'n1' twice; give each node its own id."),
@@ -92,12 +92,12 @@ describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted })
   })
 })
 
-test('a key without replicas asked for is refused even where there are no members', () => {
+test('zero replicas are rejected even if there are no members', () => {
   for (const { build } of Object.values(algorithms))
     expect(() => build([]).place('key', 0)).toThrow(UsageError)
 })
 
-test('algorithms that know no weights refuse them', () => {
+test('algorithms without weight support reject weights', () => {
   for (const { build, weighted } of Object.values(algorithms)) {
     if (!weighted) expect(() => build([{ id: 'n1', weight: 2 }])).toThrow("got weight 2 for 'n1'")
   }

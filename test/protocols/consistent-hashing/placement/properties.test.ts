@@ -4,8 +4,8 @@ import { placementBugs } from '../../../../src/protocols/consistent-hashing/plac
 import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
 import { maglev } from '../../../../src/protocols/consistent-hashing/placement/maglev.ts'
 import {
-  bucketOrder,
-  membershipOf,
+  createMembership,
+  sortIntoBuckets,
 } from '../../../../src/protocols/consistent-hashing/placement/membership.ts'
 import type { Member, Placement } from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
 import {
@@ -22,13 +22,13 @@ import { cases } from '../../../cases.ts'
 import { algorithms, keySets, keys, memberships, nodes } from './memberships.ts'
 
 /** A placement without one of its members, and with it. */
-function joinOf(
+function createJoinPair(
   name: string,
   members: readonly Member[],
   joiner: Member,
 ): [without: Placement, having: Placement] {
-  const having = algorithms[name]!.build(members)
-  return [having.leave(joiner.id), having]
+  const withMember = algorithms[name]!.build(members)
+  return [withMember.leave(joiner.id), withMember]
 }
 
 describe.each(['ring', 'rendezvous'])('%s', (name) => {
@@ -39,9 +39,9 @@ describe.each(['ring', 'rendezvous'])('%s', (name) => {
         keySets(200),
         fc.integer({ min: 1, max: 4 }),
         (members, someKeys, replicas) => {
-          const [without, having] = joinOf(name, members, members[0]!)
-          expect(monotonicity(without, having, someKeys, replicas)).toBeNull()
-          expect(monotonicity(having, without, someKeys, replicas)).toBeNull()
+          const [without, withMember] = createJoinPair(name, members, members[0]!)
+          expect(monotonicity(without, withMember, someKeys, replicas)).toBeNull()
+          expect(monotonicity(withMember, without, someKeys, replicas)).toBeNull()
         },
       ),
     )
@@ -66,10 +66,10 @@ describe.each(['ring', 'rendezvous'])('%s', (name) => {
   test('bounded movement: a join or leave moves about K/n of the keys', () => {
     fc.assert(
       fc.property(memberships(9, { weighted: true }), keySets(1_000), (members, someKeys) => {
-        const [without, having] = joinOf(name, members, members[0]!)
+        const [without, withMember] = createJoinPair(name, members, members[0]!)
         if (without.nodes.length === 0) return
-        expect(boundedMovement(without, having, someKeys)).toBeNull()
-        expect(boundedMovement(having, without, someKeys)).toBeNull()
+        expect(boundedMovement(without, withMember, someKeys)).toBeNull()
+        expect(boundedMovement(withMember, without, someKeys)).toBeNull()
       }),
       { numRuns: cases(40) },
     )
@@ -84,9 +84,9 @@ describe('ketama', () => {
         keySets(100),
         fc.integer({ min: 1, max: 3 }),
         (members, someKeys, replicas) => {
-          const [without, having] = joinOf('ketama', members, members[0]!)
-          expect(monotonicity(without, having, someKeys, replicas)).toBeNull()
-          expect(monotonicity(having, without, someKeys, replicas)).toBeNull()
+          const [without, withMember] = createJoinPair('ketama', members, members[0]!)
+          expect(monotonicity(without, withMember, someKeys, replicas)).toBeNull()
+          expect(monotonicity(withMember, without, someKeys, replicas)).toBeNull()
         },
       ),
       { numRuns: cases(40) },
@@ -108,22 +108,22 @@ describe('jump', () => {
         keySets(200),
         fc.integer({ min: 1, max: 5 }),
         (members, someKeys, replicas) => {
-          const last = bucketOrder(membershipOf(members)).at(-1)!
-          const [without, having] = joinOf('jump', members, { id: last })
-          expect(monotonicity(without, having, someKeys, replicas)).toBeNull()
-          expect(monotonicity(having, without, someKeys, replicas)).toBeNull()
-          if (without.nodes.length > 0) expect(boundedMovement(without, having, someKeys)).toBeNull()
+          const last = sortIntoBuckets(createMembership(members)).at(-1)!
+          const [without, withMember] = createJoinPair('jump', members, { id: last })
+          expect(monotonicity(without, withMember, someKeys, replicas)).toBeNull()
+          expect(monotonicity(withMember, without, someKeys, replicas)).toBeNull()
+          if (without.nodes.length > 0) expect(boundedMovement(without, withMember, someKeys)).toBeNull()
         },
       ),
     )
   })
 
-  test('n10 joins behind n9 as the last bucket', () => {
+  test('n10 joins after n9 as the last bucket', () => {
     const nine = algorithms.jump!.build(nodes(9))
     expect(monotonicity(nine, nine.join({ id: 'n10' }), keys(1_000), 3)).toBeNull()
   })
 
-  test('not monotone when a bucket in the middle leaves: those behind it are renumbered', () => {
+  test('not monotone when a middle bucket leaves, because the later ones are renumbered', () => {
     const ten = algorithms.jump!.build(nodes(10))
     expect(monotonicity(ten, ten.leave('n5'), keys(1_000), 1)).toContain('which both stay')
   })
@@ -132,11 +132,11 @@ describe('jump', () => {
 describe('maglev', () => {
   test('of the default size, a join or leave moves K/n of the keys and less than 1 % besides', () => {
     for (const count of [2, 3, 5, 10, 30, 100]) {
-      const having = maglev(nodes(count))
-      const without = having.leave('n2')
-      expect(boundedMovement(without, having, keys(5_000), { disrupted: 0.01 })).toBeNull()
-      expect(boundedMovement(having, without, keys(5_000), { disrupted: 0.01 })).toBeNull()
-      expect(disruption(having, without, keys(5_000))).toBeLessThan(0.01)
+      const withMember = maglev(nodes(count))
+      const without = withMember.leave('n2')
+      expect(boundedMovement(without, withMember, keys(5_000), { disrupted: 0.01 })).toBeNull()
+      expect(boundedMovement(withMember, without, keys(5_000), { disrupted: 0.01 })).toBeNull()
+      expect(disruption(withMember, without, keys(5_000))).toBeLessThan(0.01)
     }
   })
 
@@ -181,7 +181,7 @@ describe('a property finds', () => {
     }
   }
 
-  test('a replica too few, a replica twice, and a stranger', () => {
+  test('a missing replica, a duplicate replica, and a non-member', () => {
     expect(
       replicationFactor(
         planted(() => ['n1']),
@@ -202,7 +202,7 @@ describe('a property finds', () => {
         ['k'],
         2,
       ),
-    ).toBe("Key 'k' is on n9, which is no member.")
+    ).toBe("Key 'k' is on n9, which is not a member.")
     expect(
       replicationFactor(
         planted(() => ['n1', 'n2', 'n3']),
@@ -212,7 +212,7 @@ describe('a property finds', () => {
     ).toBeNull()
   })
 
-  test('a placement that looks at the order of members', () => {
+  test('a placement that depends on the order of members', () => {
     const build = placementBugs['ring-depends-on-join-order'].plant
     expect(sameMembersSamePlacement(build, nodes(3), keys(50), 1)).toMatch(
       /^Key 'key-\d+' is on n\d, but with the same members in the reverse order on n\d\.$/,

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
-import { membershipOf } from '../../../../src/protocols/consistent-hashing/placement/membership.ts'
+import { createMembership } from '../../../../src/protocols/consistent-hashing/placement/membership.ts'
 import type { Member } from '../../../../src/protocols/consistent-hashing/placement/placement.ts'
-import { RingPlacement, sameNodes } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
+import { areSameNodes, RingPlacement } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
 
-/** A ring of the positions 0 to 99 on which a key lies where it says. */
+/** Creates a ring of positions 0 to 99, on which a key's position is its numeric value. */
 function ring(virtualNodes: Record<string, number[]>): RingPlacement {
   const build = (members: readonly Member[]): RingPlacement =>
     new RingPlacement({
       algorithm: 'planted',
-      members: membershipOf(members),
+      members: createMembership(members),
       circumference: 100,
       virtualNodes: ({ id }) => virtualNodes[id]!,
       position: Number,
@@ -36,7 +36,7 @@ test('virtual nodes of a physical node that is among the replicas are skipped (D
   expect(placement.place('25', 9)).toEqual(['carol', 'alice', 'bob'])
 })
 
-test('of virtual nodes at one position the lesser id wins, whoever came first', () => {
+test('of two virtual nodes at one position the lower id wins, regardless of order', () => {
   const placement = ring({ carol: [30, 70], bob: [30], alice: [70] })
   expect(placement.place('30', 3)).toEqual(['bob', 'carol', 'alice'])
   expect(placement.place('60', 3)).toEqual(['alice', 'carol', 'bob'])
@@ -47,7 +47,7 @@ test('of virtual nodes at one position the lesser id wins, whoever came first', 
   ])
 })
 
-test('the range through zero comes as two, and neighbours with the same nodes as one', () => {
+test('a range across zero is split in two, and adjacent ranges with the same nodes are merged', () => {
   expect(ring({ alice: [10, 20, 99], bob: [40] }).ranges(2)).toEqual([
     { from: 0, to: 21, nodes: ['alice', 'bob'] },
     { from: 21, to: 41, nodes: ['bob', 'alice'] },
@@ -67,8 +67,8 @@ test('a node that joins takes its arcs and leaves the others alone', () => {
 })
 
 test('lists of nodes are the same if they have the same nodes in the same order', () => {
-  expect(sameNodes(['a', 'b'], ['a', 'b'])).toBe(true)
-  expect(sameNodes(['a', 'b'], ['b', 'a'])).toBe(false)
-  expect(sameNodes(['a'], ['a', 'b'])).toBe(false)
-  expect(sameNodes([], [])).toBe(true)
+  expect(areSameNodes(['a', 'b'], ['a', 'b'])).toBe(true)
+  expect(areSameNodes(['a', 'b'], ['b', 'a'])).toBe(false)
+  expect(areSameNodes(['a'], ['a', 'b'])).toBe(false)
+  expect(areSameNodes([], [])).toBe(true)
 })

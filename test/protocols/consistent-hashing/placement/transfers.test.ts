@@ -13,15 +13,15 @@ import { keySets, memberships, nodes } from './memberships.ts'
 
 const replicas = fc.integer({ min: 1, max: 4 })
 
-function ringOf(members: Parameters<typeof hashRing>[0]): RingPlacement {
+function createRing(members: Parameters<typeof hashRing>[0]): RingPlacement {
   return hashRing(members, { virtualNodes: 8 })
 }
 
 test('transfers name exactly the keys whose nodes change, with the nodes before and after', () => {
   fc.assert(
     fc.property(memberships(8, { weighted: true }), replicas, keySets(200), (members, count, someKeys) => {
-      const before = ringOf(members.slice(1))
-      const after = ringOf(members.slice(0, -1))
+      const before = createRing(members.slice(1))
+      const after = createRing(members.slice(0, -1))
       const changes = transfers(before, after, count)
       for (const key of someKeys) {
         const found = changes.filter((range) => contains(range, after.position(key)))
@@ -40,18 +40,18 @@ test('a range holds its first position and not its last', () => {
 })
 
 test('nothing is transferred between equal rings', () => {
-  expect(transfers(ringOf(nodes(4)), ringOf(nodes(4).toReversed()), 3)).toEqual([])
+  expect(transfers(createRing(nodes(4)), createRing(nodes(4).toReversed()), 3)).toEqual([])
 })
 
 test('to the first node everything is transferred', () => {
-  const ring = ringOf(nodes(1))
-  expect(transfers(ringOf([]), ring, 3)).toEqual([
+  const ring = createRing(nodes(1))
+  expect(transfers(createRing([]), ring, 3)).toEqual([
     { from: 0, to: ring.circumference, before: [], after: ['n1'] },
   ])
 })
 
-test('with one replica a join transfers to the joiner alone, the very ranges it then owns', () => {
-  const after = ringOf(nodes(5))
+test("with one replica, a join transfers exactly the new node's ranges to it", () => {
+  const after = createRing(nodes(5))
   const changes = transfers(after.leave('n3'), after, 1)
   expect(changes.every((change) => change.after[0] === 'n3')).toBe(true)
   const length = (ranges: readonly { from: number; to: number }[]) =>
@@ -62,7 +62,7 @@ test('with one replica a join transfers to the joiner alone, the very ranges it 
 test('a node holds the ranges it owns, and those it replicates', () => {
   fc.assert(
     fc.property(memberships(6, { weighted: true }), replicas, keySets(50), (members, count, someKeys) => {
-      const ring = ringOf(members)
+      const ring = createRing(members)
       const node = ring.nodes[0]!
       const owned = rangesOwnedBy(ring, node)
       const held = rangesHeldBy(ring, node, count)
@@ -77,7 +77,7 @@ test('a node holds the ranges it owns, and those it replicates', () => {
 })
 
 test('every range is held by as many nodes as there are replicas', () => {
-  const ring = ringOf(nodes(5))
+  const ring = createRing(nodes(5))
   const held = ring.nodes.flatMap((node) => rangesHeldBy(ring, node, 3))
   const length = held.reduce((sum, { from, to }) => sum + (to - from) / ring.circumference, 0)
   expect(length).toBeCloseTo(3, 9)

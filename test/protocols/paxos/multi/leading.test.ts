@@ -19,7 +19,7 @@ import { cases } from '../../../cases.ts'
 const masterLease = seconds(2)
 const replica = (min: number, max: number) => multiPaxos({ masterLease, leaderTimeout: [ms(min), ms(max)] })
 
-test('a master keeps its place when two replicas return with higher ballots', () => {
+test('a master stays leader when two replicas return with higher ballots', () => {
   const returning = scenario({
     title: 'Two replicas campaign while they are cut off',
     nodes: { n1: replica(100, 100), ...cluster(4, replica(500, 1000), 'm') },
@@ -49,7 +49,7 @@ test('all replicas follow a leader within one lease of the end of a partition', 
 
 test('a new leader that is a quorum by itself proposes the values that it knows to be chosen', () => {
   const options = { quorums: weighted({ n1: 3, n2: 1, n3: 1 }), snapshotThreshold: 1 }
-  const world = scenario({
+  const subject = scenario({
     title: 'Filling a gap applies the slot after it, and a snapshot replaces both',
     nodes: {
       n1: multiPaxos({ ...options, leaderTimeout: [ms(10), ms(10)] }),
@@ -59,7 +59,7 @@ test('a new leader that is a quorum by itself proposes the values that it knows 
     network: { latency: constant(ms(1)) },
     until: ms(100),
   })
-  const simulation = new Simulation(world, { seed: 1 })
+  const simulation = new Simulation(subject, { seed: 1 })
   const command = { f: 'append', key: 'k', value: 1 }
   Object.assign(simulation.hosts[0]!.state, {
     chosen: { 2: { type: 'command', session: '', sequence: 0, command } },

@@ -14,10 +14,10 @@ import {
   seconds,
   UsageError,
 } from '../../../../src/lightcone.ts'
-import { answersTo, append, asker, read, register } from '../../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../../problems/log-asker.ts'
 
 /** n1 leads from 200 ms on, as the others wait longer. */
-function world(
+function createSimulation(
   requests: readonly (readonly [time: number, server: string, request: LogRequest])[] = [],
   faults: Scenario['faults'] = [],
   snapshotThreshold = 100,
@@ -27,7 +27,7 @@ function world(
   return new Simulation(
     scenario({
       title: 'Three replicas',
-      nodes: { n1: first, n2: other, n3: other, asker: asker({ requests }) },
+      nodes: { n1: first, n2: other, n3: other, asker: scriptedClient({ requests }) },
       network: { latency: constant(ms(1)) },
       faults: faults as never,
       until: seconds(5),
@@ -37,11 +37,11 @@ function world(
 }
 
 const node = (run: Simulation, id: string) => run.states[id] as MultiPaxosNode
-const answers = (run: Simulation) => answersTo(run.states.asker)
+const responses = (run: Simulation) => getResponses(run.states.asker)
 
 describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
-  it('has a leader one round trip after it asks', () => {
-    const run = world()
+  it('has a leader one round trip after it campaigns', () => {
+    const run = createSimulation()
     run.runUntil(ms(201))
     expect(node(run, 'n1').role.type).toBe('candidate')
     run.runUntil(ms(202))
@@ -51,20 +51,20 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
   })
 
   it('needs phase 2 only once it leads: a command is answered after one round trip among replicas', () => {
-    const run = world([
+    const run = createSimulation([
       [ms(300), 'n1', register],
       [ms(310), 'n1', append(1)],
     ])
     run.runUntil(ms(303.999))
-    expect(answers(run)).toEqual([])
+    expect(responses(run)).toEqual([])
     run.runUntil(ms(304))
-    expect(answers(run)).toEqual([{ type: 'registered', session: 's1' }])
+    expect(responses(run)).toEqual([{ type: 'registered', session: 's1' }])
     run.runUntil(ms(320))
     expect(run.finish().stats.messages.prepareAll?.sent).toBe(2)
   })
 
-  it('sends clients of others to the leader, and applies a retried command once', () => {
-    const run = world([
+  it('redirects clients to the leader, and applies a retried command once', () => {
+    const run = createSimulation([
       [ms(300), 'n2', register],
       [ms(310), 'n1', register],
       [ms(320), 'n1', append(1)],
@@ -72,7 +72,7 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
       [ms(340), 'n1', read],
     ])
     run.runUntil(ms(400))
-    expect(answers(run)).toEqual([
+    expect(responses(run)).toEqual([
       { type: 'notLeader', leader: 'n1' },
       { type: 'registered', session: 's1' },
       { type: 'result', output: null },
@@ -81,8 +81,8 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
     ])
   })
 
-  it('neither commits nor answers reads without a majority, and its successor knows all that was answered', () => {
-    const run = world(
+  it('neither commits nor serves reads without a majority, and its successor has every acknowledged command', () => {
+    const run = createSimulation(
       [
         [ms(300), 'n1', register],
         [ms(310), 'n1', append(1)],
@@ -95,9 +95,9 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
       [at(ms(400), { type: 'partition', cut: { shape: 'groups', groups: [['n1'], ['n2', 'n3']] } })],
     )
     run.runUntil(ms(1_399))
-    expect(answers(run)).toHaveLength(2)
+    expect(responses(run)).toHaveLength(2)
     run.runUntil(ms(1_500))
-    expect(answers(run).filter(({ type }) => type === 'result')).toEqual([
+    expect(responses(run).filter(({ type }) => type === 'result')).toEqual([
       { type: 'result', output: null },
       { type: 'result', output: [1] },
     ])
@@ -108,7 +108,7 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
     for (let sequence = 1; sequence <= 30; sequence++)
       requests.push([ms(400 + 10 * sequence), 'n1', append(sequence)])
     for (const threshold of [1_000, 8]) {
-      const run = world(requests, [at(ms(350), isolate('n3', { lasts: ms(600) }))], threshold)
+      const run = createSimulation(requests, [at(ms(350), isolate('n3', { lasts: ms(600) }))], threshold)
       run.runUntil(ms(949))
       expect(node(run, 'n3').lastApplied).toBeLessThan(5)
       run.runUntil(ms(1_400))
@@ -119,7 +119,7 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
   })
 
   it('keeps its log through the crash of every replica', () => {
-    const run = world(
+    const run = createSimulation(
       [
         [ms(300), 'n1', register],
         [ms(310), 'n1', append(1)],
@@ -132,7 +132,7 @@ describe('Multi-Paxos (Paxos Made Simple, §3)', () => {
       ],
     )
     run.runUntil(seconds(3))
-    expect(answers(run).at(-1)).toEqual({ type: 'result', output: [1] })
+    expect(responses(run).at(-1)).toEqual({ type: 'result', output: [1] })
   })
 
   it.each([

@@ -60,7 +60,7 @@ test.each([1, 200, 1_000_000])('for %i requests a second, one server fewer misse
   )
 })
 
-test('overload has no equilibrium, and no number of servers is faster than the work', () => {
+test('an overloaded queue has no steady state, and no number of servers beats the service time', () => {
   expect(mmc({ rate: 1, work }).percentile(50)).toBe(Number.POSITIVE_INFINITY)
   expect(() => serversFor({ rate: 1, work, percentile: 99, below: work })).toThrow('above 4605171 µs')
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { percent } from '../../../../src/index.ts'
-import { recommend } from '../../../../src/systems/load-balancing/capacity/recommendation.ts'
+import { recommendSize } from '../../../../src/systems/load-balancing/capacity/recommendation.ts'
 import { rules } from '../../../../src/systems/load-balancing/capacity/rules.ts'
 
 test.each([
@@ -17,7 +17,11 @@ test.each([
   (length, utilisation, silent, starting, size) => {
     const utilisations = Array.from({ length }, () => utilisation)
     expect(
-      recommend(utilisations, { silent, starting }, { target: percent(75), tolerance: percent(10), rules }),
+      recommendSize(
+        utilisations,
+        { silent, starting },
+        { target: percent(75), tolerance: percent(10), rules },
+      ),
     ).toBe(size)
   },
 )

@@ -19,7 +19,7 @@ import {
 } from '../../../../src/entries/zookeeper.ts'
 import { type Property, type Scenario, simulate } from '../../../../src/index.ts'
 import type { Transaction } from '../../../../src/systems/zookeeper/zab/history.ts'
-import { zabSettings } from '../../../../src/systems/zookeeper/zab/options.ts'
+import { resolveZabSettings } from '../../../../src/systems/zookeeper/zab/options.ts'
 
 const vote = { leader: 'n1', currentEpoch: 0, lastZxid: [0, 0] } as const
 const leads = (phase: 'synchronization' | 'broadcast'): ZabServer['role'] => ({
@@ -53,11 +53,11 @@ const follows: ZabServer['role'] = {
 
 type Step = readonly [id: string, state: Partial<ZabServer>]
 
-/** What a property says when servers change, one after the other: `null` while it holds. */
+/** A property's result after each server change: `null` while it holds. */
 function verdicts(property: Property, ...steps: readonly Step[]) {
   const { kind, definition } = zab
   const nodes = ['n1', 'n2'].map((id, index) => {
-    const state = definition!.initial(zabSettings({}), id) as unknown as ZabServer
+    const state = definition!.initial(resolveZabSettings({}), id) as unknown as ZabServer
     return { id, index, kind, up: true, state }
   })
   const monitor = property.monitor(nodes)
@@ -125,7 +125,7 @@ const violations: readonly (readonly [Property, string, Step, Step])[] = [
   ],
   [
     agreement,
-    'n2 delivers 1.2, and another server has not, but something that n2 has not',
+    'n2 delivers 1.2, and now it and another server have each delivered a transaction that the other has not',
     ['n1', delivered([1, 1])],
     ['n2', delivered([1, 2])],
   ],
@@ -163,19 +163,19 @@ const violations: readonly (readonly [Property, string, Step, Step])[] = [
 
 it.each(violations.map((violation) => [violation[0].name, ...violation] as const))(
   '%s is violated by the second of two changes',
-  (_name, property, sentence, ...steps) => {
-    expect(verdicts(property, ...steps)).toEqual([null, sentence])
+  (_name, property, message, ...steps) => {
+    expect(verdicts(property, ...steps)).toEqual([null, message])
   },
 )
 
-it('a transaction that is delivered too late in an earlier epoch is missed in the leader of a later one', () => {
+it('a late delivery in an earlier epoch is reported as missing from a later leader', () => {
   const steps = [
     ['n2', { ...delivered([1, 1]), currentEpoch: 2, role: leads('broadcast') }],
     ['n1', { ...delivered([1, 1], [1, 2]), currentEpoch: 1 }],
   ] as const
-  const sentence = 'n2 leads epoch 2 without 1.2, which was delivered'
+  const message = 'n2 leads epoch 2 without 1.2, which was delivered'
   for (const property of [primaryIntegrity, leaderLogCompleteness])
-    expect(verdicts(property, ...steps)).toEqual([null, sentence])
+    expect(verdicts(property, ...steps)).toEqual([null, message])
 })
 
 it.each<[string, Property, Scenario]>([
@@ -191,6 +191,6 @@ it.each([
   [{ bug: 'none' }, /^Expected zab\(\{ bug \}\) to be one of tells-what-it-applied, .*, got 'none'\.$/],
   [{ tick: 0.5 }, /^Expected zab\(\{ tick \}\) to be a time in whole µs, 1 or more/],
   [{ syncLimit: 1 }, /^Expected zab\(\{ syncLimit \}\) to be a whole number, 2 or more, got 1\.$/],
-])('options that make no sense are refused: %j', (options, message) => {
+])('invalid options are refused: %j', (options, message) => {
   expect(() => zab(options as never)).toThrow(message)
 })

@@ -3,7 +3,7 @@ import type { Word64 } from './word64.ts'
 import { xxh64 } from './xxh64.ts'
 
 /**
- * The 64-bit hash by which every placement but the ketama ring spreads names and keys: XXH64 of the UTF-8 bytes.
+ * Hashes a key or node id with XXH64 over its UTF-8 bytes. Used by every placement except ketama.
  * Different seeds (unsigned 32-bit integers) give independent hashes.
  */
 export function keyHash(key: string, seed: number, into: Word64): Word64 {

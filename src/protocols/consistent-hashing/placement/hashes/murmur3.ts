@@ -14,7 +14,7 @@ const byteWord = new Word64()
 /** How the bytes after the last block of 16 are widened: as C++ does, or as Java does if `& 0xff` is forgotten. */
 export type TailBytes = 'unsigned' | 'signed'
 
-function gather(bytes: Uint8Array, from: number, to: number, tail: TailBytes): Word64 {
+function readBlock(bytes: Uint8Array, from: number, to: number, tail: TailBytes): Word64 {
   block.set(0, 0)
   for (let offset = from; offset < to; offset++) {
     const byte = tail === 'signed' ? (bytes[offset]! << 24) >> 24 : bytes[offset]!
@@ -45,14 +45,14 @@ export function murmur3(
   const body = length - (length % 16)
   for (let offset = 0; offset < body; offset += 16) {
     first.xor(
-      gather(bytes, offset, offset + 8, 'unsigned')
+      readBlock(bytes, offset, offset + 8, 'unsigned')
         .multiply(C1)
         .rotateLeft(31)
         .multiply(C2),
     )
     first.rotateLeft(27).add(second).multiply(FIVE).add(BODY_1)
     second.xor(
-      gather(bytes, offset + 8, offset + 16, 'unsigned')
+      readBlock(bytes, offset + 8, offset + 16, 'unsigned')
         .multiply(C2)
         .rotateLeft(33)
         .multiply(C1),
@@ -60,13 +60,13 @@ export function murmur3(
     second.rotateLeft(31).add(first).multiply(FIVE).add(BODY_2)
   }
   second.xor(
-    gather(bytes, body + 8, length, tail)
+    readBlock(bytes, body + 8, length, tail)
       .multiply(C2)
       .rotateLeft(33)
       .multiply(C1),
   )
   first.xor(
-    gather(bytes, body, Math.min(body + 8, length), tail)
+    readBlock(bytes, body, Math.min(body + 8, length), tail)
       .multiply(C1)
       .rotateLeft(31)
       .multiply(C2),

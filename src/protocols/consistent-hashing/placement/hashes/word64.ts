@@ -51,8 +51,8 @@ export class Word64 {
     // Each sum of a 16-bit product and a 16-bit carry is below 2^32.
     const lower = (Math.imul(a1, b0) >>> 0) + ((Math.imul(a0, b0) >>> 16) >>> 0)
     const upper = (Math.imul(a0, b1) >>> 0) + (lower & 0xffff)
-    const carried = Math.imul(a1, b1) + (lower >>> 16) + (upper >>> 16)
-    this.high = (Math.imul(this.high, other.low) + Math.imul(this.low, other.high) + carried) | 0
+    const carry = Math.imul(a1, b1) + (lower >>> 16) + (upper >>> 16)
+    this.high = (Math.imul(this.high, other.low) + Math.imul(this.low, other.high) + carry) | 0
     this.low = Math.imul(this.low, other.low)
     return this
   }

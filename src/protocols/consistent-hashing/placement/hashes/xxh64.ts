@@ -23,7 +23,7 @@ function round(accumulator: Word64, input: Word64): Word64 {
   return accumulator.add(input.multiply(PRIME_2)).rotateLeft(31).multiply(PRIME_1)
 }
 
-/** Consumes all whole stripes of 32 bytes, and returns the offset behind them. */
+/** Consumes all complete 32-byte stripes, and returns the offset after them. */
 function consumeStripes(bytes: Uint8Array, length: number, hash: Word64): number {
   const [first, second, third, fourth] = accumulators
   first.copy(seedWord).add(PRIME_1).add(PRIME_2)
