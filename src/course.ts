@@ -1,6 +1,6 @@
 /** `lightcone/course`: building blocks for exercises. */
-export { breakIt } from './course/break-it.ts'
-export type { Answer, Exercise, Grading, ShownRun, Verdict } from './course/exercise.ts'
-export { findTheBug } from './course/find-the-bug.ts'
-export { mend as fillIn, mend as repair } from './course/mend.ts'
-export { predict } from './course/predict.ts'
+export { breakIt } from './learn/exercises/break-it.ts'
+export type { Answer, Exercise, Grading, ShownRun, Verdict } from './learn/exercises/exercise.ts'
+export { findTheBug } from './learn/exercises/find-the-bug.ts'
+export { mend as fillIn, mend as repair } from './learn/exercises/repair.ts'
+export { predict } from './learn/exercises/predict.ts'

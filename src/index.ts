@@ -28,8 +28,8 @@ export {
   type ConsistencyModel,
 } from './checkers/isolation/consistency-model.ts'
 export type { Anomaly, Dependency, IsolationResult } from './checkers/isolation/findings.ts'
-export { checkListAppend } from './checkers/isolation/list-append.ts'
-export { checkReadWriteRegister } from './checkers/isolation/read-write-register.ts'
+export { checkListAppend } from './checkers/isolation/lists/list-append.ts'
+export { checkReadWriteRegister } from './checkers/isolation/registers/read-write-register.ts'
 export type { ListAppend, ReadWrite, Transaction } from './checkers/isolation/transaction.ts'
 export {
   checkLinearizability,
@@ -37,7 +37,7 @@ export {
   type LinearizabilityOptions,
   type Linearization,
 } from './checkers/linearizability/check.ts'
-export { describeViolation } from './checkers/linearizability/describe.ts'
+export { describeViolation } from './checkers/linearizability/format.ts'
 export {
   type Access,
   type Impossible,
@@ -91,7 +91,7 @@ export { type Explanation, explain } from './explore/explain/explain.ts'
 export { explanationText } from './explore/explain/explanation-text.ts'
 export type { PlanSize } from './explore/shrink/plan-size.ts'
 export { shrink } from './explore/shrink/shrink.ts'
-export type { ShrinkOptions, Shrunk } from './explore/shrink/shrinking.ts'
+export type { ShrinkOptions, Shrunk } from './explore/shrink/shrink-session.ts'
 // Faults
 export type { Budget } from './faults/budget.ts'
 export { type DelayOptions, delayMessages } from './faults/delay.ts'
@@ -155,8 +155,8 @@ export { oneIn, type PerMillion, percent } from './kernel/probability.ts'
 export { Random } from './kernel/random.ts'
 export { formatTime, type Micros, minutes, ms, parseTime, seconds, us } from './kernel/time.ts'
 // Metrics
-export type { Estimate } from './measures/estimate.ts'
-export { type Measures, Series, type Summary } from './measures/series.ts'
+export type { Estimate } from './metrics/estimate.ts'
+export { type Measures, Series, type Summary } from './metrics/series.ts'
 // Networks and disks
 export type { ConnectionTimeouts } from './network/connection-timeouts.ts'
 export { bimodal, constant, exponential, type Latency, logNormal, uniform } from './network/latency.ts'
@@ -166,7 +166,7 @@ export type { PartitionShape } from './network/partition.ts'
 export { type Location, lan, type Topology, threeZones, worldWide } from './network/topology.ts'
 // Nodes
 export { type Arrivals, bursts, daily, evenly, poisson, type RatePoint } from './node/arrivals.ts'
-export type { ClockOptions } from './node/clock.ts'
+export type { ClockOptions } from './node/instance/clock.ts'
 export type { Disconnected } from './node/connection.ts'
 export type {
   AnyMessage,
@@ -190,7 +190,7 @@ export type { NodeParts, ProgramParts } from './node/definition-fields.ts'
 export type { Hardware, MachineHardware } from './node/hardware.ts'
 export { hmac } from './node/hmac.ts'
 export { type MachineOptions, racks } from './node/machine.ts'
-export type { News } from './node/news.ts'
+export type { News } from './node/instance/dirty-tracker.ts'
 export { type AnyPart, type Part, type PartParts, type Parts, part, parts } from './node/parts/part.ts'
 export type { Sizes } from './node/sizes.ts'
 export type { Cost, Load, Pool, SettledCost } from './node/work.ts'
@@ -259,11 +259,11 @@ export { transactionalRegisters } from './problems/transactional-registers.ts'
 export { fixedVote, type TransactionalResource } from './problems/transactional-resource.ts'
 export { scenario } from './simulation/define-scenario.ts'
 // Runs
-export { noCrash, type PropertyReport } from './simulation/judge.ts'
-export { withParameters } from './simulation/parameters.ts'
-export type { Danger, Peril } from './simulation/perils.ts'
-export type { Pin, PinnedNetwork, SentMessage } from './simulation/pinned-network.ts'
-export { type OtherChance, type Plan, planOf, type RandomSource, type Seed } from './simulation/plan.ts'
+export { noCrash, type PropertyReport } from './simulation/properties/property-checker.ts'
+export { withParameters } from './simulation/scenario/parameters.ts'
+export type { Danger, Peril } from './simulation/faults/fault-coverage.ts'
+export type { Pin, PinnedNetwork, SentMessage } from './simulation/transport/pinned-network.ts'
+export { type OtherChance, type Plan, planOf, type RandomSource, type Seed } from './simulation/scenario/plan.ts'
 export {
   isScenario,
   type MeasureOptions,
@@ -271,13 +271,13 @@ export {
   type Scenario,
   type ScenarioParts,
   type Variable,
-} from './simulation/scenario.ts'
+} from './simulation/scenario/scenario.ts'
 export { rewind, simulate } from './simulation/simulate.ts'
 export { type Run, Simulation, type SimulationOptions, type Trace } from './simulation/simulation.ts'
-export type { MessageCounts, Statistics } from './simulation/statistics.ts'
-export type { TimerPin } from './simulation/timer-pins.ts'
-export type { VerifyBounds, VerifyNetwork } from './simulation/verify-bounds.ts'
-export type { Violation } from './simulation/violation.ts'
+export type { MessageCounts, Statistics } from './simulation/recording/statistics.ts'
+export type { TimerPin } from './simulation/scenario/timer-pins.ts'
+export type { VerifyBounds, VerifyNetwork } from './simulation/scenario/verify-bounds.ts'
+export type { Violation } from './simulation/properties/lazy-message.ts'
 export type { DiskFaultKind } from './storage/disk.ts'
 export { decodeRecords, encodeRecord, type ReadRecords } from './storage/records.ts'
 // Traces

@@ -15,9 +15,9 @@ import sites from '../scenarios/three-phase-commit/bank-transfers-while-sites-cr
 import banks from '../scenarios/two-phase-commit/bank-transfers-under-chaos.ts'
 import type { NodeDefinition, NodeSpec } from '../src/node/definition.ts'
 import type { MultiPaxosNode } from '../src/protocols/paxos/multi/state.ts'
-import { leadersHaveVotes, matchIndexIsTrue } from '../src/protocols/raft/leader-properties.ts'
+import { leadersHaveVotes, matchIndexIsTrue } from '../src/protocols/raft/properties/leader-properties.ts'
 import type { Server as RaftServer } from '../src/protocols/raft/state.ts'
-import type { Scenario } from '../src/simulation/scenario.ts'
+import type { Scenario } from '../src/simulation/scenario/scenario.ts'
 import { simulate } from '../src/simulation/simulate.ts'
 
 type Mutation = (spec: NodeSpec) => NodeSpec

@@ -259,7 +259,7 @@ describe('the engine rule', () => {
     const unbound = [
       'src/cli/main.ts',
       'src/testing/vitest.ts',
-      'src/studio/page.ts',
+      'src/viewer/page.ts',
       'test/kernel/random.test.ts',
     ]
     expect(unbound.filter(isEngine)).toEqual([])
@@ -368,7 +368,7 @@ describe('the house rule', () => {
 
 describe('the rule against JSON', () => {
   it.each([
-    ['src/studio/a.ts', 'JSON.stringify(a) === text', 'use `equal`'],
+    ['src/viewer/a.ts', 'JSON.stringify(a) === text', 'use `equal`'],
     ['src/explore/a.ts', 'JSON.parse(JSON.stringify(a))', 'use `clone`'],
     ['src/protocols/raft/a.ts', 'seen.add(JSON.stringify(a))', '`fingerprint`'],
   ])('rejects in %s: %s', (path, code, advice) => {

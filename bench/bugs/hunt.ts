@@ -1,9 +1,9 @@
-import { GuidedRunScheduler } from '../../src/explore/adversary/games-to-play.ts'
+import { GuidedRunScheduler } from '../../src/explore/adversary/guided-run-budget.ts'
 import type { StrategyName } from '../../src/explore/search/strategy-names.ts'
-import type { Plan } from '../../src/simulation/plan.ts'
-import type { Scenario } from '../../src/simulation/scenario.ts'
+import type { Plan } from '../../src/simulation/scenario/plan.ts'
+import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
-import type { Violation } from '../../src/simulation/violation.ts'
+import type { Violation } from '../../src/simulation/properties/lazy-message.ts'
 
 /** The result of a search for a violation. */
 export interface SearchResult {

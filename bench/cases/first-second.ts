@@ -56,7 +56,7 @@ const modes: Readonly<Record<string, Mode>> = {
  * `lightcone new`. The median of five.
  */
 export async function measureTimeToVerdict(name: string): Promise<number> {
-  if (!existsSync('dist/studio')) throw new Unavailable('dist is not built: npm run build')
+  if (!existsSync('dist/viewer')) throw new Unavailable('dist is not built: npm run build')
   if (name === 'learn' && process.platform !== 'linux') throw new Unavailable("it takes Linux's script(1)")
   const { command, verdict, saved, watches } = modes[name]!
   const cwd = createProject()

@@ -1,4 +1,4 @@
-import { IndexSet } from './marks.ts'
+import { IndexSet } from './index-set.ts'
 import type { Predicate } from './predicate.ts'
 import type { Answer, NodeView } from './property.ts'
 

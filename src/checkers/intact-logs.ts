@@ -1,5 +1,5 @@
 import { checkLogOptions, checkLogs, formatAnomalies, type LogOptions } from './logs/check.ts'
-import { createHistoryProperty } from './of-history.ts'
+import { createHistoryProperty } from './history-property.ts'
 import type { Property } from './property.ts'
 
 /**

@@ -1,8 +1,8 @@
 import * as is from '../options/checks.ts'
 import type { History, Operation } from './history.ts'
-import type { DrawnLinearization, HistoryPicture } from './history-picture.ts'
+import type { DrawnLinearization, HistoryPicture } from './history-diagram.ts'
 import { checkBudget, checkLinearizability, checkModel } from './linearizability/check.ts'
-import { describeOperation, describeState, describeViolation } from './linearizability/describe.ts'
+import { describeOperation, describeState, describeViolation } from './linearizability/format.ts'
 import type { Key, Model } from './linearizability/model.ts'
 import { type Property, undecided } from './property.ts'
 

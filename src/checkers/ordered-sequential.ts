@@ -1,4 +1,4 @@
-import { createHistoryProperty } from './of-history.ts'
+import { createHistoryProperty } from './history-property.ts'
 import {
   checkOrderedSequential,
   checkOrderedSequentialOptions,

@@ -1,11 +1,11 @@
 import type { Micros } from '../kernel/time.ts'
-import type { Estimate } from '../measures/estimate.ts'
-import type { Measures } from '../measures/series.ts'
+import type { Estimate } from '../metrics/estimate.ts'
+import type { Measures } from '../metrics/series.ts'
 import type { NodeKind } from '../node/context.ts'
-import type { News } from '../node/news.ts'
+import type { News } from '../node/instance/dirty-tracker.ts'
 import { formatValue, invalid } from '../options/messages.ts'
 import type { History } from './history.ts'
-import type { HistoryPicture } from './history-picture.ts'
+import type { HistoryPicture } from './history-diagram.ts'
 
 /** A node as properties see it. A crashed node has the state it would restart with. */
 export interface NodeView<State = unknown> {

@@ -4,8 +4,8 @@ import type { History } from './history.ts'
 import { type IsolationOptions, isolationChecks } from './isolation/check.ts'
 import { type ConsistencyModel, parseConsistencyModel } from './isolation/consistency-model.ts'
 import type { IsolationResult } from './isolation/findings.ts'
-import { checkListAppend } from './isolation/list-append.ts'
-import { checkReadWriteRegister, registerChecks } from './isolation/read-write-register.ts'
+import { checkListAppend } from './isolation/lists/list-append.ts'
+import { checkReadWriteRegister, registerChecks } from './isolation/registers/read-write-register.ts'
 import { type Property, undecided } from './property.ts'
 
 interface SerializableOptions extends Omit<IsolationOptions, 'level'> {

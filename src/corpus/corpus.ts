@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
 import { UsageError } from '../kernel/errors.ts'
-import { formatFailureJson } from './failure-text.ts'
+import { formatFailureJson } from './failure-json.ts'
 import { isFile } from './project.ts'
 import { readTextFile } from './text-file.ts'
-import { writeFileAtomically } from './whole-file.ts'
+import { writeFileAtomically } from './atomic-write.ts'
 
 /** A failure record and the corpus file that holds it. */
 export interface SavedFailure {

@@ -1,7 +1,7 @@
 import { createDate } from './dates.ts'
 import { isImmutable } from './freeze.ts'
 import { type Binary, classify, createEmpty, type Fields, isObject, type Kind, setField } from './kind.ts'
-import { unwrapProxy } from './stand-in.ts'
+import { unwrapProxy } from './tracked-proxy.ts'
 
 /**
  * A deep, mutable copy. It keeps the order of keys, classes, shared references and cycles.

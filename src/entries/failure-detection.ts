@@ -14,7 +14,7 @@ export {
   phiOf,
 } from '../protocols/failure-detection/heartbeats.ts'
 export { swimInvariants } from '../protocols/failure-detection/invariants.ts'
-export type { News, Opinion, Standing } from '../protocols/failure-detection/news.ts'
+export type { News, Opinion, Standing } from '../protocols/failure-detection/member-status.ts'
 export type { SwimOptions } from '../protocols/failure-detection/options.ts'
 export { phi } from '../protocols/failure-detection/phi.ts'
 export {

@@ -1,4 +1,4 @@
 /** `lightcone/host`: runs unmodified Node.js programs as nodes of a scenario. */
-export { dial, type HttpAnswer, type HttpQuestion, httpCall, type Line } from '../host/dialling.ts'
-export type { ProgramOptions } from '../host/launch.ts'
-export { program, type Signal, signal } from '../host/program.ts'
+export { dial, type HttpAnswer, type HttpQuestion, httpCall, type Line } from '../runtime/tcp-client.ts'
+export type { ProgramOptions } from '../runtime/launch.ts'
+export { program, type Signal, signal } from '../runtime/program.ts'

@@ -5,17 +5,17 @@ export {
   type RaftAdministratorOptions,
   type RaftAdministratorStep,
   raftAdministrator,
-} from '../protocols/raft/administrator.ts'
+} from '../protocols/raft/membership/administrator.ts'
 export { type RaftBug, raftBugs } from '../protocols/raft/bugs.ts'
-export { latestConfigurationIsUsed, votesAreForCurrentLogs } from '../protocols/raft/follower-properties.ts'
-export { confirmedRoundsWereSent, noVoteDuringLease, raftInvariants } from '../protocols/raft/invariants.ts'
+export { latestConfigurationIsUsed, votesAreForCurrentLogs } from '../protocols/raft/properties/follower-properties.ts'
+export { confirmedRoundsWereSent, noVoteDuringLease, raftInvariants } from '../protocols/raft/properties/invariants.ts'
 export {
   leadersAreMembers,
   leadersHaveVotes,
   majoritiesCommit,
   matchIndexIsTrue,
   nobodyIsDeposed,
-} from '../protocols/raft/leader-properties.ts'
+} from '../protocols/raft/properties/leader-properties.ts'
 export type { RaftOptions } from '../protocols/raft/options.ts'
 export {
   commitIndexGrows,
@@ -30,7 +30,7 @@ export {
   raftStateMachineSafety,
   raftStatesAgree,
   votesAreKept,
-} from '../protocols/raft/properties.ts'
+} from '../protocols/raft/properties/properties.ts'
 export { raft } from '../protocols/raft/raft.ts'
-export type { RaftState } from '../protocols/raft/server-view.ts'
+export type { RaftState } from '../protocols/raft/properties/server-view.ts'
 export type { Server as RaftServer } from '../protocols/raft/state.ts'

@@ -1,7 +1,7 @@
 import { describeUnreadable, findUnsupported } from '../data/validate.ts'
-import type { NodeInstance } from '../node/host.ts'
-import type { GeneratorTape } from '../node/program-tape.ts'
-import { replayGenerator } from '../node/relive.ts'
+import type { NodeInstance } from '../node/instance/node-instance.ts'
+import type { GeneratorTape } from '../node/generator/generator-tape.ts'
+import { replayGenerator } from '../node/generator/replay-generator.ts'
 
 /** What checkpoints need of a `Simulation`, which owns them. */
 interface Copyable<Sim> {

@@ -1,12 +1,12 @@
-import { liftToParts } from '../checkers/parts/of-parts.ts'
+import { liftToParts } from '../checkers/parts/part-properties.ts'
 import type { States } from '../faults/fault.ts'
-import type { ClockOptions } from '../node/clock.ts'
+import type { ClockOptions } from '../node/instance/clock.ts'
 import * as is from '../options/checks.ts'
 import { withoutUndefined } from '../options/defaults.ts'
-import type { FaultSource, Nodes, Parameters, Scenario, ScenarioParts, Variable } from './scenario.ts'
-import { checkSwarm } from './swarm.ts'
-import { validateParameters, validateParts } from './validate-scenario.ts'
-import type { VerifyBounds } from './verify-bounds.ts'
+import type { FaultSource, Nodes, Parameters, Scenario, ScenarioParts, Variable } from './scenario/scenario.ts'
+import { checkSwarm } from './scenario/swarm.ts'
+import { validateParameters, validateParts } from './scenario/validate-scenario.ts'
+import type { VerifyBounds } from './scenario/verify-bounds.ts'
 
 /**
  * Defines a scenario: nodes, network, faults and properties. A scenario and a seed determine a run.

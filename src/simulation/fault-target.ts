@@ -3,11 +3,11 @@ import type { Micros } from '../kernel/time.ts'
 import type { Network } from '../network/network.ts'
 import type { Location } from '../network/topology.ts'
 import type { NodeSpec } from '../node/definition.ts'
-import type { NodeInstance } from '../node/host.ts'
-import type { MessageDelays } from './message-delays.ts'
-import type { Colocation } from './neighbours.ts'
-import type { Scenario } from './scenario.ts'
-import type { Transmission } from './transmission.ts'
+import type { NodeInstance } from '../node/instance/node-instance.ts'
+import type { MessageDelays } from './faults/message-delays.ts'
+import type { Colocation } from './loop/colocation.ts'
+import type { Scenario } from './scenario/scenario.ts'
+import type { Transmission } from './transport/transmission.ts'
 
 /** The operations on a simulation that the fault injector needs. */
 export interface FaultTarget {

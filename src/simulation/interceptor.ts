@@ -3,9 +3,9 @@
  * use subclasses of the node instance and its environment, so other runs have no overhead.
  */
 import type { AnyMessage, NodeId, Synced } from '../node/context.ts'
-import { NodeInstance, type NumberedType } from '../node/host.ts'
+import { NodeInstance, type NumberedType } from '../node/instance/node-instance.ts'
 import type { WorkItem } from '../node/world.ts'
-import { SimulatedEnvironment } from './node-world.ts'
+import { SimulatedEnvironment } from './loop/simulated-environment.ts'
 
 /** An event that is about to run a node's code. */
 export type InterceptedEvent =

@@ -1,9 +1,9 @@
 import type { Micros } from '../kernel/time.ts'
-import { withDeterminismGuard } from './ambient-guard.ts'
-import { LazyTrace } from './repeated-trace.ts'
-import type { Scenario } from './scenario.ts'
+import { withDeterminismGuard } from './determinism-guard.ts'
+import { LazyTrace } from './recording/lazy-trace.ts'
+import type { Scenario } from './scenario/scenario.ts'
 import { type Run, rememberScenario, Simulation, type SimulationOptions, type Trace } from './simulation.ts'
-import { selectVariant } from './swarm.ts'
+import { selectVariant } from './scenario/swarm.ts'
 
 /**
  * Runs a scenario to its end. The result is a pure function of the scenario and the seed or plan.

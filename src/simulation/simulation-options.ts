@@ -1,11 +1,11 @@
 import type { NodeView, WatchedNodes } from '../checkers/property.ts'
 import type { Micros } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
-import type { MessageMode } from './changed-messages.ts'
+import type { MessageMode } from './properties/message-mutation.ts'
 import type { Interceptor } from './interceptor.ts'
-import type { DeliveryPolicy } from './pinned-network.ts'
-import type { Plan, RandomSource, Seed } from './plan.ts'
-import type { TimerPolicy } from './timer-pins.ts'
+import type { DeliveryPolicy } from './transport/pinned-network.ts'
+import type { Plan, RandomSource, Seed } from './scenario/plan.ts'
+import type { TimerPolicy } from './scenario/timer-pins.ts'
 
 /** Given the nodes of a run, returns a function to call after each of them has run, crashed or started. */
 export type NodeWatcher = (nodes: WatchedNodes) => (node: NodeView, now: Micros) => void

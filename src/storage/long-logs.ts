@@ -1,5 +1,5 @@
 import { classify, listChildren } from '../data/kind.ts'
-import { unwrapProxy } from '../data/stand-in.ts'
+import { unwrapProxy } from '../data/tracked-proxy.ts'
 import { countEntries, type Entries, WatchedLog } from './watched-log.ts'
 
 /** The keys that lead from a state to a nested value; `*` matches any key. */

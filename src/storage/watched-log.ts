@@ -1,7 +1,7 @@
 import { identical } from '../data/equal.ts'
 import { deepFreeze } from '../data/freeze.ts'
 import { setField } from '../data/kind.ts'
-import { createTrackedProxy } from '../data/stand-in.ts'
+import { createTrackedProxy } from '../data/tracked-proxy.ts'
 
 /** An array or record of immutable entries. */
 export type Entries = Record<string, unknown>

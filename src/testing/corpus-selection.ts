@@ -10,7 +10,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { corpusSubfolder, readCorpus, type SavedFailure, type UnreadableFile } from '../corpus/corpus.ts'
 import { findScenarioFile, isFolder, projectFolder } from '../corpus/project.ts'
-import type { Scenario } from '../simulation/scenario.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
 

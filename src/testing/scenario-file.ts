@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { getScenarioName, isFile, isFolder, nameWithin, scenarioFolder } from '../corpus/project.ts'
-import type { Scenario } from '../simulation/scenario.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 
 /** What the caller knows about where a scenario is defined. */

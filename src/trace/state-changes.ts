@@ -1,7 +1,7 @@
 import { equal } from '../data/equal.ts'
 import { classify, isObject } from '../data/kind.ts'
 import type { ParentState } from '../node/parts/part-kind.ts'
-import { listNamedChildren } from './named-parts.ts'
+import { listNamedChildren } from './named-children.ts'
 import { shortJson } from './short-json.ts'
 
 const depthMax = 3

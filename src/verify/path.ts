@@ -3,10 +3,10 @@
 
 import type { Fingerprint } from './order/fingerprints.ts'
 import { type Action, isMessageStep, isTimerStep } from './states/action.ts'
-import type { CheckedModel } from './states/judged-system.ts'
+import type { CheckedModel } from './states/checked-model.ts'
 import { bootInput, type StepViolation } from './states/local-state.ts'
 import type { NextState, SuccessorVisitor } from './states/next-state.ts'
-import { isFailure } from './states/segments.ts'
+import { isFailure } from './states/nodes/segments.ts'
 import type { InitialOverrides, TransitionSystem } from './states/transition-system.ts'
 import { decodeAction, type Happening, type Step } from './step.ts'
 

@@ -2,9 +2,9 @@ import type { Property } from '../checkers/property.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
 import { formatTime } from '../kernel/time.ts'
-import { noCrash } from '../simulation/judge.ts'
-import type { Scenario } from '../simulation/scenario.ts'
-import type { VerifyBounds } from '../simulation/verify-bounds.ts'
+import { noCrash } from '../simulation/properties/property-checker.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
+import type { VerifyBounds } from '../simulation/scenario/verify-bounds.ts'
 
 /** @throws UsageError for a scenario without bounds. */
 export function requireBounds({ verify: bounds, title }: Scenario): VerifyBounds {

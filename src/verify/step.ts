@@ -1,7 +1,7 @@
 import type { AnyMessage, Connection, NodeId } from '../node/context.ts'
-import { fsyncTimer } from '../simulation/timer-pins.ts'
+import { fsyncTimer } from '../simulation/scenario/timer-pins.ts'
 import { type Action, actions, isMessageStep } from './states/action.ts'
-import type { LocalStates } from './states/local-states.ts'
+import type { LocalStates } from './states/nodes/local-states.ts'
 
 /**
  * The kind of a model-checker step. `tick`: time advances. `writeBack`: the OS flushes a file

@@ -1,10 +1,10 @@
 import { UsageError } from '../kernel/errors.ts'
-import type { Scenario } from '../simulation/scenario.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
 import type { Counterexample } from './counterexample.ts'
-import type { ExhaustedBound } from './ending.ts'
+import type { ExhaustedBound } from './termination.ts'
 import type { BlockingBound } from './liveness/fair-components.ts'
 import type { VerifyProgress } from './progress.ts'
-import { deadlock } from './states/judged-system.ts'
+import { deadlock } from './states/checked-model.ts'
 import type { Reductions } from './states/transition-system.ts'
 import type { Witness } from './witness.ts'
 

@@ -1,10 +1,10 @@
-import type { Plan } from '../simulation/plan.ts'
-import type { Scenario } from '../simulation/scenario.ts'
+import type { Plan } from '../simulation/scenario/plan.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
 import { simulate } from '../simulation/simulate.ts'
 import type { Fingerprint } from './order/fingerprints.ts'
 import { reconstructPath } from './path.ts'
-import { createReplay } from './plan-of-path.ts'
-import type { CheckedModel } from './states/judged-system.ts'
+import { createReplay } from './path-plan.ts'
+import type { CheckedModel } from './states/checked-model.ts'
 import type { Step } from './step.ts'
 
 /** A trace to an entry of `reaches`. It is shortest in the orders `breadth` and `deepening`. */

@@ -1,4 +1,4 @@
-import type { Scenario } from '../../src/simulation/scenario.ts'
+import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import type { Run } from '../../src/simulation/simulation.ts'
 

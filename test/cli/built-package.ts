@@ -18,11 +18,11 @@ const configFiles = [
   'package.json',
   'package-lock.json',
   'tsconfig.json',
-  'vite.modules.config.ts',
-  'vite.config.ts',
-  'vite.views.ts',
-  'vite.typescript.ts',
-  'vite.classroom.config.ts',
+  'config/library.config.ts',
+  'config/viewer.config.ts',
+  'config/view-scripts.ts',
+  'config/typescript-copy.ts',
+  'config/course-site.config.ts',
 ]
 
 /**
@@ -99,9 +99,9 @@ function build(folder: string): void {
       '--logLevel',
       'error',
     )
-  bundle('vite.modules.config.ts', 'dist')
-  bundle('vite.config.ts', 'dist/studio')
-  bundle('vite.classroom.config.ts', 'dist/classroom')
+  bundle('config/library.config.ts', 'dist')
+  bundle('config/viewer.config.ts', 'dist/viewer')
+  bundle('config/course-site.config.ts', 'dist/classroom')
 }
 
 function remove(folder: string): void {

@@ -6,7 +6,7 @@ import { scenario, seconds, simulate } from '../../src/index.ts'
 import { createCompilerPlugin } from '../../src/runner/loader/bundler-plugin.ts'
 import { ModuleLoader } from '../../src/runner/loader/module-loader.ts'
 import { bundleUserCode } from '../../src/runner/loader/user-bundle.ts'
-import { runAndGetOutput } from '../host/written.ts'
+import { runAndGetOutput } from '../runtime/inline-programs.ts'
 import { type Files, projects, writeProject } from './projects.ts'
 
 function write(files: Files, options: object = {}): string {

@@ -1,4 +1,4 @@
 import { describe } from 'vitest'
-import { shortExercises, testExercise } from './as-they-say.ts'
+import { shortExercises, testExercise } from './exercise-suite.ts'
 
 describe.each(shortExercises)('the exercise $name', testExercise)

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { always } from '../../src/checkers/always.ts'
 import { eventually } from '../../src/checkers/eventually.ts'
-import { explainFailure } from '../../src/course/failing-run.ts'
+import { explainFailure } from '../../src/learn/exercises/failing-run.ts'
 import { at, crash } from '../../src/faults/fault.ts'
 import { ms } from '../../src/kernel/time.ts'
 import { constant } from '../../src/network/latency.ts'
 import { defineNode, defineProgram } from '../../src/node/define-node.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
-import { planOf } from '../../src/simulation/plan.ts'
-import type { Scenario } from '../../src/simulation/scenario.ts'
+import { planOf } from '../../src/simulation/scenario/plan.ts'
+import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 
 type Message = { type: 'knock' } | { type: 'come in' }
 

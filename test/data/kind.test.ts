@@ -32,7 +32,7 @@ import { queueStore } from '../../src/problems/machines/queue-store.ts'
 import { registerStore } from '../../src/problems/machines/register-store.ts'
 import { setStore } from '../../src/problems/machines/set-store.ts'
 import { applyToData, emptyData } from '../../src/systems/ranges/data.ts'
-import { cell, createStoreSimulation, getResponses, getStore } from '../protocols/consistent-hashing/world.ts'
+import { cell, createStoreSimulation, getResponses, getStore } from '../protocols/consistent-hashing/store-simulation.ts'
 
 const three = ['n1', 'n2', 'n3']
 

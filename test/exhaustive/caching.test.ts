@@ -1,4 +1,4 @@
-import { itPassesScenarios } from '../scenarios/passing.ts'
+import { itPassesScenarios } from '../scenarios/passing-scenarios.ts'
 
 itPassesScenarios('caching', {
   'two-regions-converge-after-chaos': 500,

@@ -1,4 +1,4 @@
 import { describe } from 'vitest'
-import { longExercises, testExercise } from '../course/as-they-say.ts'
+import { longExercises, testExercise } from '../course/exercise-suite.ts'
 
 describe.each(longExercises)('the exercise $name', testExercise)

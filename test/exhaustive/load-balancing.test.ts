@@ -15,9 +15,9 @@ import {
   seconds,
   simulate,
 } from '../../src/index.ts'
-import { estimateMean } from '../../src/measures/estimate.ts'
-import type { Measures } from '../../src/measures/series.ts'
-import { itPassesScenarios } from '../scenarios/passing.ts'
+import { estimateMean } from '../../src/metrics/estimate.ts'
+import type { Measures } from '../../src/metrics/series.ts'
+import { itPassesScenarios } from '../scenarios/passing-scenarios.ts'
 
 itPassesScenarios('load-balancing', { 'every-policy-recovers-from-chaos': 500 })
 itPassesScenarios('capacity', { 'scaler-settles-after-chaos': 500 })

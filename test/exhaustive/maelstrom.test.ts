@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { simulate } from '../../src/index.ts'
-import { createScenario, solutions } from '../host/solutions.ts'
+import { createScenario, solutions } from '../runtime/solutions.ts'
 
 it.each(solutions)('a correct program satisfies $workload under 200 seeds of faults', (solution) => {
   const world = createScenario(solution)

@@ -1,6 +1,6 @@
 import { simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { replicationScenarios } from './replication-worlds.ts'
+import { replicationScenarios } from './replication-scenarios.ts'
 
 it.each(Object.entries(replicationScenarios))(
   '%s survives late messages, crashes and slow disks',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import paxos from '../../scenarios/paxos/verify/two-proposers-three-acceptors.ts'
-import { countSavedSteps } from '../verify/reduction/saved-by-sleep-sets.ts'
+import { countSavedSteps } from '../verify/reduction/sleep-set-savings.ts'
 import { paxosRegister } from '../verify/stateright-models.ts'
 
 it.each([

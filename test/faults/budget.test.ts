@@ -21,7 +21,7 @@ import {
   upgrade,
   wipe,
 } from '../../src/faults/fault.ts'
-import { countMaxDown } from './generators/outages.ts'
+import { countMaxDown } from './generators/count-down-nodes.ts'
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5']
 

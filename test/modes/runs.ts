@@ -4,7 +4,7 @@ import { Simulation } from 'lightcone'
 import { type Call, createState, nodeName, renderStored } from './interpreter.ts'
 import type { Protocol } from './protocol.ts'
 import { renderLayout } from './render.ts'
-import { agreementTwice, createScenario, scheduleFaults } from './world.ts'
+import { agreementTwice, createScenario, scheduleFaults } from './scenario.ts'
 
 function start(protocol: Protocol, options: object = {}, overrides: object = {}) {
   const log: Record<string, Call[]> = {}

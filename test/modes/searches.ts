@@ -6,7 +6,7 @@ import { verifyWithShards } from '../verify/shards/in-process.ts'
 import { nodeName } from './interpreter.ts'
 import type { Protocol } from './protocol.ts'
 import type { Observation } from './runs.ts'
-import { createGoal, createScenario, selfMessagesAreReliable } from './world.ts'
+import { createGoal, createScenario, selfMessagesAreReliable } from './scenario.ts'
 
 /** Larger searches end undecided, so that no protocol takes long. */
 const statesMax = 120

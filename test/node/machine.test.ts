@@ -8,7 +8,7 @@ import {
   resolveLocations,
   validateMachines,
 } from '../../src/node/machine.ts'
-import { validatePlacement } from '../../src/simulation/validate-machines.ts'
+import { validatePlacement } from '../../src/simulation/scenario/validate-machines.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4']
 

@@ -27,7 +27,7 @@ import {
   wipe,
 } from '../../src/lightcone.ts'
 import { cases } from '../cases.ts'
-import { cell, createStoreSimulation, getService, getStore, getView } from './consistent-hashing/world.ts'
+import { cell, createStoreSimulation, getService, getStore, getView } from './consistent-hashing/store-simulation.ts'
 
 const three = ['n1', 'n2', 'n3']
 const four = [...three, 'n4']

@@ -19,7 +19,7 @@ import { Simulation } from '../../src/simulation/simulation.ts'
 import { transactionClient } from '../../src/workloads/transaction-client.ts'
 import { transfers } from '../../src/workloads/transactions.ts'
 import { cases } from '../cases.ts'
-import { createBankScenario } from './two-phase-commit/bank-world.ts'
+import { createBankScenario } from './two-phase-commit/bank-scenario.ts'
 
 /** A coordinator c and two participants; each message takes 1 ms. */
 function simulation(

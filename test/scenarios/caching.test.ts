@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import early from '../../scenarios/caching/bugs/deletes-before-writing.ts'
 import far from '../../scenarios/caching/write-from-the-far-region.ts'
 import { ms, simulate, withParameters } from '../../src/index.ts'
-import { renderViewAsText } from '../studio/view-in-words.ts'
-import { itPassesScenarios } from './passing.ts'
+import { renderViewAsText } from '../viewer/render-view-text.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('caching', {
   'lease-refuses-a-stale-set': 3,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import planning from '../../scenarios/capacity/how-many-servers.ts'
 import { mmc } from '../../src/entries/capacity.ts'
 import { ms, simulate, withParameters } from '../../src/index.ts'
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('capacity', { 'scaler-follows-the-day': 2, 'scaler-settles-after-chaos': 5 })
 

@@ -1,4 +1,4 @@
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('cassandra', {
   'replicas-converge-after-a-repair': 5,

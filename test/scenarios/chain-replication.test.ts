@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import crashing from '../../scenarios/chain-replication/servers-crash-at-any-time.ts'
 import { simulate } from '../../src/index.ts'
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('chain-replication', {
   'servers-crash-at-any-time': 20,

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { isScenario, type Scenario } from '../../src/simulation/scenario.ts'
+import { isScenario, type Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { correctTwin } from './correct-twin.ts'
 

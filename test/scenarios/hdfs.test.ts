@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import chaotic from '../../scenarios/hdfs/files-under-chaos.ts'
 import { simulate } from '../../src/index.ts'
 import { cases } from '../cases.ts'
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('hdfs', { 'files-under-chaos': cases(500, 4) })
 

@@ -1,4 +1,4 @@
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('lease-lock', {
   'workers-take-turns-under-chaos': 10,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import outage from '../../scenarios/load-balancing/outage-of-ten-seconds-never-ends.ts'
 import { seconds } from '../../src/index.ts'
-import { renderViewAsText } from '../studio/view-in-words.ts'
-import { itPassesScenarios } from './passing.ts'
+import { renderViewAsText } from '../viewer/render-view-text.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('load-balancing', {
   'circuit-breaker-lets-one-try': 2,

@@ -1,3 +1,3 @@
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('primary-backup', { 'servers-crash-at-any-time': 15 })

@@ -7,7 +7,7 @@ import both from '../../scenarios/quorums/verify/one-promises-and-both-accept.ts
 import sizesSmall from '../../scenarios/quorums/verify/sizes-add-up-to-all.ts'
 import { quorumBugs } from '../../src/entries/quorums.ts'
 import { type Scenario, simulate, verify } from '../../src/lightcone.ts'
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('quorums', {
   'a-grid-of-four-acceptors': 10,

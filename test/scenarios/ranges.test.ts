@@ -1,4 +1,4 @@
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('ranges', {
   'a-bank-in-several-ranges': 2,

@@ -1,4 +1,4 @@
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('scheduling', {
   'a-little-patience-for-locality': 1,

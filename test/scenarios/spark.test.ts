@@ -1,4 +1,4 @@
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('spark', {
   'cached-parent-skips-a-stage': 1,

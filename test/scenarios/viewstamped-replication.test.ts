@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import chaotic from '../../scenarios/viewstamped-replication/replicated-log-under-chaos.ts'
 import { simulate } from '../../src/index.ts'
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('viewstamped-replication', {
   'replicated-log-under-chaos': 15,

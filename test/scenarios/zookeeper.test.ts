@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import znodes from '../../scenarios/zookeeper/znodes-under-chaos.ts'
 import { zookeeper } from '../../src/entries/zookeeper.ts'
 import { cluster, ms, simulate } from '../../src/index.ts'
-import { itPassesScenarios } from './passing.ts'
+import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('zookeeper', {
   'broadcast-under-chaos': 30,

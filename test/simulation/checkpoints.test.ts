@@ -9,12 +9,12 @@ import type { Disconnected } from '../../src/node/connection.ts'
 import { defineNode, defineProgram } from '../../src/node/define-node.ts'
 import { Checkpoint, Checkpoints } from '../../src/simulation/checkpoints.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
-import { noCrash } from '../../src/simulation/judge.ts'
-import type { Scenario } from '../../src/simulation/scenario.ts'
+import { noCrash } from '../../src/simulation/properties/property-checker.ts'
+import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { type Run, Simulation } from '../../src/simulation/simulation.ts'
 import { cases } from '../cases.ts'
-import { buildRandomScenario, randomScenarioSpec } from './random-worlds.ts'
+import { buildRandomScenario, randomScenarioSpec } from './random-scenarios.ts'
 
 type Talk = Disconnected | { type: 'ask' | 'answer'; value: number }
 

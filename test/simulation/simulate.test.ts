@@ -3,11 +3,11 @@ import { expect, it } from 'vitest'
 import { seconds } from '../../src/kernel/time.ts'
 import { defineNode } from '../../src/node/define-node.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
-import type { Plan } from '../../src/simulation/plan.ts'
+import type { Plan } from '../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 import { type Run, Simulation } from '../../src/simulation/simulation.ts'
 import { cases } from '../cases.ts'
-import { buildRandomScenario, randomScenarioSpec } from './random-worlds.ts'
+import { buildRandomScenario, randomScenarioSpec } from './random-scenarios.ts'
 
 /** A run's result without its trace. */
 function withoutTrace(run: Run): Omit<Run, 'trace'> {

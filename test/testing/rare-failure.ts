@@ -1,7 +1,7 @@
 import { always } from '../../src/checkers/always.ts'
 import { defineNode } from '../../src/node/define-node.ts'
 import { scenario } from '../../src/simulation/define-scenario.ts'
-import type { Scenario } from '../../src/simulation/scenario.ts'
+import type { Scenario } from '../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulation/simulate.ts'
 
 /** A scenario that fails for one seed in 300, by a violation or by throwing. */

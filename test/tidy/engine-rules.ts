@@ -9,7 +9,7 @@ import {
 } from './syntax.ts'
 
 /** The one file that must name the ambient functions, in order to trap them. */
-export const ambientGuard = 'src/simulation/ambient-guard.ts'
+export const ambientGuard = 'src/simulation/determinism-guard.ts'
 
 /** Globals that would leak wall-clock time, randomness or the host into a run. */
 const ambientGlobals: Readonly<Record<string, string>> = {

@@ -17,7 +17,7 @@ const ranks: Readonly<Record<string, number>> = {
   kernel: 0,
   data: 1,
   options: 2,
-  measures: 3,
+  metrics: 3,
   network: 3,
   storage: 3,
   node: 4,
@@ -33,18 +33,18 @@ const ranks: Readonly<Record<string, number>> = {
   explore: 11,
   verify: 11,
   'index.ts': 12,
-  course: 12,
+  'learn/exercises': 12,
   'lightcone.ts': 13,
   'course.ts': 13,
   corpus: 13,
   compiler: 13,
-  host: 14,
+  runtime: 14,
   runner: 15,
   'learn/grading': 16,
   testing: 17,
-  classroom: 17,
+  'learn/browser': 17,
   cli: 17,
-  studio: 17,
+  viewer: 17,
 }
 
 /** The highest rank of the engine, which runs unchanged in a browser. */
@@ -94,12 +94,12 @@ const enginePackages = ['seedrandom', 'immer', '@noble/hashes']
 const outerPackages: Readonly<Record<string, readonly string[]>> = {
   corpus: [],
   compiler: ['import-meta-resolve', 'typescript-6'],
-  host: ['rolldown'],
+  runtime: ['rolldown'],
   testing: ['fast-check', 'vitest'],
   runner: ['ioredis', 'rolldown', 'tinypool'],
   'learn/grading': ['rolldown'],
   cli: ['commander'],
-  classroom: [
+  'learn/browser': [
     'preact',
     '@preact/signals',
     '@codemirror',
@@ -112,7 +112,7 @@ const outerPackages: Readonly<Record<string, readonly string[]>> = {
     'sucrase',
     'typescript-6',
   ],
-  studio: ['preact', '@preact/signals', 'd3-selection', 'd3-zoom'],
+  viewer: ['preact', '@preact/signals', 'd3-selection', 'd3-zoom'],
 }
 
 /** Whether a file is part of the engine. */
@@ -202,8 +202,8 @@ function checkPackageImport(unit: string, rank: number, specifier: string): stri
 /** Returns a file's top-level folder in `src/`, or its own name if it is in none. */
 function getUnit(path: string): string {
   // The entry points that need Node.
-  if (/^src\/entries\/(host|maelstrom)\.ts$/.test(path)) return 'host'
-  if (path.startsWith('src/learn/grading/')) return 'learn/grading'
+  if (/^src\/entries\/(host|maelstrom)\.ts$/.test(path)) return 'runtime'
+  if (path.startsWith('src/learn/')) return path.split('/').slice(1, 3).join('/')
   return path.split('/')[1] ?? ''
 }
 

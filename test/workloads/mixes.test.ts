@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { History, Operation } from '../../src/checkers/history.ts'
-import { checkListAppend } from '../../src/checkers/isolation/list-append.ts'
+import { checkListAppend } from '../../src/checkers/isolation/lists/list-append.ts'
 import { checkLinearizability } from '../../src/checkers/linearizability/check.ts'
 import type { Model } from '../../src/checkers/linearizability/model.ts'
 import { casRegister } from '../../src/checkers/models/cas-register.ts'

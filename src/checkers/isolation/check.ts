@@ -7,14 +7,14 @@ import {
   parseConsistencyModel,
   SESSION_MODELS,
 } from './consistency-model.ts'
-import type { Order, SearchBudget } from './cycle-search.ts'
-import { findCycles } from './cycles.ts'
-import { findSufficientRequirement, ORDERS } from './demand.ts'
-import { type DependencyGraphBuilder, PROCESS, REALTIME } from './dependency-graph.ts'
+import type { Order, SearchBudget } from './graph/cycle-search.ts'
+import { findCycles } from './graph/cycle-detection.ts'
+import { findSufficientRequirement, ORDERS } from './requirement.ts'
+import { type DependencyGraphBuilder, PROCESS, REALTIME } from './graph/dependency-graph.ts'
 import { Findings, type IsolationResult } from './findings.ts'
-import { addRealTimeOrder, addSessionOrder, createPrecedenceTest } from './session-order.ts'
+import { addRealTimeOrder, addSessionOrder, createPrecedenceTest } from './graph/session-order.ts'
 import type { Transactions } from './transaction.ts'
-import { describeCycle, type EdgeExplainer } from './words.ts'
+import { describeCycle, type EdgeExplainer } from './explanations.ts'
 
 /** The isolation level to check, and limits on the search. */
 export interface IsolationOptions {

@@ -1,6 +1,6 @@
 import type { Findings } from './findings.ts'
 import { READ, type Transactions, type WriteName } from './transaction.ts'
-import { describeTransaction, formatItem } from './words.ts'
+import { describeTransaction, formatItem } from './explanations.ts'
 
 /**
  * Finds lost updates: transactions that read the same version of a key and then each wrote that

@@ -2,7 +2,7 @@ import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { ReadOperation } from '../formats/drains.ts'
 import type { History } from '../history.ts'
-import type { HistoryVerdict } from '../judgement.ts'
+import type { HistoryVerdict } from '../history-verdict.ts'
 
 export interface BankOptions {
   /**

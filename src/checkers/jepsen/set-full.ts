@@ -2,7 +2,7 @@ import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import type { ReadOperation } from '../formats/drains.ts'
 import type { History } from '../history.ts'
-import type { HistoryVerdict } from '../judgement.ts'
+import type { HistoryVerdict } from '../history-verdict.ts'
 
 /** The history indices of one set's reads, in invocation order. */
 type Reads = number[]

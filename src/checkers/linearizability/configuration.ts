@@ -1,4 +1,4 @@
-import type { SlotMasks } from './known-configurations.ts'
+import type { SlotMasks } from './visited-configurations.ts'
 import type { StateSpace } from './state-space.ts'
 import { OPTIONAL, OVERWRITES, READ, type Timeline } from './timeline.ts'
 

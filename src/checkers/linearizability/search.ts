@@ -1,6 +1,6 @@
 import { reportProgress } from '../../kernel/activity.ts'
 import { Configuration } from './configuration.ts'
-import { VisitedConfigurations } from './known-configurations.ts'
+import { VisitedConfigurations } from './visited-configurations.ts'
 import type { Model } from './model.ts'
 import { StateSpace } from './state-space.ts'
 import { OPTIONAL, OVERWRITES, READ, type Timeline } from './timeline.ts'

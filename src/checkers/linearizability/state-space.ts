@@ -1,6 +1,6 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import { ValueInterner } from './identities.ts'
+import { ValueInterner } from './value-interner.ts'
 import { impossible, type Model } from './model.ts'
 import { OPTIONAL, OVERWRITES, type Timeline } from './timeline.ts'
 

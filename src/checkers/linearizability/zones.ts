@@ -1,4 +1,4 @@
-import { ValueInterner } from './identities.ts'
+import { ValueInterner } from './value-interner.ts'
 import type { Model } from './model.ts'
 import { OPTIONAL, type Timeline } from './timeline.ts'
 

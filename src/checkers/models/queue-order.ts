@@ -1,5 +1,5 @@
 import type { Operation } from '../history.ts'
-import { ValueInterner } from '../linearizability/identities.ts'
+import { ValueInterner } from '../linearizability/value-interner.ts'
 import type { Settled } from '../linearizability/model.ts'
 import { PriorityQueue } from '../priority-queue.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'

@@ -1,7 +1,7 @@
 import { fingerprint } from '../../data/fingerprint.ts'
 import { formatValue } from '../../data/format.ts'
 import type { Operation } from '../history.ts'
-import { ValueInterner } from '../linearizability/identities.ts'
+import { ValueInterner } from '../linearizability/value-interner.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 
 /** Adds, removes or tests an element, or reads the whole set `key`. Elements are any JSON. */

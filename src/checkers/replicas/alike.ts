@@ -1,7 +1,7 @@
-import { IndexSet } from '../marks.ts'
+import { IndexSet } from '../index-set.ts'
 import type { Predicate } from '../predicate.ts'
 import type { NodeView } from '../property.ts'
-import { fingerprintState } from './same-state.ts'
+import { fingerprintState } from './replica-fingerprints.ts'
 
 /**
  * A predicate that holds if `view` returns equal data for all nodes. Only changed nodes are

@@ -1,8 +1,8 @@
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { History } from '../history.ts'
-import type { HistoryVerdict } from '../judgement.ts'
-import { fingerprintState, fingerprintUpdates } from './same-state.ts'
+import type { HistoryVerdict } from '../history-verdict.ts'
+import { fingerprintState, fingerprintUpdates } from './replica-fingerprints.ts'
 
 const examplesMax = 3
 

@@ -2,7 +2,7 @@ import type { NodeKind } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { validateProperty } from '../arguments.ts'
 import { createMemoryProperty, type Property } from '../property.ts'
-import { fingerprintState, fingerprintUpdates } from './same-state.ts'
+import { fingerprintState, fingerprintUpdates } from './replica-fingerprints.ts'
 
 /** Selects the data that `convergent` compares. */
 export interface Replicated<State> {

@@ -1,5 +1,5 @@
 import { emitKeypressEvents } from 'node:readline'
-import { formatCommand } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import {
   type CourseFolder,

@@ -1,4 +1,4 @@
-import { formatCommand } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { parseStrategy } from '../../explore/search/strategy-names.ts'
 import { formatTime, parseTime } from '../../kernel/time.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'

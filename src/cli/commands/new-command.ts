@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 // engine too.
 import Module from 'node:module'
 import { join, relative } from 'node:path'
-import { formatCommand, quoteShellArgument } from '../../corpus/command-text.ts'
+import { formatCommand, quoteShellArgument } from '../../corpus/shell-command.ts'
 import { projectFolder, scenarioFolder } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { findUserFile } from '../../runner/loader/scenario-files.ts'

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { shortJson } from '../../trace/short-json.ts'
 import { type Choice, Stepper } from '../../verify/stepper.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'

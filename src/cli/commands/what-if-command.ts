@@ -1,4 +1,4 @@
-import { formatCommand } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import type { WhatIf } from '../../explore/replay/what-if.ts'
 import { describeTimedFault } from '../../faults/describe.ts'
 import type { TimedFault } from '../../faults/fault.ts'

@@ -6,7 +6,7 @@ import { isToken, parseToken } from '../../explore/replay/token.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { findScenarioFiles, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { loadScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { requireSeed } from './seeds.ts'
 
 /**

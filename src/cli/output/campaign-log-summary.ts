@@ -1,4 +1,4 @@
-import { formatCommand } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { countSeeds, mergeRanges } from '../../runner/campaign/seed-range.ts'
 import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
 import {

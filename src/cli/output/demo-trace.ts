@@ -2,8 +2,8 @@ import { describeFault } from '../../faults/describe.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import type { Server } from '../../protocols/raft/state.ts'
-import type { Plan } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { rewind, simulate } from '../../simulation/simulate.ts'
 
 /**

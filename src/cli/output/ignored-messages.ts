@@ -1,6 +1,6 @@
 import { findNearest } from '../../kernel/nearest.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
-import type { IgnoredMessages } from '../../simulation/statistics.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { IgnoredMessages } from '../../simulation/recording/statistics.ts'
 import { formatCount } from './number-format.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { formatCommand } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import type { UnreadableFile } from '../../corpus/corpus.ts'
 import { hasExpectedOutcome, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { colorize } from './colors.ts'

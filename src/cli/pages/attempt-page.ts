@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { ShownRun } from '../../course/exercise.ts'
+import type { ShownRun } from '../../learn/exercises/exercise.ts'
 import type { ExerciseFolder } from '../../learn/grading/course-folder.ts'
 import type { Workspace } from '../../learn/grading/workspace.ts'
 import { openInBrowser } from './browser.ts'

@@ -1,13 +1,13 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Peril } from '../../simulation/perils.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Peril } from '../../simulation/faults/fault-coverage.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
-import { drawParameters, selectVariant } from '../../simulation/swarm.ts'
+import { drawParameters, selectVariant } from '../../simulation/scenario/swarm.ts'
 import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
-import { FaultInjectionRun } from './hand.ts'
+import { FaultInjectionRun } from './fault-injection-run.ts'
 import { LateDeliveryRun } from './late-delivery-run.ts'
-import { AllowedFaults } from './repertoire.ts'
+import { AllowedFaults } from './allowed-faults.ts'
 
 /** The outcome of a guided run. */
 export interface GuidedRunResult {

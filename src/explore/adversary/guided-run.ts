@@ -1,4 +1,4 @@
-import type { Plan } from '../../simulation/plan.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import type { SimulationOptions } from '../../simulation/simulation-options.ts'
 

@@ -18,15 +18,15 @@ import {
   type DeliveryDecision,
   type DeliveryPolicy,
   LinkMessageCounter,
-} from '../../simulation/pinned-network.ts'
-import type { Plan } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+} from '../../simulation/transport/pinned-network.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
 import { ChangedArrivals } from './changed-arrivals.ts'
 import type { GuidedRun, GuidedRunOptions } from './guided-run.ts'
 import { drawLateDeliveryStrategy, type LateDeliveryStrategy } from './late-delivery-strategy.ts'
 import { MessageArchive } from './message-archive.ts'
-import type { AllowedFaults } from './repertoire.ts'
+import type { AllowedFaults } from './allowed-faults.ts'
 
 /** The length of a run, and how often its scheduled actions are polled, relative to the timeout. */
 const timeoutsPerRun = 24

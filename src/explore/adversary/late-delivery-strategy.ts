@@ -1,7 +1,7 @@
 import { drawLogUniform } from '../../faults/generator.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { AllowedFaults } from './repertoire.ts'
+import type { AllowedFaults } from './allowed-faults.ts'
 
 /**
  * The parameters of one late-delivery run. A field `xOneIn` of n means that x happens with

@@ -1,6 +1,6 @@
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { IndexedMessage } from '../../simulation/pinned-network.ts'
+import type { IndexedMessage } from '../../simulation/transport/pinned-network.ts'
 
 /** A message that was sent, with its position on its link and its time. */
 export interface ArchivedMessage extends IndexedMessage {

@@ -2,8 +2,8 @@ import { formatTime } from '../../kernel/time.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import { getChangePath } from '../../trace/state-changes.ts'
 import { renderDiagram } from './diagram.ts'
-import { formatAnnotatedEvent, formatEventSummary, formatTimeColumn } from './sentence.ts'
-import type { AnnotatedEvent } from './story.ts'
+import { formatAnnotatedEvent, formatEventSummary, formatTimeColumn } from './event-text.ts'
+import type { AnnotatedEvent } from './causal-trace.ts'
 
 /**
  * A one-screen summary of a causal trace: the events closest to the failure, with repeated events

@@ -1,5 +1,5 @@
-import { formatTimeColumn } from './sentence.ts'
-import type { AnnotatedEvent } from './story.ts'
+import { formatTimeColumn } from './event-text.ts'
+import type { AnnotatedEvent } from './causal-trace.ts'
 
 /**
  * Renders a text space-time diagram with one lane per node and time flowing down. A message is an

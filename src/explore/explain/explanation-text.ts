@@ -1,6 +1,6 @@
 import { formatTime } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import type { Violation } from '../../simulation/violation.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
 import type { PlanSize } from '../shrink/plan-size.ts'
 import { lineLengthMax, truncateLine } from './brief.ts'
 import type { Explanation } from './explain.ts'

@@ -1,11 +1,11 @@
 import { describeFault, describeTimedFault } from '../../faults/describe.ts'
 import type { TimedFault } from '../../faults/fault.ts'
 import { formatTime } from '../../kernel/time.ts'
-import type { Pin } from '../../simulation/pinned-network.ts'
-import type { Plan } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
-import { selectVariant } from '../../simulation/swarm.ts'
-import type { TimerPin } from '../../simulation/timer-pins.ts'
+import type { Pin } from '../../simulation/transport/pinned-network.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulation/scenario/swarm.ts'
+import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
 import { shortJson } from '../../trace/short-json.ts'
 
 /** The removable entries of a plan. A script numbers each kind from 1. */

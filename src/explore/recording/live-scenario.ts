@@ -1,7 +1,7 @@
-import { type Plan, planOf, type Seed } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import { type Plan, planOf, type Seed } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
-import { restrictToProperty } from '../shrink/trials.ts'
+import { restrictToProperty } from '../shrink/trial-runner.ts'
 import { type Recording, recordRun } from './recording.ts'
 import { Rewinder } from './rewinder.ts'
 

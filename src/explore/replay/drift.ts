@@ -1,6 +1,6 @@
 import type { Journal } from '../../trace/journal.ts'
 import { type FailureRecord, formatEventLine } from './failure-record.ts'
-import { findDivergence } from './trail.ts'
+import { findDivergence } from './prefix-hashes.ts'
 
 /** Where the replay of a saved failure diverges from the original run. */
 export interface Drift {

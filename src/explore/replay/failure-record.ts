@@ -1,10 +1,10 @@
 import { deserialize } from '../../data/serialize.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { formatTime } from '../../kernel/time.ts'
-import type { Plan } from '../../simulation/plan.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { Journal, TraceEvent } from '../../trace/journal.ts'
 import { describeEvent } from '../../trace/transcript.ts'
-import { computeTrail, isTrail, type Trail } from './trail.ts'
+import { computeTrail, isTrail, type Trail } from './prefix-hashes.ts'
 
 /**
  * Everything needed to reproduce a failure, as plain JSON. Stored in replay tokens and corpus

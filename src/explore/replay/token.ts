@@ -3,7 +3,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { hashText } from '../../kernel/text-hash.ts'
 import { base64url } from './base64url.ts'
 import { type FailureRecord, failureFormat, parseFailure } from './failure-record.ts'
-import { downsampleTrail, type Trail } from './trail.ts'
+import { downsampleTrail, type Trail } from './prefix-hashes.ts'
 
 const prefix = 'lc1_'
 

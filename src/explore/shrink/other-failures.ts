@@ -1,9 +1,9 @@
-import type { Plan } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import { Adversary } from '../adversary/adversary.ts'
-import type { ShrinkOptions } from './shrinking.ts'
-import { restrictToProperty } from './trials.ts'
+import type { ShrinkOptions } from './shrink-session.ts'
+import { restrictToProperty } from './trial-runner.ts'
 
 /** The search stops after finding this many failures. */
 const failuresMax = 4

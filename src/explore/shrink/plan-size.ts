@@ -1,5 +1,5 @@
-import type { Plan } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 
 /** The size of a plan. */
 export interface PlanSize {

@@ -1,7 +1,7 @@
 import * as is from '../../options/checks.ts'
-import type { Plan } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
-import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrinking.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrink-session.ts'
 
 export const shrinkShape: is.Shape<ShrinkOptions> = {
   stop: is.callback(),

@@ -6,19 +6,19 @@
 // `TrialLog`.
 
 import { serialize } from '../../data/serialize.ts'
-import { extendsAnyFault, getEndTime, isRecovery } from '../../faults/ending.ts'
+import { extendsAnyFault, getEndTime, isRecovery } from '../../faults/recovery.ts'
 import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
 import { type Micros, ms } from '../../kernel/time.ts'
-import { type Pin, type SentMessage, toPin } from '../../simulation/pinned-network.ts'
-import type { Plan } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
-import type { TimerPin } from '../../simulation/timer-pins.ts'
-import { getNodeLocations } from '../../simulation/whereabouts.ts'
-import type { TrialLog } from './answers.ts'
-import type { ControlCheck } from './control.ts'
+import { type Pin, type SentMessage, toPin } from '../../simulation/transport/pinned-network.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { TimerPin } from '../../simulation/scenario/timer-pins.ts'
+import { getNodeLocations } from '../../simulation/scenario/node-locations.ts'
+import type { TrialLog } from './trial-log.ts'
+import type { ControlCheck } from './control-check.ts'
 import { minimise } from './minimise.ts'
-import { simplerFaults, simplerOperations, simplerPins, simplerTimers, simplerTimes } from './simpler.ts'
-import { restrictToProperty, type TrialRunner } from './trials.ts'
+import { simplerFaults, simplerOperations, simplerPins, simplerTimers, simplerTimes } from './simplifications.ts'
+import { restrictToProperty, type TrialRunner } from './trial-runner.ts'
 
 /** One shrinking attempt. `plan` is the best result so far. */
 export class Shrinker {

@@ -25,7 +25,7 @@ import {
 import { locationPartitionKinds, type PartitionKind, partitionKinds, partitions } from './partitions.ts'
 import { pauses } from './pauses.ts'
 import { slowdowns } from './slowdowns.ts'
-import type { FaultTiming } from './strikes.ts'
+import type { FaultTiming } from './fault-windows.ts'
 import { upgrades } from './upgrades.ts'
 
 /** Faults of the asynchronous crash-recovery model, under which every protocol must be safe. */

@@ -4,7 +4,7 @@ import * as is from '../../options/checks.ts'
 import { clockDrift, clockJump, type TimedFault, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span, sortByTime, substream } from '../generator.ts'
 import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
-import { drawNodeWindows } from './strikes.ts'
+import { drawNodeWindows } from './fault-windows.ts'
 
 const clockFaults = ['clockJump', 'clockDrift'] as const
 

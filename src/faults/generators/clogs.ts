@@ -4,7 +4,7 @@ import * as is from '../../options/checks.ts'
 import { clog, at as timed } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
 import { resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
-import { drawWindows } from './strikes.ts'
+import { drawWindows } from './fault-windows.ts'
 
 /** Options for {@link clogs}. */
 export interface ClogOptions extends Targets {

@@ -1,4 +1,4 @@
-import { mapPacked } from '../../kernel/mapped.ts'
+import { mapPacked } from '../../kernel/map-packed.ts'
 import type { PerMillion } from '../../kernel/probability.ts'
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
@@ -16,7 +16,7 @@ import {
   targetsShape,
   timingShape,
 } from './options.ts'
-import { drawNodeWindows } from './strikes.ts'
+import { drawNodeWindows } from './fault-windows.ts'
 
 /** Options for {@link crashes}. */
 export interface CrashOptions extends Targets, LocationScope {

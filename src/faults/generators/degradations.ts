@@ -8,7 +8,7 @@ import { degrade, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
 import { drawLinkSet } from './clogs.ts'
 import { checkKinds, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
-import { drawWindows } from './strikes.ts'
+import { drawWindows } from './fault-windows.ts'
 
 /**
  * Kinds of link degradation. `reordering` affects only non-FIFO links. Receivers detect

@@ -12,7 +12,7 @@ import {
   targetsShape,
   timingShape,
 } from './options.ts'
-import { drawNodeWindows } from './strikes.ts'
+import { drawNodeWindows } from './fault-windows.ts'
 
 /** Options for {@link diskFaults}. */
 export interface DiskFaultOptions extends Targets {

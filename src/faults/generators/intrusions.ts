@@ -4,7 +4,7 @@ import * as is from '../../options/checks.ts'
 import { type Endpoints, type Intrusion, at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator } from '../generator.ts'
 import { checkKinds, resolveTargets, type Targets, targetsShape } from './options.ts'
-import { drawWindows } from './strikes.ts'
+import { drawWindows } from './fault-windows.ts'
 
 /** The actions of a man-in-the-middle attacker. */
 export const intrusionKinds = ['replay', 'alter', 'forge'] as const

@@ -4,7 +4,7 @@ import type { Delay } from '../delay.ts'
 import { at as timed } from '../fault.ts'
 import { drawLogUniform, type FaultGenerator, type Span } from '../generator.ts'
 import { resolveTargets, type Targets } from './options.ts'
-import { drawWindows } from './strikes.ts'
+import { drawWindows } from './fault-windows.ts'
 
 /** Options for {@link lateMessages}. */
 export interface LateMessageOptions extends Targets {

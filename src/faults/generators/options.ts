@@ -3,7 +3,7 @@ import { invalid, invalidValue } from '../../options/messages.ts'
 import type { Budget } from '../budget.ts'
 import type { FaultOutlook } from '../generator.ts'
 import { defaultLocation, type LocationKind } from '../outage.ts'
-import type { FaultTiming } from './strikes.ts'
+import type { FaultTiming } from './fault-windows.ts'
 
 /** The option that selects a generator's target nodes. */
 export interface Targets {

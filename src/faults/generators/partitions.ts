@@ -1,4 +1,4 @@
-import { mapPacked } from '../../kernel/mapped.ts'
+import { mapPacked } from '../../kernel/map-packed.ts'
 import type { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { PartitionShape } from '../../network/partition.ts'
@@ -17,7 +17,7 @@ import {
   targetsShape,
   timingShape,
 } from './options.ts'
-import { drawWindows } from './strikes.ts'
+import { drawWindows } from './fault-windows.ts'
 
 /**
  * Partition shapes: two `halves`; a `minority` and a majority; three or more `pieces`; a `oneWay`

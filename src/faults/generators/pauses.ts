@@ -4,7 +4,7 @@ import { createBudgetFilter } from '../budget.ts'
 import { pause, at as timed } from '../fault.ts'
 import type { FaultGenerator, Span } from '../generator.ts'
 import { checkNodeCount, resolveTargets, type Targets, targetsShape, timingShape } from './options.ts'
-import { drawNodeWindows } from './strikes.ts'
+import { drawNodeWindows } from './fault-windows.ts'
 
 /** Options for {@link pauses}. */
 export interface PauseOptions extends Targets {

@@ -7,7 +7,7 @@ import {
   type SiteContents,
   type SiteExercise,
   type SiteViewer,
-} from '../../course/site-parts.ts'
+} from '../exercises/site-parts.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { escapeMarkup } from '../../kernel/markup.ts'
 import { findViewerAsset, readProtocolViews } from '../../runner/reports/page-assets.ts'
@@ -49,7 +49,7 @@ export async function writeSite(
       write('typescript', types.compiler)
       write('types', types.files)
     }
-    const readViewerAsset = (name: string) => readFileSync(findViewerAsset(`studio/${name}`), 'utf8')
+    const readViewerAsset = (name: string) => readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
     write('studio', {
       script: readViewerAsset('page.js'),
       style: readViewerAsset('page.css'),

@@ -1,6 +1,6 @@
 import { dirname, relative, resolve } from 'node:path'
 import { type RolldownPluginOption, rolldown } from 'rolldown'
-import type { Grading } from '../../course/exercise.ts'
+import type { Grading } from '../exercises/exercise.ts'
 import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 
@@ -17,7 +17,7 @@ export async function bundleEngine({ isSmall = false } = {}): Promise<string> {
       ([, name], index) => `import * as module${index} from ${JSON.stringify(resolveLibraryModule(name))}`,
     ),
     `const lightconeModules = Object.freeze({ ${modules.map(([id], index) => `${JSON.stringify(id)}: module${index}`).join(', ')} })`,
-    `import { graded } from ${JSON.stringify(resolveLibraryModule('course/graded'))}`,
+    `import { graded } from ${JSON.stringify(resolveLibraryModule('learn/exercises/graded'))}`,
     `import { liveScenario } from ${JSON.stringify(resolveLibraryModule('explore/recording/live-scenario'))}`,
     'const printed = []',
     `const print = (...values) => printed.length < ${MAX_PRINTED_LINES} && printed.push(values.map(asText).join(' '))`,

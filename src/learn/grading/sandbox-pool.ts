@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import type { Verdict } from '../../course/exercise.ts'
+import type { Verdict } from '../exercises/exercise.ts'
 import { bundleAttempt, bundleEngine, bundleSandbox } from './sandbox-bundles.ts'
 
 /** An attempt's verdict and console output. */

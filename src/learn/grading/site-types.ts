@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, join, relative } from 'node:path'
-import type { SiteName, SiteNames } from '../../course/site-parts.ts'
+import type { SiteName, SiteNames } from '../exercises/site-parts.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 
 interface TypeScriptAssets {

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { version } from '../../corpus/version.ts'
-import { writeFileAtomically } from '../../corpus/whole-file.ts'
-import { progressFormat as format, type Progress } from '../../course/progress.ts'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
+import { progressFormat as format, type Progress } from '../exercises/progress.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { ExerciseFolder } from './course-folder.ts'
 

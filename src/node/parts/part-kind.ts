@@ -4,8 +4,8 @@ import { pickFields } from '../../storage/snapshot.ts'
 import type { AnyMessage, Context, Synced } from '../context.ts'
 import type { NodeDefinition, NodeSpec, PartDescriptor, PartInstance } from '../definition.ts'
 import { type NodeInput, step } from '../step.ts'
-import { listModifiedPersistentFields } from '../survivors.ts'
-import { getTaskQueue } from './agenda.ts'
+import { listModifiedPersistentFields } from '../persistent-state.ts'
+import { getTaskQueue } from './task-queue.ts'
 import { decodeTimerKey, type ParentCallbacks, PartContext, type PartMessage } from './part-context.ts'
 
 /** The field of a parent's state that holds nested protocols, by protocol name and instance id. */

@@ -2,7 +2,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import * as is from '../../options/checks.ts'
 import type { AnyMessage, Context } from '../context.ts'
 import type { NodeFactory, NodeSpec } from '../definition.ts'
-import { getTaskQueue } from './agenda.ts'
+import { getTaskQueue } from './task-queue.ts'
 import { type ParentHandlers, PartKind } from './part-kind.ts'
 
 /** The context of any node, whatever its message and timer types. */

@@ -1,4 +1,4 @@
-import { monotonicOrigin } from '../../node/clock.ts'
+import { monotonicOrigin } from '../../node/instance/clock.ts'
 import { withParsedOptions } from '../../node/configured.ts'
 import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'

@@ -2,7 +2,7 @@ import { createMemoryProperty, filterByKind, type Property } from '../../checker
 import { getField, setField } from '../../data/kind.ts'
 import type { NodeId } from '../../node/context.ts'
 import { compareVersions, type Version } from '../../problems/key-value.ts'
-import { StoreChangeDetector } from './store-news.ts'
+import { StoreChangeDetector } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
 import { getCell, type StoreNode, servesKey } from './store-state.ts'
 

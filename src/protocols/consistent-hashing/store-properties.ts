@@ -12,7 +12,7 @@ import { getPartitioning, type Partitioning, type Repartitioning } from './parti
 import type { Member } from './placement/placement.ts'
 import { type Breach, boundedMovement, loadSpread, replicationFactor } from './placement/properties.ts'
 import { getRepartitioning, preferenceList } from './preference-list.ts'
-import { dirtyBits, StoreChangeDetector } from './store-news.ts'
+import { dirtyBits, StoreChangeDetector } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
 import { getCell, type StoreNode } from './store-state.ts'
 import { isNewer, type View } from './view.ts'

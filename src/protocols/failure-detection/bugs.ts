@@ -1,5 +1,5 @@
 import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
-import { overrides } from './news.ts'
+import { overrides } from './member-status.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Planted SWIM bugs, keyed by the `bug` option of `swim`. */

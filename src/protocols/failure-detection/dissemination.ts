@@ -1,6 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
-import { initialStatus, type News, type Opinion } from './news.ts'
+import { initialStatus, type News, type Opinion } from './member-status.ts'
 import type { Ctx, Swim } from './state.ts'
 import { computeSuspicionTimeout, confirmationsMax } from './suspicion.ts'
 

@@ -5,7 +5,7 @@ import { defineNode } from '../../node/define-node.ts'
 import * as is from '../../options/checks.ts'
 import { type HeartbeatBug, heartbeatBugs, selectHeartbeatRules } from './heartbeat-bugs.ts'
 import { addInterval, computeDistribution, createInitialIntervals, type Intervals } from './intervals.ts'
-import type { Standing } from './news.ts'
+import type { Standing } from './member-status.ts'
 import { phi } from './phi.ts'
 import type { Verdict } from './state.ts'
 

@@ -1,7 +1,7 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import type { Property } from '../../checkers/property.ts'
 import type { NodeId } from '../../node/context.ts'
-import { type Opinion, overrides } from './news.ts'
+import { type Opinion, overrides } from './member-status.ts'
 import { witnessesDiffer } from './properties.ts'
 import { swim } from './swim.ts'
 

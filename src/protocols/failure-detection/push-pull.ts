@@ -1,6 +1,6 @@
 import type { Micros } from '../../kernel/time.ts'
 import { addNewcomer, applyUpdates, bitLength } from './dissemination.ts'
-import type { News } from './news.ts'
+import type { News } from './member-status.ts'
 import type { Ctx, MemberList, Swim } from './state.ts'
 
 /** Lists grow with the group, so beyond 32 members each doubling adds an interval (memberlist's `pushPullScale`). */

@@ -1,4 +1,4 @@
-import { type Opinion, overrides } from './news.ts'
+import { type Opinion, overrides } from './member-status.ts'
 import { getCurrentIndex, type Random, type Round } from './round.ts'
 
 /** The rules of SWIM that planted bugs break. */

@@ -1,5 +1,5 @@
 import type { Context, NodeId } from '../../node/context.ts'
-import { initialStatus, type News, type Opinion, type Standing } from './news.ts'
+import { initialStatus, type News, type Opinion, type Standing } from './member-status.ts'
 import type { SwimSettings } from './options.ts'
 import type { Round } from './round.ts'
 import type { Suspicion } from './suspicion.ts'

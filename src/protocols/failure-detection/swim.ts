@@ -9,7 +9,7 @@ import {
   setStatus,
   takePiggybackUpdates,
 } from './dissemination.ts'
-import { initialStatus, type Standing } from './news.ts'
+import { initialStatus, type Standing } from './member-status.ts'
 import { resolveSwimOptions, type SwimSettings } from './options.ts'
 import { createMemberList, mergeMemberList, scalePushPullInterval } from './push-pull.ts'
 import { newRound } from './round.ts'

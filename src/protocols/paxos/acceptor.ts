@@ -8,7 +8,7 @@ import {
   resolvePaxosOptions,
   type Timeout,
   withCheckedOptions,
-} from './roles.ts'
+} from './options.ts'
 
 /**
  * The state of an acceptor (Lamport 2001, §2.2). It is persisted before the acceptor responds

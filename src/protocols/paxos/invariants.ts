@@ -1,5 +1,5 @@
 import type { Property } from '../../checkers/property.ts'
-import { checkDeciders, type Deciders } from './deciders.ts'
+import { checkDeciders, type Deciders } from './acceptor-quorums.ts'
 import { oneValueChosenByPaxos, paxosAgreement, paxosPromisesKept } from './properties.ts'
 import { paxosRules } from './proposal-properties.ts'
 

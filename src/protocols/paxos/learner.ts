@@ -9,7 +9,7 @@ import {
   resolvePaxosOptions,
   type Timeout,
   withCheckedOptions,
-} from './roles.ts'
+} from './options.ts'
 
 /**
  * The state of a learner (Lamport 2001, §2.3). It is volatile, because a restarted learner can

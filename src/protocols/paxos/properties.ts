@@ -7,7 +7,7 @@ import type { NodeKind } from '../../node/context.ts'
 import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import { compareBallots, formatBallot } from './ballot.ts'
-import { checkDeciders, type Deciders, formsQuorum } from './deciders.ts'
+import { checkDeciders, type Deciders, formsQuorum } from './acceptor-quorums.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
 

@@ -4,10 +4,10 @@ import { fingerprint } from '../../data/fingerprint.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import { compareBallots, formatBallot } from './ballot.ts'
-import { checkDeciders, type Deciders, formsQuorum, formsQuorumByIndex } from './deciders.ts'
+import { checkDeciders, type Deciders, formsQuorum, formsQuorumByIndex } from './acceptor-quorums.ts'
 import { type Learner, learner } from './learner.ts'
 import { paxos } from './paxos.ts'
-import { checkAcceptedProposal, createQuorumWithoutCheck, newProposalHistory } from './proposals.ts'
+import { checkAcceptedProposal, createQuorumWithoutCheck, newProposalHistory } from './proposal-history.ts'
 import { type Proposer, proposer } from './proposer.ts'
 
 /**

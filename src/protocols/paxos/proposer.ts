@@ -11,7 +11,7 @@ import {
   resolvePaxosOptions,
   type Timeout,
   withCheckedOptions,
-} from './roles.ts'
+} from './options.ts'
 
 /** A proposer (Lamport 2001, §2.2). */
 export interface Proposer {

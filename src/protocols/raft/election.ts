@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { advanceCommitIndex } from './commitment.ts'
-import { isVoter, listServers, majoritySatisfies } from './configuration.ts'
+import { isVoter, listServers, majoritySatisfies } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import {
   append,

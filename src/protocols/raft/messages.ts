@@ -2,7 +2,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { MessagesByType, NodeId } from '../../node/context.ts'
 import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
 import type { LoggedCommand } from '../../problems/sessions.ts'
-import type { Configuration } from './configuration.ts'
+import type { Configuration } from './membership/configuration.ts'
 
 /** A log entry. */
 export type Entry = { readonly term: number } & (

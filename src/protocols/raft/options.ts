@@ -8,7 +8,7 @@ import type { Quorums } from '../../problems/quorums/quorums.ts'
 import { validateQuorums } from '../../problems/quorums/validation.ts'
 import { checkStateMachine, type StateMachine } from '../../problems/state-machine.ts'
 import { raftBugs } from './bugs.ts'
-import type { MembershipChange } from './configuration.ts'
+import type { MembershipChange } from './membership/configuration.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** The options of a Raft server. Give all servers of a cluster the same ones. */

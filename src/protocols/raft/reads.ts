@@ -1,4 +1,4 @@
-import { majoritySatisfies } from './configuration.ts'
+import { majoritySatisfies } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { getCurrentConfiguration } from './log.ts'
 import { findProgress, type Leader, type Server } from './state.ts'

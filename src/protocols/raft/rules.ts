@@ -8,7 +8,7 @@ import {
   findMajorityValue,
   isMajority,
   majoritySatisfies,
-} from './configuration.ts'
+} from './membership/configuration.ts'
 import { getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import { type AppendEntriesSuccess, type LogEnd, noRound } from './messages.ts'
 import { findProgress, type Leader, type PendingRead, type Progress, type Server } from './state.ts'

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node/context.ts'
-import { listServers } from './configuration.ts'
+import { listServers } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import type { AppendEntries, Entry } from './messages.ts'

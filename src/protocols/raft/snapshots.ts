@@ -1,7 +1,7 @@
 import { deserialize, serialize } from '../../data/serialize.ts'
 import type { NodeId } from '../../node/context.ts'
 import { newReplica, type Replica } from '../../problems/sessions.ts'
-import { createConfiguration } from './configuration.ts'
+import { createConfiguration } from './membership/configuration.ts'
 import type { Ctx } from './context.ts'
 import { compact, configurationAt, findLatestConfigurationIndex, termAt } from './log.ts'
 import type { Server, Snapshot } from './state.ts'

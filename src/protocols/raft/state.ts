@@ -1,7 +1,7 @@
 import type { Micros } from '../../kernel/time.ts'
 import type { Caller, NodeId } from '../../node/context.ts'
 import type { Replica } from '../../problems/sessions.ts'
-import type { ChangeId, Configuration } from './configuration.ts'
+import type { ChangeId, Configuration } from './membership/configuration.ts'
 import type { Entry } from './messages.ts'
 
 /** The state of a server (Figure 2). */

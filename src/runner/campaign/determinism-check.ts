@@ -1,6 +1,6 @@
 import { formatValue } from '../../data/format.ts'
 import { formatTime } from '../../kernel/time.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { Simulation, type SimulationOptions } from '../../simulation/simulation.ts'
 import type { Journal, TraceEvent } from '../../trace/journal.ts'
 import { describeStateChanges } from '../../trace/state-changes.ts'

@@ -1,6 +1,6 @@
 import type { Failure } from '../../explore/batch.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { type Plan, planOf } from '../../simulation/plan.ts'
+import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
 import { type Run, Simulation } from '../../simulation/simulation.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { type LoadedScenario, loadFreshScenario } from '../loader/scenario-loader.ts'

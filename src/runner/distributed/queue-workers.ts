@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { Redis } from 'ioredis'
-import { formatCommand } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import { firstFailures } from '../../explore/batch.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Workers } from '../campaign/dispatcher.ts'

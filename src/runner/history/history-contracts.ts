@@ -1,6 +1,6 @@
 import type { ReadOperation } from '../../checkers/formats/drains.ts'
 import type { History } from '../../checkers/history.ts'
-import type { HistoryVerdict } from '../../checkers/judgement.ts'
+import type { HistoryVerdict } from '../../checkers/history-verdict.ts'
 import { LOG_ANOMALIES, type LogAnomalyName } from '../../checkers/logs/anomalies.ts'
 import { checkLogs, formatAnomalies } from '../../checkers/logs/check.ts'
 import { checkOrderedSequential } from '../../checkers/ordered-sequential/check.ts'

@@ -31,5 +31,5 @@ export { cluster, defineNode, defineProgram, later } from '../../node/define-nod
 export { racks } from '../../node/machine.ts'
 export { part, parts } from '../../node/parts/part.ts'
 export { scenario } from '../../simulation/define-scenario.ts'
-export { withParameters } from '../../simulation/parameters.ts'
-export { isScenario } from '../../simulation/scenario.ts'
+export { withParameters } from '../../simulation/scenario/parameters.ts'
+export { isScenario } from '../../simulation/scenario/scenario.ts'

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { formatCommand } from '../../corpus/command-text.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
 import {
   getScenarioName,
   isFile,
@@ -11,7 +11,7 @@ import {
 } from '../../corpus/project.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { didYouMean } from '../../kernel/nearest.ts'
-import type { Parameters } from '../../simulation/scenario.ts'
+import type { Parameters } from '../../simulation/scenario/scenario.ts'
 import { resolvePackagePath } from '../package-paths.ts'
 
 /** A scenario file and its name in reports. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ProtocolScript } from '../../course/site-parts.ts'
+import type { ProtocolScript } from '../../learn/exercises/site-parts.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { libraryRoot, resolvePackagePath } from '../package-paths.ts'
 
@@ -8,7 +8,7 @@ import { libraryRoot, resolvePackagePath } from '../package-paths.ts'
  * Returns the path of a built browser asset.
  * @throws UsageError if the assets have not been built.
  */
-export function findViewerAsset(name: `${'classroom' | 'studio'}/${string}`): string {
+export function findViewerAsset(name: `${'classroom' | 'viewer'}/${string}`): string {
   const candidates = [join(libraryRoot, name), resolvePackagePath(`dist/${name}`)]
   const found = candidates.find((candidate) => existsSync(candidate))
   if (found === undefined)
@@ -19,5 +19,5 @@ export function findViewerAsset(name: `${'classroom' | 'studio'}/${string}`): st
 }
 
 export function readProtocolViews(): readonly ProtocolScript[] {
-  return JSON.parse(readFileSync(findViewerAsset('studio/views.json'), 'utf8')) as ProtocolScript[]
+  return JSON.parse(readFileSync(findViewerAsset('viewer/views.json'), 'utf8')) as ProtocolScript[]
 }

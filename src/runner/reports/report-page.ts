@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { serialize } from '../../data/serialize.ts'
-import type { ReportOrigin } from '../../explore/recording/page-origin.ts'
+import type { ReportOrigin } from '../../explore/recording/report-origin.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import { escapeMarkup } from '../../kernel/markup.ts'
 import { findViewerAsset, readProtocolViews } from './page-assets.ts'
@@ -43,7 +43,7 @@ ${views.map(({ script }) => `<script>${escapeScript(script)}</script>\n`).join('
 }
 
 function readViewerAsset(name: string): string {
-  return readFileSync(findViewerAsset(`studio/${name}`), 'utf8')
+  return readFileSync(findViewerAsset(`viewer/${name}`), 'utf8')
 }
 
 /** Escapes `<` so that JSON can be embedded in a script element. */

@@ -1,5 +1,5 @@
 import type { Micros } from '../../kernel/time.ts'
-import type { Plan } from '../../simulation/plan.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import type { ReplayResult, ReplayTask } from '../workers/replay-worker.ts'

@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
 import type { Tinypool } from 'tinypool'
 import { UsageError } from '../../kernel/errors.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
 import { beginTask, createThreadPool } from './thread-pool.ts'

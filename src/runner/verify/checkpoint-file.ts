@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto'
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { endianness } from 'node:os'
 import { deserialize, serialize } from 'node:v8'
-import { writeFileAtomically } from '../../corpus/whole-file.ts'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import type { SavedLevels } from '../../verify/shards/levels.ts'
-import { mapArrays, type PartWithArrays } from '../../verify/shards/shard-part.ts'
+import type { SavedLevels } from '../../verify/shards/level-coordinator.ts'
+import { mapArrays, type PartWithArrays } from '../../verify/shards/search-snapshot.ts'
 import type { SearchState } from './parallel-search.ts'
 
 /** Identifies a search. A checkpoint can be resumed only if all of these fields match. */

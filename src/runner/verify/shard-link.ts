@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import type { MessagePort } from 'node:worker_threads'
-import type { JoinRequest, ShardCommand, ShardReply } from '../../verify/shards/exchange.ts'
+import type { JoinRequest, ShardCommand, ShardReply } from '../../verify/shards/protocol.ts'
 
 /**
  * The coordinator's connection to a worker thread that holds one shard of a model-checking search.

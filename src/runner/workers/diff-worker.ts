@@ -7,10 +7,10 @@ import {
 } from '../../explore/diff.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
-import { planOf } from '../../simulation/plan.ts'
+import { planOf } from '../../simulation/scenario/plan.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
-import { selectVariant } from '../../simulation/swarm.ts'
+import { selectVariant } from '../../simulation/scenario/swarm.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 

@@ -6,12 +6,12 @@ import {
   emptyBatch,
   mergeBatches,
 } from '../../explore/batch.ts'
-import type { RunCoverage } from '../../explore/search/discovery.ts'
-import { CoverageCollector } from '../../explore/search/situations.ts'
+import type { RunCoverage } from '../../explore/search/run-coverage.ts'
+import { CoverageCollector } from '../../explore/search/coverage-collector.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
-import { type Plan, planOf } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import { type Plan, planOf } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulation/simulation.ts'
 import type { SeedRange } from '../campaign/seed-range.ts'

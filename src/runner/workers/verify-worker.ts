@@ -1,7 +1,7 @@
 import type { MessagePort } from 'node:worker_threads'
 import { type Explanation, explain } from '../../explore/explain/explain.ts'
 import { activities, runAsActivity } from '../../kernel/activity.ts'
-import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
+import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
 import type { OrderName } from '../../verify/order/order-names.ts'
 import type { VerifyProgress } from '../../verify/progress.ts'
 import type { Reductions } from '../../verify/states/transition-system.ts'

@@ -5,7 +5,7 @@ import { defineNode } from '../../node/define-node.ts'
 import type { NodeFactory } from '../../node/definition.ts'
 import * as is from '../../options/checks.ts'
 import { type CachingBug, withRules } from './bugs.ts'
-import { type Item, type Items, put, remove } from './items.ts'
+import { type Item, type Items, put, remove } from './lru-list.ts'
 import type { CachingMessage } from './messages.ts'
 
 /** Options of `memcached`. Times are in µs. */

@@ -21,9 +21,9 @@ import {
   handleStream,
   handleStreamAck,
   takeAgreedRing,
-} from './movement.ts'
+} from './ring-changes.ts'
 import { type CassandraOptions, type CassandraSettings, resolveCassandraOptions } from './options.ts'
-import { handleCommit, handlePrepare, handlePropose } from './paxos-registers.ts'
+import { handleCommit, handlePrepare, handlePropose } from './paxos-acceptor.ts'
 import {
   coordinateRead,
   handleReadRepairAck,

@@ -1,7 +1,7 @@
 import { alwaysWithMemory } from '../../checkers/always-with-memory.ts'
 import type { History, Operation } from '../../checkers/history.ts'
 import type { RegisterInput } from '../../checkers/models/register.ts'
-import { createHistoryProperty } from '../../checkers/of-history.ts'
+import { createHistoryProperty } from '../../checkers/history-property.ts'
 import type { Property } from '../../checkers/property.ts'
 import { fingerprint } from '../../data/fingerprint.ts'
 import { cassandra } from './cassandra.ts'

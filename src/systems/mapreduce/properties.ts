@@ -2,7 +2,7 @@ import { type Answer, type Property, toViolationMessage } from '../../checkers/p
 import * as is from '../../options/checks.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import { readRecords } from '../batch/cluster.ts'
-import { describeMismatch } from '../batch/difference.ts'
+import { describeMismatch } from '../batch/result-comparison.ts'
 import type { JobOutcome } from '../batch/master-state.ts'
 import { allSucceed, definePerItemProperty, findDoubleCommit, readOutputParts } from '../batch/properties.ts'
 import { createChunk, flatten } from '../batch/records.ts'

@@ -1,6 +1,6 @@
 import { always } from '../../checkers/always.ts'
 import type { History } from '../../checkers/history.ts'
-import { createHistoryProperty } from '../../checkers/of-history.ts'
+import { createHistoryProperty } from '../../checkers/history-property.ts'
 import { type Answer, createMemoryProperty, type Property, undecided } from '../../checkers/property.ts'
 import { formatTime, type Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'

@@ -10,7 +10,7 @@ import type { BatchMessage, Messages, Report } from '../batch/messages.ts'
 import { beginApplication, deliverResult, endAction, listNewRdds } from './actions.ts'
 import { selectRules } from './bugs.ts'
 import { addSums } from './lineage.ts'
-import { formatMapOutputId, onEvicted, onExecutorLost, onFetchFailed } from './losses.ts'
+import { formatMapOutputId, onEvicted, onExecutorLost, onFetchFailed } from './lost-outputs.ts'
 import { addStage, failStage, formatStageName, submitStages } from './stages.ts'
 import {
   type Application,

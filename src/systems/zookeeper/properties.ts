@@ -3,7 +3,7 @@ import { type ZookeeperClient, zookeeperClient } from './client.ts'
 import type { Stat, Submission, WatchKind } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'
 import { isAfter, type Zxid } from './zab/history.ts'
-import { deliveryProperty } from './zab/observing.ts'
+import { deliveryProperty } from './zab/delivery-observer.ts'
 import { zookeeper } from './zookeeper.ts'
 
 /**

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check'
-import { isRecovery } from '../../faults/ending.ts'
+import { isRecovery } from '../../faults/recovery.ts'
 import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
-import { planOf } from '../../simulation/plan.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import { planOf } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { largeSubsequences } from './lists.ts'
 
 /**

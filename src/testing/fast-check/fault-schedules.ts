@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { simplerFaults } from '../../explore/shrink/simpler.ts'
+import { simplerFaults } from '../../explore/shrink/simplifications.ts'
 import { type Budget, filterByBudget, minority } from '../../faults/budget.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
 import { type Span, sortByTime } from '../../faults/generator.ts'

@@ -4,7 +4,7 @@ import { allowedFaults, type Batch, batchFromRun, emptyBatch, mergeBatches } fro
 import { UsageError } from '../../kernel/errors.ts'
 import { editDistance } from '../../kernel/nearest.ts'
 import * as is from '../../options/checks.ts'
-import { isScenario } from '../../simulation/scenario.ts'
+import { isScenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import { findScenario, type Run } from '../../simulation/simulation.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'

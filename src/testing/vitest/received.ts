@@ -1,5 +1,5 @@
 import { UsageError } from '../../kernel/errors.ts'
-import type { Scenario } from '../../simulation/scenario.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
 import { findScenario, type Run, type SimulationOptions } from '../../simulation/simulation.ts'
 
 /** Whether a value is what `simulate` returns. */

@@ -2,13 +2,13 @@ import type { MatcherState } from 'vitest'
 import type { Property } from '../../checkers/property.ts'
 import { saveFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusFolder } from '../../corpus/project.ts'
-import { GuidedRunScheduler } from '../../explore/adversary/games-to-play.ts'
+import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
 import { parseToken } from '../../explore/replay/token.ts'
 import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { isScenario, type Scenario } from '../../simulation/scenario.ts'
+import { isScenario, type Scenario } from '../../simulation/scenario/scenario.ts'
 import { simulate } from '../../simulation/simulate.ts'
 import type { Run } from '../../simulation/simulation.ts'
 import { type ExplainedFailure, explainFailure, type FailingPlan } from '../explained-failure.ts'
@@ -18,7 +18,7 @@ import {
   getPropertyOutcome,
   resolveProperty,
   withOnlyProperty,
-} from '../judged-property.ts'
+} from '../property-under-test.ts'
 import {
   findFailingSavedFailure,
   formatUndecided,

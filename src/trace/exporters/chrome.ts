@@ -1,7 +1,7 @@
 import { serialize } from '../../data/serialize.ts'
 import type { TraceEvent } from '../journal.ts'
 import { describeEvent } from '../transcript.ts'
-import { environmentLane, getLane } from './place.ts'
+import { environmentLane, getLane } from './lane.ts'
 
 /**
  * A trace in the Trace Event Format of Chrome and Perfetto: a track for each node, a slice for each

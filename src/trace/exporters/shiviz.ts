@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../journal.ts'
 import { describeEvent } from '../transcript.ts'
-import { environmentLane, getLane } from './place.ts'
+import { environmentLane, getLane } from './lane.ts'
 
 /** The regular expression that ShiViz needs to parse these logs; it is ShiViz's default. */
 export const shivizParser = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})'

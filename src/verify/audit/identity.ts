@@ -7,10 +7,10 @@
 import { cloneGraph } from '../../data/clone.ts'
 import { equal, identical } from '../../data/equal.ts'
 import { UsageError } from '../../kernel/errors.ts'
-import type { CheckedModel } from '../states/judged-system.ts'
+import type { CheckedModel } from '../states/checked-model.ts'
 import type { LocalState } from '../states/local-state.ts'
-import type { LocalStates } from '../states/local-states.ts'
-import type { StepOutcome, Stimulus } from '../states/node-runner.ts'
+import type { LocalStates } from '../states/nodes/local-states.ts'
+import type { StepOutcome, Stimulus } from '../states/nodes/node-runner.ts'
 import type { CallLog } from './calls.ts'
 
 /** Each handler's first 32 steps are repeated, and then one in 32. */

@@ -7,7 +7,7 @@
  * A value's shape is its layout without the key order.
  */
 import { classify, type Fields, isObject, listChildren } from '../../data/kind.ts'
-import type { Sharing } from '../states/sharing.ts'
+import type { Sharing } from '../states/nodes/sharing.ts'
 
 /**
  * The first 24 layouts of a value (every order of four keys) are all kept. After that, a layout is

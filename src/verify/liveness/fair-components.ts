@@ -1,5 +1,5 @@
 import { blockedBy, type StepGraph } from './step-graph.ts'
-import type { StemPaths } from './ways.ts'
+import type { StemPaths } from './stem-paths.ts'
 
 /** A bound that kept the search from taking a step that fairness requires. */
 export type BlockingBound = keyof typeof blockedBy

@@ -1,8 +1,8 @@
-import type { Goal } from '../states/state-properties.ts'
+import type { Goal } from '../states/properties/state-properties.ts'
 import { type BlockingBound, FairComponents } from './fair-components.ts'
 import { findShortestLasso, type Lasso } from './lasso.ts'
 import type { StepGraph } from './step-graph.ts'
-import { StemPaths } from './ways.ts'
+import { StemPaths } from './stem-paths.ts'
 
 /** The result of checking one liveness property on the state graph. */
 export interface LivenessResult extends Goal {

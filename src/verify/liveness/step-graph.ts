@@ -1,9 +1,9 @@
-import { fsyncTimer } from '../../simulation/timer-pins.ts'
-import { BitSet } from '../order/bits.ts'
+import { fsyncTimer } from '../../simulation/scenario/timer-pins.ts'
+import { BitSet } from '../order/bit-set.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { type Action, actions } from '../states/action.ts'
 import { PairTable } from '../states/pair-table.ts'
-import type { Goal } from '../states/state-properties.ts'
+import type { Goal } from '../states/properties/state-properties.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 
 /**

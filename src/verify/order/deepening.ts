@@ -1,6 +1,6 @@
 import type { NextState, SuccessorVisitor } from '../states/next-state.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
-import { BitSet } from './bits.ts'
+import { BitSet } from './bit-set.ts'
 import type { Order } from './order.ts'
 import { StateStack } from './stack.ts'
 

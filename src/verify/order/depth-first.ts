@@ -1,5 +1,5 @@
 import type { NextState } from '../states/next-state.ts'
-import { BitSet } from './bits.ts'
+import { BitSet } from './bit-set.ts'
 import { GrowingInts } from './growing-ints.ts'
 import type { Order } from './order.ts'
 import { StateStack } from './stack.ts'

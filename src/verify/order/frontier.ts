@@ -5,7 +5,7 @@ import {
   successorLowAt,
   successorStride,
   successorVectorAt,
-} from '../states/prospects.ts'
+} from '../states/successor-batch.ts'
 import type { QueuedState } from './order.ts'
 
 /** A new chunk is as long as all earlier ones together, clamped to this range. */

@@ -1,6 +1,6 @@
 import { Random } from '../../kernel/random.ts'
 import type { NextState } from '../states/next-state.ts'
-import { BitSet } from './bits.ts'
+import { BitSet } from './bit-set.ts'
 import { CopiedState } from './copied-state.ts'
 import type { Order } from './order.ts'
 

@@ -1,4 +1,4 @@
-import { type CandidateFinding, isBefore, type KnownFindings } from './exchange.ts'
+import { type CandidateFinding, isBefore, type KnownFindings } from './protocol.ts'
 
 /** The location of a finding: the fingerprint of its state, and that state's parent. */
 export interface FindingLocation {

@@ -7,7 +7,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import { type Frontier, frontierHeader } from '../order/frontier.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import type { Configurations } from '../states/configurations.ts'
-import type { ClientHistories } from '../states/histories.ts'
+import type { ClientHistories } from '../states/properties/histories.ts'
 import type { Envelope, LocalState } from '../states/local-state.ts'
 import type { TransitionSystem } from '../states/transition-system.ts'
 

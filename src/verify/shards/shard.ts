@@ -1,13 +1,13 @@
-import type { Scenario } from '../../simulation/scenario.ts'
-import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
 import { Audit, type LayoutBatch } from '../audit/audit.ts'
 import type { Fingerprint } from '../order/fingerprints.ts'
 import { Frontier, type FrontierReader } from '../order/frontier.ts'
 import { SleepSets } from '../reduction/sleep-sets.ts'
-import { CheckedModel, deadlock } from '../states/judged-system.ts'
+import { CheckedModel, deadlock } from '../states/checked-model.ts'
 import { Lookahead, statesPerBatch } from '../states/lookahead.ts'
 import type { NextState, SuccessorVisitor } from '../states/next-state.ts'
-import { type SuccessorBatch, successorStride, successorVectorAt } from '../states/prospects.ts'
+import { type SuccessorBatch, successorStride, successorVectorAt } from '../states/successor-batch.ts'
 import type { Reductions, SearchReductions, TransitionSystem } from '../states/transition-system.ts'
 import type {
   CandidateFinding,
@@ -16,15 +16,15 @@ import type {
   LevelStart,
   ShardCommand,
   ShardReply,
-} from './exchange.ts'
+} from './protocol.ts'
 import { LevelFindings } from './findings.ts'
-import { type WorkBatch, WorkSharing } from './gifts.ts'
-import { StateChecker } from './judging.ts'
+import { type WorkBatch, WorkSharing } from './work-sharing.ts'
+import { StateChecker } from './state-checker.ts'
 import { SearchPosition } from './position.ts'
-import { importSnapshots, type SearchSnapshot } from './shard-part.ts'
+import { importSnapshots, type SearchSnapshot } from './search-snapshot.ts'
 import { endedAt, rehashShare, type SharedMemory, type VisitedTable } from './table.ts'
 import { VisitedSet } from './visited.ts'
-import { exportQueue, importQueues } from './waiting.ts'
+import { exportQueue, importQueues } from './queue-snapshot.ts'
 
 /**
  * One thread's share of a breadth-first search. It expands the states that it inserted into the

@@ -8,7 +8,7 @@ import {
   successorStepAt,
   successorStride,
   successorVectorAt,
-} from '../states/prospects.ts'
+} from '../states/successor-batch.ts'
 import {
   allocatedAt,
   createTable,

@@ -1,6 +1,6 @@
-import type { VerifyBounds } from '../../simulation/verify-bounds.ts'
+import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
 import { actions } from './action.ts'
-import type { LocalStates } from './local-states.ts'
+import type { LocalStates } from './nodes/local-states.ts'
 
 /**
  * The counters in a state vector, after the nodes' slots, that track how much of each fault and

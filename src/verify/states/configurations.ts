@@ -1,6 +1,6 @@
 import { GrowingInts } from '../order/growing-ints.ts'
-import type { Hash64 } from '../reduction/canonical.ts'
-import type { LocalStates } from './local-states.ts'
+import type { Hash64 } from '../reduction/text-hash.ts'
+import type { LocalStates } from './nodes/local-states.ts'
 import { PairTable } from './pair-table.ts'
 import { type Hashes, lowerHalf, queuedHigh } from './state-hash.ts'
 

@@ -4,8 +4,8 @@ import { describeLayout, Layouts } from '../audit/layouts.ts'
 import { GrowingInts } from '../order/growing-ints.ts'
 import { Interned } from './interned.ts'
 import type { Envelope, LocalRules } from './local-state.ts'
-import { getQueueId } from './segments.ts'
-import type { SharingAnalysis } from './sharing.ts'
+import { getQueueId } from './nodes/segments.ts'
+import type { SharingAnalysis } from './nodes/sharing.ts'
 
 /** Numbers the distinct messages, and stores the routing of each in columns indexed by that number. */
 export class EnvelopeTable extends Interned<Envelope> {

@@ -1,5 +1,5 @@
 import { GrowingInts } from '../order/growing-ints.ts'
-import { hashText64 } from '../reduction/canonical.ts'
+import { hashText64 } from '../reduction/text-hash.ts'
 
 /** Size estimates for a key and its value, measured on states with lists of strings and records. */
 const bytesPerCharacter = 2

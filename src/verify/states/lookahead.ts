@@ -20,7 +20,7 @@ import {
   successorStepAt,
   successorStride,
   successorVectorAt,
-} from './prospects.ts'
+} from './successor-batch.ts'
 import { incrementDelta } from './state-hash.ts'
 import type { TransitionSystem } from './transition-system.ts'
 

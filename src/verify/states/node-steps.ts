@@ -3,7 +3,7 @@ import { actions, isMessageStep } from './action.ts'
 import type { Budgets } from './budgets.ts'
 import { type Configurations, none } from './configurations.ts'
 import { bootInput, crashInput, deliverInput, timeoutInput } from './local-state.ts'
-import type { LocalStates } from './local-states.ts'
+import type { LocalStates } from './nodes/local-states.ts'
 
 /**
  * The integers per step, in both `rows` and `details`. `rows` holds the hot fields, at the offsets

@@ -1,6 +1,6 @@
 import { mix } from '../../kernel/mix.ts'
 import type { GrowingInts } from '../order/growing-ints.ts'
-import type { Hash64 } from '../reduction/canonical.ts'
+import type { Hash64 } from '../reduction/text-hash.ts'
 
 /** A table of 64-bit hashes, by id. */
 export interface Hashes {

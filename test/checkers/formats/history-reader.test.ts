@@ -5,8 +5,8 @@ import {
   type HistoryReaderOptions,
   readHistory,
 } from '../../../src/checkers/formats/history-reader.ts'
-import { checkListAppend } from '../../../src/checkers/isolation/list-append.ts'
-import { checkReadWriteRegister } from '../../../src/checkers/isolation/read-write-register.ts'
+import { checkListAppend } from '../../../src/checkers/isolation/lists/list-append.ts'
+import { checkReadWriteRegister } from '../../../src/checkers/isolation/registers/read-write-register.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 
 const EDN_LINES = `{:type :invoke, :f :write, :value 3, :process 0, :time 10, :index 0}

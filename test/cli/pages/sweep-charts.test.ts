@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { cartesianProduct, parseSweepParameter } from '../../../src/cli/options/sweep-parameters.ts'
 import { createSweepCharts, type SweepPoint } from '../../../src/cli/pages/sweep-charts.ts'
-import { aggregateMetric } from '../../../src/explore/measured.ts'
+import { aggregateMetric } from '../../../src/explore/metric-summary.ts'
 
 const summary = (mean: number) => ({
   count: 1,

@@ -4,8 +4,8 @@ import { Adversary } from '../../../src/explore/adversary/adversary.ts'
 import {
   countAffordableGuidedRuns,
   GuidedRunScheduler,
-} from '../../../src/explore/adversary/games-to-play.ts'
-import { plainRaft } from './worlds.ts'
+} from '../../../src/explore/adversary/guided-run-budget.ts'
+import { plainRaft } from './scenarios.ts'
 
 const explicitFault = at(ms(300), pause('n1', { lasts: ms(50) }))
 

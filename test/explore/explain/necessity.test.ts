@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { always } from '../../../src/checkers/always.ts'
 import { findNecessaryEntries } from '../../../src/explore/explain/necessity.ts'
-import { TrialRunner } from '../../../src/explore/shrink/trials.ts'
+import { TrialRunner } from '../../../src/explore/shrink/trial-runner.ts'
 import { at, crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/define-scenario.ts'
-import { planOf } from '../../../src/simulation/plan.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 interface Worker {

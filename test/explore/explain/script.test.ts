@@ -4,7 +4,7 @@ import { crash, isolate } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/define-scenario.ts'
-import { planOf } from '../../../src/simulation/plan.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
 
 const node = defineNode<{ ready: boolean }, { type: 'x' }>('node', { initial: () => ({ ready: false }) })
 const testScenario = scenario({

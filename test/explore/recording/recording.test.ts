@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
-import { planOf } from '../../../src/simulation/plan.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { Rewinder } from '../../../src/explore/recording/rewinder.ts'
-import { planOf } from '../../../src/simulation/plan.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 import { rumourWorld } from '../../browser/rumour-world.ts'
 

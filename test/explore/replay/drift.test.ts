@@ -7,14 +7,14 @@ import {
 } from '../../../src/explore/replay/failure-record.ts'
 import { replay } from '../../../src/explore/replay/replay.ts'
 import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
-import { restrictToProperty } from '../../../src/explore/shrink/trials.ts'
+import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
 import { crash } from '../../../src/faults/fault.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
 import { constant } from '../../../src/network/latency.ts'
 import { cluster, defineNode } from '../../../src/node/define-node.ts'
 import { scenario } from '../../../src/simulation/define-scenario.ts'
-import { planOf } from '../../../src/simulation/plan.ts'
-import type { Scenario } from '../../../src/simulation/scenario.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import type { Scenario } from '../../../src/simulation/scenario/scenario.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 
 type Message = { type: 'ping'; count: number } | { type: 'pong' }

@@ -14,7 +14,7 @@ import {
 } from '../../../src/faults/fault.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { ms } from '../../../src/kernel/time.ts'
-import { type Plan, planOf } from '../../../src/simulation/plan.ts'
+import { type Plan, planOf } from '../../../src/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulation/simulate.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 

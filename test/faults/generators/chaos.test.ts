@@ -12,7 +12,7 @@ import { scenario } from '../../../src/simulation/define-scenario.ts'
 import { Simulation } from '../../../src/simulation/simulation.ts'
 import { diskFaultKinds } from '../../../src/storage/disk.ts'
 import { cases } from '../../cases.ts'
-import { countMaxDown } from './outages.ts'
+import { countMaxDown } from './count-down-nodes.ts'
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5']
 const until = seconds(10)

@@ -5,7 +5,7 @@ import { UsageError } from '../../../src/kernel/errors.ts'
 import { percent } from '../../../src/kernel/probability.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { countMaxDown } from './outages.ts'
+import { countMaxDown } from './count-down-nodes.ts'
 
 const options = { every: ms(200), downFor: [ms(1), seconds(2)] } as const
 

@@ -3,7 +3,7 @@ import { pauses } from '../../../src/faults/generators/pauses.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { countMaxDown } from './outages.ts'
+import { countMaxDown } from './count-down-nodes.ts'
 
 const options = { every: ms(100), lastFor: [ms(10), seconds(1)] } as const
 const context = { nodes: ['n1', 'n2', 'n3', 'n4', 'n5'], until: seconds(30) }

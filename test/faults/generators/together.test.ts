@@ -7,7 +7,7 @@ import { upgrades } from '../../../src/faults/generators/upgrades.ts'
 import { UsageError } from '../../../src/kernel/errors.ts'
 import { Random } from '../../../src/kernel/random.ts'
 import { ms, seconds } from '../../../src/kernel/time.ts'
-import { countMaxDown } from './outages.ts'
+import { countMaxDown } from './count-down-nodes.ts'
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
 const context = { nodes, until: seconds(20) }

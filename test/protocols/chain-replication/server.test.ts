@@ -22,7 +22,7 @@ import {
   seconds,
   simulate,
 } from '../../../src/index.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../problems/scripted-log-client.ts'
 
 function createSimulation(
   requests: readonly (readonly [time: number, server: string, request: LogRequest])[],

@@ -13,7 +13,7 @@ import {
   type TimedMembershipChange,
   UsageError,
 } from '../../../src/lightcone.ts'
-import { createStoreSimulation, getView } from './world.ts'
+import { createStoreSimulation, getView } from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { crash, ms } from '../../../src/index.ts'
-import { cell, createStoreSimulation, findHolders, getResponses, getStore } from './world.ts'
+import { cell, createStoreSimulation, findHolders, getResponses, getStore } from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 const started = ms(100)

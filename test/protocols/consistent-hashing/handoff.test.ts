@@ -8,7 +8,7 @@ import {
   getStore,
   getView,
   type Probe,
-} from './world.ts'
+} from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 const keys = Array.from({ length: 24 }, (_, index) => `k${index + 1}`)

@@ -14,7 +14,7 @@ import {
   wipe,
 } from '../../../src/lightcone.ts'
 import { cases } from '../../cases.ts'
-import { createStoreSimulation, getService, getStore, getView } from './world.ts'
+import { createStoreSimulation, getService, getStore, getView } from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3', 'n4']
 

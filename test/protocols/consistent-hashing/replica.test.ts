@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ms } from '../../../src/index.ts'
-import { cell, createStoreSimulation, getResponses, getStore, type Probe } from './world.ts'
+import { cell, createStoreSimulation, getResponses, getStore, type Probe } from './store-simulation.ts'
 
 const members = ['n1', 'n2', 'n3']
 const started = ms(100)

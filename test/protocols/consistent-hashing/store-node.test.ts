@@ -26,7 +26,7 @@ import {
   storeSafety,
 } from '../../../src/lightcone.ts'
 import { cases } from '../../cases.ts'
-import { disksLostOneByOne } from './world.ts'
+import { disksLostOneByOne } from './store-simulation.ts'
 
 const members: readonly NodeId[] = ['n1', 'n2', 'n3', 'n4']
 const others: readonly NodeId[] = ['n5', 'n6']

@@ -17,7 +17,7 @@ import {
   storeNode,
   storeSafety,
 } from '../../../src/lightcone.ts'
-import { cell, probe } from './world.ts'
+import { cell, probe } from './store-simulation.ts'
 
 /** Four members and a fifth that joins, with a key written to only two nodes. */
 function run(property: Property, store: Partial<StoreOptions> = {}): Run {

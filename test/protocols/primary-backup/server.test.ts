@@ -18,7 +18,7 @@ import {
   scenario,
   seconds,
 } from '../../../src/index.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../problems/scripted-log-client.ts'
 
 it('responds once all backups have an operation, and fails over to a backup with every acknowledged one', () => {
   const run = new Simulation(

@@ -15,7 +15,7 @@ import {
   UsageError,
   uniform,
 } from '../../../src/lightcone.ts'
-import { createConfiguration } from '../../../src/protocols/raft/configuration.ts'
+import { createConfiguration } from '../../../src/protocols/raft/membership/configuration.ts'
 import type { Entry, Message } from '../../../src/protocols/raft/messages.ts'
 
 interface Peer {

@@ -8,7 +8,7 @@ import {
 } from 'lightcone/scheduling'
 import { expect, it } from 'vitest'
 import patience from '../../../scenarios/scheduling/a-little-patience-for-locality.ts'
-import { runToEnd } from '../../systems/batch/ended.ts'
+import { runToEnd } from '../../systems/batch/run-to-end.ts'
 
 function run(options: ResourceManagerOptions, cpus: number) {
   const nodes = { master: resourceManager(options), n1: nodeManager({ cpus }) }

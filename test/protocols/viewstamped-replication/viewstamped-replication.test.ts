@@ -17,7 +17,7 @@ import {
   seconds,
   UsageError,
 } from '../../../src/index.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../problems/scripted-log-client.ts'
 
 /** n1 is the primary of view 0. */
 function createSimulation(

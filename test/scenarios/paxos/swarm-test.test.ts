@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import swarm from '../../../scenarios/paxos/swarm-test.ts'
-import { itPassesScenarios } from '../passing.ts'
+import { itPassesScenarios } from '../passing-scenarios.ts'
 import { findPlantedBug } from '../planted-in-swarm.ts'
 
 itPassesScenarios('paxos', { 'swarm-test': 60, 'single-decree-swarm-test': 60 })

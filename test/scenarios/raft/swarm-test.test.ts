@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import swarm from '../../../scenarios/raft/swarm-test.ts'
-import { itPassesScenarios } from '../passing.ts'
+import { itPassesScenarios } from '../passing-scenarios.ts'
 import { findPlantedBug } from '../planted-in-swarm.ts'
 
 itPassesScenarios('raft', { 'swarm-test': 60 })

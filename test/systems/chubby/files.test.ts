@@ -4,7 +4,7 @@ import { handleCommitted } from '../../../src/systems/chubby/files.ts'
 import { createMaster } from '../../../src/systems/chubby/mastership.ts'
 import { resolveCellSettings } from '../../../src/systems/chubby/options.ts'
 import type { Ctx } from '../../../src/systems/chubby/state.ts'
-import { RecordingContext } from '../../../src/verify/states/recording-context.ts'
+import { RecordingContext } from '../../../src/verify/states/nodes/recording-context.ts'
 
 it('an ephemeral file is deleted if its session ended while it was being created (§2.3)', () => {
   const database = chubbyDatabase.initial()

@@ -18,7 +18,7 @@ import {
 } from 'lightcone/mapreduce'
 import { expect, it } from 'vitest'
 import slowDisk from '../../../scenarios/mapreduce/one-slow-disk.ts'
-import { runToEnd } from '../batch/ended.ts'
+import { runToEnd } from '../batch/run-to-end.ts'
 
 const paths = { input: '/in', output: '/out' }
 

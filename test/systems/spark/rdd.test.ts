@@ -12,7 +12,7 @@ import {
 } from 'lightcone/spark'
 import { expect, it } from 'vitest'
 import { generateWebGraph } from '../../../scenarios/big-data/sample-data.ts'
-import { runToEnd } from '../batch/ended.ts'
+import { runToEnd } from '../batch/run-to-end.ts'
 
 type Program = SparkApplication['program']
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { getLane } from '../../../src/trace/exporters/place.ts'
+import { getLane } from '../../../src/trace/exporters/lane.ts'
 import { shivizLog } from '../../../src/trace/exporters/shiviz.ts'
 import { events, nodes } from './recorded.ts'
 

@@ -15,7 +15,7 @@ import {
 } from '../random-protocol.ts'
 import { abdRegister, singleCopyRegister } from '../stateright-models.ts'
 import { twoPhase } from '../two-phase.ts'
-import { countSavedSteps as saved } from './saved-by-sleep-sets.ts'
+import { countSavedSteps as saved } from './sleep-set-savings.ts'
 
 const table = tableNode({ rows: [], fuel: 0 })
 const sumOfModes = (states: readonly TableState[]) => states.reduce((all, { mode }) => all + mode, 0)

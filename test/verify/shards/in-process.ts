@@ -1,8 +1,8 @@
 import type { Reductions, Scenario, VerifyBounds } from 'lightcone'
 import { sharedMemory } from '../../../src/runner/verify/shared-memory.ts'
-import type { Coordination, ShardReply } from '../../../src/verify/shards/exchange.ts'
-import type { LevelCoordinator, SavedLevels } from '../../../src/verify/shards/levels.ts'
-import type { SearchSnapshot } from '../../../src/verify/shards/shard-part.ts'
+import type { Coordination, ShardReply } from '../../../src/verify/shards/protocol.ts'
+import type { LevelCoordinator, SavedLevels } from '../../../src/verify/shards/level-coordinator.ts'
+import type { SearchSnapshot } from '../../../src/verify/shards/search-snapshot.ts'
 import { createShardedSearch, type ShardedSearch } from '../../../src/verify/verify.ts'
 
 /**

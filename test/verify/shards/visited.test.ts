@@ -10,7 +10,7 @@ import {
   successorLowAt,
   successorStride,
   successorVectorAt,
-} from '../../../src/verify/states/prospects.ts'
+} from '../../../src/verify/states/successor-batch.ts'
 
 const half = fc.integer({ min: -2, max: 2 })
 const fingerprint = fc.record({ high: half, low: half })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { cluster } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { Configurations } from '../../../src/verify/states/configurations.ts'
-import { LocalStates } from '../../../src/verify/states/local-states.ts'
+import { LocalStates } from '../../../src/verify/states/nodes/local-states.ts'
 import { tableNode } from '../random-protocol.ts'
 
 /** Sets up numbered messages on two links to one node. */

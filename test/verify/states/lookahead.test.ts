@@ -8,7 +8,7 @@ import {
   successorLowAt,
   successorStride,
   successorVectorAt,
-} from '../../../src/verify/states/prospects.ts'
+} from '../../../src/verify/states/successor-batch.ts'
 import { TransitionSystem } from '../../../src/verify/states/transition-system.ts'
 import { createScenario, randomProtocol } from '../random-protocol.ts'
 

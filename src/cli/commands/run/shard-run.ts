@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { formatCommand } from '../../../corpus/command-text.ts'
-import { requireWritable, writeFileAtomically } from '../../../corpus/whole-file.ts'
+import { formatCommand } from '../../../corpus/shell-command.ts'
+import { requireWritable, writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { Campaign, type CampaignOptions } from '../../../runner/campaign/campaign.ts'
 import { Dispatcher } from '../../../runner/campaign/dispatcher.ts'
 import type { Generation } from '../../../runner/campaign/generations.ts'

@@ -1,7 +1,7 @@
 import { selectRules } from './bugs.ts'
 import { dropDeterminantsBefore } from './determinants.ts'
 import type { RecoveryLine } from './messages.ts'
-import { applyEvent, clonePoint, countSent, type ProcessPoint } from './point.ts'
+import { applyEvent, clonePoint, countSent, type ProcessPoint } from './process-point.ts'
 import type { Reach } from './recovery-line.ts'
 import { type Ctx, getBinding, type Recoverable } from './state.ts'
 

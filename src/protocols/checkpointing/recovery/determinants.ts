@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../node/context.ts'
-import type { ProcessEvent } from './point.ts'
+import type { ProcessEvent } from './process-point.ts'
 
 /**
  * The information needed to replay one nondeterministic event: the sender of a received message, or

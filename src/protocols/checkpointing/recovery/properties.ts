@@ -11,7 +11,7 @@ import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
 import * as is from '../../../options/checks.ts'
 import type { GlobalState } from '../process.ts'
-import { countSent, getSentLog } from './point.ts'
+import { countSent, getSentLog } from './process-point.ts'
 import { recoverable } from './recoverable.ts'
 import { isReplaying, type Recoverable } from './state.ts'
 

@@ -16,7 +16,7 @@ import {
 } from './checkpoints.ts'
 import { mergeDeterminants, toDeterminant } from './determinants.ts'
 import type { Messages, RecoveryMessage } from './messages.ts'
-import { applyEvent, countSent, createInitialPoint, getSentLog, type ProcessEvent } from './point.ts'
+import { applyEvent, countSent, createInitialPoint, getSentLog, type ProcessEvent } from './process-point.ts'
 import {
   type Ctx,
   getBinding,

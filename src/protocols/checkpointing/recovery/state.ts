@@ -4,7 +4,7 @@ import type { Process } from '../process.ts'
 import type { RecoveryBug } from './bugs.ts'
 import type { Determinants } from './determinants.ts'
 import type { RecoveryMessage } from './messages.ts'
-import type { ProcessBinding, ProcessEvent, ProcessPoint } from './point.ts'
+import type { ProcessBinding, ProcessEvent, ProcessPoint } from './process-point.ts'
 
 /** Options for `recoverable`. */
 export interface RecoverableOptions {

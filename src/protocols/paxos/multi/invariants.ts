@@ -2,7 +2,7 @@ import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { equal } from '../../../data/equal.ts'
 import { formatBallot } from '../ballot.ts'
-import { checkDeciders, type Deciders } from '../deciders.ts'
+import { checkDeciders, type Deciders } from '../acceptor-quorums.ts'
 import { isKnownChosen } from './learning.ts'
 import { multiPaxos } from './multi-paxos.ts'
 import {

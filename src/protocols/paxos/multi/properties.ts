@@ -6,7 +6,7 @@ import { fingerprint } from '../../../data/fingerprint.ts'
 import type { Micros } from '../../../kernel/time.ts'
 import { sameLogSameState, stateMachineSafety } from '../../../problems/replicated-log.ts'
 import { compareBallots, formatBallot } from '../ballot.ts'
-import { checkDeciders, type Deciders, formsQuorum } from '../deciders.ts'
+import { checkDeciders, type Deciders, formsQuorum } from '../acceptor-quorums.ts'
 import { multiPaxos } from './multi-paxos.ts'
 
 /** No two replicas apply different values in one slot. */

@@ -2,13 +2,13 @@ import { type Answer, createMemoryProperty, filterByKind, type Property } from '
 import { fingerprint } from '../../../data/fingerprint.ts'
 import { formatValue } from '../../../data/format.ts'
 import { compareBallots, formatBallot } from '../ballot.ts'
-import { checkDeciders, type Deciders, formsQuorum, formsQuorumByIndex } from '../deciders.ts'
+import { checkDeciders, type Deciders, formsQuorum, formsQuorumByIndex } from '../acceptor-quorums.ts'
 import {
   checkAcceptedProposal,
   createQuorumWithoutCheck,
   newProposalHistory,
   type ProposalHistory,
-} from '../proposals.ts'
+} from '../proposal-history.ts'
 import { multiPaxos } from './multi-paxos.ts'
 import type { MultiPaxosNode } from './state.ts'
 

@@ -1,5 +1,5 @@
 import type { History, Operation } from '../../../checkers/history.ts'
-import { createHistoryProperty } from '../../../checkers/of-history.ts'
+import { createHistoryProperty } from '../../../checkers/history-property.ts'
 import type { Property } from '../../../checkers/property.ts'
 import { fingerprint } from '../../../data/fingerprint.ts'
 import type { HdfsAnswer, HdfsRequest } from '../requests.ts'

@@ -18,14 +18,14 @@ import { emptyImage } from '../metadata.ts'
 import { getTopicSettings, type Settings } from '../options.ts'
 import { isInternal } from '../partitions.ts'
 import type { Header } from '../requests.ts'
-import { leaderResponseHandlers, sendToLeader } from './following.ts'
+import { leaderResponseHandlers, sendToLeader } from './follower.ts'
 import { adoptPartitionState, sendAlterPartition, shrinkIsr } from './isr.ts'
 import {
   completeFollowerFetch,
   handleOffsetForLeaderEpoch,
   handleProduce,
   handleReplicaFetch,
-} from './leading.ts'
+} from './leader.ts'
 import {
   fetchMetadata,
   handleMetadataFetched,
@@ -33,7 +33,7 @@ import {
   sendHeartbeat,
   tryNextController,
 } from './lifecycle.ts'
-import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './reading.ts'
+import { completeConsumerFetch, handleConsumerFetch, listOffsets } from './consumer-fetch.ts'
 import {
   type Ctx,
   getLocalPartition,

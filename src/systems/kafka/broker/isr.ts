@@ -4,7 +4,7 @@ import { setHighWatermark } from '../log/partition-log.ts'
 import type { Messages } from '../messages.ts'
 import { isEligible, type PartitionState } from '../metadata.ts'
 import { takeCommitted } from '../purgatory.ts'
-import { wakeReaders } from './reading.ts'
+import { wakeReaders } from './consumer-fetch.ts'
 import { type Ctx, isUnderMinIsr, type LeaderPartition } from './state.ts'
 
 /** Advances the high watermark to the lowest end offset in the maximal ISR. */

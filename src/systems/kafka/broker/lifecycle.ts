@@ -6,9 +6,9 @@ import { createPartitionLog, type PartitionLog } from '../log/partition-log.ts'
 import type { Messages } from '../messages.ts'
 import { applyEntry, type PartitionState } from '../metadata.ts'
 import { isInternal } from '../partitions.ts'
-import { becomeFollower } from './following.ts'
+import { becomeFollower } from './follower.ts'
 import { adoptPartitionState, advanceWatermark } from './isr.ts'
-import { completeConsumerFetch } from './reading.ts'
+import { completeConsumerFetch } from './consumer-fetch.ts'
 import {
   type Ctx,
   type Follower,

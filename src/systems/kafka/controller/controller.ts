@@ -10,7 +10,7 @@ import {
   createTopics,
   fenceBroker,
   registerBroker,
-} from './decisions.ts'
+} from './cluster-control.ts'
 import {
   campaign,
   checkQuorum,

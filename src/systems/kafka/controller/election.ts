@@ -1,6 +1,6 @@
 import type { Micros } from '../../../kernel/time.ts'
 import type { NodeId } from '../../../node/context.ts'
-import { createConfiguration, isMajority } from '../../../protocols/raft/configuration.ts'
+import { createConfiguration, isMajority } from '../../../protocols/raft/membership/configuration.ts'
 import { rules as raft } from '../../../protocols/raft/rules.ts'
 import { endPosition, type Position } from '../log/log.ts'
 import type { Messages } from '../messages.ts'

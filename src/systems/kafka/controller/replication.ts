@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../node/context.ts'
-import { createConfiguration, findMajorityValue } from '../../../protocols/raft/configuration.ts'
+import { createConfiguration, findMajorityValue } from '../../../protocols/raft/membership/configuration.ts'
 import {
   append,
   commonPrefixEnd,

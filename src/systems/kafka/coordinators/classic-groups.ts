@@ -1,10 +1,10 @@
-import { replyWhenCommitted } from '../broker/leading.ts'
+import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import type { Assignment, Subscription } from '../requests.ts'
 import { admitMember } from './sessions.ts'
 import { currentMembers, type Group, getOrCreateGroup, type ParkedRequest, type Rebalance } from './state.ts'
-import { appendAndApply, getCoordinator, refuse } from './writing.ts'
+import { appendAndApply, getCoordinator, refuse } from './coordinator-log.ts'
 
 /**
  * Starts a rebalance, or returns the one that is collecting joins. Members learn from their

@@ -1,10 +1,10 @@
 import { stickyAssignment } from '../assignors.ts'
-import { replyWhenCommitted } from '../broker/leading.ts'
+import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import { admitMember } from './sessions.ts'
 import type { Group, Member } from './state.ts'
-import { appendAndApply } from './writing.ts'
+import { appendAndApply } from './coordinator-log.ts'
 
 /**
  * KIP-848: the coordinator computes a target assignment, and each heartbeat moves one member a step

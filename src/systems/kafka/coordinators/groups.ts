@@ -1,4 +1,4 @@
-import { replyWhenCommitted } from '../broker/leading.ts'
+import { replyWhenCommitted } from '../broker/leader.ts'
 import type { Ctx, LeaderPartition } from '../broker/state.ts'
 import type { Messages } from '../messages.ts'
 import type { Membership, Offsets } from '../requests.ts'
@@ -6,7 +6,7 @@ import { removeClassicMember } from './classic-groups.ts'
 import { setMember } from './consumer-groups.ts'
 import { admitMember, renewSession } from './sessions.ts'
 import { type CoordinatorRecord, currentMembers, type Group, getOrCreateGroup } from './state.ts'
-import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './writing.ts'
+import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './coordinator-log.ts'
 
 export function resumeGroups(local: LeaderPartition, ctx: Ctx): void {
   for (const [name, { assignment }] of Object.entries(getCoordinator(local).groups))

@@ -1,4 +1,4 @@
-import { appendBatch, replyWhenCommitted } from '../broker/leading.ts'
+import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import {
   type Ctx,
   getLocalPartition,
@@ -10,7 +10,7 @@ import {
 import type { Messages } from '../messages.ts'
 import { transactionPartition } from '../partitions.ts'
 import { applyCoordinatorEntry, type Transaction } from './state.ts'
-import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './writing.ts'
+import { appendAndApply, createCoordinatorStamp, getCoordinator, refuse } from './coordinator-log.ts'
 
 const initialTransaction: Transaction = {
   producerEpoch: -1,

@@ -6,7 +6,7 @@ import type { Member } from '../clients/member.ts'
 import { kafkaProcessor } from '../clients/processor.ts'
 import type { Entry } from '../log/log.ts'
 import { isAborted, noProducers, replayProducers } from '../log/producers.ts'
-import { commitProperty, formatEntry } from './ledger.ts'
+import { commitProperty, formatEntry } from './commit-tracker.ts'
 
 const consumerKinds = [kafkaConsumer, kafkaProcessor]
 

@@ -4,7 +4,7 @@ import {
   parseLogOperations,
   type SendOrPoll,
 } from '../../../checkers/logs/operations.ts'
-import { createHistoryProperty, type HistoryCheckResult } from '../../../checkers/of-history.ts'
+import { createHistoryProperty, type HistoryCheckResult } from '../../../checkers/history-property.ts'
 import type { Property } from '../../../checkers/property.ts'
 import * as is from '../../../options/checks.ts'
 import type { KafkaPipeline } from '../clients/processor.ts'

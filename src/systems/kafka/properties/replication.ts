@@ -3,7 +3,7 @@ import type { Answer, Property } from '../../../checkers/property.ts'
 import type { KafkaController } from '../controller/state.ts'
 import { kafkaController } from '../kafka.ts'
 import { type Entry, endOfEpoch, type Log, read } from '../log/log.ts'
-import { type CommitTracker, commitProperty, formatEntry } from './ledger.ts'
+import { type CommitTracker, commitProperty, formatEntry } from './commit-tracker.ts'
 
 /** Whether a log contains an entry, or did before cleaning. Offset and epoch identify an entry. */
 function containsEntry(log: Log | undefined, { offset, epoch }: Entry): boolean {

@@ -2,7 +2,7 @@ import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
 import type { Property } from '../../../checkers/property.ts'
 import type { NodeId } from '../../../node/context.ts'
 import { isSameZxid, logLength, type Zxid, zxidAt } from './history.ts'
-import { deliveryProperty, formatZxid, isEstablished } from './observing.ts'
+import { deliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import type { ZabServer } from './state.ts'
 import { zab } from './zab.ts'
 

@@ -11,7 +11,7 @@ import {
   primaryIntegrity,
   processConsistency,
 } from './leader-properties.ts'
-import { deliveryProperty, formatZxid, isEstablished } from './observing.ts'
+import { deliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { zab } from './zab.ts'
 
 /** Leadership: each epoch has at most one established leader. */

@@ -14,7 +14,7 @@ import {
   seconds,
   UsageError,
 } from '../../../../src/lightcone.ts'
-import { append, getResponses, read, register, scriptedClient } from '../../../problems/log-asker.ts'
+import { append, getResponses, read, register, scriptedClient } from '../../../problems/scripted-log-client.ts'
 
 /** n1 leads from 200 ms on, as the others wait longer. */
 function createSimulation(

@@ -1,0 +1,113 @@
+import type { Operation } from '../history.ts'
+import type { CycleAnomaly, VisibilityAnomaly } from './consistency-model.ts'
+import type { Cycle } from './graph/cycle.ts'
+import { PROCESS, REALTIME, RW, WW } from './graph/dependency-graph.ts'
+import type { Dependency, Finding } from './findings.ts'
+import { formatTruncated, type Transactions, WRITE } from './transaction.ts'
+
+/** Formats a key or value: simple strings are unquoted, and long lists are elided in the middle. */
+export function formatItem(value: unknown): string {
+  if (typeof value === 'string' && /^[\p{L}\p{N}_.:/-]+$/u.test(value)) return value
+  if (Array.isArray(value)) {
+    const parts = value.map(formatItem)
+    const displayed = parts.length > 12 ? [...parts.slice(0, 3), '…', ...parts.slice(-6)] : parts
+    return `[${displayed.join(', ')}]`
+  }
+  return formatTruncated(value)
+}
+
+/** Describes the transaction at an index of the history. */
+export function describeTransaction(transactions: Transactions, transaction: number): string {
+  const { operations, start, f, key, value, keys } = transactions
+  const operation = operations[transaction]!
+  const parts: string[] = []
+  for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
+    const name = formatItem(keys[key[row]!])
+    const input = operation.input as { readonly value: readonly (readonly unknown[])[] }
+    const appends = input.value.some(([f]) => f === 'append')
+    if (f[row] === WRITE)
+      parts.push(
+        appends ? `append ${formatItem(value[row])} to ${name}` : `${name} := ${formatItem(value[row])}`,
+      )
+    else parts.push(operation.outcome === 'ok' ? `read ${name} = ${formatItem(value[row])}` : `read ${name}`)
+  }
+  return `operation ${transaction} (process ${operation.process}${formatOutcome(operation)}): ${parts.join(', ') || 'nothing'}`
+}
+
+function formatOutcome({ outcome }: Operation): string {
+  return outcome === 'ok' ? '' : `, ${outcome}`
+}
+
+/** Explains why one transaction depends on another, using the given display names. */
+export type EdgeExplainer = (
+  from: number,
+  to: number,
+  kind: number,
+  fromName: string,
+  toName: string,
+) => string
+
+/** Describes a cycle edge by edge. */
+export function describeCycle(
+  transactions: Transactions,
+  name: CycleAnomaly | VisibilityAnomaly,
+  cycle: Cycle,
+  explainEdge: EdgeExplainer,
+): Finding {
+  const members = cycle.map(({ from }) => from)
+  const names = new Map(members.map((member, i) => [member, `T${i + 1}`]))
+  const steps = cycle.map(({ from, to, kind }, i): Dependency => {
+    const because =
+      kind === PROCESS
+        ? `process ${transactions.operations[to]!.process} ran ${names.get(from)} before ${names.get(to)}`
+        : kind === REALTIME
+          ? `${names.get(from)} returned before ${names.get(to)} was invoked`
+          : explainEdge(from, to, kind, names.get(from)!, names.get(to)!)
+    return { kind: formatEdgeKind(kind), from: i, to: (i + 1) % cycle.length, because }
+  })
+  const lines = [
+    `${name}: ${describeAnomaly(name)}.`,
+    ...elideMiddle(
+      members.length,
+      (i) => `${names.get(members[i]!)} is ${describeTransaction(transactions, members[i]!)}.`,
+    ),
+    ...elideMiddle(steps.length, (i) => {
+      const { kind, from, to, because } = steps[i]!
+      return `${i === steps.length - 1 ? 'But ' : ''}T${from + 1} precedes T${to + 1} (${kind}), for ${because}.`
+    }),
+  ]
+  return { transactions: members, cycle: steps, explanation: lines.join('\n') }
+}
+
+/** Formats `count` lines, eliding the middle if there are many. */
+function elideMiddle(count: number, formatLine: (index: number) => string): readonly string[] {
+  const indices = [...Array(count).keys()]
+  if (count <= 24) return indices.map(formatLine)
+  return [
+    ...indices.slice(0, 8).map(formatLine),
+    `… ${count - 16} more …`,
+    ...indices.slice(-8).map(formatLine),
+  ]
+}
+
+function formatEdgeKind(kind: number): Dependency['kind'] {
+  if (kind === WW) return 'ww'
+  if (kind === RW) return 'rw'
+  return kind === PROCESS ? 'process' : kind === REALTIME ? 'realtime' : 'wr'
+}
+
+const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
+  G0: 'each transaction overwrote the one before it, in a circle',
+  G1c: 'information flowed in a circle',
+  'G-single': 'a transaction saw some of the effects of others and missed some that came before those',
+  'G-nonadjacent': 'transactions saw states in orders that contradict each other',
+  'G2-item': 'each transaction missed what another wrote, in a circle',
+  'fractured-read': 'no commit order lets every transaction see all writes of those it saw directly',
+  'causality-violation': 'no commit order lets every transaction see all writes in its causal past',
+}
+
+function describeAnomaly(name: CycleAnomaly | VisibilityAnomaly): string {
+  const [, base, order] = /^(.*?)(?:-(process|realtime))?$/.exec(name)!
+  const qualifier = order === 'process' ? ', given the order of a session' : ', given the real-time order'
+  return `${ANOMALY_DESCRIPTIONS[base!]}${order === undefined ? '' : qualifier}`
+}

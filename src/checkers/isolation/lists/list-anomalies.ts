@@ -1,0 +1,212 @@
+import type { Findings } from '../findings.ts'
+import type { ListRead, ListVersions } from './list-versions.ts'
+import { findLostUpdates } from '../lost-update.ts'
+import { READ, type Transactions, toIdentity } from '../transaction.ts'
+import { describeTransaction, formatItem } from '../explanations.ts'
+import { NO_TRANSACTION, type WriteRegistry } from '../write-registry.ts'
+
+/** Finds the non-cycle anomalies of a list-append history. */
+export function findListAnomalies(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  versions: ListVersions,
+  findings: Findings,
+): void {
+  findInvalidReads(transactions, registry, versions, findings)
+  findIncompatibleOrders(transactions, versions, findings)
+  findDirtyUpdates(transactions, registry, versions, findings)
+  findInternalAnomalies(transactions, findings)
+  const toVersionId = ({ prefix, list }: ListRead) => (prefix ? `${list.length}` : String(toIdentity(list)))
+  findLostUpdates(transactions, 'append', findings, versions.reads.map(toVersionId))
+}
+
+/** Finds aborted reads (G1a), intermediate reads (G1b), garbage reads and duplicate elements. */
+function findInvalidReads(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  { reads, orders, indexOf }: ListVersions,
+  findings: Findings,
+): void {
+  const { keys } = transactions
+  const describe = (transaction: number) => describeTransaction(transactions, transaction)
+  const isAborted = (element: number) =>
+    registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) !== NO_TRANSACTION
+  const isGarbage = (element: number) =>
+    registry.writer(element) === NO_TRANSACTION && registry.failedWriter(element) === NO_TRANSACTION
+
+  const keysReadEmpty = new Set(reads.filter(({ list }) => list.length === 0).map(({ key }) => key))
+  // Leading elements without a writer may be initial contents, unless a read saw the list empty.
+  const initialLengths = orders.map(({ elements }, key) => {
+    const first = elements.findIndex((element) => !isGarbage(element))
+    return keysReadEmpty.has(key) ? 0 : first === -1 ? elements.length : first
+  })
+  const firstAborted = orders.map(({ elements }) => elements.findIndex(isAborted))
+  const hasDuplicates = orders.map(
+    ({ longest, elements }) => (longest?.list.length ?? elements.length) > elements.length,
+  )
+  const firstGarbage = orders.map(({ elements }, key) =>
+    elements.findIndex((element, i) => i >= initialLengths[key]! && isGarbage(element)),
+  )
+  const reportedGarbage = new Set<number>()
+
+  for (const read of reads) {
+    const { transaction, key, list, prefix } = read
+    const order = orders[key]!
+    // For a prefix of the longest list, the per-key results computed above apply.
+    const isCleanPrefix = prefix && !hasDuplicates[key]!
+    const name = formatItem(keys[key])
+
+    let aborted: number | undefined
+    if (!isCleanPrefix)
+      aborted = list.map((item) => registry.find(key, item)).find((e) => e !== undefined && isAborted(e))
+    else if (firstAborted[key] !== -1 && firstAborted[key]! < list.length)
+      aborted = order.elements[firstAborted[key]!]
+    if (aborted !== undefined) {
+      const writer = registry.failedWriter(aborted)
+      const element = formatItem(registry.values[aborted])
+      findings.add('G1a', () => ({
+        transactions: [transaction, writer],
+        explanation: `G1a: a transaction read what a failed one wrote.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, in which ${element} was appended by T2, which failed.`,
+      }))
+    }
+
+    const last = list.length === 0 ? undefined : registry.find(key, list.at(-1))
+    if (last !== undefined && registry.isIntermediate(last) && registry.writer(last) !== transaction) {
+      const writer = registry.writer(last)
+      findings.add('G1b', () => ({
+        transactions: [transaction, writer],
+        explanation: `G1b: a transaction read what another wrote before it was done.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${formatItem(list)}, which ends with T2's append of ${formatItem(list.at(-1))}; T2 appended more to ${name} thereafter.`,
+      }))
+    }
+
+    let garbage = firstGarbage[key]!
+    if (isCleanPrefix) garbage = garbage < list.length ? garbage : -1
+    else {
+      garbage = list.findIndex((item) => {
+        const element = registry.find(key, item)
+        return element === undefined || (isGarbage(element) && indexOf(element) >= initialLengths[key]!)
+      })
+    }
+    if (garbage !== -1 && !reportedGarbage.has(key)) {
+      reportedGarbage.add(key)
+      findings.add('garbage-read', () => ({
+        transactions: [transaction],
+        explanation: `garbage-read: a transaction read what nobody wrote.\nT1 is ${describe(transaction)}.\nNo transaction appended ${formatItem(list[garbage])} to ${name}.`,
+      }))
+    }
+
+    if (!isCleanPrefix && new Set(list.map(toIdentity)).size < list.length) {
+      findings.add('duplicate-elements', () => {
+        const repeated = list.find((item, i) => list.findIndex((e) => toIdentity(e) === toIdentity(item)) < i)
+        return {
+          transactions: [transaction],
+          explanation: `duplicate-elements: a transaction read one append more than once.\nT1 is ${describe(transaction)}.\nIt read ${name} = ${formatItem(list)}, but ${formatItem(repeated)} was appended only once.`,
+        }
+      })
+    }
+  }
+}
+
+/** Finds reads that no single order of appends explains. Reports one per key. */
+function findIncompatibleOrders(
+  transactions: Transactions,
+  versions: ListVersions,
+  findings: Findings,
+): void {
+  const reported = new Set<number>()
+  for (const { transaction, key, list, prefix } of versions.reads) {
+    if (prefix || reported.has(key)) continue
+    reported.add(key)
+    const longest = versions.orders[key]!.longest!
+    findings.add('incompatible-order', () => ({
+      transactions: [transaction, longest.transaction],
+      explanation: `incompatible-order: two reads of one list, neither of which is a prefix of the other.\nT1 is ${describeTransaction(transactions, transaction)}.\nT2 is ${describeTransaction(transactions, longest.transaction)}.\nNo order of appends to ${formatItem(transactions.keys[key])} shows both ${formatItem(list)} and ${formatItem(longest.list)}.`,
+    }))
+  }
+}
+
+/** Finds committed appends on top of a failed append (dirty update: Kingsbury & Alvaro 2020). */
+function findDirtyUpdates(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  versions: ListVersions,
+  findings: Findings,
+): void {
+  for (const [key, { elements }] of versions.orders.entries()) {
+    let aborted: number | null = null
+    for (const element of elements) {
+      const writer = registry.writer(element)
+      const failed = registry.failedWriter(element)
+      if (writer === NO_TRANSACTION) {
+        if (failed !== NO_TRANSACTION) aborted ??= element
+        continue
+      }
+      if (transactions.operations[writer]!.outcome !== 'ok' || aborted === null) continue
+      const [first, from] = [aborted, registry.failedWriter(aborted)]
+      aborted = null
+      findings.add('dirty-update', () => ({
+        transactions: [from, writer],
+        explanation: `dirty-update: a committed transaction built on what a failed one left.\nT1 is ${describeTransaction(transactions, from)}.\nT2 is ${describeTransaction(transactions, writer)}.\nT2 appended ${formatItem(registry.values[element])} to ${formatItem(transactions.keys[key])} after ${formatItem(registry.values[first])}, which T1 had appended and which should have been undone.`,
+      }))
+    }
+  }
+}
+
+/**
+ * Finds reads that contradict the transaction's own earlier operations ("internal": axiom INT of
+ * Cerone, Bernardi & Gotsman 2015), or that show its own later appends ("future-read").
+ */
+function findInternalAnomalies(transactions: Transactions, findings: Findings): void {
+  const { operations, start, f, key, value, keys } = transactions
+  const describe = (transaction: number) => describeTransaction(transactions, transaction)
+  for (const [transaction, { outcome }] of operations.entries()) {
+    if (outcome !== 'ok' || start[transaction + 1]! - start[transaction]! < 2) continue
+    const lastReads = new Map<number, readonly unknown[]>()
+    const appended = new Map<number, unknown[]>()
+    const read = new Map<number, Set<unknown>>()
+    let isReported = false
+    for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
+      const k = key[row]!
+      if (f[row] !== READ) {
+        if (read.get(k)?.has(toIdentity(value[row]))) {
+          findings.add('future-read', () => ({
+            transactions: [transaction],
+            explanation: `future-read: a transaction read what it wrote only later.\nT1 is ${describe(transaction)}.\nIt read ${formatItem(value[row])} in ${formatItem(keys[k])} before it appended it.`,
+          }))
+        }
+        const own = appended.get(k)
+        if (own === undefined) appended.set(k, [value[row]])
+        else own.push(value[row])
+        continue
+      }
+      const list = (value[row] as readonly unknown[] | null) ?? []
+      const own = appended.get(k) ?? []
+      const before = lastReads.get(k)
+      const expected = before === undefined ? own : [...before, ...own]
+      const tail = before === undefined ? list.slice(Math.max(0, list.length - own.length)) : list
+      if (!isReported && !areListsEqual(expected, tail)) {
+        isReported = true
+        const wanted =
+          before === undefined ? `a list that ends with ${formatItem(own)}` : formatItem(expected)
+        findings.add('internal', () => ({
+          transactions: [transaction],
+          explanation: `internal: a transaction read something at odds with what it did before.\nT1 is ${describe(transaction)}.\nBy its own reads and appends ${formatItem(keys[k])} was ${wanted}, but it read ${formatItem(list)}.`,
+        }))
+      }
+      lastReads.set(k, list)
+      appended.delete(k)
+      // A future read is possible only if the transaction appends to the key later.
+      if (appendsLater(transactions, row, start[transaction + 1]!)) read.set(k, new Set(list.map(toIdentity)))
+    }
+  }
+}
+
+function appendsLater({ f, key }: Transactions, row: number, end: number): boolean {
+  for (let later = row + 1; later < end; later++)
+    if (key[later] === key[row] && f[later] !== READ) return true
+  return false
+}
+
+function areListsEqual(a: readonly unknown[], b: readonly unknown[]): boolean {
+  return a.length === b.length && a.every((item, i) => item === b[i] || toIdentity(item) === toIdentity(b[i]))
+}

@@ -1,0 +1,172 @@
+/**
+ * Decides read atomic, causal and prefix consistency for registers, as Biswas and Enea define them:
+ * a history is consistent if some total commit order extends the session order and the write-read
+ * relation, and satisfies the level's axiom.
+ *
+ * For read atomic and causal, the axiom forces pairs of the order (`forced-orders.ts`), and an order
+ * exists exactly if they form no cycle. Prefix consistency is NP-complete. It is snapshot isolation
+ * without the rule against concurrent writers of a key, and uses the same search.
+ */
+import { type ConsistencyModel, isAtLeast, type VisibilityAnomaly } from '../consistency-model.ts'
+import type { SearchBudget } from '../graph/cycle-search.ts'
+import { findCycles } from '../graph/cycle-detection.ts'
+import {
+  CONTINUATION,
+  type DependencyGraph,
+  DependencyGraphBuilder,
+  PROCESS,
+  RW,
+  WR,
+  WW,
+} from '../graph/dependency-graph.ts'
+import type { Finding, Findings } from '../findings.ts'
+import { type ForcedOrder, forceCausal, forceReadAtomic } from './forced-orders.ts'
+import type { KeyVersions } from './key-versions.ts'
+import type { Observations } from './observations.ts'
+import { createPrecedenceTest } from '../graph/session-order.ts'
+import { stronglyConnectedComponents } from '../graph/strongly-connected-components.ts'
+import type { Transactions } from '../transaction.ts'
+import { searchVersions } from '../solver/version-search.ts'
+import { describeCycle, describeTransaction, type EdgeExplainer, formatItem } from '../explanations.ts'
+import { NO_TRANSACTION } from '../write-registry.ts'
+
+/** A register history that has passed read atomic's other checks, such as for aborted reads. */
+export interface CommitOrderInput {
+  readonly transactions: Transactions
+  readonly observations: Observations
+  readonly keys: readonly KeyVersions[]
+  /** The dependencies that hold under every version order, including the session order. */
+  readonly certain: DependencyGraphBuilder
+  readonly reason: EdgeExplainer
+}
+
+/** The maximum number of transactions listed in the explanation of a prefix violation. */
+const listedMax = 12
+
+/**
+ * Checks the axioms that `level` implies, weakest first, and adds the first violation to
+ * `findings`. Returns whether the level is decided.
+ */
+export function checkCommitOrder(
+  input: CommitOrderInput,
+  level: ConsistencyModel,
+  budget: SearchBudget,
+  findings: Findings,
+): boolean {
+  const { transactions, observations, keys, certain } = input
+  const report = (name: VisibilityAnomaly, finding: Finding | null): boolean => {
+    if (finding !== null) findings.add(name, () => finding)
+    return finding !== null
+  }
+  const dependencies = certain.build()
+
+  if (
+    report(
+      'fractured-read',
+      findConflict(input, dependencies, forceReadAtomic(observations), 'fractured-read'),
+    )
+  )
+    return true
+  if (!isAtLeast(level, 'causal')) return level === 'read-atomic'
+
+  const components = stronglyConnectedComponents(dependencies, WR | PROCESS | CONTINUATION)
+  const order = [...transactions.operations.keys()].sort((a, b) => components[b]! - components[a]!)
+  const forced = forceCausal(observations, order, { ...budget })
+  if (
+    forced !== null &&
+    report('causality-violation', findConflict(input, dependencies, forced, 'causality-violation'))
+  )
+    return true
+  if (level !== 'prefix') return level === 'causal' && forced !== null
+
+  const requirement = { base: 'G-nonadjacent', order: PROCESS, allowsConcurrentWriters: true } as const
+  const { status, culprits } = searchVersions(transactions.operations, keys, certain, requirement, {
+    ...budget,
+  })
+  if (status === 'impossible') report('prefix-violation', explainPrefixViolation(transactions, culprits))
+  return status !== 'unknown'
+}
+
+/** Explains why no commit order contains all forced pairs; `null` if one does. */
+function findConflict(
+  input: CommitOrderInput,
+  { vertices, start, target, kind }: DependencyGraph,
+  forced: readonly ForcedOrder[],
+  name: VisibilityAnomaly,
+): Finding | null {
+  const { transactions } = input
+  const history = transactions.operations
+  const initialValueRead = forced.find(({ read }) => read.source === NO_TRANSACTION)
+  if (initialValueRead !== undefined) return explainInitialRead(input, initialValueRead, name)
+
+  // An anti-dependency says nothing about the commit order at these levels.
+  const graph = new DependencyGraphBuilder(history.length)
+  for (let vertex = history.length; vertex < vertices; vertex++) graph.addWaypoint()
+  for (let from = 0; from < vertices; from++)
+    for (let edge = start[from]!; edge < start[from + 1]!; edge++)
+      if (kind[edge] !== RW) graph.add(from, target[edge]!, kind[edge]!)
+  for (const { writer, read } of forced) graph.add(writer, read.source, WW)
+
+  const { cycles } = findCycles(graph.build(), [0, PROCESS], createPrecedenceTest(history), {
+    left: 1_000_000,
+  })
+  const [shortest] = [...cycles].sort((a, b) => a.cycle.length - b.cycle.length)
+  if (shortest === undefined) return null
+  return describeCycle(transactions, name, shortest.cycle, (from, to, edgeKind, fromName, toName) => {
+    const pair = edgeKind === WW && forced.find(({ writer, read }) => writer === from && read.source === to)
+    if (!pair) return input.reason(from, to, edgeKind, fromName, toName)
+    const key = formatItem(transactions.keys[pair.read.key])
+    const reader = `operation ${pair.read.reader}`
+    return `both wrote ${key}, and ${reader} read ${toName}'s value although it had seen ${fromName} (${describeChain(input, pair)})`
+  })
+}
+
+function explainInitialRead(input: CommitOrderInput, pair: ForcedOrder, name: VisibilityAnomaly): Finding {
+  const { transactions } = input
+  const members = [pair.writer, pair.read.reader]
+  const key = formatItem(transactions.keys[pair.read.key])
+  const lines = [
+    `${name}: a transaction missed a write of a transaction that it had seen.`,
+    ...listTransactions(transactions, members),
+    `T2 read the initial value of ${key} although it had seen T1 (${describeChain(input, pair)}), which wrote ${key}.`,
+  ]
+  return { transactions: members, explanation: lines.join('\n') }
+}
+
+/** Describes how the writer became visible to the reader. Consecutive session steps are merged. */
+function describeChain(
+  { observations, transactions }: CommitOrderInput,
+  { writer, read }: ForcedOrder,
+): string {
+  const chain = observations.findChain(writer, read.reader)
+  const isSessionStep = (index: number) =>
+    observations.previous[chain[index + 1] ?? NO_TRANSACTION] === chain[index]
+  const steps: string[] = []
+  for (let index = 0; index + 1 < chain.length; index++) {
+    const from = chain[index]!
+    const isInSession = isSessionStep(index)
+    while (isInSession && isSessionStep(index + 1)) index++
+    const to = chain[index + 1]!
+    const { process } = transactions.operations[to]!
+    steps.push(
+      isInSession
+        ? `process ${process} ran operation ${from} before ${to}`
+        : `operation ${to} read from ${from}`,
+    )
+  }
+  return steps.join('; ')
+}
+
+function explainPrefixViolation(transactions: Transactions, culprits: ReadonlySet<number>): Finding {
+  const members = [...culprits].sort((a, b) => a - b)
+  const lines = [
+    'prefix-violation: in no commit order does every transaction read from a prefix of that order.',
+    ...listTransactions(transactions, members.slice(0, listedMax)),
+    ...(members.length > listedMax ? [`… and ${members.length - listedMax} more.`] : []),
+  ]
+  return { transactions: members, explanation: lines.join('\n') }
+}
+
+function listTransactions(transactions: Transactions, members: readonly number[]): string[] {
+  return members.map((member, index) => `T${index + 1} is ${describeTransaction(transactions, member)}.`)
+}

@@ -1,0 +1,291 @@
+import { assert } from '../../../kernel/errors.ts'
+import * as is from '../../../options/checks.ts'
+import type { History } from '../../history.ts'
+import {
+  checkCycles,
+  createUncheckableResult,
+  findProvenLevel,
+  type IsolationOptions,
+  isolationChecks,
+  resolveSettings,
+} from '../check.ts'
+import { checkCommitOrder } from './commit-order.ts'
+import type { Order } from '../graph/cycle-search.ts'
+import { findSufficientRequirement } from '../requirement.ts'
+import { DependencyGraphBuilder, PROCESS, REALTIME, RW, TargetTree, WR, WW } from '../graph/dependency-graph.ts'
+import type { IsolationResult } from '../findings.ts'
+import { collectKeyVersions, type VersionOrders } from './key-versions.ts'
+import { Observations } from './observations.ts'
+import { findNullWrite, findRegisterAnomalies, inferInitialVersions } from './register-anomalies.ts'
+import {
+  type Assumption,
+  groupAccessesByKey,
+  type KeyAccess,
+  type RealTimeVersions,
+  type VersionStep,
+} from './register-versions.ts'
+import { addRealTimeOrder, createPrecedenceTest } from '../graph/session-order.ts'
+import { parseTransactions, type Transactions } from '../transaction.ts'
+import { findUnavoidableCycle } from '../solver/unavoidable-cycle.ts'
+import { evidence, orderVersions, type VersionOrder } from './version-order.ts'
+import { searchVersions } from '../solver/version-search.ts'
+import { describeCycle, type EdgeExplainer, formatItem } from '../explanations.ts'
+import { NO_TRANSACTION, registerWrites, type WriteRegistry } from '../write-registry.ts'
+
+/**
+ * Assumptions about each individual register. A register read does not reveal earlier versions, so
+ * the checker must otherwise search for a version order.
+ */
+export interface RegisterOptions extends IsolationOptions {
+  /**
+   * A transaction that reads a key and then writes it installs a later version.
+   * @defaultValue false
+   */
+  readonly writesFollowReads?: boolean
+  /**
+   * Each key is sequentially consistent. Implies `writesFollowReads`.
+   * @defaultValue false
+   */
+  readonly sequentialKeys?: boolean
+  /**
+   * Each key is linearizable. Implies `writesFollowReads`.
+   * @defaultValue false
+   */
+  readonly linearizableKeys?: boolean
+}
+
+/** Validators for `RegisterOptions`. */
+export const registerChecks = {
+  ...isolationChecks,
+  writesFollowReads: is.boolean(),
+  sequentialKeys: is.boolean(),
+  linearizableKeys: is.boolean(),
+}
+
+const checkOptions = is.options<RegisterOptions>(registerChecks)
+
+/**
+ * Checks a history of register transactions (`Transaction<ReadWrite>`) for the anomalies of Adya
+ * and Elle. Each value may be written to a key only once. `null` is the initial value and must not
+ * be written.
+ * @throws UsageError if an operation is not such a transaction.
+ */
+export function checkReadWriteRegister(history: History, options: RegisterOptions = {}): IsolationResult {
+  const settings = resolveSettings(checkOptions(options, 'checkReadWriteRegister()'))
+  const transactions = parseTransactions(history, 'w')
+  const registry = registerWrites(transactions)
+  const uncheckableReason = registry.duplicateWrite ?? findNullWrite(transactions)
+  if (uncheckableReason !== null) return createUncheckableResult(history, settings, uncheckableReason)
+  const { writesFollowReads, sequentialKeys, linearizableKeys } = options
+  const assumptions: Assumption[] = []
+  if (writesFollowReads || sequentialKeys || linearizableKeys) assumptions.push('writes-follow-reads')
+  if (sequentialKeys) assumptions.push('sequential-keys')
+  if (linearizableKeys) assumptions.push('linearizable-keys')
+
+  const initialVersions = inferInitialVersions(transactions, registry)
+  const byKey = groupAccessesByKey(transactions, registry)
+  findRegisterAnomalies(transactions, registry, initialVersions, settings.findings)
+  const { budget, findings } = settings
+  const order = orderVersions(transactions, registry, byKey, initialVersions, assumptions, budget, findings)
+  const users = indexVersionUsers(byKey, registry)
+  const graph = buildRegisterGraph(history.length, byKey, initialVersions, order, users)
+  const reason = (known: VersionOrder) => createEdgeExplainer(transactions, registry, byKey, known)
+  const search = (): string | null => {
+    const { level } = settings
+    const requirement = findSufficientRequirement(level)
+    // Any version order that is consistent with the dependencies avoids G0 and G1c.
+    if (requirement.base === 'G0' || requirement.base === 'G1c') return null
+    const keys = collectKeyVersions(history, byKey, users.writer)
+    if (requirement.order !== REALTIME) {
+      // Try real-time order first: most databases follow it anyway, and the search is faster.
+      const realTimeGraph = graph.copy()
+      addRealTimeOrder(realTimeGraph, history)
+      const share = { left: budget.left / 2 }
+      const { status } = searchVersions(
+        history,
+        keys,
+        realTimeGraph,
+        { ...requirement, order: REALTIME },
+        share,
+      )
+      if (status === 'possible') return null
+    }
+    const found = searchVersions(history, keys, graph, requirement, budget)
+    if (found.status === 'possible') return null
+    if (found.status === 'unknown')
+      return `The history satisfies ${findProvenLevel(settings)}, but whether some order of the versions satisfies ${level} was not decided; more effort, or an assumption about single keys, may decide it.`
+    const { name, cycle, versions } = findUnavoidableCycle(history, keys, graph, requirement, found)
+    const steps = toVersionSteps(versions, byKey, history, requirement.order)
+    findings.add(name, () => describeCycle(transactions, name, cycle, reason(order.and(steps))))
+    return null
+  }
+  const checkAxioms = (): boolean => {
+    const keys = collectKeyVersions(history, byKey, users.writer)
+    const observations = new Observations(history, byKey, keys, users.writer)
+    const input = { transactions, observations, keys, certain: graph, reason: reason(order) }
+    return checkCommitOrder(input, settings.level, budget, findings)
+  }
+  return checkCycles(transactions, graph, reason(order), settings, search, checkAxioms)
+}
+
+/** Converts the solver's version orders to steps between consecutive versions. */
+function toVersionSteps(
+  orders: VersionOrders,
+  byKey: readonly (readonly KeyAccess[])[],
+  history: History,
+  order: Order,
+): readonly VersionStep[] {
+  const precedes = createPrecedenceTest(history)
+  return orders.flatMap((writers, key) => {
+    const versions = new Map(byKey[key]!.map(({ transaction, written }) => [transaction, written!]))
+    return writers.slice(1).map((second, i): VersionStep => {
+      const first = writers[i]!
+      const source =
+        order !== 0 && precedes(PROCESS, first, second)
+          ? 'session'
+          : order === REALTIME && precedes(REALTIME, first, second)
+            ? 'real-time'
+            : 'search'
+      return {
+        key,
+        before: versions.get(first)!,
+        after: versions.get(second)!,
+        source,
+        shownBy: [first, second],
+      }
+    })
+  })
+}
+
+/** The writer and the external readers of each version. */
+interface VersionUsers {
+  readonly writer: Int32Array
+  readonly readers: ReadonlyMap<number, readonly number[]>
+}
+
+function indexVersionUsers(byKey: readonly (readonly KeyAccess[])[], registry: WriteRegistry): VersionUsers {
+  const writer = new Int32Array(registry.values.length).fill(NO_TRANSACTION)
+  const readers = new Map<number, number[]>()
+  for (const accesses of byKey) {
+    for (const { transaction, read, written } of accesses) {
+      if (written !== null) writer[written] = transaction
+      if (read === null) continue
+      const others = readers.get(read)
+      if (others === undefined) readers.set(read, [transaction])
+      else others.push(transaction)
+    }
+  }
+  return { writer, readers }
+}
+
+function buildRegisterGraph(
+  count: number,
+  byKey: readonly (readonly KeyAccess[])[],
+  initialVersions: readonly number[],
+  order: VersionOrder,
+  { writer, readers }: VersionUsers,
+): DependencyGraphBuilder {
+  const graph = new DependencyGraphBuilder(count)
+  for (const [key, accesses] of byKey.entries()) {
+    const writers: number[] = []
+    for (const { transaction, read, written } of accesses) {
+      const sourceWriter = read === null ? NO_TRANSACTION : writer[read]!
+      if (sourceWriter !== NO_TRANSACTION && sourceWriter !== transaction)
+        graph.add(sourceWriter, transaction, WR)
+      if (written !== null) writers.push(transaction)
+    }
+    graph.addAllToOthers(readers.get(initialVersions[key]!) ?? [], writers, RW)
+    const versions = order.realTime[key]
+    if (versions) addRealTimeVersions(graph, accesses, versions, writer)
+  }
+  for (const { before, after, source } of order.steps) {
+    const next = writer[after]!
+    if (next === NO_TRANSACTION || source === 'initial-state') continue
+    const previous = writer[before]!
+    if (previous !== NO_TRANSACTION && previous !== next) graph.add(previous, next, WW)
+    for (const reader of readers.get(before) ?? []) if (reader !== next) graph.add(reader, next, RW)
+  }
+  return graph
+}
+
+/**
+ * Makes a version's writer and readers precede the writers of all later versions, except
+ * themselves.
+ */
+function addRealTimeVersions(
+  graph: DependencyGraphBuilder,
+  accesses: readonly KeyAccess[],
+  versions: RealTimeVersions,
+  writer: Int32Array,
+): void {
+  // `writerCounts[n]` is the number of versions with a writer among the first n of `latestFirst`.
+  const writerCounts = [0]
+  const indexByVersion = new Map<number, number>()
+  const writers: number[] = []
+  for (const version of versions.latestFirst) {
+    if (writer[version] !== NO_TRANSACTION) {
+      indexByVersion.set(version, writers.length)
+      writers.push(writer[version]!)
+    }
+    writerCounts.push(writers.length)
+  }
+  const targets = new TargetTree(graph, writers)
+  for (const { transaction, read, written: ownVersion } of accesses) {
+    const ownIndex = ownVersion === null ? undefined : indexByVersion.get(ownVersion)
+    if (ownVersion !== null) {
+      targets.addToPrefix(
+        writerCounts[versions.countAfter(ownVersion)]!,
+        transaction,
+        WW,
+        ownIndex === undefined ? [] : [ownIndex],
+      )
+    }
+    if (read === null) continue
+    const except = [indexByVersion.get(read), ownIndex]
+      .filter((index) => index !== undefined)
+      .sort((a, b) => a - b)
+    targets.addToPrefix(writerCounts[versions.countAfter(read)]!, transaction, RW, except)
+  }
+}
+
+function createEdgeExplainer(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  byKey: readonly (readonly KeyAccess[])[],
+  order: VersionOrder,
+): EdgeExplainer {
+  const byTransaction = new Map<number, KeyAccess[]>()
+  const listAccesses = (transaction: number): readonly KeyAccess[] => {
+    if (byTransaction.size === 0) {
+      for (const access of byKey.flat()) {
+        const known = byTransaction.get(access.transaction)
+        if (known === undefined) byTransaction.set(access.transaction, [access])
+        else known.push(access)
+      }
+    }
+    return byTransaction.get(transaction) ?? []
+  }
+  return (from, to, kind, fromName, toName) => {
+    const formatName = (transaction: number) =>
+      transaction === from ? fromName : transaction === to ? toName : `operation ${transaction}`
+    for (const a of listAccesses(from)) {
+      for (const b of listAccesses(to)) {
+        if (a.key !== b.key) continue
+        const name = formatItem(transactions.keys[a.key])
+        const value = (version: number | null) =>
+          formatItem(version === null ? null : registry.values[version])
+        if (kind === WR) {
+          if (a.written === null || a.written !== b.read) continue
+          return `${toName} read ${name} = ${value(b.read)}, which ${fromName} wrote`
+        }
+        const before = kind === WW ? a.written : a.read
+        if (before === null || b.written === null) continue
+        const step = order.step(a.key, before, b.written)
+        if (step === undefined) continue
+        const verb = kind === WW ? 'wrote' : 'read'
+        return `${fromName} ${verb} ${name} = ${value(before)} and ${toName} wrote ${value(b.written)}, which came later: ${evidence(step, transactions.operations, formatName)}`
+      }
+    }
+    assert(false, `no dependency of data leads from operation ${from} to operation ${to}`)
+  }
+}

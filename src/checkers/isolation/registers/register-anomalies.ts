@@ -1,0 +1,112 @@
+import type { Findings } from '../findings.ts'
+import { findLostUpdates } from '../lost-update.ts'
+import { READ, type Transactions, toIdentity } from '../transaction.ts'
+import { describeTransaction, formatItem } from '../explanations.ts'
+import { NO_TRANSACTION, type WriteRegistry } from '../write-registry.ts'
+
+/**
+ * Infers each register's initial version. It is `null`, unless reads show exactly one value that no
+ * transaction wrote and never show `null`; then it is that value.
+ */
+export function inferInitialVersions(transactions: Transactions, registry: WriteRegistry): readonly number[] {
+  const { operations, start, f, key, value, keys } = transactions
+  const nullVersions = keys.map((_, k) => registry.intern(k, null))
+  const orphans: Set<number>[] = keys.map(() => new Set())
+  for (const [transaction, { outcome }] of operations.entries()) {
+    if (outcome !== 'ok') continue
+    for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
+      if (f[row] !== READ) continue
+      const version = registry.intern(key[row]!, value[row])
+      const written =
+        registry.writer(version) !== NO_TRANSACTION || registry.failedWriter(version) !== NO_TRANSACTION
+      if (!written) orphans[key[row]!]!.add(version)
+    }
+  }
+  return orphans.map((found, k) => (found.size === 1 ? [...found][0]! : nullVersions[k]!))
+}
+
+/** Finds the non-cycle anomalies of a register history. */
+export function findRegisterAnomalies(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  initialVersions: readonly number[],
+  findings: Findings,
+): void {
+  const { operations, start, f, key, value, keys } = transactions
+  const describe = (transaction: number) => describeTransaction(transactions, transaction)
+  const reportedGarbage = new Set<number>()
+  const versionsRead: string[] = []
+  for (const [transaction, { outcome }] of operations.entries()) {
+    if (outcome !== 'ok') continue
+    const state = new Map<number, number>()
+    const read = new Set<number>()
+    let isInternalReported = false
+    for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
+      const k = key[row]!
+      const version = registry.intern(k, value[row])
+      const name = formatItem(keys[k])
+      const valueText = formatItem(value[row])
+      if (f[row] !== READ) {
+        if (read.has(version)) {
+          findings.add('future-read', () => ({
+            transactions: [transaction],
+            explanation: `future-read: a transaction read what it wrote only later.\nT1 is ${describe(transaction)}.\nIt read ${name} = ${valueText} before it wrote that.`,
+          }))
+        }
+        state.set(k, version)
+        continue
+      }
+      versionsRead.push(`${version}`)
+      const expected = state.get(k)
+      if (!isInternalReported && expected !== undefined && expected !== version) {
+        isInternalReported = true
+        findings.add('internal', () => ({
+          transactions: [transaction],
+          explanation: `internal: a transaction read something at odds with what it did before.\nT1 is ${describe(transaction)}.\nBy its own reads and writes ${name} was ${formatItem(registry.values[expected])}, but it read ${valueText}.`,
+        }))
+      }
+      if (expected === undefined) read.add(version)
+      state.set(k, version)
+
+      const writer = registry.writer(version)
+      const failed = registry.failedWriter(version)
+      if (writer === NO_TRANSACTION && failed !== NO_TRANSACTION) {
+        findings.add('G1a', () => ({
+          transactions: [transaction, failed],
+          explanation: `G1a: a transaction read what a failed one wrote.\nT1 is ${describe(transaction)}.\nT2 is ${describe(failed)}.\nT1 read ${name} = ${valueText}, which T2 wrote, and T2 failed.`,
+        }))
+      } else if (writer !== NO_TRANSACTION && writer !== transaction && registry.isIntermediate(version)) {
+        findings.add('G1b', () => ({
+          transactions: [transaction, writer],
+          explanation: `G1b: a transaction read what another wrote before it was done.\nT1 is ${describe(transaction)}.\nT2 is ${describe(writer)}.\nT1 read ${name} = ${valueText}; T2 wrote that, but then wrote ${name} again.`,
+        }))
+      } else if (
+        writer === NO_TRANSACTION &&
+        value[row] !== null &&
+        version !== initialVersions[k] &&
+        !reportedGarbage.has(version)
+      ) {
+        reportedGarbage.add(version)
+        findings.add('garbage-read', () => ({
+          transactions: [transaction],
+          explanation: `garbage-read: a transaction read what nobody wrote.\nT1 is ${describe(transaction)}.\nNo transaction wrote ${valueText} to ${name}.`,
+        }))
+      }
+    }
+  }
+  findLostUpdates(transactions, 'w', findings, versionsRead)
+}
+
+/**
+ * Returns a message about the first write of `null`, which is indistinguishable from the initial
+ * value, or `null` if there is none.
+ */
+export function findNullWrite({ operations, start, f, key, value, keys }: Transactions): string | null {
+  for (const transaction of operations.keys()) {
+    for (let row = start[transaction]!; row < start[transaction + 1]!; row++) {
+      if (f[row] === READ || toIdentity(value[row]) !== null) continue
+      return `Operation ${transaction} wrote null to key ${formatItem(keys[key[row]!])}: that is indistinguishable from the initial value, so the workload must write other values.`
+    }
+  }
+  return null
+}

@@ -1,0 +1,169 @@
+import type { History } from '../../history.ts'
+import { CycleSearch, type SearchBudget } from '../graph/cycle-search.ts'
+import { CONTINUATION, DependencyGraphBuilder, subgraph, TargetTree, WW } from '../graph/dependency-graph.ts'
+import type { Findings } from '../findings.ts'
+import {
+  type Assumption,
+  inferFromSequentialKeys,
+  inferFromWritesFollowReads,
+  type KeyAccess,
+  orderVersionsByRealTime,
+  type RealTimeVersions,
+  type VersionStep,
+} from './register-versions.ts'
+import { cyclicComponents, stronglyConnectedComponents } from '../graph/strongly-connected-components.ts'
+import type { Transactions } from '../transaction.ts'
+import { describeTransaction, formatItem } from '../explanations.ts'
+import type { WriteRegistry } from '../write-registry.ts'
+
+/** The known partial order of the versions of each key. */
+export class VersionOrder {
+  readonly steps: readonly VersionStep[]
+  /** By key; `null` unless the key is assumed to be linearizable. */
+  readonly realTime: readonly (RealTimeVersions | null)[]
+  readonly #after = new Map<number, VersionStep[]>()
+
+  constructor(steps: readonly VersionStep[], realTime: readonly (RealTimeVersions | null)[]) {
+    this.steps = steps
+    this.realTime = realTime
+    for (const step of steps) {
+      const known = this.#after.get(step.before)
+      if (known === undefined) this.#after.set(step.before, [step])
+      else known.push(step)
+    }
+  }
+
+  /** Returns a copy with additional steps. */
+  and(steps: readonly VersionStep[]): VersionOrder {
+    return new VersionOrder([...this.steps, ...steps], this.realTime)
+  }
+
+  /** Returns the direct evidence that `before` precedes `after`, if any. */
+  step(key: number, before: number, after: number): VersionStep | undefined {
+    const known = this.#after.get(before)?.find((step) => step.after === after)
+    return known ?? this.realTime[key]?.step(before, after)
+  }
+}
+
+/**
+ * Orders the versions of every register by applying one assumption at a time (as in Elle's
+ * rw_register). An assumption that makes a key's versions cyclic is reported as `cyclic-versions`
+ * and dropped for that key.
+ * @param initialVersions the initial version of each register.
+ */
+export function orderVersions(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  byKey: readonly (readonly KeyAccess[])[],
+  original: readonly number[],
+  assumptions: readonly Assumption[],
+  effort: SearchBudget,
+  findings: Findings,
+): VersionOrder {
+  const history = transactions.operations
+  const initial: VersionStep[] = []
+  for (const [version, key] of registry.keys.entries()) {
+    const before = original[key]!
+    if (before !== version)
+      initial.push({ key, before, after: version, source: 'initial-state', shownBy: [] })
+  }
+  const nothing: (RealTimeVersions | null)[] = byKey.map(() => null)
+  let order = new VersionOrder(initial, nothing)
+  for (const assumption of assumptions) {
+    const steps =
+      assumption === 'writes-follow-reads'
+        ? inferFromWritesFollowReads(byKey)
+        : assumption === 'sequential-keys'
+          ? inferFromSequentialKeys(history, byKey)
+          : []
+    const realTime =
+      assumption === 'linearizable-keys'
+        ? byKey.map((interactions, key) => orderVersionsByRealTime(history, key, interactions))
+        : nothing
+    const proposed = new VersionOrder([...order.steps, ...steps], realTime)
+    const cyclic = findCyclicKeys(transactions, registry, proposed, effort, findings)
+    order = new VersionOrder(
+      proposed.steps.filter(({ key, source }) => source !== assumption || !cyclic.has(key)),
+      proposed.realTime.map((versions, key) => (cyclic.has(key) ? null : versions)),
+    )
+  }
+  return order
+}
+
+function findCyclicKeys(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  order: VersionOrder,
+  effort: SearchBudget,
+  findings: Findings,
+): ReadonlySet<number> {
+  const graph = new DependencyGraphBuilder(registry.values.length)
+  for (const { before, after } of order.steps) graph.add(before, after, WW)
+  for (const versions of order.realTime) {
+    if (versions === null) continue
+    const targets = new TargetTree(graph, versions.latestFirst)
+    const place = new Map(versions.latestFirst.map((version, i) => [version, i]))
+    for (const [version, own] of place) targets.addToPrefix(versions.countAfter(version), version, WW, [own])
+  }
+  const built = graph.build()
+  const cyclic = new Set<number>()
+  for (const members of cyclicComponents(stronglyConnectedComponents(built, WW | CONTINUATION))) {
+    const key = registry.keys[members[0]!]!
+    if (cyclic.has(key)) continue
+    cyclic.add(key)
+    const part = new CycleSearch(subgraph(built, members), () => false)
+    const walk = part.findSmallest('G0', 0, effort).walk ?? part.findAnyCycle('G0', 0)!
+    findings.add('cyclic-versions', () => {
+      const steps = walk.map(({ from, to }) => order.step(key, members[from]!, members[to]!)!)
+      return cyclicVersions(transactions, registry, key, steps)
+    })
+  }
+  return cyclic
+}
+
+function cyclicVersions(
+  transactions: Transactions,
+  registry: WriteRegistry,
+  key: number,
+  steps: readonly VersionStep[],
+) {
+  const members = [...new Set(steps.flatMap(({ shownBy }) => shownBy))].sort((a, b) => a - b)
+  const names = new Map(members.map((member, i) => [member, `T${i + 1}`]))
+  const lines = [
+    `cyclic-versions: the versions of ${formatItem(transactions.keys[key])} would come before themselves.`,
+    ...members.map((member) => `${names.get(member)} is ${describeTransaction(transactions, member)}.`),
+    ...steps.map((step, i) => {
+      const versions = `${formatItem(registry.values[step.before])} came before ${formatItem(registry.values[step.after])}`
+      const named = (transaction: number) => names.get(transaction)!
+      return `${i === steps.length - 1 ? 'But ' : ''}${versions}, for ${evidence(step, transactions.operations, named)}.`
+    }),
+  ]
+  return { transactions: members, explanation: lines.join('\n') }
+}
+
+/** Describes why one version precedes another. */
+export function evidence(
+  { source, shownBy }: VersionStep,
+  history: History,
+  named: (transaction: number) => string,
+): string {
+  const [first, second] = shownBy
+  switch (source) {
+    case 'initial-state':
+      return 'the earlier one is the initial value'
+    case 'writes-follow-reads':
+      return `${named(first!)} read the one before it wrote the other`
+    case 'sequential-keys':
+      return `process ${history[first!]!.process} accessed the one in ${named(first!)} before the other in ${named(second!)}`
+    case 'linearizable-keys':
+      return `${named(first!)}, which accessed the one, returned before ${named(second!)}, which accessed the other, was invoked`
+    case 'session':
+      return `process ${history[first!]!.process} wrote the one in ${named(first!)} before the other in ${named(second!)}`
+    case 'real-time':
+      return `${named(first!)}, which wrote the one, returned before ${named(second!)}, which wrote the other, was invoked`
+    case 'search':
+      return 'the opposite order gives an anomaly at least as severe'
+    default:
+      return source satisfies never
+  }
+}

@@ -1,0 +1,40 @@
+import type { Refinement } from './choice-solver.ts'
+import type { KeyVersions, VersionOrders } from '../registers/key-versions.ts'
+import type { TransactionPoints } from './transaction-points.ts'
+import type { VersionComparisons } from './version-comparisons.ts'
+
+/**
+ * Creates the solver's check for stale reads (of a version overwritten before the reader began) and
+ * for overlapping writers of one key. For each, it adds a choice between the two versions' orders.
+ */
+export function createStaleReadCheck(
+  keys: readonly KeyVersions[],
+  points: TransactionPoints,
+  comparisons: VersionComparisons,
+) {
+  const { position } = points.order
+  return (orders: VersionOrders): Refinement | null => {
+    let isValid = true
+    const compare = (first: number, second: number) => {
+      isValid = false
+      comparisons.before(first, second)
+    }
+    for (const [key, { readers }] of keys.entries()) {
+      const order = orders[key]!
+      for (const [index, writer] of order.entries()) {
+        const next = order[index + 1]
+        if (next === undefined) break
+        if (position[points.commit(writer)]! > position[points.overwrite(next)]!) compare(writer, next)
+        for (const reader of readers.get(writer) ?? []) {
+          const readerStart = position[points.begin(reader)]!
+          for (let later = index + 1; later < order.length; later++) {
+            const overwriter = order[later]!
+            if (position[points.commit(overwriter)]! > readerStart) break
+            if (overwriter !== reader) compare(writer, overwriter)
+          }
+        }
+      }
+    }
+    return isValid ? null : { choices: comparisons.takeFresh(), forbidden: [] }
+  }
+}

@@ -1,0 +1,115 @@
+import type { History } from '../../history.ts'
+import type { Requirement } from '../requirement.ts'
+import { CONTINUATION, type DependencyGraphBuilder, PROCESS, REALTIME, RW, WW } from '../graph/dependency-graph.ts'
+import { IncrementalOrder } from './incremental-order.ts'
+import type { KeyVersions } from '../registers/key-versions.ts'
+
+/**
+ * The solver's graph of transaction begin and commit points. A transaction begins after the commits
+ * that it depends on, and before the commits that it missed.
+ *
+ * With both points merged, acyclicity means serializability. With separate points it means snapshot
+ * isolation, because a cycle of points is a dependency cycle without adjacent anti-dependencies
+ * (Cerone & Gotsman, PODC 2016). For Adya's PL-2+, anti-dependencies are left out and checked
+ * separately.
+ */
+export class TransactionPoints {
+  readonly order: IncrementalOrder
+  readonly #transactions: number
+  /** 1 if begin and commit are separate vertices, else 0. */
+  readonly #apart: 0 | 1
+  readonly #allowsConcurrentWriters: boolean
+
+  /**
+   * @param knownGraph the dependencies that hold under every version order, including session and
+   *   real-time edges.
+   */
+  constructor(
+    history: History,
+    keys: readonly KeyVersions[],
+    certain: DependencyGraphBuilder,
+    { base, order, allowsConcurrentWriters = false }: Requirement,
+  ) {
+    const { transactions, vertices, start, target, kind } = certain.build()
+    this.#transactions = transactions
+    this.#allowsConcurrentWriters = allowsConcurrentWriters
+    this.#apart = base === 'G-nonadjacent' ? 1 : 0
+    const ignored =
+      (order === 0 ? PROCESS | REALTIME : order === PROCESS ? REALTIME : 0) | (base === 'G-single' ? RW : 0)
+    const urgency = new Float64Array(vertices << this.#apart).fill(-1)
+    const due = dueTimes(history, keys)
+    for (let transaction = 0; transaction < transactions; transaction++) {
+      urgency[this.begin(transaction)] = history[transaction]!.invoked
+      urgency[this.commit(transaction)] = due[transaction]!
+    }
+    const edges = (certain.size << this.#apart) + transactions
+    this.order = new IncrementalOrder(vertices << this.#apart, edges, urgency)
+    for (let from = 0; from < vertices; from++) {
+      if (this.#apart === 1 && from < transactions)
+        this.order.addPermanent(this.begin(from), this.commit(from))
+      for (let edge = start[from]!; edge < start[from + 1]!; edge++)
+        if ((kind[edge]! & ignored) === 0) this.#load(from, target[edge]!, kind[edge]!)
+    }
+  }
+
+  begin(transaction: number): number {
+    return transaction << this.#apart
+  }
+
+  commit(transaction: number): number {
+    return (transaction << this.#apart) + this.#apart
+  }
+
+  /**
+   * Returns the point that must follow the commits of the writers that this transaction overwrites.
+   */
+  overwrite(transaction: number): number {
+    return this.#allowsConcurrentWriters ? this.commit(transaction) : this.begin(transaction)
+  }
+
+  /** Maps points back to their transactions, skipping waypoints. */
+  transactionsOf(points: Iterable<number>): Set<number> {
+    const transactions = new Set<number>()
+    for (const point of points)
+      if (point >> this.#apart < this.#transactions) transactions.add(point >> this.#apart)
+    return transactions
+  }
+
+  #load(from: number, to: number, kind: number): void {
+    if (kind === RW) this.order.addPermanent(this.begin(from), this.commit(to))
+    else if (kind === WW) this.order.addPermanent(this.commit(from), this.overwrite(to))
+    else if (kind !== CONTINUATION) this.order.addPermanent(this.commit(from), this.begin(to))
+    else {
+      // A waypoint has both points, because any kind of dependency may pass through it.
+      this.order.addPermanent(this.begin(from), this.begin(to))
+      if (this.#apart === 1) this.order.addPermanent(this.commit(from), this.commit(to))
+    }
+  }
+}
+
+/**
+ * Estimates each transaction's commit time, as a heuristic for the initial order. It is the
+ * earliest start of the zones of its versions (Gibbons & Korach 1997, §4), so that their readers
+ * can see them.
+ */
+function dueTimes(history: History, keys: readonly KeyVersions[]): Float64Array {
+  const due = new Float64Array(history.length)
+  for (let transaction = 0; transaction < history.length; transaction++)
+    due[transaction] = history[transaction]!.invoked
+  const returnOf = (transaction: number) => history[transaction]!.returned ?? Number.POSITIVE_INFINITY
+  const met = new Uint8Array(history.length)
+  for (const { writers, readers } of keys) {
+    for (const writer of writers) {
+      let low = returnOf(writer)
+      let high = history[writer]!.invoked
+      for (const reader of readers.get(writer) ?? []) {
+        low = Math.min(low, returnOf(reader))
+        high = Math.max(high, history[reader]!.invoked)
+      }
+      const zone = Math.min(low, high)
+      if (met[writer] === 0 || zone < due[writer]!) due[writer] = zone
+      met[writer] = 1
+    }
+  }
+  return due
+}

@@ -1,0 +1,203 @@
+import type { Operation } from '../history.ts'
+import { decide } from './decision.ts'
+import { ValueInterner } from './value-interner.ts'
+import type { Model } from './model.ts'
+import type { Limits } from './search.ts'
+import { splitIntoTimelines } from './timeline.ts'
+
+/** A sub-history that is not linearizable on its own. */
+export interface MinimalHistory<Input, Output> {
+  /** Ordered by invocation. */
+  readonly operations: readonly Operation<Input, Output>[]
+  /** False if the budget ran out before every operation was shown to be necessary. */
+  readonly isMinimal: boolean
+}
+
+/** The step limit for checking one candidate. */
+const STEPS_PER_ATTEMPT = 20_000
+/** The step limit for the whole minimization. */
+const TOTAL_STEPS_MAX = 2_000_000
+
+/**
+ * Weakens an operation as if its response had been lost: reads and failed operations disappear, and
+ * updates become indeterminate. This can only make a history easier to linearize, whereas removing
+ * a write would invalidate every read of its value.
+ */
+export function weaken<Input, Output>(
+  operation: Operation<Input, Output>,
+  model: Pick<Model<never, Input, Output>, 'isRead'>,
+): Operation<Input, Output> | undefined {
+  const { output: _output, returnedAt: _returnedAt, ...rest } = operation
+  if (operation.outcome === 'failed' || model.isRead?.(operation.input, undefined)) return undefined
+  return { ...rest, outcome: 'indeterminate', returned: null }
+}
+
+/**
+ * Minimizes a non-linearizable history of one object. In the result, weakening any one completed
+ * operation makes the history linearizable. It also includes the indeterminate operations that
+ * those linearizations use.
+ *
+ * This is delta debugging (Zeller & Hildebrandt 2002) with `weaken` instead of removal. Weakening
+ * never introduces a violation, so one final pass over single operations suffices.
+ */
+export function minimize<State, Input, Output>(
+  operations: readonly Operation<Input, Output>[],
+  stuck: Operation<Input, Output>,
+  suspects: readonly Operation<Input, Output>[] | undefined,
+  model: Model<State, Input, Output>,
+  limits: Limits,
+): MinimalHistory<Input, Output> {
+  const share: Limits = { steps: Math.min(limits.steps, TOTAL_STEPS_MAX), stop: limits.stop }
+  const check = (kept: ReadonlySet<Operation<Input, Output>>) => checkSubset(operations, kept, model, share)
+  const fails = (kept: readonly Operation<Input, Output>[]) =>
+    check(new Set(kept)).verdict === 'not-linearizable'
+
+  const suspected = operations.filter((operation) => suspects?.includes(operation))
+  const start =
+    suspected.length > 0 && fails(suspected) ? suspected : growFailingSet(operations, stuck, check)
+  let kept = sortReadsFirst(start ?? operations.filter(({ outcome }) => outcome !== 'indeterminate'), model)
+  for (let size = kept.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
+    for (let from = 0; from < kept.length; ) {
+      const fewer = [...kept.slice(0, from), ...kept.slice(from + size)]
+      if (fails(fewer)) kept = fewer
+      else from += size
+    }
+  }
+
+  let isMinimal = true
+  const needed = new Set<Operation<Input, Output>>(kept)
+  for (const weakened of kept) {
+    const result = check(new Set(kept.filter((operation) => operation !== weakened)))
+    if (result.verdict === 'linearizable') for (const used of result.used) needed.add(used)
+    else isMinimal = false
+  }
+  const keptSet = new Set(kept)
+  return {
+    operations: operations
+      .filter((operation) => needed.has(operation))
+      .map((operation) => (keptSet.has(operation) ? operation : weaken(operation, model)!)),
+    isMinimal,
+  }
+}
+
+/**
+ * Grows a set of operations that fails when all others are weakened. It starts from `stuck` and
+ * adds the operations that the current linearization places after their real return or, if there
+ * are none, those that returned last. Returns undefined if a check runs out of budget.
+ */
+function growFailingSet<Input, Output>(
+  operations: readonly Operation<Input, Output>[],
+  stuck: Operation<Input, Output>,
+  check: (kept: ReadonlySet<Operation<Input, Output>>) => CheckResult<Input, Output>,
+): Operation<Input, Output>[] | undefined {
+  const recent = operations
+    .filter(({ returned }) => returned !== null)
+    .sort((a, b) => b.returned! - a.returned!)
+  const kept = new Set([stuck])
+  let next = 0
+  let batchSize = 4
+  for (;;) {
+    const result = check(kept)
+    if (result.verdict === 'not-linearizable') break
+    if (result.verdict === 'unknown') return undefined
+    const late = findOutOfOrder(result.used)
+    const before = kept.size
+    for (const operation of late) kept.add(operation)
+    if (kept.size > before) continue
+    if (next >= recent.length) return undefined
+    for (const operation of recent.slice(next, next + batchSize)) kept.add(operation)
+    next += batchSize
+    batchSize *= 2
+  }
+  return operations.filter((operation) => kept.has(operation))
+}
+
+/**
+ * Orders reads first, so that they are weakened first. Weakened updates make the search slower, and
+ * a write explains a violation better than a read of it.
+ */
+function sortReadsFirst<State, Input, Output>(
+  operations: readonly Operation<Input, Output>[],
+  model: Model<State, Input, Output>,
+): Operation<Input, Output>[] {
+  const isRead = ({ input, output, outcome }: Operation<Input, Output>) =>
+    outcome === 'failed' || model.isRead?.(input, output) === true
+  return [...operations.filter(isRead), ...operations.filter((operation) => !isRead(operation))]
+}
+
+/** Returns the operations that a linearization places in violation of real-time order. */
+function findOutOfOrder<Input, Output>(
+  used: readonly Operation<Input, Output>[],
+): Operation<Input, Output>[] {
+  let latestInvocation = -1
+  return used.filter(({ invoked, returned }) => {
+    latestInvocation = Math.max(latestInvocation, invoked)
+    return returned !== null && returned < latestInvocation
+  })
+}
+
+type CheckResult<Input, Output> =
+  | { readonly verdict: 'linearizable'; readonly used: readonly Operation<Input, Output>[] }
+  | { readonly verdict: 'not-linearizable' }
+  | { readonly verdict: 'unknown' }
+
+/** Checks the history in which all operations except `kept` are weakened. */
+function checkSubset<State, Input, Output>(
+  operations: readonly Operation<Input, Output>[],
+  kept: ReadonlySet<Operation<Input, Output>>,
+  model: Model<State, Input, Output>,
+  limits: Limits,
+): CheckResult<Input, Output> {
+  if (limits.steps < 0 || limits.stop?.()) return { verdict: 'unknown' }
+  const origins = new Map<Operation<Input, Output>, Operation<Input, Output>>()
+  for (const operation of operations) {
+    const isKept = kept.has(operation) || operation.outcome === 'indeterminate'
+    const variant = isKept ? operation : weaken(operation, model)
+    if (variant !== undefined) origins.set(variant, operation)
+  }
+  const history = dropUnobservableWrites([...origins.keys()], model)
+  const used: Operation<Input, Output>[] = []
+  for (const timeline of splitIntoTimelines(history, model)) {
+    const stepsMax = Math.min(limits.steps, STEPS_PER_ATTEMPT)
+    const share: Limits = { steps: stepsMax, stop: limits.stop }
+    const decision = decide(timeline, model, share)
+    limits.steps -= stepsMax - Math.max(0, share.steps)
+    if (decision.verdict !== 'linearizable') return { verdict: decision.verdict }
+    for (const index of decision.order()) used.push(origins.get(timeline.operations[index]!)!)
+  }
+  return { verdict: 'linearizable', used }
+}
+
+/**
+ * Drops indeterminate writes that no operation could observe (see `Access`). Optional writes of one
+ * value differ only in their invocation time, so the earliest suffice: at most one for each
+ * operation that tests for this value or, if there is none, one for each failed compare-and-set.
+ */
+function dropUnobservableWrites<State, Input, Output>(
+  history: readonly Operation<Input, Output>[],
+  model: Model<State, Input, Output>,
+): readonly Operation<Input, Output>[] {
+  if (model.access === undefined) return history
+  const values = new ValueInterner()
+  const written: (number | undefined)[] = []
+  const uses: number[] = []
+  let refusals = 0
+  for (const { input, output, outcome } of history) {
+    const access =
+      outcome === 'failed' ? undefined : model.access(input, outcome === 'ok' ? output : undefined)
+    if (access === undefined) return history
+    if (access.other !== undefined) refusals++
+    for (const value of [access.read, access.other]) {
+      if (value !== undefined) uses[values.intern(value)] = (uses[values.intern(value)] ?? 0) + 1
+    }
+    written.push(access.write === undefined ? undefined : values.intern(access.write))
+  }
+  let unreadWritesLeft = refusals
+  return history.filter(({ input, outcome }, i) => {
+    const value = written[i]
+    if (outcome !== 'indeterminate' || value === undefined) return outcome !== 'indeterminate'
+    if (model.access!(input, undefined)?.read !== undefined) return uses[value] !== undefined || refusals > 0
+    if (uses[value] === undefined) return unreadWritesLeft-- > 0
+    return uses[value]!-- + refusals > 0
+  })
+}

@@ -1,0 +1,77 @@
+import type { Danger, Peril } from '../simulation/faults/fault-coverage.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
+
+/** With fewer opportunities than this, a missed coverage point is probably just bad luck. */
+const opportunitiesMin = 100
+/** Keeps the report short. */
+const warningsMax = 2
+const namesMax = 3
+
+/**
+ * Returns warnings for fault coverage points that were never hit despite many opportunities, most
+ * important first. Applies only to scenarios with fault generators, because explicitly scheduled
+ * faults are timed deliberately.
+ */
+export function describeCoverageGaps({ faults, violates }: Scenario, points: readonly Peril[]): string[] {
+  if (violates.length > 0 || !faults.some((source) => 'generate' in source)) return []
+  const missed = points
+    .filter(({ met, chances }) => met === 0 && chances >= opportunitiesMin)
+    .sort(
+      (a, b) => priorityOrder.indexOf(a.danger) - priorityOrder.indexOf(b.danger) || b.chances - a.chances,
+    )
+  const isFirst = ({ danger, kind }: Peril, index: number) =>
+    missed.findIndex((other) => other.danger === danger && other.kind === kind) === index
+  return missed
+    .filter(isFirst)
+    .slice(0, warningsMax)
+    .map(({ danger, kind, chances }) => {
+      const names = missed.flatMap((other) =>
+        other.danger === danger && other.kind === kind ? [`'${other.what}'`] : [],
+      )
+      return warningFormatters[danger](kind, formatAlternatives(names.slice(0, namesMax)), chances)
+    })
+}
+
+/** In order of importance. */
+const warningFormatters: Readonly<
+  Record<Danger, (kind: string, subject: string, chances: number) => string>
+> = {
+  'operation after': () => 'no client invoked an operation after the faults had ended',
+  'operation struck': (_, __, chances) =>
+    `no fault was injected while a client operation was pending (${chances} faults)`,
+  'field kept': (kind, subject, chances) =>
+    `no ${kind} restarted with data in ${subject} (${chances} restarts), so its persistence was not tested`,
+  'write lost': (kind, _, chances) =>
+    `no ${kind} crashed while it was writing to its disk (${chances} crashes)`,
+  'message behind': (kind, subject, chances) =>
+    `no ${kind} crashed just after it had sent ${subject} (${chances} crashes)`,
+  'message from before': (kind, _, chances) =>
+    `no message in flight to a ${kind} when it crashed arrived after its restart (${chances} restarts)`,
+}
+
+const priorityOrder = Object.keys(warningFormatters)
+
+/**
+ * Sums the counts of each coverage point. The result is sorted by name, so it does not depend on
+ * merge order.
+ */
+export function mergeFaultCoverage(lists: readonly (readonly Peril[])[]): Peril[] {
+  const sums = new Map<string, { point: Peril; met: number; chances: number }>()
+  for (const points of lists)
+    for (const point of points) {
+      const name = `${point.danger}/${point.kind}/${point.what}`
+      const sum = sums.get(name)
+      if (sum === undefined) sums.set(name, { point, met: point.met, chances: point.chances })
+      else {
+        sum.met += point.met
+        sum.chances += point.chances
+      }
+    }
+  return [...sums]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, { point, met, chances }]) => ({ ...point, met, chances }))
+}
+
+function formatAlternatives(names: readonly string[]): string {
+  return names.length === 1 ? names[0]! : `${names.slice(0, -1).join(', ')} or ${names.at(-1)}`
+}

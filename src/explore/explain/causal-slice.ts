@@ -1,0 +1,198 @@
+// Computes the causal slice of a violation: a minimal set of events whose effects suffice to
+// reproduce it. Delta debugging reruns the plan with subsets of events suppressed. A suppressed
+// handler still runs, so that random draws and timers stay as in the original run, but its state
+// changes are rolled back and its messages are discarded on arrival. Events are matched across runs
+// by node, type, time and occurrence count.
+
+import { cloneGraph } from '../../data/clone.ts'
+import type { AnyMessage } from '../../node/context.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { InterceptedEvent, Interceptor } from '../../simulation/interceptor.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { Simulation } from '../../simulation/simulation.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import type { TraceEvent } from '../../trace/journal.ts'
+import { minimise } from '../shrink/minimise.ts'
+import { EffectReplayer } from './effect-replayer.ts'
+
+/** Total events to simulate during the search; a few seconds of CPU time. */
+const eventBudget = 300_000
+
+/** The cost of starting a Node.js program, in events. */
+const programStartCost = 100
+
+/**
+ * Returns the journal indexes of the events that the violation depends on: it recurs with all other
+ * events suppressed, but not with any of these suppressed.
+ *
+ * If the budget runs out, the result is a superset. Returns `undefined` for liveness properties,
+ * which also fail with no events at all, and if the violation does not recur when messages are
+ * copied.
+ * @param scenario The scenario, restricted to the violated property.
+ * @param vitals Progress counters shared with a watchdog thread.
+ */
+export function computeCausalSlice(
+  scenario: Scenario,
+  plan: Plan,
+  events: readonly TraceEvent[],
+  violation: Violation,
+  vitals?: Int32Array,
+): ReadonlySet<number> | undefined {
+  if (scenario.holds.some(({ type }) => type === 'eventually')) return undefined
+  const candidates = listSuppressibleEvents(scenario, events)
+  const programs = Object.values(scenario.nodes).filter(({ definition }) => definition.isReal).length
+  const replayer = new EffectReplayer()
+  let handled = 0
+  const failsWith = (needed: readonly SuppressibleEvent[], messages: 'trusted' | 'copied') => {
+    const kept = new Set(needed.map(({ name }) => name))
+    const isKept = (name: string) => kept.has(name)
+    const { violationFound, count } = runWithSuppression(scenario, plan, violation.at, isKept, {
+      messages,
+      vitals,
+      replayer,
+    })
+    handled += count + programs * programStartCost
+    // The original message may have a suffix that names a node that mutated a message.
+    return (
+      violationFound !== undefined &&
+      violationFound.node === violation.node &&
+      violationFound.at === violation.at &&
+      violation.message.startsWith(violationFound.message)
+    )
+  }
+  if (!failsWith(candidates, 'copied')) return undefined
+  const minimiseWith = (messages: 'trusted' | 'copied') =>
+    minimise(
+      candidates,
+      (subset) => failsWith(subset, messages),
+      () => handled > eventBudget,
+    )
+  // Sharing messages is faster, but only copying isolates node states, so verify the result with
+  // copies.
+  const found = minimiseWith('trusted')
+  const needed = failsWith(found, 'copied') ? found : minimiseWith('copied')
+  return new Set(needed.map(({ index }) => index))
+}
+
+/** An event whose effects can be suppressed. */
+export interface SuppressibleEvent {
+  readonly index: number
+  /** Identifies the event across reruns of the plan. */
+  readonly name: string
+}
+
+/**
+ * Lists a run's deliveries, work completions and timeouts. Timeouts of generator nodes are
+ * excluded, because the generator needs them to resume.
+ */
+export function listSuppressibleEvents(
+  scenario: Scenario,
+  events: readonly TraceEvent[],
+): SuppressibleEvent[] {
+  const names = new EventNames()
+  return events.flatMap(({ index, kind, node, peer, at, detail }) => {
+    if (kind === 'deliver') {
+      const name = deliveryName(node!, peer!, (detail as AnyMessage).type, at)
+      return { index, name: names.next(name) }
+    }
+    if (kind === 'worked' && detail !== null)
+      return { index, name: names.next(workName(node!, detail as AnyMessage, at)) }
+    if (kind !== 'timeout' || scenario.nodes[node!]!.definition.run !== null) return []
+    return { index, name: names.next(timeoutName(node!, String(detail), at)) }
+  })
+}
+
+/**
+ * Reruns the plan, discarding the state changes and messages of every event that `isKept` rejects.
+ * Returns the first violation and the event count.
+ */
+export function runWithSuppression(
+  scenario: Scenario,
+  plan: Plan,
+  until: number,
+  isKept: (name: string) => boolean,
+  {
+    messages = 'trusted',
+    vitals,
+    replayer = new EffectReplayer(),
+  }: {
+    readonly replayer?: EffectReplayer
+    readonly messages?: 'trusted' | 'copied'
+    readonly vitals?: Int32Array | undefined
+  } = {},
+): { readonly violationFound: Violation | undefined; readonly count: number } {
+  const names = new EventNames()
+  const suppressed = new WeakSet<AnyMessage>()
+  let isSuppressing = false
+  const interceptor: Interceptor = {
+    handle(instance, event, proceed) {
+      const name = names.nextForEvent(instance, event)
+      const isProgram = instance.generator !== null
+      const isDropped =
+        event.type === 'deliver'
+          ? suppressed.has(event.message) || !isKept(name!)
+          : !isProgram && name !== null && !isKept(name)
+      if (isDropped && isProgram) return
+      // A suppressed handler still runs, so that it draws its random numbers and sets its timers.
+      const isReal = instance.spec.definition.isReal && (event.type === 'deliver' || event.type === 'timeout')
+      const before = isDropped ? cloneGraph(instance.state).copy : instance.state
+      isSuppressing = isDropped
+      try {
+        if (isReal) replayer.handle(instance, name!, isDropped, proceed)
+        else proceed()
+      } finally {
+        isSuppressing = false
+        if (isDropped && !isReal) instance.state = before
+      }
+    },
+    send(from, to, type, original, call) {
+      const message = messages === 'copied' ? cloneGraph(original).copy : original
+      if (isSuppressing) suppressed.add(message)
+      else suppressed.delete(message)
+      replayer.recordSend([from, to, type, message, call])
+      return message
+    },
+  }
+  const options = { plan, until, messages: 'trusted', interceptor, ...(vitals && { vitals }) } as const
+  const { violations, events } = new Simulation(scenario, options).run()
+  replayer.finish()
+  return { violationFound: violations[0], count: events }
+}
+
+/** Makes event names unique by appending an occurrence count. */
+class EventNames {
+  private readonly counts = new Map<string, number>()
+
+  next(name: string): string {
+    const count = (this.counts.get(name) ?? 0) + 1
+    this.counts.set(name, count)
+    return `${name} #${count}`
+  }
+
+  /** Names an event that is about to be handled; `null` if it cannot be suppressed. */
+  nextForEvent({ id, environment: { now } }: NodeInstance, event: InterceptedEvent): string | null {
+    switch (event.type) {
+      case 'deliver':
+        return this.next(deliveryName(id, event.from, event.name, now))
+      case 'timeout':
+        return this.next(timeoutName(id, event.name, now))
+      case 'worked':
+        return event.message && this.next(workName(id, event.message, now))
+      case 'synced':
+        return null
+    }
+  }
+}
+
+function deliveryName(node: string, peer: string, type: string, at: number): string {
+  return `${node} ← ${peer} ${type} ${at}`
+}
+
+function workName(node: string, { type }: AnyMessage, at: number): string {
+  return `${node} work ${type} ${at}`
+}
+
+function timeoutName(node: string, timer: string, at: number): string {
+  return `${node} ${timer} ${at}`
+}

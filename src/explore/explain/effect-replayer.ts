@@ -1,0 +1,48 @@
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { SendArguments } from '../../simulation/interceptor.ts'
+
+/** The side effects of an event that influence the rest of the run's random draws. */
+interface RecordedEffects {
+  readonly sent: SendArguments[]
+  /** The node's random streams afterwards. */
+  readonly streams: readonly object[]
+}
+
+/**
+ * Replays the side effects of suppressed events for Node.js programs. A program's state cannot be
+ * rolled back, so it never sees a suppressed event. This class repeats the sends and random draws
+ * that the program made for that event in the first run.
+ */
+export class EffectReplayer {
+  private readonly effectsByEvent = new Map<string, RecordedEffects>()
+  private currentSends: SendArguments[] | null = null
+  private isRecordingDone = false
+
+  /** Marks the end of a run. Only the first run is recorded. */
+  finish(): void {
+    this.isRecordingDone = true
+  }
+
+  recordSend(send: SendArguments): void {
+    this.currentSends?.push(send)
+  }
+
+  handle<Result>(instance: NodeInstance, event: string, isSuppressed: boolean, body: () => Result): Result {
+    const streams = [instance.ctx.random, instance.disk.random]
+    const effects = this.effectsByEvent.get(event)
+    this.currentSends = this.isRecordingDone ? null : []
+    const result = isSuppressed ? instance.spec.definition.unheard!(body) : body()
+    if (this.currentSends !== null)
+      this.effectsByEvent.set(event, {
+        sent: this.currentSends,
+        streams: streams.map((stream) => ({ ...stream })),
+      })
+    this.currentSends = null
+    if (effects === undefined) return result
+    // Skip connections: they have their own random streams, and may not exist in this run.
+    for (const [, to, ...rest] of isSuppressed ? effects.sent : [])
+      if (to in instance.environment.nodes) instance.environment.send(instance, to, ...rest)
+    for (const [index, stream] of streams.entries()) Object.assign(stream, effects.streams[index])
+    return result
+  }
+}

@@ -1,0 +1,28 @@
+import type { NodeDefinition } from '../../node/definition.ts'
+import { unwrapHandler } from '../../node/parts/compose-definition.ts'
+import type { TraceEvent } from '../../trace/journal.ts'
+
+/** Returns the user's handler that an event ran, or `null`. */
+export function findHandler(definition: NodeDefinition, event: TraceEvent): unknown {
+  return definition.isReal ? null : unwrapHandler(lookUpHandler(definition, event))
+}
+
+function lookUpHandler(definition: NodeDefinition, { kind, detail }: TraceEvent): unknown {
+  const { boot, on, timeout, disk, corrupted, run } = definition
+  switch (kind) {
+    case 'boot':
+      return run ?? boot
+    case 'deliver':
+    case 'worked':
+      return run ?? on.get((detail as { type: string }).type) ?? null
+    case 'timeout':
+      return run ?? timeout.get(String(detail)) ?? null
+    case 'synced':
+      // The event does not identify which of several disk handlers ran.
+      return run ?? (disk.size === 1 ? [...disk.values()][0] : null)
+    case 'corrupted':
+      return run ?? corrupted
+    default:
+      return null
+  }
+}

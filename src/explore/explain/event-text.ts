@@ -1,0 +1,85 @@
+import { describeFault } from '../../faults/describe.ts'
+import type { Fault } from '../../faults/fault.ts'
+import { formatTime, type Micros } from '../../kernel/time.ts'
+import { getDisconnectReason } from '../../node/connection.ts'
+import type { TraceEvent } from '../../trace/journal.ts'
+import { formatMessage } from '../../trace/message-text.ts'
+import { shortJson } from '../../trace/short-json.ts'
+import { formatRequester } from '../../trace/transcript.ts'
+import type { AnnotatedEvent } from './causal-trace.ts'
+
+/** Formats an event without its time: `n2 gets requestVote {term: 3} from n1 (election.ts:67)`. */
+export function formatAnnotatedEvent(
+  { event, changes, source, scriptEntry }: AnnotatedEvent,
+  payloadLengthMax?: number,
+): string {
+  const pieces = [formatEventSummary(event, payloadLengthMax)]
+  if (event.kind === 'fault') pieces[0] = `${scriptEntry ?? 'fault'}: ${pieces[0]}`
+  else if (scriptEntry !== null) pieces.push(`, by ${scriptEntry}`)
+  if (source !== null) pieces.push(` (${source})`)
+  if (changes.length > 0) pieces.push(`: ${changes.slice(0, 4).join(', ')}${changes.length > 4 ? ', …' : ''}`)
+  return pieces.join('')
+}
+
+/** Formats an event without its state changes. */
+export function formatEventSummary(
+  { kind, at, node, peer, detail }: TraceEvent,
+  payloadLengthMax = 60,
+): string {
+  switch (kind) {
+    case 'deliver': {
+      const closeReason = getDisconnectReason(detail)
+      if (closeReason !== null)
+        return `${node} learns that its connection with ${peer} is over (${closeReason})`
+      return `${node} gets ${formatMessage(detail, payloadLengthMax)} from ${peer}`
+    }
+    case 'corrupted':
+      return `${node} gets a damaged ${formatMessage(detail, payloadLengthMax)} from ${peer}`
+    case 'lost':
+      return `${node} never gets ${formatMessage((detail as { message: unknown }).message, payloadLengthMax)} from ${peer}`
+    case 'held':
+      return `${formatMessage(detail, payloadLengthMax)} from ${peer} to ${node} is held up`
+    case 'duplicate':
+      return `${formatMessage(detail, payloadLengthMax)} from ${peer} to ${node} is duplicated`
+    case 'timeout':
+      return `${node}: timeout ${String(detail)}`
+    case 'synced':
+      return `${node}: ${String(detail)} is synced`
+    case 'worked':
+      return `${node} has done ${detail === null ? 'its work' : formatMessage(detail, payloadLengthMax)}`
+    case 'fault':
+      return describeFault(detail as Fault)
+    case 'fault-end':
+      return `over: ${describeFault(detail as Fault)}`
+    case 'note':
+      return `${node} notes: ${String(detail)}`
+    case 'heal':
+      return 'all faults healed'
+    case 'crash':
+      if (detail === 'removed') return `${node} is removed${formatRequester(peer)}`
+      return `${node} crashes${detail === true ? ', its disk is lost' : ''}`
+    case 'boot':
+      if (detail === 'added') return `${node} is added${formatRequester(peer)}`
+      return at === 0 ? `${node} starts` : `${node} starts again`
+    case 'invoke':
+      return `${node} asks for ${shortJson(detail)}`
+    case 'return': {
+      const { outcome, output } = detail as { readonly outcome: string; readonly output: unknown }
+      if (outcome !== 'ok') return `${node} is refused`
+      return output === undefined ? `${node} is done` : `${node} is answered ${shortJson(output)}`
+    }
+    case 'violation': {
+      const { property, message } = detail as { property: string; message: string }
+      return `✗ ${property}: ${message}`
+    }
+    default:
+      return `${node ?? ''} ${kind} ${shortJson(detail)}`.trim()
+  }
+}
+
+/** Formats times, right-aligned to a common width. */
+export function formatTimeColumn(times: readonly Micros[]): string[] {
+  const formatted = times.map(formatTime)
+  const width = Math.max(0, ...formatted.map(({ length }) => length))
+  return formatted.map((time) => time.padStart(width))
+}

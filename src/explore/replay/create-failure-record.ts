@@ -1,0 +1,44 @@
+import { UsageError } from '../../kernel/errors.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { simulate } from '../../simulation/simulate.ts'
+import type { Explanation } from '../explain/explain.ts'
+import { restrictToProperty } from '../shrink/trial-runner.ts'
+import { createSavedTrail, type FailureRecord, failureFormat } from './failure-record.ts'
+
+/** Identifies where a failure was found. */
+export interface FailureSource {
+  /** The version of lightcone. */
+  readonly engine: string
+  /** The scenario's name, as `lightcone list` prints it. */
+  readonly scenario: string
+}
+
+/**
+ * Runs a failing plan and returns a record that can be saved or shared.
+ * @throws UsageError if the plan does not violate the property.
+ */
+export function createFailureRecord(
+  scenario: Scenario,
+  plan: Plan,
+  property: string,
+  source: FailureSource,
+): FailureRecord {
+  const { violations, hash, trace } = simulate(restrictToProperty(scenario, property), { plan, record: true })
+  const violation = violations.find((candidate) => candidate.property === property)
+  if (violation === undefined)
+    throw new UsageError(
+      `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
+    )
+  const trail = createSavedTrail(trace!.events)
+  return { format: failureFormat, ...source, property, plan, hash, message: violation.message, trail }
+}
+
+/** Creates a failure record from an explanation, with the shrunk plan. */
+export function recordFromExplanation(
+  { violation, plan, hash, trail }: Explanation,
+  source: FailureSource,
+): FailureRecord {
+  const { property, message } = violation
+  return { format: failureFormat, ...source, property, plan, hash, message, trail }
+}

@@ -1,0 +1,31 @@
+import { hashText } from '../../kernel/text-hash.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Run } from '../../simulation/simulation.ts'
+import type { NodeWatcher } from '../../simulation/simulation-options.ts'
+import type { RunCoverage } from './run-coverage.ts'
+import { ChangeDetector, kindsUnderTest } from './change-detector.ts'
+
+/**
+ * Collects the abstract states that one run reaches: those of each server and of all servers together,
+ * or those that the scenario's `abstract` distinguishes.
+ */
+export class CoverageCollector {
+  private readonly reached = new Set<number>()
+
+  /** The value for the `watch` option of the run. */
+  watch(scenario: Scenario): NodeWatcher {
+    const kinds = kindsUnderTest(scenario)
+    return (nodes) => {
+      const detector = new ChangeDetector(nodes, kinds, scenario.abstract)
+      return (node) => {
+        if (!kinds.includes(nodes[node.index]!.kind) || !detector.detectChange(node)) return
+        for (const state of detector.getAbstractStates(node)) this.reached.add(state)
+      }
+    }
+  }
+
+  /** Returns the finished run's coverage: its abstract states and its note labels. */
+  toRunCoverage(number: number, { stats }: Run): RunCoverage {
+    return { number, situations: [...new Set([...this.reached, ...Object.keys(stats.notes).map(hashText)])] }
+  }
+}

@@ -1,0 +1,137 @@
+import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Run } from '../../simulation/simulation.ts'
+import { selectVariant } from '../../simulation/scenario/swarm.ts'
+import { TrialLog } from './trial-log.ts'
+import { ControlCheck } from './control-check.ts'
+import { measurePlan, type PlanSize } from './plan-size.ts'
+import { listFixedLatencies, Shrinker } from './shrinker.ts'
+import { TrialRunner } from './trial-runner.ts'
+
+/** The result of shrinking: a failing plan with everything unnecessary removed. */
+export interface Shrunk {
+  readonly property: string
+  /** The starting plan: the given one, or one from `others` that shrank further. */
+  readonly from: Plan
+  readonly plan: Plan
+  /** The run of the plan, recorded. */
+  readonly run: Run
+  readonly before: PlanSize
+  readonly after: PlanSize
+  /** How many plans were tried. */
+  readonly trials: number
+  /**
+   * Whether every remaining fault, operation, node and pin is necessary; false if shrinking stopped
+   * early.
+   */
+  readonly minimal: boolean
+}
+
+/** Options for {@link shrink}. */
+export interface ShrinkOptions {
+  /** Called before each trial. Returning true ends shrinking with the best plan so far. */
+  readonly stop?: () => boolean
+  /** Progress counters shared with a watchdog thread (see `SimulationOptions`). */
+  readonly vitals?: Int32Array
+  /** Called whenever a simpler failing plan is accepted. */
+  readonly progress?: (size: PlanSize, trials: number) => void
+  /**
+   * Supplies more plans that violate the property, such as those of other seeds. Called only if the
+   * first plan does not shrink to a few lines; the plan that shrinks furthest wins. Receives the
+   * `stop` callback.
+   */
+  readonly others?: (stop: () => boolean) => readonly Plan[]
+}
+
+/** Resumable shrinking of one plan. Interruptions do not change the result. */
+export class ShrinkSession {
+  /** Whether the plan is minimal. */
+  isDone = false
+  private readonly scenario: Scenario
+  private readonly original: Plan
+  private readonly property: string
+  private readonly options: ShrinkOptions
+  private readonly trials: TrialRunner
+  /** Runs the fault-free control plans. */
+  private readonly controlTrials: TrialRunner
+  private readonly trialLog = new TrialLog()
+  private readonly fixedLatencies: readonly Micros[]
+  /** Number of messages sent in the original plan's run. */
+  private readonly messageCount: number
+  private shrinker: Shrinker
+
+  /** @throws UsageError when the plan does not violate the property. */
+  constructor(scenario: Scenario, plan: Plan, property: string, options: ShrinkOptions) {
+    const { vitals } = options
+    scenario = selectVariant(scenario, plan)
+    const first = new TrialRunner(scenario, property, vitals).run(plan, { recordSent: true })
+    if (first === null)
+      throw new UsageError(
+        `Expected a plan that violates '${property}', but the property holds in its run; has the code changed since?`,
+      )
+    const { sent = [] } = first
+    this.scenario = scenario
+    this.original = plan
+    this.property = property
+    this.options = options
+    this.trials = new TrialRunner(scenario, property, vitals)
+    this.controlTrials = new TrialRunner(scenario, property, vitals, false)
+    this.fixedLatencies = listFixedLatencies(sent)
+    this.messageCount = sent.length
+    this.shrinker = this.createShrinker(() => true)
+  }
+
+  get trialCount(): number {
+    return this.trials.count
+  }
+
+  /** Number of removable entries in the current plan. */
+  get scriptLength(): number {
+    const { faults, operations, pins } = this.measure(this.shrinker.plan)
+    return faults + operations + pins + (this.shrinker.plan.timers?.length ?? 0)
+  }
+
+  /**
+   * Continues until the plan is minimal, `stop` returns true, or the total cost reaches `budget`
+   * events.
+   */
+  resume(budget = Number.POSITIVE_INFINITY): void {
+    const { trials, controlTrials, trialLog, options } = this
+    const { stop = () => false } = options
+    if (this.isDone || trials.cost + controlTrials.cost >= budget) return
+    trialLog.rewind()
+    this.shrinker = this.createShrinker(() => trials.cost + controlTrials.cost >= budget || stop())
+    this.shrinker.shrink()
+    this.isDone = !this.shrinker.isStopped && !stop()
+  }
+
+  getResult(): Shrunk {
+    const { original, property, trials, shrinker, isDone } = this
+    shrinker.dropRedundantEndTime()
+    const { plan } = shrinker
+    return {
+      property,
+      from: original,
+      plan,
+      run: trials.run(plan, { record: true })!,
+      before: this.measure(original),
+      after: this.measure(plan),
+      trials: trials.count,
+      minimal: isDone,
+    }
+  }
+
+  private createShrinker(shouldStop: () => boolean): Shrinker {
+    const { scenario, original, fixedLatencies, trials, controlTrials, trialLog, options } = this
+    const control = new ControlCheck(original, fixedLatencies[0]!, controlTrials)
+    return new Shrinker(scenario, original, fixedLatencies, trials, control, trialLog, shouldStop, (better) =>
+      options.progress?.(this.measure(better), trials.count),
+    )
+  }
+
+  private measure(plan: Plan): PlanSize {
+    return measurePlan(this.scenario, plan, this.messageCount)
+  }
+}

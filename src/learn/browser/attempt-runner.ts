@@ -1,0 +1,50 @@
+import { type Attempt, type AttemptRequest, createFailedAttempt } from './attempt.ts'
+import AttemptWorker from './attempt-worker.ts?worker&inline'
+import { loadChunk } from './chunk-loader.ts'
+
+/** Wall-clock time limit of an attempt. */
+const timeoutMs = 20_000
+
+/** Runs each attempt in a fresh worker, so that an infinite loop can be terminated. */
+export class AttemptRunner {
+  /** Started ahead of time, so that the engine is loaded before the next attempt. */
+  private nextWorker: Promise<Worker> = this.startWorker()
+  /** Aborts the running attempt. */
+  stop: () => void = () => {}
+
+  async run(task: AttemptRequest): Promise<Attempt> {
+    this.stop()
+    const worker = await this.nextWorker
+    this.nextWorker = this.startWorker()
+    return new Promise((resolve) => {
+      const finish = (attempt: Attempt) => {
+        clearTimeout(timeout)
+        worker.terminate()
+        resolve(attempt)
+      }
+      const timeout = setTimeout(
+        () =>
+          finish(createFailedAttempt(`Timed out after ${timeoutMs / 1000} s. Is there an infinite loop?`)),
+        timeoutMs,
+      )
+      this.stop = () => finish(createFailedAttempt('It was stopped.'))
+      worker.onmessage = ({ data }: MessageEvent<Attempt>) => finish(data)
+      worker.onerror = (event) => {
+        event.preventDefault()
+        finish(
+          createFailedAttempt(
+            event.message || 'The worker exited without a result; it may have run out of memory.',
+          ),
+        )
+      }
+      worker.postMessage(task)
+    })
+  }
+
+  private async startWorker(): Promise<Worker> {
+    const engine = await loadChunk<string>('engine')
+    const worker = new AttemptWorker()
+    worker.postMessage(engine)
+    return worker
+  }
+}

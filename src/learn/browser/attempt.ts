@@ -1,0 +1,20 @@
+import type { Verdict } from '../exercises/exercise.ts'
+
+/** The result of grading an answer once. */
+export interface Attempt {
+  readonly verdict: Verdict
+  /** Console output of the answer. */
+  readonly printed: readonly string[]
+  /** The compiled answer; `null` if it has a syntax error. */
+  readonly script: string | null
+}
+
+/** Input of an attempt: the grader script (`judge`) and the answer's source. */
+export interface AttemptRequest {
+  readonly judge: string
+  readonly answer: string
+}
+
+export function createFailedAttempt(found: string): Attempt {
+  return { verdict: { passed: false, found, run: null }, printed: [], script: null }
+}

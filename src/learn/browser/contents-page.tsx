@@ -1,0 +1,46 @@
+import type { Classroom } from './classroom.ts'
+import { AnswerTransfer } from './answer-transfer.tsx'
+import { Markdown } from './markdown.tsx'
+
+/** The table of contents: exercises by topic, with the solved ones marked. */
+export function ContentsPage({ classroom }: { classroom: Classroom }) {
+  const { contents, exercises, store, doneCount } = classroom
+  const next = classroom.findNextUnsolved(-1)
+  const hasStarted = doneCount.value > 0 || exercises.some(({ name }) => store.getAnswer(name) !== null)
+  return (
+    <main class="contents">
+      <header>
+        <h1>{contents.title}</h1>
+        <Markdown text={contents.about} />
+        <div class="standing">
+          {next && (
+            <a class="primary" href={`#${next.name}`}>
+              {hasStarted ? 'Go on' : 'Begin'}: {next.title}
+            </a>
+          )}
+          <p>
+            <progress value={doneCount.value} max={exercises.length} aria-label="Exercises that are done" />
+            {next === null ? 'All is done.' : `${doneCount.value} of ${exercises.length} done`}
+          </p>
+        </div>
+      </header>
+      {contents.topics.map((topic) => (
+        <section key={topic.title}>
+          <h2>{topic.title}</h2>
+          <ol>
+            {topic.exercises.map(({ name, title }) => {
+              const isDone = store.progress.value.done.includes(name)
+              return (
+                <li key={name} class={isDone ? 'done' : ''}>
+                  <a href={`#${name}`}>{title}</a>
+                  {isDone && <span class="sr-only"> (done)</span>}
+                </li>
+              )
+            })}
+          </ol>
+        </section>
+      ))}
+      <AnswerTransfer classroom={classroom} />
+    </main>
+  )
+}

@@ -1,0 +1,59 @@
+import { indentWithTab } from '@codemirror/commands'
+import { javascript } from '@codemirror/lang-javascript'
+import { syntaxHighlighting } from '@codemirror/language'
+import { EditorState, type Extension, Prec, StateEffect } from '@codemirror/state'
+import { EditorView, keymap } from '@codemirror/view'
+import { classHighlighter } from '@lezer/highlight'
+import { effect } from '@preact/signals'
+import { basicSetup } from 'codemirror'
+import { useEffect, useRef } from 'preact/hooks'
+import type { SiteContents } from '../exercises/site-parts.ts'
+import { loadLanguageSupport } from './completion.ts'
+import type { Lesson } from './lesson.ts'
+
+const highlighting = [javascript({ typescript: true }), syntaxHighlighting(classHighlighter)]
+
+/** The code editor for an exercise's answer. */
+export function Editor({ contents, lesson }: { contents: SiteContents; lesson: Lesson }) {
+  const container = useRef<HTMLDivElement>(null)
+  useEffect(() => {
+    const view = createEditorView(container.current!, lesson.text.value, [
+      basicSetup,
+      keymap.of([indentWithTab]),
+      highlighting,
+      EditorView.contentAttributes.of({ 'aria-label': 'Your file' }),
+      EditorView.updateListener.of(({ docChanged, state }) => {
+        if (docChanged) lesson.setText(state.doc.toString())
+      }),
+    ])
+    const dispose = effect(() => {
+      const insert = lesson.text.value
+      if (insert !== view.state.doc.toString())
+        view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } })
+    })
+    let isOpen = true
+    loadLanguageSupport(contents).then(
+      (extension) => isOpen && view.dispatch({ effects: StateEffect.appendConfig.of(Prec.high(extension)) }),
+    )
+    return () => {
+      isOpen = false
+      dispose()
+      view.destroy()
+    }
+  }, [contents, lesson])
+  return <div class="editor" ref={container} />
+}
+
+/** A read-only code listing. */
+export function Code({ text }: { text: string }) {
+  const container = useRef<HTMLDivElement>(null)
+  useEffect(() => {
+    const view = createEditorView(container.current!, text, [highlighting, EditorState.readOnly.of(true)])
+    return () => view.destroy()
+  }, [text])
+  return <div class="editor" ref={container} />
+}
+
+function createEditorView(parent: Element, doc: string, extensions: Extension): EditorView {
+  return new EditorView({ parent, state: EditorState.create({ doc, extensions }) })
+}

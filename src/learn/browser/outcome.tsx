@@ -1,0 +1,86 @@
+import { useEffect, useRef } from 'preact/hooks'
+import type { Verdict } from '../exercises/exercise.ts'
+import type { Classroom } from './classroom.ts'
+import { Code } from './editor.tsx'
+import type { Lesson } from './lesson.ts'
+import { Markdown } from './markdown.tsx'
+import { RunDialog } from './run-dialog.tsx'
+
+interface OutcomeProps {
+  readonly classroom: Classroom
+  readonly lesson: Lesson
+  readonly exerciseIndex: number
+}
+
+/** The result of the latest attempt and, once the exercise is solved, its discussion. */
+export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps) {
+  const attempt = lesson.attempt.value
+  const element = useRef<HTMLDivElement>(null)
+  // A long file would push the result off screen.
+  useEffect(() => {
+    if (attempt) element.current!.scrollIntoView({ block: 'nearest', behavior: 'smooth' })
+  }, [attempt])
+  const next = classroom.findNextUnsolved(exerciseIndex)
+  return (
+    <div class="outcome" ref={element} aria-live="polite" aria-busy={lesson.isRunning.value}>
+      {lesson.isRunning.value && <p class="running">Running it …</p>}
+      {attempt && <VerdictReport verdict={attempt.verdict} />}
+      {attempt?.verdict.run && attempt.script && (
+        <RunDialog
+          contents={classroom.contents}
+          parts={{
+            run: attempt.verdict.run,
+            judge: lesson.exercise.judge,
+            answer: attempt.script,
+            scenario: lesson.name,
+          }}
+        />
+      )}
+      {attempt && attempt.printed.length > 0 && (
+        <section>
+          <h2>Printed</h2>
+          <pre>{attempt.printed.join('\n')}</pre>
+        </section>
+      )}
+      {lesson.isDone.value && (
+        <section class="afterwards">
+          <h2>What this is about</h2>
+          <Markdown text={lesson.exercise.afterwards} />
+          <details>
+            <summary>A solution</summary>
+            <Code text={lesson.exercise.solution} />
+          </details>
+          {next ? (
+            <a class="primary" href={`#${next.name}`}>
+              Next: {next.title}
+            </a>
+          ) : (
+            <a class="primary" href="#contents">
+              All is done
+            </a>
+          )}
+        </section>
+      )}
+    </div>
+  )
+}
+
+function VerdictReport({ verdict: { passed, found, run } }: { verdict: Verdict }) {
+  const [first, ...rest] = found.split('\n')
+  return (
+    <section class={passed ? 'verdict passed' : 'verdict failed'}>
+      <h2>
+        {passed ? '✓' : '✗'} {first}
+      </h2>
+      {rest.length > 0 && <p>{rest.join('\n')}</p>}
+      {run && run.story.length > 0 && (
+        <ol class="story">
+          {run.story.map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ol>
+      )}
+      {run && run.diagram.length > 0 && <pre class="diagram">{run.diagram.join('\n')}</pre>}
+    </section>
+  )
+}

@@ -1,0 +1,80 @@
+import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import type { ConditionalFault, TimedFault } from '../../faults/fault.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import * as is from '../../options/checks.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { simulate } from '../../simulation/simulate.ts'
+import type { Answer, Exercise } from './exercise.ts'
+import { describeViolation, explainFailure } from './failing-run.ts'
+import { formatTrace, listEvents } from './trace-text.ts'
+import { createDemoRun } from './demo-run.ts'
+
+/** A single fault. Generators are excluded because they could inject any number of faults. */
+type AnswerFault = TimedFault<never> | ConditionalFault<never, unknown>
+
+interface BreakItOptions {
+  /** Builds the scenario to break, with the student's faults. */
+  readonly world: (faults: readonly AnswerFault[]) => Scenario
+  /** The smallest number of faults that causes a violation. */
+  readonly fewest: number
+}
+
+/** Runs with more events than this are shrunk before they are shown. */
+const maxUnshrunkEvents = 30
+
+/**
+ * An exercise whose answer default-exports a list of faults. It passes if the run with seed 1 then
+ * violates a property.
+ */
+export function breakIt(options: BreakItOptions): Exercise {
+  const { world, fewest } = is.options<BreakItOptions>(
+    { world: is.callback(), fewest: is.integer(undefined, 0) },
+    ['world', 'fewest'],
+  )(options, 'breakIt()')
+  return {
+    worlds: (answer) => ({ world: world(parseFaults(answer)) }),
+    grade(answer, grading) {
+      const faults = parseFaults(answer)
+      if (faults.length === 0)
+        return {
+          passed: false,
+          found: 'Not answered yet. Write one fault or more: export default [at(ms(100), crash(…))].',
+          run: null,
+        }
+      const scenario = world(faults)
+      const { plan, violations } = simulate(scenario, { seed: 1 })
+      const [violation] = violations
+      if (violation === undefined)
+        return {
+          passed: false,
+          found: 'It withstands that: all that should hold does. Watch:',
+          run: createDemoRun('world', scenario),
+        }
+      const { property } = violation
+      // Students want to see their own faults at work, so shrink only long runs.
+      const unshrunkEvents = listEvents(restrictToProperty(scenario, property), plan)
+      const { run, reason } =
+        unshrunkEvents.length <= maxUnshrunkEvents
+          ? {
+              run: { world: 'world', plan, property, ...formatTrace(unshrunkEvents, scenario) },
+              reason: describeViolation(violation),
+            }
+          : explainFailure(['world', scenario], plan, property, grading)
+      const summary = `Broken, with ${faults.length === 1 ? 'one fault' : `${faults.length} faults`}.`
+      const minimality = faults.length <= fewest ? 'It takes no fewer.' : `${fewest} would do: which?`
+      return { passed: true, found: `${summary} ${minimality}\n${reason}`, run }
+    },
+  }
+}
+
+/** @throws UsageError if the default export is not a list of faults. */
+function parseFaults({ default: exported = [] }: Answer): readonly AnswerFault[] {
+  if (Array.isArray(exported) && exported.every(isFault)) return exported
+  throw new UsageError(
+    "Expected a list of faults by default, each with its time, such as [at(ms(100), crash('n1'))].",
+  )
+}
+
+function isFault(value: unknown): value is AnswerFault {
+  return typeof value === 'object' && value !== null && ('at' in value || 'when' in value)
+}

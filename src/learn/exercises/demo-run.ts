@@ -1,0 +1,19 @@
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { simulate } from '../../simulation/simulate.ts'
+import type { ShownRun } from './exercise.ts'
+import { formatTrace, isSignificant, listEvents } from './trace-text.ts'
+
+const maxLines = 40
+
+/**
+ * The start of the run with seed 1, as a demonstration; it need not fail. Of a long run, only
+ * significant events are shown.
+ */
+export function createDemoRun(world: string, scenario: Scenario): ShownRun {
+  const { plan } = simulate(scenario, { seed: 1 })
+  const all = listEvents(scenario, plan)
+  const events = all.length <= maxLines ? all : all.filter(isSignificant)
+  const { story, diagram } = formatTrace(events.slice(0, maxLines), scenario)
+  if (events.length > maxLines) for (const lines of [story, diagram]) lines.push('…')
+  return { world, plan, property: null, story, diagram }
+}

@@ -1,0 +1,45 @@
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+
+/** The exports of a student's file, by name. */
+export type Answer = Readonly<Record<string, unknown>>
+
+/** Grades an answer by running it, never by comparing text. */
+export interface Exercise<A = Answer> {
+  /** The scenarios that an answer is run in, by name. The viewer replays their runs. */
+  readonly worlds: (answer: A) => Readonly<Record<string, Scenario>>
+  readonly grade: (answer: A, grading: Grading) => Verdict
+}
+
+/** Grading options. */
+export interface Grading {
+  /** Mixed into the seeds so that students cannot predict them; `null` uses seeds 1, 2, …. */
+  readonly salt: string | null
+  /**
+   * Budget for shrinking a failure, in simulated events rather than time, so that every machine
+   * gives the same result. With 0, the failure is neither shrunk nor explained.
+   */
+  readonly effort: number
+}
+
+/** The result of grading an answer. */
+export interface Verdict {
+  readonly passed: boolean
+  /** Feedback for the student. The first line is the summary. */
+  readonly found: string
+  /** A run that illustrates the feedback. */
+  readonly run: ShownRun | null
+}
+
+/** An example run for the student, as short as possible. */
+export interface ShownRun {
+  /** The scenario's key in `Exercise.worlds`. */
+  readonly world: string
+  readonly plan: Plan
+  /** The violated property; `null` if the run is only a demonstration. */
+  readonly property: string | null
+  /** The trace, one line per event. */
+  readonly story: readonly string[]
+  /** The same events as a text space-time diagram. */
+  readonly diagram: readonly string[]
+}

@@ -1,0 +1,62 @@
+import { explain } from '../../explore/explain/explain.ts'
+import type { AnnotatedEvent } from '../../explore/explain/causal-trace.ts'
+import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { simulate } from '../../simulation/simulate.ts'
+import type { Violation } from '../../simulation/properties/lazy-message.ts'
+import type { Grading, ShownRun } from './exercise.ts'
+import { formatTrace, isSignificant, listEvents, simplifyLine, type TraceText } from './trace-text.ts'
+
+/** Runs up to this length are shown in full; longer ones show only their significant events. */
+const maxShownEvents = 16
+/** A shorter causal trace omits too much, because an event that failed to happen has no causes. */
+const minCausalTraceLines = 5
+
+/** Shrinks a failing run, formats it to fit on a screen and describes the violation. */
+export function explainFailure(
+  [world, scenario]: readonly [string, Scenario],
+  plan: Plan,
+  property: string,
+  { effort }: Grading,
+): { readonly run: ShownRun; readonly reason: string } {
+  const singleProperty = restrictToProperty(scenario, property)
+  if (effort === 0) {
+    const [violation] = simulate(singleProperty, { plan }).violations
+    return { run: { world, plan, property, story: [], diagram: [] }, reason: describeViolation(violation!) }
+  }
+  // Element 0 is the event count of the current run.
+  const counters = new Int32Array(2)
+  let spent = 0
+  const stop = () => {
+    spent += counters[0]!
+    return spent > effort
+  }
+  const { violation, brief, ...shrunk } = explain(scenario, plan, property, { stop, vitals: counters })
+  const all = listEvents(singleProperty, shrunk.plan)
+  const events = all.length <= maxShownEvents ? all : all.filter(isSignificant)
+  const trace =
+    events.length > maxShownEvents && brief.story.length >= minCausalTraceLines
+      ? { story: brief.story.map(simplifyLine), diagram: brief.diagram.map(simplifyLine) }
+      : formatTruncated(events, scenario)
+  return { run: { world, plan: shrunk.plan, property, ...trace }, reason: describeViolation(violation) }
+}
+
+/**
+ * Shows the first events and the last one: a liveness failure is usually visible early and then
+ * only repeats.
+ */
+function formatTruncated(events: readonly AnnotatedEvent[], scenario: Scenario): TraceText {
+  if (events.length <= maxShownEvents) return formatTrace(events, scenario)
+  const { story, diagram } = formatTrace([...events.slice(0, maxShownEvents - 1), events.at(-1)!], scenario)
+  for (const lines of [story, diagram]) lines.splice(-1, 0, '…')
+  return { story, diagram }
+}
+
+export function describeViolation({ property, message }: Violation): string {
+  // The built-in property that a throwing handler violates.
+  if (property === 'no-crash') return message.replace(/^a /, 'A ').replace(/\.?$/, '.')
+  return message === `${property} does not hold`
+    ? `'${property}' does not hold.`
+    : `'${property}' does not hold: ${message.replace(/\.$/, '')}.`
+}

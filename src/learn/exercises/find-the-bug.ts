@@ -1,0 +1,97 @@
+import type { Property } from '../../checkers/property.ts'
+import * as is from '../../options/checks.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { Answer, Exercise } from './exercise.ts'
+import { explainFailure } from './failing-run.ts'
+import { runTrials } from './trials.ts'
+
+interface FindTheBugOptions {
+  /** Builds the bug-free scenario, checked with the given property. */
+  readonly correct: (property: Property) => Scenario
+  /**
+   * Buggy variants of the scenario, keyed by description: 'a server forgets its vote in a crash'.
+   */
+  readonly bugs: Readonly<Record<string, (property: Property) => Scenario>>
+  /**
+   * Seeds per scenario.
+   * @defaultValue 200
+   */
+  readonly seeds?: number
+}
+
+/**
+ * An exercise whose answer default-exports a property. It passes if the property holds in the
+ * correct scenario and is violated in every buggy one.
+ */
+export function findTheBug(options: FindTheBugOptions): Exercise {
+  const {
+    correct,
+    bugs,
+    seeds = 200,
+  } = is.options<FindTheBugOptions>(
+    { correct: is.callback(), bugs: is.record(is.callback()), seeds: is.integer() },
+    ['correct', 'bugs'],
+  )(options, 'findTheBug()')
+  const buildBuggyScenarios = (property: Property) =>
+    Object.entries(bugs).map(([name, world]) => [name, world(property)] as const)
+  return {
+    worlds: ({ default: exported }) =>
+      isProperty(exported)
+        ? { correct: correct(exported), ...Object.fromEntries(buildBuggyScenarios(exported)) }
+        : {},
+    grade({ default: exported }, grading) {
+      if (!isProperty(exported))
+        return {
+          passed: false,
+          found: "Not answered yet. Write 'export default always(…)', or another property.",
+          run: null,
+        }
+      const correctScenario = correct(exported)
+      const { failing } = runTrials(correctScenario, seeds, grading)
+      if (failing !== null) {
+        const { run, reason } = explainFailure(
+          ['correct', correctScenario],
+          failing.plan,
+          failing.property,
+          grading,
+        )
+        return {
+          passed: false,
+          found: `False positive: ${reason}\nThis is a run of the correct protocol:`,
+          run,
+        }
+      }
+      const detections: Detection[] = []
+      for (const [name, world] of buildBuggyScenarios(exported)) {
+        const { failing } = runTrials(world, seeds, grading)
+        if (failing === null)
+          return {
+            passed: false,
+            found: `It misses the bug where ${name}: it held in all ${seeds} runs with that bug.`,
+            run: null,
+          }
+        detections.push({ name, world, ...failing })
+      }
+      const [{ name, world, plan, property }] = detections as [Detection]
+      const { run, reason } = explainFailure([name, world], plan, property, grading)
+      return {
+        passed: true,
+        found: `It finds the bug and accepts the correct protocol. This is where ${name}:\n${reason}`,
+        run,
+      }
+    },
+  }
+}
+
+/** A detected bug and a run that exposes it. */
+interface Detection {
+  readonly name: string
+  readonly world: Scenario
+  readonly plan: Plan
+  readonly property: string
+}
+
+function isProperty(value: Answer[string]): value is Property {
+  return typeof (value as Partial<Property> | null | undefined)?.monitor === 'function'
+}

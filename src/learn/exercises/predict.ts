@@ -1,0 +1,40 @@
+import * as is from '../../options/checks.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { isScenario } from '../../simulation/scenario/scenario.ts'
+import { simulate } from '../../simulation/simulate.ts'
+import type { Run } from '../../simulation/simulation.ts'
+import { shortJson } from '../../trace/short-json.ts'
+import type { Answer, Exercise } from './exercise.ts'
+import { createDemoRun } from './demo-run.ts'
+
+interface PredictOptions {
+  /** The scenario whose run with seed 1 the student predicts. */
+  readonly world: Scenario
+  /** Computes the correct answers from the run, keyed by the export name of each guess. */
+  readonly truth: (run: Run) => Answer
+}
+
+/** An exercise in which the student predicts the outcome of a run. */
+export function predict(options: PredictOptions): Exercise {
+  const { world, truth } = is.options<PredictOptions>(
+    { world: is.satisfying('a scenario', isScenario), truth: is.callback() },
+    ['world', 'truth'],
+  )(options, 'predict()')
+  return {
+    worlds: () => ({ world }),
+    grade(answer) {
+      const expected = Object.entries(truth(simulate(world, { seed: 1, record: true })))
+      const unanswered = expected.filter(([name]) => answer[name] === undefined).map(([name]) => name)
+      if (unanswered.length > 0)
+        return { passed: false, found: `Not answered yet: ${unanswered.join(', ')}.`, run: null }
+      const wrong = expected
+        .filter(([name, value]) => shortJson(answer[name]) !== shortJson(value))
+        .map(([name]) => `${name} is not ${shortJson(answer[name])}`)
+      return {
+        passed: wrong.length === 0,
+        found: wrong.length === 0 ? 'So it happens:' : `It happens otherwise: ${wrong.join(', ')}. Watch:`,
+        run: createDemoRun('world', world),
+      }
+    },
+  }
+}

@@ -1,0 +1,83 @@
+import * as is from '../../options/checks.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { verify } from '../../verify/verify.ts'
+import type { Answer, Exercise, Grading, Verdict } from './exercise.ts'
+import { explainFailure } from './failing-run.ts'
+import { runTrials } from './trials.ts'
+
+interface RepairOptions<A> {
+  /**
+   * Builds the scenario from the answer's exports. Its `holds` properties must hold and its
+   * `reaches` goals must be reached. If it has `verify` bounds, it is also model-checked.
+   */
+  readonly world: (answer: A) => Scenario
+  /**
+   * Number of seeds.
+   * @defaultValue 200
+   */
+  readonly seeds?: number
+}
+
+/**
+ * An exercise in which the student completes or fixes code. It passes if the scenario's properties
+ * hold and all its coverage goals are reached.
+ */
+export function mend<A = Answer>(options: RepairOptions<A>): Exercise<A> {
+  const { world, seeds = 200 } = is.options<RepairOptions<A>>({ world: is.callback(), seeds: is.integer() }, [
+    'world',
+  ])(options, 'fillIn()')
+  return {
+    worlds: (answer) => ({ world: world(answer) }),
+    grade(answer, grading) {
+      const scenario = world(answer)
+      const { runs, failing, failures, missed } = runTrials(scenario, seeds, grading)
+      if (failing !== null) {
+        const { run, reason } = explainFailure(['world', scenario], failing.plan, failing.property, grading)
+        return {
+          passed: false,
+          found: `${reason}\n${formatFailureCount(failures, runs)}Minimal counterexample:`,
+          run,
+        }
+      }
+      if (missed.length > 0)
+        return {
+          passed: false,
+          found: `Nothing goes wrong, but too little happens: in ${runs} runs, it never came to '${missed.join("', '")}'.`,
+          run: null,
+        }
+      return scenario.verify === null
+        ? { passed: true, found: runs === 1 ? 'It holds.' : `All ${runs} runs uphold it.`, run: null }
+        : modelCheck(scenario, runs, grading)
+    },
+  }
+}
+
+function formatFailureCount(failures: number, runs: number): string {
+  if (runs === 1) return ''
+  return `It failed in ${failures === 1 ? 'one' : failures} of ${runs} runs. `
+}
+
+/** Enough for an exercise's scenario, and explored within a few seconds. */
+const maxStates = 200_000
+
+function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict {
+  const search = verify(scenario, { bounds: { states: maxStates, ...scenario.verify } })
+  const [violation] = search.violations
+  if (violation === undefined) {
+    const extent = search.verdict === 'verified' ? 'everything that can happen' : 'much of what can happen'
+    return {
+      passed: true,
+      found: `All ${runs} runs uphold it, and so does ${extent} within bounds: ${search.states} states.`,
+      run: null,
+    }
+  }
+  const summary = `${runs} runs uphold it, but a search through everything that can happen finds a way`
+  if (!violation.replays)
+    return {
+      passed: false,
+      found: `'${violation.property}' does not hold: ${violation.message}.\n${summary}.`,
+      run: null,
+    }
+  const { run, reason } = explainFailure(['world', scenario], violation.plan, violation.property, grading)
+  return { passed: false, found: `${reason}\n${summary}:`, run }
+}

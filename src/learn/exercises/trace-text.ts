@@ -1,0 +1,56 @@
+import { payloadLengthMax, truncateLine } from '../../explore/explain/brief.ts'
+import { renderDiagram } from '../../explore/explain/diagram.ts'
+import { formatAnnotatedEvent, formatTimeColumn } from '../../explore/explain/event-text.ts'
+import { type AnnotatedEvent, annotateRun } from '../../explore/explain/causal-trace.ts'
+import type { Fault } from '../../faults/fault.ts'
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+
+/** A trace as prose (`story`) and as a text diagram, one line per event. */
+export interface TraceText {
+  readonly story: string[]
+  readonly diagram: string[]
+}
+
+/** The events of a run, without initial boots that have no effect. */
+export function listEvents(scenario: Scenario, plan: Plan): AnnotatedEvent[] {
+  const { events } = annotateRun(scenario, plan)
+  const causes = new Set(events.map(({ event }) => event.cause))
+  const isIdleStart = ({ event, changes }: AnnotatedEvent) =>
+    event.kind === 'boot' && event.at === 0 && changes.length === 0 && !causes.has(event.index)
+  // The crash event that follows already names the node.
+  const isCrashFault = ({ event: { kind, detail } }: AnnotatedEvent) =>
+    (kind === 'fault' || kind === 'fault-end') && ['crash', 'wipe'].includes((detail as Fault).type)
+  return events
+    .filter((explained) => !isIdleStart(explained) && !isCrashFault(explained))
+    .map((explained) => ({ ...explained, scriptEntry: null }))
+}
+
+/** Whether an event changed node state, or is a fault or violation. */
+export function isSignificant({ event: { kind }, changes }: AnnotatedEvent): boolean {
+  return changes.length > 0 || ['crash', 'fault', 'fault-end', 'heal', 'violation'].includes(kind)
+}
+
+export function formatTrace(events: readonly AnnotatedEvent[], { nodes }: Scenario): TraceText {
+  const times = formatTimeColumn(events.map(({ event }) => event.at))
+  return {
+    story: events.map((explained, row) => {
+      const description = formatAnnotatedEvent(
+        explained,
+        explained.changes.length > 0 ? payloadLengthMax : undefined,
+      )
+      return `${times[row]}  ${truncateLine(simplifyLine(description))}`
+    }),
+    diagram: renderDiagram(events, Object.keys(nodes)).map(simplifyLine),
+  }
+}
+
+/** Removes references to the fault script, which students do not see, and rewords sleep timers. */
+export function simplifyLine(line: string): string {
+  return line
+    .replace(/, by (?:fault|pin|condition)#\d+/, '')
+    .replace(/(?:fault|condition)#\d+: /, 'fault: ')
+    .replace(/✗ (.+): \1 does not hold$/, '✗ $1')
+    .replace(/: timeout wake-up/, ' has waited')
+    .replace(/ {3}wake-up$/, '   has waited')
+}

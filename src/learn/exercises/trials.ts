@@ -1,0 +1,65 @@
+import type { Property } from '../../checkers/property.ts'
+import { GuidedRunScheduler } from '../../explore/adversary/guided-run-budget.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import type { Plan, Seed } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { simulate } from '../../simulation/simulate.ts'
+import type { Grading } from './exercise.ts'
+
+/** Aggregate results of running a scenario with many seeds. */
+export interface TrialResults {
+  readonly runs: number
+  /** The shortest failing run. */
+  readonly failing: { readonly plan: Plan; readonly property: string; readonly events: number } | null
+  readonly failures: number
+  /**
+   * Properties in `holds` that were never exercised and goals in `reaches` that were never reached.
+   */
+  readonly missed: readonly string[]
+}
+
+/** Upper limit on events per run: a student's code may send messages forever. */
+const maxEvents = 100_000
+/** Stop after this many failures; one of them is usually short enough to show. */
+const maxFailures = 10
+
+/** Runs a scenario with many seeds and, if none fails, with adversarial guided runs. */
+export function runTrials(scenario: Scenario, seeds: number, { salt }: Grading): TrialResults {
+  const limited: Scenario = { ...scenario, events: Math.min(scenario.events, maxEvents) }
+  const exercisedNames = new Set<string>()
+  const guidedRuns = new GuidedRunScheduler(limited)
+  let [runs, failures] = [0, 0]
+  let failing: TrialResults['failing'] = null
+  while (runs < seeds && failures < maxFailures) {
+    runs++
+    const run = simulate(limited, { seed: deriveSeed(runs, salt) })
+    guidedRuns.recordRun(run)
+    for (const { name, exercised } of run.properties) if (exercised > 0) exercisedNames.add(name)
+    const [violation] = run.violations
+    if (violation !== undefined) {
+      failures++
+      if (failing === null || run.events < failing.events)
+        failing = { plan: run.plan, property: violation.property, events: run.events }
+    } else if (run.events >= limited.events)
+      throw new UsageError(
+        `Expected a run to end, but it needs more than ${limited.events} events: does a node answer each message with another one, for ever?`,
+      )
+  }
+  if (failing === null) {
+    const guidedFailure = guidedRuns.runWithinBudget()
+    if (guidedFailure !== null) {
+      failures++
+      failing = {
+        plan: guidedFailure.plan,
+        property: guidedFailure.violations[0]!.property,
+        events: guidedFailure.events,
+      }
+    }
+  }
+  const required = [...scenario.holds, ...scenario.reaches].map(({ name }: Property) => name)
+  return { runs, failing, failures, missed: required.filter((name) => !exercisedNames.has(name)) }
+}
+
+function deriveSeed(number: number, salt: string | null): Seed {
+  return salt === null ? number : `${salt}/${number}`
+}

@@ -1,0 +1,158 @@
+import { cloneGraph } from '../../data/clone.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import type { AnyMessage, Caller, Connection, NodeId, Suspension } from '../context.ts'
+import type { NodeDefinition } from '../definition.ts'
+import { UnstartedWaits } from './unstarted-waits.ts'
+import { GeneratorTape } from './generator-tape.ts'
+import type { RunningNode } from '../world.ts'
+
+const wakeUpTimer = 'wake-up'
+
+/** One incarnation of a generator node: the generator, its current suspension and its mailbox. */
+export class GeneratorRun {
+  /** The recorded inputs, if the run is rewindable. */
+  readonly tape: GeneratorTape | null
+  readonly waits: UnstartedWaits
+  private instance: RunningNode
+  private body: Generator<Suspension, void, unknown> | null = null
+  private waitingFor: Suspension | null = null
+  private replies: { from: NodeId; message: AnyMessage }[] = []
+  private readonly mailbox: { from: NodeId; caller: Caller; message: AnyMessage }[] = []
+
+  constructor(instance: RunningNode) {
+    this.instance = instance
+    this.waits = new UnstartedWaits(instance.spec.kind, instance.environment.tracksWaitLocations)
+    this.tape = instance.environment.rewindable
+      ? new GeneratorTape(instance.state, instance.ctx.stream)
+      : null
+  }
+
+  attach(instance: RunningNode): void {
+    this.instance = instance
+  }
+
+  markDiskUsed(): void {
+    if (this.tape !== null) this.tape.usesDisk = true
+  }
+
+  start(run: NonNullable<NodeDefinition['run']>): void {
+    this.tape?.inputs.push({ type: 'start', now: this.instance.localNow })
+    this.body = run(this.instance.state, this.instance.ctx)
+    if (typeof this.body?.next !== 'function')
+      throw new UsageError(
+        `Expected run of the program '${this.instance.spec.kind}' to be a generator function (function*), got one that returned ${String(this.body)}.`,
+      )
+    this.resume(undefined)
+  }
+
+  /** Returns false if the message is discarded: it is a late reply, or the generator has ended. */
+  deliver(from: NodeId, message: AnyMessage, call: number, connection: Connection): boolean {
+    // Record a copy, because the generator may mutate the message.
+    this.tape?.inputs.push({
+      type: 'deliver',
+      now: this.instance.localNow,
+      from,
+      message: cloneGraph(message).copy,
+      call,
+      connection,
+    })
+    const waiting = this.waitingFor
+    // A generator that is not suspended has ended.
+    if (waiting === null) return false
+    if (call < 0) {
+      // A negative call id marks a reply. Late and duplicate replies are discarded.
+      if (waiting.type === 'answer') {
+        if (waiting.call !== -call) return false
+        this.finish(message)
+        return true
+      }
+      if (waiting.type !== 'answers' || !waiting.calls.delete(-call)) return false
+      this.replies.push({ from, message })
+      if (this.replies.length >= waiting.enough) this.finish(this.replies)
+      return true
+    }
+    this.mailbox.push({ from, caller: { node: connection === '' ? from : connection, call }, message })
+    if (waiting.type === 'receive') this.finish(this.mailbox.shift())
+    return true
+  }
+
+  fireTimer(): void {
+    this.tape?.inputs.push({ type: 'timeout', now: this.instance.localNow })
+    switch (this.waitingFor?.type) {
+      case 'sleep':
+        this.finish(undefined)
+        break
+      case 'answers':
+        this.finish(this.replies)
+        break
+      case 'answer':
+      case 'receive':
+        this.finish(null)
+        break
+      default:
+    }
+  }
+
+  completeWork(): void {
+    this.tape?.inputs.push({ type: 'worked', now: this.instance.localNow })
+    if (this.waitingFor?.type === 'work') this.finish(undefined)
+  }
+
+  completeFsync(ok: boolean): void {
+    if (this.waitingFor?.type === 'fsync') this.finish(ok)
+  }
+
+  private finish(result: unknown): void {
+    this.waitingFor = null
+    this.instance.ctx.cancel(wakeUpTimer)
+    this.resume(result)
+  }
+
+  private resume(result: unknown): void {
+    let value = result
+    for (;;) {
+      const next = this.body!.next(value)
+      if (next.done) {
+        this.waits.check(true)
+        return
+      }
+      const suspension = next.value
+      if (suspension.type === 'receive' && this.mailbox.length > 0) {
+        value = this.mailbox.shift()
+        continue
+      }
+      this.suspend(suspension)
+      this.waits.check(false)
+      return
+    }
+  }
+
+  private suspend(suspension: Suspension): void {
+    this.waitingFor = suspension
+    switch (suspension.type) {
+      case 'sleep':
+        this.instance.ctx.after(suspension.delay, wakeUpTimer)
+        break
+      case 'answers':
+        this.replies = []
+        this.instance.ctx.after(suspension.timeout, wakeUpTimer)
+        break
+      case 'answer':
+        this.instance.ctx.after(suspension.timeout, wakeUpTimer)
+        break
+      case 'receive':
+        if (suspension.timeout !== null) this.instance.ctx.after(suspension.timeout, wakeUpTimer)
+        break
+      case 'fsync':
+        this.markDiskUsed()
+        this.instance.environment.fsync(this.instance, suspension.file, '')
+        break
+      case 'work':
+        break
+      default:
+        throw new UsageError(
+          `Expected the program '${this.instance.spec.kind}' to yield only what ctx offers (yield* ctx.sleep(…), ctx.call(…), …), got ${JSON.stringify(suspension)}.`,
+        )
+    }
+  }
+}

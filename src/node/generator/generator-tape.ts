@@ -1,0 +1,44 @@
+import { cloneGraph } from '../../data/clone.ts'
+import type { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { AnyMessage, Connection, NodeId } from '../context.ts'
+
+/** An input to a generator node. */
+export type GeneratorInput =
+  | { readonly type: 'start'; readonly now: Micros }
+  | { readonly type: 'timeout'; readonly now: Micros }
+  | { readonly type: 'worked'; readonly now: Micros }
+  | { readonly type: 'chance'; readonly now: Micros; readonly seed: string }
+  | {
+      readonly type: 'deliver'
+      /** The node's local time in µs. */
+      readonly now: Micros
+      readonly from: NodeId
+      readonly message: AnyMessage
+      readonly call: number
+      readonly connection: Connection
+    }
+
+/**
+ * The recorded inputs of one incarnation of a generator node. Generators cannot be copied, but they
+ * are deterministic, so replaying the tape recreates one at any point.
+ */
+export class GeneratorTape {
+  readonly inputs: GeneratorInput[] = []
+  /**
+   * The numeric results that the context returned (call ids, connection numbers, operation ids and
+   * others), in order.
+   */
+  readonly numbers: number[] = []
+  /** Disk access is not recorded, so a generator that has used its disk cannot be replayed. */
+  usesDisk = false
+  /** The node's state at boot. */
+  readonly state: Readonly<Record<string, unknown>>
+  /** The node's random stream at boot; `null` if it had not been used. */
+  readonly stream: Random | null
+
+  constructor(state: Readonly<Record<string, unknown>>, stream: Random | null) {
+    this.state = cloneGraph(state).copy
+    this.stream = stream && cloneGraph(stream).copy
+  }
+}

@@ -1,0 +1,118 @@
+import { cloneGraph } from '../../data/clone.ts'
+import type { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Location } from '../../network/topology.ts'
+import { isConnection } from '../connection.ts'
+import type { NodeId } from '../context.ts'
+import type { NodeSpec } from '../definition.ts'
+import { NodeInstance } from '../instance/node-instance.ts'
+import type { GeneratorTape } from './generator-tape.ts'
+import type { MessageHandlers, NodeEnvironment, WorkScheduler } from '../world.ts'
+
+/**
+ * Recreates a node's generator by replaying the first `count` inputs of a tape, without side
+ * effects.
+ */
+export function replayGenerator(
+  instance: NodeInstance,
+  { inputs, numbers, state, stream }: GeneratorTape,
+  count: number,
+): void {
+  const replayEnvironment = new ReplayEnvironment(instance.environment, numbers)
+  const replica = new NodeInstance(
+    replayEnvironment,
+    instance.id,
+    instance.index,
+    instance.spec,
+    instance.ctx,
+  )
+  replica.state = cloneGraph(state).copy
+  replica.ctx.stream = stream && cloneGraph(stream).copy
+  replica.ctx.operations = instance.ctx.operations
+  for (const input of inputs.slice(0, count)) {
+    replayEnvironment.now = input.now
+    try {
+      if (input.type === 'start') replica.boot()
+      else if (input.type === 'timeout') replica.generator!.fireTimer()
+      else if (input.type === 'worked') replica.generator!.completeWork()
+      else if (input.type === 'chance') replica.reseed(input.seed)
+      else replica.generator!.deliver(input.from, input.message, input.call, input.connection)
+    } catch {
+      // The original run threw the same error, and reported it.
+    }
+  }
+  instance.adopt(replica)
+}
+
+/** The environment during a replay: it returns the recorded results and discards all effects. */
+class ReplayEnvironment implements NodeEnvironment {
+  now: Micros = 0
+  readonly rewindable = false
+  readonly tracksWaitLocations = false
+  readonly nodes: readonly NodeId[]
+  readonly storage: NodeEnvironment['storage']
+  readonly workers: WorkScheduler
+  readonly timerOverrides = null
+  private readonly environment: NodeEnvironment
+  private readonly numbers: Iterator<number>
+
+  constructor(environment: NodeEnvironment, numbers: readonly number[]) {
+    this.environment = environment
+    this.nodes = environment.nodes
+    this.storage = environment.storage
+    this.numbers = numbers.values()
+    this.workers = {
+      submit: () => this.numbers.next().value === 1,
+      load: () => ({ running: this.numbers.next().value!, waiting: this.numbers.next().value! }),
+      cancel: () => 0,
+    }
+  }
+
+  resolveAddress(from: NodeInstance, to: NodeId): number {
+    return isConnection(to) ? 0 : this.environment.resolveAddress(from, to)
+  }
+
+  connect(): number {
+    return this.numbers.next().value!
+  }
+
+  steadyNow(): Micros {
+    return this.numbers.next().value!
+  }
+
+  locate(from: NodeInstance, node: NodeId): Location {
+    return this.environment.locate(from, node)
+  }
+
+  random(label: string): Random {
+    return this.environment.random(label)
+  }
+
+  getHandlers(spec: NodeSpec): MessageHandlers {
+    return this.environment.getHandlers(spec)
+  }
+
+  newCall(): number {
+    return this.numbers.next().value!
+  }
+
+  invoke(): number {
+    return this.numbers.next().value!
+  }
+
+  close(): void {}
+  addNode(): number {
+    return this.numbers.next().value!
+  }
+
+  removeNode(): void {}
+  send(): void {}
+  checkEmptyBroadcast(): void {}
+  setTimer(): void {}
+  fsync(): void {}
+  note(): void {}
+  measure(): void {}
+  complete(): void {}
+  fail(): void {}
+  recordDiskFault(): void {}
+}

@@ -1,0 +1,42 @@
+import type { NodeId } from '../context.ts'
+
+/**
+ * A node's view of the cluster. The lists are shared between nodes, since per-node peer lists would
+ * take quadratic memory.
+ */
+export interface ClusterView {
+  /** All nodes, in the order of their declaration. */
+  readonly nodes: readonly NodeId[]
+  /** The nodes of its kind, including itself. */
+  readonly sameKindNodes: readonly NodeId[]
+  /** Its index in `sameKindNodes`. */
+  readonly at: number
+}
+
+const memberSets = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>()
+
+/** Tests membership in a shared node list, using a cached set. */
+export function isOfKind(sameKindNodes: readonly NodeId[], node: NodeId): boolean {
+  let memberSet = memberSets.get(sameKindNodes)
+  if (memberSet === undefined) {
+    memberSet = new Set(sameKindNodes)
+    memberSets.set(sameKindNodes, memberSet)
+  }
+  return memberSet.has(node)
+}
+
+export function createClusterViews(
+  nodes: readonly NodeId[],
+  getKind: (node: NodeId) => string,
+): ClusterView[] {
+  const kinds = new Map<string, NodeId[]>()
+  const views: ClusterView[] = []
+  for (const node of nodes) {
+    const name = getKind(node)
+    const sameKindNodes = kinds.get(name) ?? []
+    views.push({ nodes, sameKindNodes, at: sameKindNodes.length })
+    sameKindNodes.push(node)
+    kinds.set(name, sameKindNodes)
+  }
+  return views
+}

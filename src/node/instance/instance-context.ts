@@ -1,0 +1,413 @@
+import { UsageError } from '../../kernel/errors.ts'
+import type { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import { createLatencySampler } from '../../network/latency.ts'
+import type { Location } from '../../network/topology.ts'
+import { checkDelay } from '../argument-checks.ts'
+import { type Arrivals, nextArrival } from '../arrivals.ts'
+import { connectionName, disconnected, type RoutedConnect } from '../connection.ts'
+import type {
+  AnyMessage,
+  Caller,
+  Connection,
+  Context,
+  Delay,
+  Disk,
+  NodeId,
+  NodeKind,
+  ProgramContext,
+  Removal,
+  Wait,
+} from '../context.ts'
+import { InstanceDisk } from './instance-disk.ts'
+import { operationIndexes } from '../generator/unstarted-waits.ts'
+import type { SameKindCheck } from '../parts/part-context.ts'
+import { type ClusterView, isOfKind } from './cluster-view.ts'
+import type { Cost, Load, SettledCost } from '../work.ts'
+import { type NodeEnvironment, type RunningNode, submitWork } from '../world.ts'
+
+/** The simulator's implementation of `ctx`. Each node has one, reused for every event. */
+export class InstanceContext implements Context, ProgramContext, RoutedConnect, SameKindCheck {
+  readonly self: NodeId
+  /**
+   * The fields of its {@link ClusterView}, inlined to save a cache miss per node in large clusters.
+   */
+  nodes: readonly NodeId[]
+  sameKindNodes: readonly NodeId[]
+  /** This node's index in `sameKindNodes`. */
+  at: number
+  /** All nodes of the run by index, including those that this node does not know. */
+  private readonly allNodes: readonly NodeId[]
+  disk!: Disk
+  options: unknown
+  operations: readonly unknown[] = []
+  /** Set while a message from a connection is being handled. */
+  connection: Connection = ''
+  private callId = 0
+  /** The index of the node that the event came from. */
+  private sender: number
+  /** Built lazily, because the lists of all nodes together take quadratic memory. */
+  private cachedPeers: readonly NodeId[] | null = null
+  /** The node's random stream; `null` until first used. */
+  stream: Random | null = null
+  instance!: RunningNode
+  private environment: NodeEnvironment
+
+  /** Call `attach` before use. */
+  constructor(
+    environment: NodeEnvironment,
+    self: NodeId,
+    index: number,
+    view: ClusterView,
+    options: unknown,
+  ) {
+    this.environment = environment
+    this.self = self
+    this.sender = index
+    this.allNodes = environment.nodes
+    this.nodes = view.nodes
+    this.sameKindNodes = view.sameKindNodes
+    this.at = view.at
+    this.options = options
+  }
+
+  attach(instance: RunningNode): void {
+    this.instance = instance
+    this.environment = instance.environment
+    this.disk = new InstanceDisk(instance)
+  }
+
+  setClusterView({ nodes, sameKindNodes, at }: ClusterView): void {
+    this.nodes = nodes
+    this.sameKindNodes = sameKindNodes
+    this.at = at
+    this.cachedPeers = null
+  }
+
+  /**
+   * Sets the sender and call id of the next event. For local events, the sender is the node itself.
+   */
+  beginEvent(sender: number, call: number): void {
+    this.sender = sender
+    this.callId = call
+  }
+
+  get peers(): readonly NodeId[] {
+    return this.cachedPeers ?? this.listPeers()
+  }
+
+  isSameKind(node: NodeId): boolean {
+    return isOfKind(this.sameKindNodes, node)
+  }
+
+  get from(): NodeId {
+    return this.allNodes[this.sender]!
+  }
+
+  get now(): Micros {
+    return this.instance.localNow
+  }
+
+  get steadyNow(): Micros {
+    const { instance, environment } = this
+    const now = environment.steadyNow(instance)
+    instance.generator?.tape?.numbers.push(now)
+    return now
+  }
+
+  get random(): Random {
+    return this.stream ?? this.openStream()
+  }
+
+  randomPeer(): NodeId {
+    const { sameKindNodes, at } = this
+    if (sameKindNodes.length < 2) throwNoPeers(this.self)
+    const other = this.random.int(0, sameKindNodes.length - 2)
+    return sameKindNodes[other < at ? other : other + 1]!
+  }
+
+  locate(node: NodeId): Location {
+    return this.environment.locate(this.instance, node)
+  }
+
+  get caller(): Caller {
+    return { node: this.connection === '' ? this.from : this.connection, call: this.callId }
+  }
+
+  send(to: NodeId, message: AnyMessage): void {
+    const { instance, environment } = this
+    environment.send(instance, environment.resolveAddress(instance, to), message?.type, message, 0)
+  }
+
+  reply(message: AnyMessage): void {
+    if (this.connection !== '') {
+      this.replyTo(this.caller, message)
+      return
+    }
+    this.environment.send(this.instance, this.sender, message?.type, message, 0 - this.callId)
+  }
+
+  replyTo(caller: Caller, message: AnyMessage): void {
+    const { instance, environment } = this
+    const to = environment.resolveAddress(instance, caller.node)
+    environment.send(instance, to, message?.type, message, 0 - caller.call)
+  }
+
+  broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {
+    const { instance, environment } = this
+    const type = message?.type
+    if (to.length === 0 && to === this.cachedPeers) environment.checkEmptyBroadcast(instance, message)
+    for (const node of to)
+      environment.send(instance, environment.resolveAddress(instance, node), type, message, 0)
+  }
+
+  connect(to: NodeId, localNotice = disconnected, remoteNotice = disconnected): Connection {
+    const number = this.environment.connect(this.instance, to, localNotice, remoteNotice)
+    this.instance.generator?.tape?.numbers.push(number)
+    return connectionName(this.self, to, number)
+  }
+
+  close(connection: Connection): void {
+    this.environment.close(this.instance, connection)
+  }
+
+  after(after: Delay | Arrivals, timeout: string, key = ''): void {
+    if (typeof after === 'object' && 'type' in after) {
+      this.awaitArrival(after, timeout, key)
+      return
+    }
+    const { instance, environment } = this
+    const requested =
+      typeof after === 'number' ? after : (this.stream ?? this.openStream()).int(after[0], after[1])
+    const { timerOverrides } = environment
+    const delay =
+      timerOverrides === null
+        ? requested
+        : timerOverrides.next(this.self, timeout, key, requested, after, environment.now)
+    checkDelay(delay, timeout)
+    const deadline = instance.localNow + delay
+    const at = instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, environment.now)
+    const id = instance.timers.getId(timeout, key)
+    if (instance.timers.set(id, deadline, at)) environment.setTimer(instance, at, id)
+  }
+
+  /**
+   * If the same timer is currently firing, measures from its due time, so that a slow node does not
+   * lower the arrival rate.
+   */
+  private awaitArrival(arrivals: Arrivals, timeout: string, key: string): void {
+    const { instance, environment } = this
+    const { localNow, timers, clock } = instance
+    const { now } = environment
+    const id = timers.getId(timeout, key)
+    const lateness = timers.firing === id ? now - timers.firingDueAt : 0
+    const wait = nextArrival(arrivals, Math.max(0, localNow - lateness), this.random) - localNow
+    const requested = Math.max(0, wait)
+    const delay =
+      environment.timerOverrides?.next(this.self, timeout, key, requested, requested, now) ?? requested
+    const deadline = localNow + (delay === requested ? wait : delay)
+    const at =
+      clock === null || deadline < localNow ? now + deadline - localNow : clock.toTrueTime(deadline, now)
+    if (timers.set(id, deadline, at)) environment.setTimer(instance, Math.max(at, now), id)
+  }
+
+  cancel(timeout: string, key = ''): void {
+    this.instance.timers.cancel(timeout, key)
+  }
+
+  get load(): Load {
+    const { instance, environment } = this
+    const load = environment.workers.load(instance)
+    instance.generator?.tape?.numbers.push(load.running, load.waiting)
+    return load
+  }
+
+  cancelWork(isUnwanted: (message: AnyMessage) => boolean): number {
+    return this.environment.workers.cancel(this.instance, isUnwanted)
+  }
+
+  addNode(node: NodeId | NodeKind<unknown>, delay: Delay = 0): NodeId | null {
+    const { instance, environment } = this
+    const after = typeof delay === 'number' ? delay : this.random.int(delay[0], delay[1])
+    validateWait(after, 'the delay of ctx.addNode(node, delay)')
+    const index = environment.addNode(instance, node, after)
+    instance.generator?.tape?.numbers.push(index)
+    return this.allNodes[index] ?? null
+  }
+
+  removeNode(node: NodeId, { keepsDisk = false }: Removal = {}): void {
+    this.environment.removeNode(this.instance, node, keepsDisk)
+  }
+
+  note(label: string): void {
+    this.environment.note(this.instance, label)
+  }
+
+  measure(name: string, value: number, unit = ''): void {
+    this.environment.measure(this.instance, name, value, unit)
+  }
+
+  invoke(input: unknown): number {
+    const operation = this.environment.invoke(this.instance, input)
+    this.instance.generator?.tape?.numbers.push(operation)
+    return operation
+  }
+
+  complete(operation: number, output?: unknown): void {
+    this.environment.complete(this.instance, operation, output)
+  }
+
+  fail(operation: number, reason?: unknown): void {
+    this.environment.fail(this.instance, operation, reason)
+  }
+
+  // A wait created without `yield*` never starts. Creation and start are both tracked to detect
+  // this.
+
+  sleep(delay: Micros | Arrivals): Wait<void> {
+    return this.runSleep(this.trackWait(operationIndexes.sleep), delay)
+  }
+
+  call(to: NodeId, message: AnyMessage, timeout: Micros): Wait<AnyMessage | null> {
+    return this.runCall(this.trackWait(operationIndexes.call), to, message, timeout)
+  }
+
+  gather(
+    to: readonly NodeId[],
+    message: AnyMessage,
+    enough: number,
+    timeout: Micros,
+  ): Wait<{ from: NodeId; message: AnyMessage }[]> {
+    return this.runGather(this.trackWait(operationIndexes.gather), to, message, enough, timeout)
+  }
+
+  receive(timeout?: Micros): Wait<{ from: NodeId; caller: Caller; message: AnyMessage } | null> {
+    return this.runReceive(this.trackWait(operationIndexes.receive), timeout)
+  }
+
+  fsync(file: string): Wait<boolean> {
+    return this.runFsync(this.trackWait(operationIndexes.fsync), file)
+  }
+
+  work(cost: Cost): Wait<boolean>
+  work(cost: Cost, message: AnyMessage): boolean
+  work(cost: Cost, message?: AnyMessage): boolean | Wait<boolean> {
+    const { instance, sender, callId, connection } = this
+    if (instance.generator !== null) return this.runWork(this.trackWait(operationIndexes.work), cost)
+    return submitWork(instance, {
+      cost: this.drawCost(cost),
+      message: message!,
+      from: sender,
+      call: callId,
+      connection,
+    })
+  }
+
+  private drawCost(cost: Cost): SettledCost {
+    return typeof cost === 'object' && 'type' in cost ? createLatencySampler(cost)(this.random.bits()) : cost
+  }
+
+  private *runSleep(waitId: number, delay: Micros | Arrivals): Wait<void> {
+    this.startWait(waitId)
+    if (typeof delay === 'number') validateWait(delay, 'ctx.sleep(delay)')
+    yield { type: 'sleep', delay }
+  }
+
+  private *runCall(
+    waitId: number,
+    to: NodeId,
+    message: AnyMessage,
+    timeout: Micros,
+  ): Wait<AnyMessage | null> {
+    this.startWait(waitId)
+    validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
+    return (yield { type: 'answer', call: this.request(to, message), timeout }) as AnyMessage | null
+  }
+
+  private *runGather(
+    waitId: number,
+    to: readonly NodeId[],
+    message: AnyMessage,
+    enough: number,
+    timeout: Micros,
+  ): Wait<{ from: NodeId; message: AnyMessage }[]> {
+    this.startWait(waitId)
+    validateWait(timeout, 'the timeout of ctx.call and ctx.gather')
+    if (!Number.isInteger(enough))
+      throw new UsageError(`Expected enough of ctx.gather to be a number of answers, got ${enough}.`)
+    const calls = new Set<number>()
+    for (const node of to) calls.add(this.request(node, message))
+    // Never wait for more replies than there are requests.
+    enough = Math.min(enough, calls.size)
+    if (enough <= 0) return []
+    return (yield { type: 'answers', calls, enough, timeout }) as { from: NodeId; message: AnyMessage }[]
+  }
+
+  private *runReceive(
+    waitId: number,
+    timeout?: Micros,
+  ): Wait<{ from: NodeId; caller: Caller; message: AnyMessage } | null> {
+    this.startWait(waitId)
+    if (timeout !== undefined) validateWait(timeout, 'ctx.receive(timeout)')
+    return (yield { type: 'receive', timeout: timeout ?? null }) as {
+      from: NodeId
+      caller: Caller
+      message: AnyMessage
+    } | null
+  }
+
+  private *runFsync(waitId: number, file: string): Wait<boolean> {
+    this.startWait(waitId)
+    return (yield { type: 'fsync', file }) as boolean
+  }
+
+  private *runWork(waitId: number, cost: Cost): Wait<boolean> {
+    this.startWait(waitId)
+    const { instance, sender } = this
+    const workItem = { cost: this.drawCost(cost), message: null, from: sender, call: 0, connection: '' }
+    const isAccepted = submitWork(instance, workItem)
+    instance.generator?.tape?.numbers.push(isAccepted ? 1 : 0)
+    if (isAccepted) yield { type: 'work' }
+    return isAccepted
+  }
+
+  private trackWait(operationIndex: number): number {
+    return this.instance.generator === null ? -1 : this.instance.generator.waits.create(operationIndex)
+  }
+
+  private startWait(waitId: number): void {
+    this.instance.generator?.waits.start(waitId)
+  }
+
+  private listPeers(): readonly NodeId[] {
+    const { sameKindNodes, at } = this
+    this.cachedPeers = [...sameKindNodes.slice(0, at), ...sameKindNodes.slice(at + 1)]
+    return this.cachedPeers
+  }
+
+  private openStream(): Random {
+    this.stream = this.environment.random(`node/${this.self}`)
+    return this.stream
+  }
+
+  /** Sends a request and returns its call id. */
+  private request(to: NodeId, message: AnyMessage): number {
+    const { instance, environment } = this
+    const call = environment.newCall()
+    instance.generator?.tape?.numbers.push(call)
+    environment.send(instance, environment.resolveAddress(instance, to), message?.type, message, call)
+    return call
+  }
+}
+
+// Errors on the hot path are thrown from separate functions, because V8 inlines only short ones.
+function throwNoPeers(self: NodeId): never {
+  throw new UsageError(
+    `Expected ctx.randomPeer() at a node that has peers, got ${self}, the only one of its kind; check ctx.peers.length first.`,
+  )
+}
+
+function validateWait(time: Micros, where: string): void {
+  if (!Number.isSafeInteger(time) || time < 0)
+    throw new UsageError(`Expected ${where} in whole µs, 0 or more (write ms(150)), got ${time}.`)
+}

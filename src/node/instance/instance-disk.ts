@@ -1,0 +1,36 @@
+import type { Micros } from '../../kernel/time.ts'
+import type { Disk } from '../context.ts'
+import type { RunningNode } from '../world.ts'
+
+/** The implementation of `ctx.disk`, which adds the scenario's storage latencies. */
+export class InstanceDisk implements Disk {
+  private readonly instance: RunningNode
+
+  constructor(instance: RunningNode) {
+    this.instance = instance
+  }
+
+  append(file: string, bytes: Uint8Array): boolean {
+    this.chargeLatency(this.instance.environment.storage.write)
+    return this.instance.disk.append(file, bytes)
+  }
+
+  write(file: string, offset: number, bytes: Uint8Array): boolean {
+    this.chargeLatency(this.instance.environment.storage.write)
+    return this.instance.disk.write(file, offset, bytes)
+  }
+
+  read(file: string): Uint8Array {
+    this.chargeLatency(this.instance.environment.storage.read)
+    return this.instance.disk.read(file)
+  }
+
+  fsync(file: string, completion: string): void {
+    this.instance.environment.fsync(this.instance, file, completion)
+  }
+
+  private chargeLatency(latency: Micros): void {
+    this.instance.occupy(latency)
+    this.instance.generator?.markDiskUsed()
+  }
+}

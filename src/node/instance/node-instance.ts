@@ -1,0 +1,327 @@
+import { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import { DiskImage } from '../../storage/disk.ts'
+import { LongLogs } from '../../storage/long-logs.ts'
+import { type Snapshot, snapshotFields } from '../../storage/snapshot.ts'
+import type { NodeClock } from './clock.ts'
+import type { AnyMessage, Connection, NodeId, Synced } from '../context.ts'
+import type { NodeSpec } from '../definition.ts'
+import { InstanceContext } from './instance-context.ts'
+import type { News } from './dirty-tracker.ts'
+import type { ClusterView } from './cluster-view.ts'
+import { GeneratorRun } from '../generator/generator-run.ts'
+import { statusBits } from './status.ts'
+import { createState, type NodeInput, recoverState, step } from '../step.ts'
+import { getPersistentState, readDurable } from '../persistent-state.ts'
+import { Timers } from './timers.ts'
+import type { MessageHandler, MessageHandlers, NodeEnvironment, RunningNode, WorkItem } from '../world.ts'
+
+/** A message type and its number. Types are numbered from 0 in order of first use in a run. */
+export interface NumberedType {
+  readonly name: string
+  readonly number: number
+}
+
+/** A node at run time: its definition, state, status, timers and disk. */
+export class NodeInstance implements RunningNode {
+  readonly id: NodeId
+  readonly index: number
+  readonly environment: NodeEnvironment
+  readonly timers = new Timers()
+  readonly disk: DiskImage
+  ctx: InstanceContext
+  spec: NodeSpec
+  /** Shared by all nodes of its kind. */
+  handlers: MessageHandlers
+  state: Record<string, unknown>
+  /** Whether it is currently part of the cluster, up or down. */
+  isMember: boolean
+  /** A bitmask of {@link statusBits}. */
+  status: number = statusBits.down
+  private slowdownFactor = 1
+  busyUntil: Micros = 0
+  /** Incremented on each crash, so that events queued by earlier incarnations can be discarded. */
+  incarnation = 0
+  /** Detects state changes that properties must see; `null` if no property observes this node. */
+  dirtyTracker: News | null = null
+  clock: NodeClock | null = null
+  generator: GeneratorRun | null = null
+  /** The index of the node it last sent a message to. */
+  lastRecipient = 0
+  /** The type of that message. */
+  lastType: NumberedType | null = null
+  /** Event queue entries that wait until the node is ready; `null` if there are none. */
+  backlog: number[] | null = null
+  /**
+   * A snapshot of the persistent fields as they would survive a crash. `null` if persisting is
+   * instant and cannot fail, in which case the live fields are used.
+   */
+  durable: Snapshot | null = null
+  /** `null` until durability is tracked for a node that has `logs`. */
+  private logs: LongLogs | null = null
+  /** Whether handlers get proxies in place of its long logs. */
+  private usesLogProxies = false
+
+  constructor(environment: NodeEnvironment, id: NodeId, index: number, spec: NodeSpec, view: ClusterView) {
+    this.environment = environment
+    this.id = id
+    this.index = index
+    this.spec = spec
+    this.isMember = spec.isLater !== true
+    this.handlers = environment.getHandlers(spec)
+    this.disk = new DiskImage(environment, `disk/${id}`)
+    this.state = createState(spec, id)
+    this.ctx = new InstanceContext(environment, id, index, view, spec.options)
+    // Attach last: V8 optimizes better if an object has all its fields before it is first stored.
+    this.ctx.attach(this)
+  }
+
+  get up(): boolean {
+    return (this.status & statusBits.down) === 0
+  }
+
+  get paused(): boolean {
+    return (this.status & statusBits.paused) !== 0
+  }
+
+  set paused(paused: boolean) {
+    this.setStatus(statusBits.paused, paused)
+  }
+
+  /** The factor by which its processing time is multiplied. */
+  get slowdown(): number {
+    return this.slowdownFactor
+  }
+
+  set slowdown(slowdown: number) {
+    this.slowdownFactor = slowdown
+    this.setStatus(statusBits.slow, slowdown > 1)
+  }
+
+  get localNow(): Micros {
+    return this.clock === null ? this.environment.now : this.clock.read(this.environment.now)
+  }
+
+  boot(): void {
+    this.setStatus(statusBits.down, false)
+    this.ctx.beginEvent(this.index, 0)
+    const { run } = this.spec.definition
+    if (run) {
+      this.generator = new GeneratorRun(this)
+      this.generator.start(run)
+    } else this.handle({ type: 'boot' })
+  }
+
+  /** Handles a message. Returns false if there is no handler. */
+  deliver(from: number, type: NumberedType, message: AnyMessage, call: number): boolean {
+    const { ctx } = this
+    if (this.generator !== null)
+      return this.generator.deliver(this.environment.nodes[from]!, message, call, ctx.connection)
+    if ((this.handlers[type.number] ?? this.findHandler(type)) === undefined) return false
+    ctx.beginEvent(from, call)
+    this.handle({ type: 'message', name: type.name, message })
+    return true
+  }
+
+  /** Handles a message from a connection. Returns false if there is no handler. */
+  deliverOver(
+    connection: Connection,
+    from: number,
+    type: NumberedType,
+    message: AnyMessage,
+    call: number,
+  ): boolean {
+    return this.withConnection(connection, () => this.deliver(from, type, message, call))
+  }
+
+  deliverCorrupted(from: number): void {
+    this.ctx.beginEvent(from, 0)
+    this.handle({ type: 'corrupted' })
+  }
+
+  /** Runs the handler of a timer that is due. */
+  fireTimer(id: number): void {
+    const { ctx, timers } = this
+    const name = timers.getName(id)
+    const key = timers.getKey(id)
+    timers.release(id)
+    if (this.generator !== null) {
+      this.generator.fireTimer()
+      return
+    }
+    ctx.beginEvent(this.index, 0)
+    this.handle({ type: 'timeout', name, key })
+  }
+
+  completeFsync(completion: string, completeFsync: Synced): void {
+    if (this.generator !== null) {
+      this.generator.completeFsync(completeFsync.ok)
+      return
+    }
+    this.ctx.beginEvent(this.index, 0)
+    this.handle({ type: 'synced', completion, synced: completeFsync })
+  }
+
+  /** Handles the completion of a work item. */
+  completeWork({ message, from, call, connection }: WorkItem): void {
+    if (message === null) {
+      this.generator!.completeWork()
+      return
+    }
+    this.ctx.beginEvent(from, call)
+    this.withConnection(connection, () => this.handle({ type: 'message', name: message.type, message }))
+  }
+
+  /** Discards volatile state and timers, and prepares the state for a restart. */
+  crash(): void {
+    this.stop()
+    this.disk.crash()
+    this.state = this.createRecoveredState(this.spec)
+  }
+
+  /** Like `crash`, but also erases the disk. */
+  wipe(): void {
+    this.stop()
+    this.disk.wipe()
+    this.state = createState(this.spec, this.id)
+    this.spec.definition.wiped?.(this.state)
+    if (this.durable !== null) this.durable = this.snapshotPersistent()
+  }
+
+  /** Stops the node and removes it from the cluster, leaving its state unchanged. */
+  leave(): void {
+    this.stop()
+    this.isMember = false
+  }
+
+  /** Switches to another version of the definition, keeping the persistent state. */
+  upgrade(spec: NodeSpec): void {
+    this.state = this.createRecoveredState(spec)
+    this.spec = spec
+    this.handlers = this.environment.getHandlers(spec)
+    this.ctx.options = spec.options
+  }
+
+  /** Starts tracking durable state separately from live state. */
+  trackDurability(): void {
+    this.durable ??= this.snapshotPersistent()
+    this.setStatus(statusBits.tracksDurability, true)
+  }
+
+  /** Takes a snapshot of the current persistent fields. */
+  snapshotPersistent(): Snapshot {
+    const { logs, run } = this.spec.definition
+    // A generator may keep a log in a local variable and bypass the proxy.
+    if (logs.length === 0 || run) return this.snapshot()
+    this.logs ??= new LongLogs()
+    const written = this.logs.withVersions(this.state, logs, () => this.snapshot())
+    this.usesLogProxies = this.logs.hasWatchedLogs
+    return written
+  }
+
+  private snapshot(): Snapshot {
+    const { definition, options } = this.spec
+    const state = definition.holding === null ? this.state : definition.holding.shed(this.state, options)
+    return snapshotFields(state, this.persistent, definition.entries, this.durable, definition.logs)
+  }
+
+  /** Whether a new event must be queued. It always must behind a backlog, to preserve order. */
+  mustWait(): boolean {
+    if (this.status === 0) return false
+    this.setStatus(statusBits.perhapsBusy, this.busyUntil > this.environment.now)
+    return (this.status & (statusBits.paused | statusBits.perhapsBusy | statusBits.backlogged)) !== 0
+  }
+
+  pushBacklog(entry: number): void {
+    if (this.backlog === null) this.backlog = [entry]
+    else this.backlog.push(entry)
+    this.setStatus(statusBits.backlogged, true)
+  }
+
+  /** Removes and returns the oldest backlog entry; −1 if there is none. */
+  shiftBacklog(): number {
+    const entry = this.backlog?.shift() ?? -1
+    if (this.backlog?.length === 0) this.backlog = null
+    this.setStatus(statusBits.backlogged, this.backlog !== null)
+    return entry
+  }
+
+  /**
+   * Takes over the state, context and generator of an instance that has replayed the same inputs.
+   */
+  adopt(other: NodeInstance): void {
+    this.state = other.state
+    this.ctx = other.ctx
+    this.ctx.attach(this)
+    this.generator = other.generator
+    this.generator?.attach(this)
+  }
+
+  /** Switches the node and its disk to the random streams of another seed. */
+  reseed(seed: string): void {
+    this.ctx.stream = new Random(`${seed}/node/${this.id}`)
+    this.disk.setRandom(new Random(`${seed}/disk/${this.id}`))
+    this.generator?.tape?.inputs.push({ type: 'chance', now: this.localNow, seed })
+  }
+
+  /**
+   * Keeps the node busy for `time` µs more, during which it handles no events and its messages do
+   * not leave.
+   */
+  occupy(time: Micros): void {
+    const { now } = this.environment
+    this.busyUntil = (this.busyUntil > now ? this.busyUntil : now) + time
+    if (time > 0) this.setStatus(statusBits.perhapsBusy, true)
+  }
+
+  private setStatus(status: number, isSet: boolean): void {
+    this.status = isSet ? this.status | status : this.status & ~status
+  }
+
+  /** Runs `handle` with `ctx.connection` set. */
+  private withConnection<Result>(connection: Connection, handle: () => Result): Result {
+    this.ctx.connection = connection
+    try {
+      return handle()
+    } finally {
+      this.ctx.connection = ''
+    }
+  }
+
+  private findHandler({ name, number }: NumberedType): MessageHandler | undefined {
+    // Fill the gaps so that V8 keeps the array packed.
+    while (this.handlers.length < number) this.handlers.push(undefined)
+    const handler = this.spec.definition.on.get(name)
+    this.handlers[number] = handler
+    return handler
+  }
+
+  private handle(input: NodeInput): void {
+    if (this.usesLogProxies === true) this.handleWithLogs(input)
+    else step(this.spec.definition, this.state, input, this.ctx)
+  }
+
+  private handleWithLogs(input: NodeInput): void {
+    this.logs!.withProxies(this.state, () => step(this.spec.definition, this.state, input, this.ctx))
+  }
+
+  private stop(): void {
+    this.setStatus(statusBits.down, true)
+    this.setStatus(statusBits.paused | statusBits.perhapsBusy | statusBits.backlogged, false)
+    this.generator = null
+    this.incarnation++
+    this.busyUntil = 0
+    this.backlog = null
+    this.timers.clear()
+  }
+
+  private get persistent(): readonly string[] {
+    return this.spec.definition.persistent(this.spec.options)
+  }
+
+  private createRecoveredState(spec: NodeSpec): Record<string, unknown> {
+    const { state: before, durable } = this
+    const persisted = durable === null ? getPersistentState(this.spec, before) : readDurable(durable, this.id)
+    return recoverState(spec, this.id, persisted)
+  }
+}

@@ -1,0 +1,193 @@
+import { UsageError } from '../../kernel/errors.ts'
+import type { AnyMessage, Context, Synced } from '../context.ts'
+import type { NodeDefinition, PartInstance } from '../definition.ts'
+import { ignore } from '../ignore.ts'
+import { runWithTaskQueue } from './task-queue.ts'
+import type { PartMessage } from './part-context.ts'
+import type { ParentState, PartKind } from './part-kind.ts'
+
+type MessageSize = NodeDefinition['sizes'] extends ReadonlyMap<string, infer Size> ? Size : never
+type Handler = (state: unknown, ...rest: never[]) => unknown
+
+/** Maps each wrapper to the user's handler. */
+const originalHandlers = new WeakMap<object, unknown>()
+
+/** Returns the user's handler behind a wrapper, for finding its source location. */
+export function unwrapHandler(handler: unknown): unknown {
+  return originalHandlers.get(handler as object) ?? handler
+}
+
+/**
+ * Extends a node definition with nested protocols. Their messages, timers and files are prefixed
+ * with the protocol's name, and routed by that prefix.
+ * @throws UsageError if two protocols, or a protocol and the node, share a name.
+ */
+export function composeDefinition(parent: NodeDefinition, kinds: readonly PartKind[]): NodeDefinition {
+  const { kind, boot, corrupted } = parent
+  const names = kinds.map(({ name }) => name)
+  const duplicate = names.find((name, index) => names.indexOf(name) < index)
+  if (duplicate !== undefined)
+    throw new UsageError(
+      `Expected each part of the node '${kind}' to have a name of its own, got '${duplicate}' twice.`,
+    )
+  const on = new Map(wrapHandlers(parent.on))
+  const timeout = new Map(wrapHandlers(parent.timeout))
+  const disk = new Map(wrapHandlers(parent.disk))
+  for (const part of kinds) {
+    const { definition, name } = part
+    for (const [type, handler] of definition.on)
+      addHandler(on, `${name}.${type}`, handler, (state: unknown, message: AnyMessage, ctx: Context) =>
+        runWithTaskQueue(ctx, () => part.deliver(state, message as PartMessage, ctx)),
+      )
+    for (const [timer, handler] of definition.timeout)
+      addHandler(timeout, `${name}.${timer}`, handler, (state: unknown, ctx: Context, key: string) =>
+        runWithTaskQueue(ctx, () => part.timeout(state, ctx, timer, key)),
+      )
+    for (const [completion, handler] of definition.disk)
+      addHandler(disk, `${name}.${completion}`, handler, (state: unknown, synced: Synced, ctx: Context) =>
+        runWithTaskQueue(ctx, () => part.synced(state, ctx, completion, synced)),
+      )
+  }
+  // Messages from other node kinds, such as a server's replies to a nested client, have no prefix.
+  for (const [type, part] of listUnambiguousTypes(kinds))
+    if (!on.has(type))
+      addHandler(
+        on,
+        type,
+        part.definition.on.get(type),
+        (state: unknown, message: AnyMessage, ctx: Context) =>
+          runWithTaskQueue(ctx, () => part.hear(state, message, ctx)),
+      )
+  return {
+    ...parent,
+    sizes: new Map([...parent.sizes, ...kinds.flatMap(listPrefixedSizes)]),
+    initial(options, self) {
+      const state = parent.initial(options, self)
+      if ('parts' in state)
+        throw new UsageError(
+          `Expected the state of the node '${kind}' to leave the field parts to the parts that it holds; rename the node's own field.`,
+        )
+      const createInitial = (part: PartKind) =>
+        Object.fromEntries(part.initial.map((id) => [id, part.unborn(id, undefined, options, self)]))
+      state.parts = Object.fromEntries(kinds.map((part) => [part.name, createInitial(part)]))
+      return state
+    },
+    persistent: (options) => [...parent.persistent(options), 'parts'],
+    logs: [
+      ...parent.logs,
+      ...kinds.flatMap(({ name, definition }) =>
+        definition.logs.map((path) => ['parts', name, '*', 'state', ...path]),
+      ),
+    ],
+    on: on as unknown as NodeDefinition['on'],
+    timeout: timeout as unknown as NodeDefinition['timeout'],
+    steady(timer) {
+      const part = kinds.find(({ name }) => timer.startsWith(`${name}.`))
+      return part === undefined
+        ? parent.steady(timer)
+        : part.definition.steady(timer.slice(part.name.length + 1))
+    },
+    disk: disk as unknown as NodeDefinition['disk'],
+    // The parent boots first, and its requests to nested protocols are queued until they have
+    // booted.
+    boot: registerWrapper(boot ?? noBoot, (state, ctx) =>
+      runWithTaskQueue(ctx as Context, () => {
+        const instances = kinds.flatMap((part) =>
+          Object.keys(part.of(state)).map((id) => [part, id] as const),
+        )
+        boot?.(state, ctx)
+        for (const [part, id] of instances) part.boot(state, ctx as Context, id)
+      }),
+    ),
+    corrupted:
+      corrupted &&
+      registerWrapper(corrupted, (state, ctx) =>
+        runWithTaskQueue(ctx as Context, () => corrupted(state, ctx)),
+      ),
+    holding: {
+      kinds,
+      shed: (state, options) => ({
+        ...state,
+        parts: mapInstances(state, kinds, (part, id, instance) => part.kept(id, instance, options)),
+      }),
+      revive(state, options, self) {
+        state.parts = mapInstances(state, kinds, (part, id, instance) =>
+          part.revived(id, instance, options, self),
+        )
+      },
+      inUse(state, options, self) {
+        const fields = kinds.flatMap((part) =>
+          Object.entries(part.of(state)).flatMap(([id, instance]) =>
+            part.inUse(id, instance, options, self).map((field) => `${part.name}.${field}`),
+          ),
+        )
+        return [...new Set(fields)]
+      },
+    },
+  }
+}
+
+function noBoot(): void {}
+
+/** Lists the message types that exactly one singleton nested protocol handles. */
+function listUnambiguousTypes(kinds: readonly PartKind[]): [type: string, part: PartKind][] {
+  const single = kinds.filter(({ isSingle }) => isSingle)
+  const countHandlers = (type: string) => single.filter(({ definition }) => definition.on.has(type)).length
+  return single.flatMap((part) =>
+    [...part.definition.on.keys()]
+      .filter((type) => countHandlers(type) === 1)
+      .map((type) => [type, part] as const),
+  ) as [string, PartKind][]
+}
+
+/** Lists a nested protocol's message sizes under their prefixed types. */
+function listPrefixedSizes({ name, definition }: PartKind): [string, MessageSize][] {
+  return [...definition.sizes].map(([type, size]) => [
+    `${name}.${type}`,
+    typeof size === 'function' ? (message) => size((message as PartMessage).message) : size,
+  ])
+}
+
+function mapInstances(
+  state: Readonly<Record<string, unknown>>,
+  kinds: readonly PartKind[],
+  transform: (part: PartKind, id: string, instance: PartInstance) => PartInstance,
+): ParentState['parts'] {
+  return Object.fromEntries(
+    kinds.map((part) => [
+      part.name,
+      Object.fromEntries(
+        Object.entries(part.of(state)).map(([id, instance]) => [id, transform(part, id, instance)]),
+      ),
+    ]),
+  )
+}
+
+/** Wraps the parent's handlers so that they drain the task queue. */
+function wrapHandlers(handlers: ReadonlyMap<string, Handler>): [string, Handler][] {
+  return [...handlers].map(([name, handler]) => [
+    name,
+    // `ctx` is the second argument of timer handlers, and the third of the others.
+    registerWrapper(handler, (state: unknown, second: unknown, third: unknown) => {
+      const ctx = (typeof third === 'object' ? third : second) as Context
+      return runWithTaskQueue(ctx, () => (handler as (...given: unknown[]) => unknown)(state, second, third))
+    }),
+  ])
+}
+
+function addHandler(
+  handlers: Map<string, Handler>,
+  name: string,
+  original: unknown,
+  handler: (...given: never[]) => void,
+): void {
+  if (handlers.has(name))
+    throw new UsageError(`Expected no handler named like those of a part, got '${name}'; rename it.`)
+  handlers.set(name, registerWrapper(original, handler as Handler))
+}
+
+function registerWrapper<Wrapper extends object>(original: unknown, wrapper: Wrapper): Wrapper {
+  if (original === ignore) return original as Wrapper
+  originalHandlers.set(wrapper, unwrapHandler(original))
+  return wrapper
+}

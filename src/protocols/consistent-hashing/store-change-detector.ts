@@ -1,0 +1,36 @@
+import type { News } from '../../node/instance/dirty-tracker.ts'
+import type { MembershipService } from './membership-service.ts'
+import type { StoreNode } from './store-state.ts'
+
+/**
+ * The dirty-mask bits: the view number changed, or something else that affects acknowledged writes
+ * did.
+ */
+export const dirtyBits = { view: 1, acknowledgements: 2 }
+
+/**
+ * Detects changes to the fields of a store node or the membership service that safety properties
+ * read, so that most events need no check.
+ */
+export class StoreChangeDetector implements News {
+  private number = -1
+  private complete = false
+  private incarnation = -1
+  private acknowledged: StoreNode['acknowledged'] = null
+
+  of(state: unknown): number {
+    const { view, incarnation = 0, acknowledged = null } = state as MembershipService & Partial<StoreNode>
+    const number = view === null ? 0 : view.number
+    const complete = view?.complete ?? false
+    const dirtyMask =
+      (number !== this.number ? dirtyBits.view : 0) |
+      (complete !== this.complete || incarnation !== this.incarnation || acknowledged !== this.acknowledged
+        ? dirtyBits.acknowledgements
+        : 0)
+    this.number = number
+    this.complete = complete
+    this.incarnation = incarnation
+    this.acknowledged = acknowledged
+    return dirtyMask
+  }
+}

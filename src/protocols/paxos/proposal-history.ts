@@ -1,0 +1,79 @@
+import type { Answer, WatchedNodes } from '../../checkers/property.ts'
+import { fingerprint } from '../../data/fingerprint.ts'
+import { formatValue } from '../../data/format.ts'
+import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
+import { type Deciders, hasQuorumWithout } from './acceptor-quorums.ts'
+
+interface Accepted {
+  readonly ballot: Ballot
+  readonly value: unknown
+}
+
+interface LastAccepted extends Accepted {
+  readonly acceptorIndex: number
+}
+
+/** The proposals accepted so far in one Paxos instance. */
+export interface ProposalHistory {
+  /** The value of each ballot. */
+  readonly values: Record<string, string>
+  /** The proposals that each acceptor has accepted, oldest first, keyed by node index. */
+  readonly accepted: Record<number, Accepted[]>
+}
+
+export const newProposalHistory = (): ProposalHistory => ({ values: {}, accepted: {} })
+
+/** Returns whether a phase 1 quorum exists without the acceptors at the given node indexes. */
+type QuorumWithoutCheck = (excluded: readonly number[]) => boolean
+
+export function createQuorumWithoutCheck(nodes: WatchedNodes, deciders: Deciders): QuorumWithoutCheck {
+  return (excluded) => hasQuorumWithout(nodes, deciders, excluded)
+}
+
+/**
+ * Records an accepted proposal and checks P2c (Lamport 2001, §2.2): in some quorum, either no
+ * acceptor had accepted a lower ballot, or the value is that of the highest lower ballot that any
+ * of them accepted.
+ */
+export function checkAcceptedProposal(
+  { values, accepted }: ProposalHistory,
+  proposal: Accepted,
+  acceptorIndex: number,
+  quorumExistsWithout: QuorumWithoutCheck,
+): Answer | null {
+  const acceptorHistory = (accepted[acceptorIndex] ??= [])
+  if (acceptorHistory.length > 0 && compareBallots(acceptorHistory.at(-1)!.ballot, proposal.ballot) === 0)
+    return null
+  acceptorHistory.push(proposal)
+  const ballot = formatBallot(proposal.ballot)
+  const value = fingerprint(proposal.value)
+  const firstValue = values[ballot]
+  if (firstValue !== undefined)
+    return firstValue === value || `${value} is proposed in ballot ${ballot}, and so is ${firstValue}`
+  values[ballot] = value
+  const earlier = Object.entries(accepted).flatMap(([index, history]) =>
+    history
+      .filter((other) => compareBallots(other.ballot, proposal.ballot) < 0)
+      .slice(-1)
+      .map((last) => ({ ...last, acceptorIndex: Number(index) })),
+  )
+  return checkProposedValue(value, earlier, quorumExistsWithout)
+}
+
+/** @param earlier Each acceptor's last accepted proposal below the new ballot, if it has one. */
+function checkProposedValue(
+  value: string,
+  earlier: readonly LastAccepted[],
+  quorumExistsWithout: QuorumWithoutCheck,
+): Answer {
+  const canExclude = (excluded: readonly LastAccepted[]) =>
+    quorumExistsWithout(excluded.map(({ acceptorIndex }) => acceptorIndex))
+  if (canExclude(earlier)) return true
+  const findHigher = ({ ballot }: LastAccepted) =>
+    earlier.filter((other) => compareBallots(other.ballot, ballot) > 0)
+  const candidates = earlier.filter((proposal) => canExclude(findHigher(proposal)))
+  return (
+    candidates.some((proposal) => fingerprint(proposal.value) === value) ||
+    `${value} is proposed, where ${formatValue(candidates[0]!.value)} may have been chosen in ballot ${formatBallot(candidates[0]!.ballot)}`
+  )
+}

@@ -1,0 +1,157 @@
+import { eventually } from '../../../checkers/eventually.ts'
+import type { Property } from '../../../checkers/property.ts'
+import { type Micros, ms, seconds } from '../../../kernel/time.ts'
+import { withParsedOptions } from '../../../node/configured.ts'
+import type { NodeId, ProgramContext } from '../../../node/context.ts'
+import { defineProgram } from '../../../node/define-node.ts'
+import type { NodeFactory } from '../../../node/definition.ts'
+import * as is from '../../../options/checks.ts'
+import type { AdministratorRequest, Message } from '../messages.ts'
+
+/** A request to the leader, and its earliest start time in µs on the administrator's clock. */
+export interface RaftAdministratorStep {
+  readonly at: Micros
+  readonly request: AdministratorRequest
+}
+
+/** Options for `raftAdministrator`. */
+export interface RaftAdministratorOptions {
+  /** The servers to contact. */
+  readonly servers: readonly NodeId[]
+  /** Scheduled requests, in addition to the random ones from `draws`. */
+  readonly steps?: readonly RaftAdministratorStep[]
+  /**
+   * The number of random membership changes and leadership transfers.
+   * @defaultValue 0
+   */
+  readonly draws?: number
+  /**
+   * The minimum size of a random configuration.
+   * @defaultValue 3
+   */
+  readonly membersMin?: number
+  /** How long to wait for a response before trying another server, µs. @defaultValue 1 s */
+  readonly timeout?: Micros
+  /**
+   * Whether to number membership changes. The cluster then logs each one that it completes, so
+   * that no leader runs a late request again. @defaultValue false
+   */
+  readonly numbered?: boolean
+}
+
+/** The state of a Raft administrator. */
+export interface RaftAdministrator {
+  /** The server to contact next: the presumed leader. */
+  favourite: NodeId
+  fulfilled: number
+  refused: number
+  planned: number
+}
+
+type Ctx = ProgramContext<Message, RaftAdministratorOptions>
+
+const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOptions>('raft-administrator', {
+  client: true,
+  initial: ({ servers }) => ({ favourite: servers[0] ?? '', fulfilled: 0, refused: 0, planned: 0 }),
+  operations({ servers, steps = [], draws = 0, membersMin = 3 }, random, { until }) {
+    const randomSteps = Array.from({ length: draws }, (): RaftAdministratorStep => {
+      const at = random.int(0, Math.floor(until / 2))
+      if (random.chance(1, 3))
+        return { at, request: { type: 'transferLeadership', to: random.pick(servers) } }
+      const members = random.sample(servers, random.int(Math.min(membersMin, servers.length), servers.length))
+      return { at, request: { type: 'changeMembership', members } }
+    })
+    return [...steps, ...randomSteps].sort((a, b) => a.at - b.at)
+  },
+  *run(state, ctx) {
+    const steps = ctx.operations as readonly RaftAdministratorStep[]
+    state.planned = steps.length
+    for (const [index, { at, request }] of steps.entries()) {
+      yield* ctx.sleep(Math.max(0, at - ctx.now))
+      const isNumbered = ctx.options.numbered && request.type === 'changeMembership'
+      yield* callUntilDone(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
+    }
+  },
+})
+
+type RequestOf<Type> = Extract<AdministratorRequest, { readonly type: Type }>
+
+const requestType = is.oneOf(['changeMembership', 'transferLeadership'])
+
+const checkRequest = is.either(
+  (value) => is.isObject(value) && ('to' in value || value.type === 'transferLeadership'),
+  is.options<RequestOf<'transferLeadership'>>({ type: is.oneOf(['transferLeadership']), to: is.name() }, [
+    'type',
+    'to',
+  ]),
+  // The leader decides whether the members are valid, and refuses them if not.
+  is.options<RequestOf<'changeMembership'>>(
+    { type: requestType, members: is.list(is.name()), sequence: is.integer() },
+    ['type', 'members'],
+  ),
+)
+
+const checkOptions = is.options<RaftAdministratorOptions>(
+  {
+    servers: is.list(is.name(), { min: 1 }),
+    steps: is.list(
+      is.options<RaftAdministratorStep>({ at: is.time(undefined, 0), request: checkRequest }, [
+        'at',
+        'request',
+      ]),
+    ),
+    draws: is.integer(undefined, 0),
+    membersMin: is.integer(),
+    timeout: is.time(),
+    numbered: is.boolean(),
+  },
+  ['servers'],
+)
+
+/**
+ * A client that requests membership changes and leadership transfers, and retries each until it is
+ * done or refused.
+ * @throws UsageError for unknown or invalid options.
+ */
+export const raftAdministrator: NodeFactory<RaftAdministrator, RaftAdministratorOptions> = withParsedOptions(
+  definition,
+  (options: RaftAdministratorOptions) => checkOptions(options, 'raftAdministrator()'),
+)
+
+function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: AdministratorRequest) {
+  const { servers, timeout = seconds(1) } = ctx.options
+  for (;;) {
+    const response = yield* ctx.call(state.favourite, request, timeout)
+    if (response?.type === 'membershipChanged' || response?.type === 'leadershipTransferred') {
+      state.fulfilled++
+      return
+    }
+    if (response?.type === 'refused') {
+      state.refused++
+      return
+    }
+    const hint = response?.type === 'notLeader' ? response.leader : null
+    if (hint !== null && hint !== state.favourite) state.favourite = hint
+    else {
+      state.favourite = servers[(servers.indexOf(state.favourite) + 1) % servers.length]!
+      yield* ctx.sleep(ms(20))
+    }
+  }
+}
+
+/** After healing, every administrator request is eventually completed or refused. */
+export function everyChangeIsAnswered(options: { readonly within?: Micros } = {}): Property {
+  return eventually(
+    'every change is answered',
+    raftAdministrator,
+    (administrators, nodes) =>
+      administrators.every(({ planned, fulfilled, refused }) => fulfilled + refused === planned) ||
+      nodes
+        .map(
+          ({ id, state }) =>
+            `${id} waits for ${state.favourite} with ${state.planned - state.fulfilled - state.refused} to go`,
+        )
+        .join(', '),
+    options,
+  )
+}

@@ -1,0 +1,187 @@
+import type { NodeId } from '../../../node/context.ts'
+import {
+  isQuorum,
+  listQuorumServers,
+  listQuorumVoters,
+  type QuorumPhase,
+  type Quorums,
+} from '../../../problems/quorums/quorums.ts'
+
+/** The servers of a cluster: C_new, or C_old,new while `outgoing` is set (§6). */
+export interface Configuration {
+  readonly voters: readonly NodeId[]
+  /** C_old of a joint configuration, whose majority is needed as well; else `null`. */
+  readonly outgoing: readonly NodeId[] | null
+  /** New servers that receive the log, and have no vote until they have caught up (§6; dissertation §4.2.1). */
+  readonly learners: readonly NodeId[]
+  /** A custom quorum system. Without one, majorities are used. */
+  readonly quorums?: Quorums
+  /** The latest numbered change of each administrator that is complete. */
+  readonly completed?: readonly ChangeId[]
+}
+
+/** Identifies a numbered membership change, as a session identifies a command (dissertation §6.3). */
+export interface ChangeId {
+  readonly administrator: NodeId
+  readonly sequence: number
+}
+
+/** Whether the configuration records this change, or a later one of its administrator, as complete. */
+export function isCompleted({ completed = [] }: Configuration, id: ChangeId): boolean {
+  return completed.some(
+    ({ administrator, sequence }) => administrator === id.administrator && sequence >= id.sequence,
+  )
+}
+
+/** Returns a copy of the configuration that records the change as complete. */
+export function markCompleted(configuration: Configuration, id: ChangeId): Configuration {
+  const others = configuration.completed?.filter(({ administrator }) => administrator !== id.administrator)
+  return { ...configuration, completed: [...(others ?? []), id] }
+}
+
+/** How membership changes: by joint consensus (§6), or one server at a time (dissertation §4.1). */
+export type MembershipChange = 'joint' | 'single-server'
+
+export function createConfiguration(voters: readonly NodeId[]): Configuration {
+  return { voters: [...voters], outgoing: null, learners: [] }
+}
+
+/** Servers with weight 0 become learners: they receive the log but neither vote nor lead. */
+export function createQuorumConfiguration(quorums: Quorums): Configuration {
+  const voters = listQuorumVoters(quorums)
+  const learners = listQuorumServers(quorums).filter((server) => !voters.includes(server))
+  return { voters: [...voters], outgoing: null, learners, quorums }
+}
+
+export function isVoter({ voters, outgoing }: Configuration, server: NodeId): boolean {
+  return voters.includes(server) || (outgoing?.includes(server) ?? false)
+}
+
+/** All servers that the leader replicates to, once each. */
+export function listServers({ voters, outgoing, learners }: Configuration): readonly NodeId[] {
+  return outgoing === null && learners.length === 0
+    ? voters
+    : [...new Set([...voters, ...(outgoing ?? []), ...learners])]
+}
+
+/**
+ * Returns whether a majority satisfies `predicate`. A joint configuration needs separate majorities
+ * of C_old and C_new (§6). Used for elections, reads and leases. With custom quorums, elections use
+ * phase 1 and everything else phase 2; the two intersect, so no candidate can win while a phase 2
+ * quorum recognises the leader.
+ */
+export function majoritySatisfies(
+  { voters, outgoing, quorums }: Configuration,
+  predicate: (server: NodeId) => boolean,
+  phase: QuorumPhase = 2,
+): boolean {
+  if (quorums !== undefined) return isQuorum(quorums, phase, voters.filter(predicate))
+  return (
+    moreThanHalfSatisfy(voters, predicate) && (outgoing === null || moreThanHalfSatisfy(outgoing, predicate))
+  )
+}
+
+function moreThanHalfSatisfy(servers: readonly NodeId[], predicate: (server: NodeId) => boolean): boolean {
+  let count = 0
+  for (const server of servers) if (predicate(server)) count++
+  return count * 2 > servers.length
+}
+
+/** A cheap precheck: whether this many servers could form a majority. */
+export function couldBeMajority({ voters, quorums }: Configuration, servers: number): boolean {
+  return quorums !== undefined || servers * 2 > voters.length
+}
+
+export function isMajority(
+  configuration: Configuration,
+  servers: readonly NodeId[],
+  phase: QuorumPhase = 2,
+): boolean {
+  return majoritySatisfies(configuration, (server) => servers.includes(server), phase)
+}
+
+/** The largest value that a majority has reached, which decides commitment. */
+export function findMajorityValue(
+  { voters, outgoing, quorums }: Configuration,
+  valueAt: (server: NodeId) => number,
+): number {
+  if (quorums !== undefined) return findQuorumValue(quorums, voters, valueAt)
+  const reached = median(voters, valueAt)
+  return outgoing === null ? reached : Math.min(reached, median(outgoing, valueAt))
+}
+
+function findQuorumValue(
+  quorums: Quorums,
+  voters: readonly NodeId[],
+  valueAt: (server: NodeId) => number,
+): number {
+  const hasReached = (value: number) =>
+    isQuorum(
+      quorums,
+      2,
+      voters.filter((server) => valueAt(server) >= value),
+    )
+  return voters.reduce((reached, server) => {
+    const value = valueAt(server)
+    return value > reached && hasReached(value) ? value : reached
+  }, 0)
+}
+
+function median(servers: readonly NodeId[], valueAt: (server: NodeId) => number): number {
+  // Descending insertion sort. On these tiny arrays, `sort` would take a sixth of a run's time.
+  const values: number[] = []
+  for (const server of servers) {
+    const value = valueAt(server)
+    let index = values.length
+    values.push(value)
+    for (; index > 0 && values[index - 1]! < value; index--) values[index] = values[index - 1]!
+    values[index] = value
+  }
+  return values[Math.floor(values.length / 2)] ?? 0
+}
+
+/** Returns whether the voters are exactly `members` and no change is in progress. */
+export function hasExactMembers(
+  { voters, outgoing, learners }: Configuration,
+  members: readonly NodeId[],
+): boolean {
+  return outgoing === null && learners.length === 0 && areSameServers(voters, members)
+}
+
+/**
+ * Returns the next configuration on the way to `members`, or `null` if none is due yet. New servers
+ * first become learners. Then either C_old,new and C_new follow, or servers are added and removed
+ * one at a time.
+ */
+export function nextConfiguration(
+  current: Configuration,
+  members: readonly NodeId[] | null,
+  change: MembershipChange,
+  hasCaughtUp: (server: NodeId) => boolean,
+): Configuration | null {
+  const { voters, outgoing, learners } = current
+  // Any leader completes a joint configuration, even one that it did not begin.
+  if (outgoing !== null) return { voters: [...voters], outgoing: null, learners: [] }
+  if (members === null) return null
+  const added = members.filter((server) => !voters.includes(server))
+  if (added.some((server) => !learners.includes(server)))
+    return { voters: [...voters], outgoing: null, learners: added }
+  if (areSameServers(voters, members))
+    return learners.length === 0 ? null : { voters: [...voters], outgoing: null, learners: [] }
+  if (change === 'joint')
+    return added.every(hasCaughtUp) ? { voters: [...members], outgoing: [...voters], learners: [] } : null
+  const next = added.find(hasCaughtUp)
+  if (next !== undefined)
+    return {
+      voters: [...voters, next],
+      outgoing: null,
+      learners: added.filter((server) => server !== next),
+    }
+  const removed = added.length > 0 ? undefined : voters.find((server) => !members.includes(server))
+  if (removed === undefined) return null
+  return { voters: voters.filter((server) => server !== removed), outgoing: null, learners: [] }
+}
+
+function areSameServers(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+  return a.length === b.length && a.every((server) => b.includes(server))
+}

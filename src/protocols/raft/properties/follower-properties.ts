@@ -1,0 +1,74 @@
+import { createMemoryProperty, filterByKind, type Property } from '../../../checkers/property.ts'
+import { findLatestConfigurationIndex, getLogEnd, lastIndex, termAt } from '../log.ts'
+import type { LogEnd } from '../messages.ts'
+import { raft } from '../raft.ts'
+import { rules } from '../rules.ts'
+import { createServerChangeDetector, createVoteChangeDetector, dirtyBits } from './server-view.ts'
+import type { Server } from '../state.ts'
+
+/**
+ * A server votes only for a candidate of its own term, and only "if candidate's log is at least as
+ * up-to-date as receiver's log" (Figure 2, §5.4.1).
+ */
+export const votesAreForCurrentLogs: Property = {
+  news: createVoteChangeDetector,
+  unread: 'nothing at risk',
+  ...createMemoryProperty('votes are for current logs', [raft.kind], {
+    memory: () => ({}),
+    observer(nodes) {
+      const servers = new Map(filterByKind(nodes, raft).map((server) => [server.id, server]))
+      return (_memory, state, { id }) => {
+        const { currentTerm, votedFor, log, snapshot } = state as Server
+        if (votedFor === null || votedFor === id) return null
+        const candidate = servers.get(votedFor)!.state
+        if (candidate.currentTerm < currentTerm)
+          return `${id} votes for ${votedFor} in term ${currentTerm}, which is only in term ${candidate.currentTerm}`
+        const candidateLogEnd = candidate.currentTerm === currentTerm ? getLogEndAtElection(candidate) : null
+        if (candidateLogEnd === null) return null
+        const voterLogEnd = getLogEnd({ log, snapshot })
+        return (
+          rules.isUpToDate(candidateLogEnd, voterLogEnd) ||
+          `${id}, whose log ends with ${formatLogEnd(voterLogEnd)}, votes for ${votedFor}, whose log ends with ${formatLogEnd(candidateLogEnd)}`
+        )
+      }
+    },
+  }),
+}
+
+/**
+ * Returns the end of a server's log when it became a candidate in its term, or `null` if that is no
+ * longer known.
+ */
+function getLogEndAtElection(server: Server): LogEnd | null {
+  const { role } = server
+  if (role.type === 'candidate') return getLogEnd(server)
+  if (role.type !== 'leader') return null
+  const lastLogIndex = role.noOpIndex - 1
+  const lastLogTerm = termAt(server, lastLogIndex)
+  return lastLogTerm === undefined ? null : { lastLogIndex, lastLogTerm }
+}
+
+function formatLogEnd({ lastLogIndex, lastLogTerm }: LogEnd): string {
+  return `entry ${lastLogIndex} of term ${lastLogTerm}`
+}
+
+/** "A server always uses the latest configuration in its log, regardless of whether the entry is committed" (§6). */
+export const latestConfigurationIsUsed: Property = {
+  news: createServerChangeDetector,
+  reads: dirtyBits.log,
+  ...createMemoryProperty('the latest configuration is used', [raft.kind], {
+    memory: () => ({}),
+    observer:
+      () =>
+      (_memory, state, { id }) => {
+        const server = state as Server
+        const { configurationIndex, snapshot } = server
+        const latest = findLatestConfigurationIndex(server, lastIndex(server))
+        return (
+          configurationIndex === latest ||
+          Math.max(configurationIndex, latest) <= snapshot.lastIndex ||
+          `${id} uses the configuration of entry ${configurationIndex}, and the latest is that of entry ${latest}`
+        )
+      },
+  }),
+}

@@ -1,0 +1,58 @@
+import { alwaysWithMemory } from '../../../checkers/always-with-memory.ts'
+import type { Property } from '../../../checkers/property.ts'
+import { formatTime } from '../../../kernel/time.ts'
+import { latestConfigurationIsUsed, votesAreForCurrentLogs } from './follower-properties.ts'
+import {
+  leadersAreMembers,
+  leadersHaveVotes,
+  majoritiesCommit,
+  matchIndexIsTrue,
+} from './leader-properties.ts'
+import { commitIndexGrows, raftSafety, raftStatesAgree, votesAreKept } from './properties.ts'
+import { raft } from '../raft.ts'
+
+/**
+ * A leader only counts responses to heartbeats that it has sent in its current term. A higher round
+ * would confirm future reads without a majority (dissertation §6.4, step 3).
+ */
+export const confirmedRoundsWereSent: Property = alwaysWithMemory(
+  'confirmed rounds were sent',
+  raft,
+  () => ({}),
+  (_memory, { role, currentTerm }, { id }) => {
+    if (role.type !== 'leader') return true
+    for (const { server, round } of role.progress)
+      if (round > role.round)
+        return `${id} counts ${server} as confirming round ${round}, but has sent only ${role.round} in term ${currentTerm}`
+    return true
+  },
+)
+
+/**
+ * With lease reads, a server helps no other candidate to win until the lease that it has granted is
+ * over by its own clock, unless the leader asked for a transfer (dissertation §6.4.1).
+ */
+export const noVoteDuringLease: Property = alwaysWithMemory(
+  'no vote during a lease',
+  raft,
+  () => ({}),
+  (_memory, { leaseLeftAtVote, votedFor, currentTerm }, { id }) =>
+    leaseLeftAtVote === undefined ||
+    `${id} votes for ${votedFor} in term ${currentTerm}, ${formatTime(leaseLeftAtVote)} before the lease that it granted ends`,
+)
+
+/** Every invariant of `raft()`. They hold for all options, and fail at the step that breaks a rule. */
+export const raftInvariants: readonly Property[] = [
+  ...raftSafety,
+  raftStatesAgree,
+  votesAreKept,
+  votesAreForCurrentLogs,
+  leadersHaveVotes,
+  leadersAreMembers,
+  majoritiesCommit,
+  matchIndexIsTrue,
+  latestConfigurationIsUsed,
+  commitIndexGrows,
+  confirmedRoundsWereSent,
+  noVoteDuringLease,
+]

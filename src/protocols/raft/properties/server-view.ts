@@ -1,0 +1,106 @@
+import type { NodeId } from '../../../node/context.ts'
+import type { News } from '../../../node/instance/dirty-tracker.ts'
+import { type LogView, lastIndex, lastTerm } from '../log.ts'
+
+/**
+ * The server state that the Raft properties read, named as in Figure 2. A leader's `role` is
+ * `'leader'` or `{ type: 'leader' }`. `snapshot` is optional.
+ */
+export interface RaftState extends LogView {
+  readonly role: string | { readonly type: string }
+  readonly currentTerm: number
+  readonly votedFor: NodeId | null
+  readonly commitIndex: number
+  readonly lastApplied: number
+}
+
+function getRoleName({ role }: RaftState): string {
+  return typeof role === 'string' ? role : role.type
+}
+
+export const isLeader = (server: RaftState) => getRoleName(server) === 'leader'
+
+/** The last index that a snapshot has replaced. */
+export const getSnapshotIndex = ({ snapshot }: RaftState) => snapshot?.lastIndex ?? 0
+
+/**
+ * The dirty-mask bits: a change in role or term, the end of the log, `commitIndex` or
+ * `lastApplied`.
+ */
+export const dirtyBits = { leadership: 1, log: 2, committed: 4, applied: 8 }
+
+/** Returns the variants of `bits` that are set only when the changed server is a leader. */
+export const onLeader = (bits: number) => bits << 4
+
+/**
+ * Detects changes to the fields that the Figure 3 properties read, so that events such as most
+ * heartbeats need no check. Only the end of the log is compared; log matching covers the rest.
+ */
+class ServerChangeDetector implements News {
+  private term = -1
+  private committed = -1
+  private applied = -1
+  private role = ''
+  private end = -1
+  private endTerm = -1
+  // Fast path: if these are identical to the last call, nothing relevant in them has changed.
+  private roleSeen: RaftState['role'] | null = null
+  private snapshotSeen: RaftState['snapshot'] | null = null
+  private lastSeen: RaftState['log'][number] | null = null
+  private length = -1
+
+  of(state: unknown): number {
+    const server = state as RaftState
+    const { log } = server
+    const last = log.length > 0 ? log[log.length - 1]! : null
+    const mayHaveChanged =
+      server.role !== this.roleSeen ||
+      last !== this.lastSeen ||
+      log.length !== this.length ||
+      server.commitIndex !== this.committed ||
+      server.lastApplied !== this.applied ||
+      server.currentTerm !== this.term ||
+      server.snapshot !== this.snapshotSeen
+    return mayHaveChanged ? this.computeDirtyMask(server, last) : 0
+  }
+
+  private computeDirtyMask(server: RaftState, last: RaftState['log'][number] | null): number {
+    const role = getRoleName(server)
+    const end = lastIndex(server)
+    const endTerm = lastTerm(server)
+    const dirtyMask =
+      (role !== this.role || server.currentTerm !== this.term ? dirtyBits.leadership : 0) |
+      (end !== this.end || endTerm !== this.endTerm ? dirtyBits.log : 0) |
+      (server.commitIndex !== this.committed ? dirtyBits.committed : 0) |
+      (server.lastApplied !== this.applied ? dirtyBits.applied : 0)
+    this.role = role
+    this.term = server.currentTerm
+    this.end = end
+    this.endTerm = endTerm
+    this.committed = server.commitIndex
+    this.applied = server.lastApplied
+    this.roleSeen = server.role
+    this.snapshotSeen = server.snapshot
+    this.lastSeen = last
+    this.length = server.log.length
+    return this.role === 'leader' ? dirtyMask | onLeader(dirtyMask) : dirtyMask
+  }
+}
+
+export const createServerChangeDetector = () => new ServerChangeDetector()
+
+/** Detects changes to `currentTerm` and `votedFor`. */
+class VoteChangeDetector implements News {
+  private term = -1
+  private votedFor: NodeId | null = null
+
+  of(state: unknown): number {
+    const { currentTerm, votedFor } = state as RaftState
+    if (currentTerm === this.term && votedFor === this.votedFor) return 0
+    this.term = currentTerm
+    this.votedFor = votedFor
+    return 1
+  }
+}
+
+export const createVoteChangeDetector = () => new VoteChangeDetector()

@@ -1,0 +1,138 @@
+import NodeEmitter from 'node:events'
+import { unsupported } from '../emulated-process.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
+import { jobs } from '../loop/jobs.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { abortError } from '../system-error.ts'
+
+type EventSource = NodeEmitter | EventTarget
+type Listener = (...args: unknown[]) => void
+
+interface Options {
+  readonly signal?: AbortSignal | undefined
+  readonly close?: readonly string[]
+}
+
+/** Subscribes to an event, errors and the abort signal. Returns a function that unsubscribes. */
+function listen(
+  source: EventSource,
+  name: string,
+  { signal, close = [] }: Options,
+  onEvent: Listener,
+  onError: Listener,
+  onClose = onEvent,
+): () => void {
+  if (signal?.aborted) throw abortError(signal)
+  const subscriptions: [EventSource, string, Listener][] = [[source, name, onEvent]]
+  if (name !== 'error' && 'on' in source) subscriptions.push([source, 'error', onError])
+  if (signal) subscriptions.push([signal, 'abort', () => onError(abortError(signal))])
+  for (const eventName of close) subscriptions.push([source, eventName, onClose])
+  for (const [from, event, listener] of subscriptions)
+    if ('on' in from) from.on(event, listener)
+    else from.addEventListener(event, listener)
+  return () => {
+    for (const [from, event, listener] of subscriptions)
+      if ('on' in from) from.removeListener(event, listener)
+      else from.removeEventListener(event, listener)
+  }
+}
+
+function once(source: EventSource, name: string, options: Options = {}): Promise<unknown[]> {
+  return new ProgramPromise((resolve, reject) => {
+    const onEvent: Listener = (...args) => {
+      stop()
+      resolve(args)
+    }
+    const stop = listen(source, name, options, onEvent, (error) => {
+      stop()
+      reject(error)
+    })
+  })
+}
+
+export function on(
+  source: EventSource,
+  name: string,
+  options: Options = {},
+  mapEvent = (args: unknown[]): unknown => args,
+): EmulatedAsyncGenerator {
+  const queue: unknown[] = []
+  let termination: { readonly errors: unknown[] } | null = null
+  let wake: Listener = () => {}
+  const end: Listener = (...errors) => {
+    termination = { errors }
+    stop()
+    wake()
+  }
+  const stop = listen(
+    source,
+    name,
+    options,
+    (...args) => wake(queue.push(mapEvent(args))),
+    end,
+    () => end(),
+  )
+  function* events(): Coroutine<void> {
+    try {
+      while (queue.length > 0 || termination === null) {
+        if (queue.length === 0) yield new ProgramPromise((resolve) => (wake = resolve))
+        for (const event of queue.splice(0)) yield new Yielded(event)
+      }
+      if (termination.errors.length > 0) throw termination.errors[0]
+    } finally {
+      stop()
+    }
+  }
+  return new EmulatedAsyncGenerator(events())
+}
+
+/**
+ * For an already aborted signal, the native version would call the listener after the simulation
+ * has ended.
+ */
+function addAbortListener(signal: AbortSignal, listener: () => void): object {
+  if (!signal.aborted) return NodeEmitter.addAbortListener(signal, listener)
+  jobs.microtasks.push(listener, undefined)
+  return { [Symbol.dispose]() {} }
+}
+
+/**
+ * An emitter's listener table. Node.js uses `Object.create(null)`, which V8 allocates as a slow
+ * dictionary.
+ */
+class Listeners {}
+Object.setPrototypeOf(Listeners.prototype, null)
+Reflect.deleteProperty(Listeners.prototype, 'constructor')
+
+/**
+ * An `EventEmitter` whose static helpers return emulated promises. It is a function because legacy
+ * code calls it without `new`.
+ */
+function Emitter(
+  this: { _events?: object; _eventsCount: number },
+  options?: { captureRejections?: boolean },
+): void {
+  const captureRejections = options?.captureRejections || EventEmitter.captureRejections
+  if (captureRejections || this._events !== undefined)
+    Reflect.apply(NodeEmitter, this, [{ captureRejections }])
+  else {
+    this._events = new Listeners()
+    this._eventsCount = 0
+  }
+}
+// No listener limit: Node.js would print its leak warning to the real terminal in every run.
+Emitter.prototype = Object.create(NodeEmitter.prototype, {
+  ...Object.getOwnPropertyDescriptors(NodeEmitter.prototype),
+  constructor: { value: Emitter, writable: true, configurable: true },
+  _maxListeners: { value: Number.POSITIVE_INFINITY, writable: true, configurable: true },
+})
+Object.defineProperty(Emitter, 'name', { value: 'EventEmitter' })
+
+/** `node:events`. */
+export const EventEmitter = Object.assign(Emitter, NodeEmitter, {
+  EventEmitter: Emitter,
+  EventEmitterAsyncResource: unsupported('events.EventEmitterAsyncResource', 'use an EventEmitter'),
+  addAbortListener,
+  once,
+  on,
+}) as unknown as typeof NodeEmitter

@@ -1,0 +1,174 @@
+import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { currentProcess, unsupported } from '../emulated-process.ts'
+import { fetch } from '../http/fetch.ts'
+import { getNativeHeaders, Request, Response } from '../http/fetch-messages.ts'
+import { PURE_GLOBALS } from '../loader/lowering.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { intl, withUtcDates } from '../realm/locale.ts'
+import { portableMath } from '../realm/math.ts'
+import { share } from '../realm/patches.ts'
+import { buffer } from './buffer.ts'
+import { promisify, withOptionalCallback } from './callbacks.ts'
+import { createDate, getDateClass, getPerformance } from './clocks.ts'
+import { webcrypto } from './crypto.ts'
+import { getProcess } from './process.ts'
+import { getConsole } from './standard-streams.ts'
+import { webStreams } from './streams.ts'
+import { queueMicrotask, Timeout, timers } from './timers.ts'
+
+/** Returns an object that inherits from `original` and overrides some properties. */
+function withOverrides(original: object, overrides: object): object {
+  return Object.create(original, Object.getOwnPropertyDescriptors(overrides))
+}
+
+const math = withOverrides(Math, {
+  ...portableMath,
+  random: () =>
+    currentProcess().host.ctx.random.int(0, Number.MAX_SAFE_INTEGER - 1) / (Number.MAX_SAFE_INTEGER + 1),
+})
+
+function timeout(delay: number): AbortSignal {
+  const controller = new AbortController()
+  new Timeout(
+    () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
+    delay,
+  ).unref()
+  return controller.signal
+}
+
+/** `Atomics.wait`. There is only one thread, so it is a blocking sleep. */
+function wait(array: Int32Array, index: number, value: number, delay = Number.POSITIVE_INFINITY): string {
+  if (Atomics.load(array, index) !== value) return 'not-equal'
+  if (!Number.isFinite(delay))
+    currentProcess().abortUnsupported('Atomics.wait without an end', 'no other thread is there to wake it')
+  currentProcess().block(Math.max(0, Math.ceil(delay * 1_000)))
+  return 'timed-out'
+}
+
+/** A `WeakRef` that is never cleared, because garbage collection is nondeterministic. */
+class StrongRef {
+  readonly #target: object
+
+  constructor(target: object) {
+    this.#target = target
+  }
+
+  deref(): object {
+    return this.#target
+  }
+}
+
+class NoopFinalizationRegistry {
+  register(): void {}
+  unregister(): void {}
+}
+
+const getNativeGlobal = (name: string) => withoutDeterminismGuard(() => Reflect.get(globalThis, name))
+const PURE_NODE_GLOBALS =
+  'AbortController CustomEvent DOMException Event EventTarget Iterator SuppressedError TextDecoder TextEncoder URL URLSearchParams atob btoa'.split(
+    ' ',
+  )
+const WEB_STREAM_GLOBALS = [
+  'ReadableStream',
+  'WritableStream',
+  'TransformStream',
+  'ByteLengthQueuingStrategy',
+  'CountQueuingStrategy',
+] as const
+
+const wasm = getNativeGlobal('WebAssembly') ?? {}
+const compile = promisify(withOptionalCallback((bytes: unknown) => new wasm.Module(bytes)))
+const instantiate = promisify(
+  withOptionalCallback((source: unknown, imports?: object) => {
+    if (source instanceof wasm.Module) return new wasm.Instance(source, imports)
+    const module = new wasm.Module(source)
+    return { module, instance: new wasm.Instance(module, imports) }
+  }),
+)
+
+function createUnsupportedStubs(prefix: string, names: string, advice: string): object {
+  return Object.fromEntries(names.split(' ').map((name) => [name, unsupported(prefix + name, advice)]))
+}
+
+const sharedGlobals = {
+  ...Object.fromEntries(
+    [...PURE_GLOBALS, ...PURE_NODE_GLOBALS]
+      .filter((name) => name in globalThis)
+      .map((name) => [name, getNativeGlobal(name)]),
+  ),
+  ...timers,
+  ...createUnsupportedStubs('', 'MessageChannel MessagePort BroadcastChannel', 'use an EventEmitter'),
+  ...createUnsupportedStubs(
+    '',
+    'FormData CompressionStream DecompressionStream TextDecoderStream TextEncoderStream',
+    'work on buffers',
+  ),
+  queueMicrotask,
+  fetch,
+  Request,
+  Response,
+  Promise: ProgramPromise,
+  Buffer: buffer.Buffer,
+  Blob: buffer.Blob,
+  File: buffer.File,
+  WeakRef: StrongRef,
+  FinalizationRegistry: NoopFinalizationRegistry,
+  AbortSignal: new Proxy(AbortSignal, {
+    get: (target, name) => (name === 'timeout' ? timeout : Reflect.get(target, name)),
+  }),
+  Intl: intl,
+  structuredClone: withUtcDates(structuredClone),
+  Atomics: withOverrides(Atomics, { wait, waitAsync: unsupported('Atomics.waitAsync', 'wait with a timer') }),
+  WebAssembly: withOverrides(wasm, {
+    compile,
+    instantiate,
+    ...createUnsupportedStubs('WebAssembly.', 'compileStreaming instantiateStreaming', 'compile a buffer'),
+  }),
+}
+
+/** Globals that are created on a process's first access. */
+const lazyGlobals: Record<string, () => unknown> = {
+  ...Object.fromEntries(WEB_STREAM_GLOBALS.map((name) => [name, () => webStreams()[name]])),
+  process: getProcess,
+  console: getConsole,
+  performance: getPerformance,
+  Date: getDateClass,
+  Math: () => Object.create(math),
+  crypto: () => ({ ...webcrypto }),
+  Headers: getNativeHeaders,
+}
+
+for (const [name, make] of Object.entries(lazyGlobals))
+  Object.defineProperty(sharedGlobals, name, {
+    get() {
+      this[name] = make()
+      return this[name]
+    },
+    set(value) {
+      Object.defineProperty(this, name, { value, writable: true, configurable: true })
+    },
+  })
+
+// Also register the intrinsic prototypes that are not reachable from any global.
+share([
+  sharedGlobals,
+  math,
+  webcrypto,
+  Timeout,
+  createDate(0),
+  [].keys(),
+  new Map().keys(),
+  new Set().keys(),
+  ''[Symbol.iterator](),
+  function* () {},
+  async () => {},
+  async function* () {},
+])
+
+/** Creates the `globalThis` of a new process. */
+export function createGlobal(): object {
+  const global = Object.create(sharedGlobals)
+  global.global = global
+  global.globalThis = global
+  return global
+}

@@ -1,0 +1,288 @@
+import assert from 'node:assert'
+import { METHODS } from 'node:http'
+import { pathToFileURL } from 'node:url'
+import util from 'node:util'
+import { libraryRequire } from '../../compiler/files.ts'
+import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { fs } from '../files/fs.ts'
+import { fsPromises } from '../files/fs-promises.ts'
+import { currentProcess, perProcess, unsupported } from '../emulated-process.ts'
+import { Agent, getHttpModule } from '../http/agent.ts'
+import { ClientRequest } from '../http/client-request.ts'
+import { IncomingMessage } from '../http/incoming-message.ts'
+import { OutgoingMessage } from '../http/outgoing-message.ts'
+import { HttpServer } from '../http/server.ts'
+import { ServerResponse } from '../http/server-response.ts'
+import { isBuiltinModule } from '../loader/project-image.ts'
+import { ProgramModules } from '../loader/modules.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { withUtcDates } from '../realm/locale.ts'
+import { share } from '../realm/patches.ts'
+import { runtime } from '../realm/lowering-helpers.ts'
+import { probe } from '../probe-reports.ts'
+import { DatagramSocket } from '../sockets/datagram-socket.ts'
+import { dns, dnsPromises } from '../sockets/dns.ts'
+import { Server } from '../sockets/server.ts'
+import { connect, Socket } from '../sockets/socket.ts'
+import { AsyncLocalStorage, AsyncResource } from './async-hooks.ts'
+import { buffer } from './buffer.ts'
+import { type AnyFunction, callbackify, promisify } from './callbacks.ts'
+import { getPerformance } from './clocks.ts'
+import { crypto, PURE_CRYPTO_EXPORTS } from './crypto.ts'
+import { diagnosticsChannel } from './diagnostics-channel.ts'
+import { EventEmitter } from './events.ts'
+import { createGlobal } from './globals.ts'
+import { getProcess, os, path } from './process.ts'
+import { Interface } from './readline.ts'
+import { getConsole } from './standard-streams.ts'
+import { consumers, stream, webStreams } from './streams.ts'
+import { timerPromises, timers } from './timers.ts'
+import { createZlib } from './zlib.ts'
+
+type Exports = Record<string, unknown>
+
+/**
+ * Describes an emulated built-in module. It gets the real module's constants, its `overrides` and
+ * its pure functions. All other functions throw.
+ */
+interface BuiltinSpec {
+  readonly overrides?: (node: Exports) => object
+  /** Matches the real functions that are deterministic and can be passed through. */
+  readonly pure?: RegExp
+  /** The advice in the error message of unsupported functions. */
+  readonly advice?: string
+}
+
+/** Makes a class callable without `new`, like Node.js's classes. */
+function callable<Class extends new (...args: never[]) => object>(target: Class): Class {
+  return new Proxy(share(target), {
+    apply: (_, receiver, args) =>
+      receiver instanceof target
+        ? currentProcess().abortUnsupported(`${target.name}.call(this)`, 'extend it with class')
+        : Reflect.construct(target, args),
+  })
+}
+
+function createFactory(target: new (...args: never[]) => object): AnyFunction {
+  return function make(...args) {
+    return new target(...args)
+  }
+}
+
+const types = {
+  ...util.types,
+  isPromise: (value: unknown) => value instanceof ProgramPromise,
+  isAsyncFunction: (value: unknown) =>
+    typeof value === 'function' && /^Async/.test(Reflect.get(value, Symbol.toStringTag)),
+}
+const debuglog = () => Object.assign(() => {}, { enabled: false })
+const readline: BuiltinSpec = {
+  overrides: () => ({ Interface, createInterface: createFactory(Interface) }),
+  advice: 'there is no terminal',
+}
+const PASS_THROUGH: BuiltinSpec = { pure: /./ }
+const USE_NODES_ADVICE = 'make each process a node of the scenario'
+const USE_PLAINTEXT_ADVICE = 'use plain TCP or HTTP/1.1 in the simulator'
+
+/**
+ * Can be constructed but not used. http2-wrapper, which `got` imports, constructs one at load time
+ * to inspect its handle.
+ */
+class TLSSocket extends stream.Duplex {
+  readonly _handle = { _parentWrap: this }
+  override readonly _read = unsupported('tls.TLSSocket', USE_PLAINTEXT_ADVICE)
+  override readonly _write = this._read
+}
+
+const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
+  async_hooks: { overrides: () => ({ AsyncLocalStorage, AsyncResource }), advice: 'use AsyncLocalStorage' },
+  buffer: { overrides: () => buffer },
+  child_process: { advice: USE_NODES_ADVICE },
+  cluster: {
+    overrides: () => ({ isPrimary: true, isMaster: true, isWorker: false }),
+    advice: USE_NODES_ADVICE,
+  },
+  crypto: {
+    overrides: () => crypto,
+    pure: PURE_CRYPTO_EXPORTS,
+    advice: "it draws from OpenSSL's entropy, so give the program fixed keys",
+  },
+  dgram: { overrides: () => ({ Socket: DatagramSocket, createSocket: createFactory(DatagramSocket) }) },
+  diagnostics_channel: { overrides: () => diagnosticsChannel },
+  dns: { overrides: () => dns, advice: 'use node IDs as host names' },
+  'dns/promises': { overrides: () => dnsPromises, advice: 'use node IDs as host names' },
+  fs: { overrides: () => fs },
+  'fs/promises': { overrides: () => fsPromises },
+  http: {
+    overrides: () => ({
+      Agent: callable(Agent),
+      Server: callable(HttpServer),
+      ClientRequest,
+      IncomingMessage: callable(IncomingMessage),
+      OutgoingMessage,
+      ServerResponse: callable(ServerResponse),
+      createServer: createFactory(HttpServer),
+      request: createFactory(ClientRequest),
+      get: (...args: unknown[]) => new ClientRequest(...args).end(),
+    }),
+    pure: /^validate/,
+  },
+  http2: { advice: USE_PLAINTEXT_ADVICE },
+  https: { overrides: () => ({ Agent }), advice: USE_PLAINTEXT_ADVICE },
+  module: { overrides: () => ({ createRequire }), pure: /^isBuiltin$/ },
+  net: {
+    overrides: () => ({
+      Socket: callable(Socket),
+      Stream: callable(Socket),
+      Server: callable(Server),
+      connect,
+      createConnection: connect,
+      createServer: createFactory(Server),
+    }),
+    pure: /^(isIP|BlockList|SocketAddress|getDefault)/,
+  },
+  os: { overrides: () => os },
+  path: { overrides: () => path },
+  'path/posix': { overrides: () => path },
+  'path/win32': PASS_THROUGH,
+  punycode: { overrides: (node) => node },
+  querystring: PASS_THROUGH,
+  readline,
+  'readline/promises': readline,
+  'stream/consumers': { overrides: () => consumers },
+  'stream/promises': { overrides: () => stream.promises },
+  'stream/web': { overrides: webStreams },
+  string_decoder: PASS_THROUGH,
+  timers: { overrides: () => timers },
+  'timers/promises': { overrides: () => timerPromises },
+  tls: { overrides: () => ({ TLSSocket }), advice: USE_PLAINTEXT_ADVICE },
+  tty: { overrides: () => ({ isatty: () => false }), advice: 'there is no terminal' },
+  url: {
+    overrides: () => ({
+      pathToFileURL: (file: string) => pathToFileURL(file.startsWith('/') ? file : path.resolve(file)),
+    }),
+    pure: /./,
+  },
+  util: {
+    overrides: () => ({
+      promisify,
+      callbackify,
+      types,
+      debuglog,
+      debug: debuglog,
+      deprecate: (old: unknown) => old,
+      parseArgs: (config: object) =>
+        util.parseArgs({ args: Reflect.get(getProcess(), 'argv').slice(2), ...config }),
+    }),
+    pure: /^(?!aborted$|log$)/,
+  },
+  'util/types': { overrides: () => types },
+  v8: {
+    overrides: (node) => ({ deserialize: withUtcDates(node.deserialize as AnyFunction) }),
+    pure: /erialize/,
+  },
+  worker_threads: {
+    overrides: () => ({ isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
+    advice: 'do the work in the main thread, or in another node',
+  },
+  zlib: { overrides: createZlib, pure: /^crc32$/, advice: 'use a factory function such as createGzip' },
+}
+
+const templates = new Map<string, Exports>()
+
+function createTemplate(name: string): Exports {
+  const {
+    overrides,
+    pure,
+    advice = 'skip it when isSimulated from lightcone/probe is true',
+  } = BUILTIN_SPECS[name] ?? {}
+  // Loading these changes the real process, or prints warnings.
+  const node: Exports = /^(domain|repl|test|wasi|trace_events)$/.test(name)
+    ? { create() {}, start() {}, test() {}, WASI() {}, createTracing() {} }
+    : libraryRequire(`node:${name}`)
+  const exports: Exports = { ...overrides?.(node) }
+  for (const key of Object.keys(node)) {
+    if (key in exports || (key.startsWith('_') && !pure?.test(key))) continue
+    const value = node[key]
+    if (typeof value === 'function')
+      exports[key] = pure?.test(key) ? value : unsupported(`${name}.${key}`, advice)
+    else if (typeof value !== 'object' || /^([A-Z_]+|constants|codes|builtinModules)$/.test(key))
+      exports[key] = value
+  }
+  return share({ ...exports })
+}
+
+/** Returns a per-process copy of a module, because programs monkey-patch module functions. */
+function instantiate(name: string, extraExports?: object): Exports {
+  if (!templates.has(name))
+    templates.set(
+      name,
+      withoutDeterminismGuard(() => createTemplate(name)),
+    )
+  return Object.assign({ ...templates.get(name) }, extraExports)
+}
+
+function createAssert(node: typeof assert.strict): object {
+  const makeAsync =
+    (check: (body: () => void, ...rest: never[]) => void) =>
+    (awaited: unknown, ...rest: never[]) =>
+      new ProgramPromise((resolve) => resolve(typeof awaited === 'function' ? awaited() : awaited)).then(
+        () => check(() => {}, ...rest),
+        (error) =>
+          check(
+            () => {
+              throw error
+            },
+            ...rest,
+          ),
+      )
+  // Without a message, Node.js would quote the source file at a position that compilation has
+  // shifted.
+  const ok = (value: unknown, message = 'The expression evaluated to a falsy value') =>
+    assert.ok(value, message)
+  return Object.assign(ok, node, {
+    ok,
+    strict: ok,
+    rejects: makeAsync(node.throws),
+    doesNotReject: makeAsync(node.doesNotThrow),
+  })
+}
+
+const withPromises = (name: string) => instantiate(name, { promises: loadBuiltin(`${name}/promises`) })
+
+/** Modules that need more than a copy of their template. */
+const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
+  assert: () =>
+    Object.assign(createAssert(assert as typeof assert.strict), { strict: loadBuiltin('assert/strict') }),
+  'assert/strict': () => createAssert(assert.strict),
+  console: () => getConsole(),
+  dns: withPromises,
+  events: () => EventEmitter,
+  fs: withPromises,
+  http: (name) => Object.assign(getHttpModule(), instantiate(name, { METHODS: [...METHODS] })),
+  'lightcone/probe': () => ({ ...probe }),
+  perf_hooks: (name) => instantiate(name, { performance: getPerformance() }),
+  process: () => getProcess(),
+  readline: withPromises,
+  stream: () => stream,
+  timers: withPromises,
+}
+
+share([assert, EventEmitter, stream, probe, util.inspect.defaultOptions])
+
+const getLoadedBuiltins = perProcess(() => new Map<string, unknown>())
+
+function loadBuiltin(specifier: string): unknown {
+  if (!isBuiltinModule(specifier)) return undefined
+  const name = specifier.replace(/^node:/, '')
+  const cache = getLoadedBuiltins()
+  if (!cache.has(name)) cache.set(name, (CUSTOM_BUILTINS[name] ?? instantiate)(name))
+  return cache.get(name)
+}
+
+function createRequire(file: string | URL): unknown {
+  const { image } = currentProcess().launch
+  return getModules().createRequire(image.source(image.realPath(String(file))))
+}
+
+export const getModules = perProcess(() => new ProgramModules(createGlobal(), loadBuiltin, runtime))

@@ -1,0 +1,161 @@
+import { constants } from 'node:os'
+import { posix } from 'node:path'
+import { getOpenFiles } from '../files/open-files.ts'
+import { home } from '../files/volume.ts'
+import { currentProcess, type EmulatedProcess, perProcess, unsupported } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { share } from '../realm/patches.ts'
+import { getNodeAddress, loopback } from '../sockets/addresses.ts'
+import { socketError } from '../system-error.ts'
+import { hrtime, uptime } from './clocks.ts'
+import { EventEmitter } from './events.ts'
+import { getOutput, getStderr, getStdin, getStdout } from './standard-streams.ts'
+
+const gibibyte = 1_073_741_824
+const UID = 1_000
+const execPath = '/usr/bin/node'
+/** Programs branch on the Node.js version, so it is fixed regardless of the real one. */
+const version = '20.19.0'
+
+const memory = {
+  rss: gibibyte / 16,
+  heapTotal: gibibyte / 32,
+  heapUsed: gibibyte / 64,
+  external: 0,
+  arrayBuffers: 0,
+}
+
+/** The members of `process` that are the same for all processes. */
+const processPrototype = {
+  __proto__: EventEmitter.prototype,
+  [Symbol.toStringTag]: 'process',
+  title: 'node',
+  argv0: 'node',
+  execPath,
+  platform: 'linux',
+  arch: 'x64',
+  ppid: 1,
+  version: `v${version}`,
+  versions: { node: version, v8: '11.3.244.8', modules: '115', uv: '1.46.0' },
+  release: { name: 'node' },
+  config: { variables: {} },
+  features: {},
+  nextTick,
+  hrtime,
+  get stdin() {
+    return getStdin()
+  },
+  get stdout() {
+    return getStdout()
+  },
+  get stderr() {
+    return getStderr()
+  },
+  uptime: () => uptime() / 1_000,
+  cwd: () => getOpenFiles().cwd,
+  chdir: (path: string) => getOpenFiles().chdir(path),
+  umask: () => 0o22,
+  getuid: () => UID,
+  geteuid: () => UID,
+  getgid: () => UID,
+  getegid: () => UID,
+  memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
+  cpuUsage: () => ({ UID: 0, system: 0 }),
+  exit: (code?: number) => currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),
+  reallyExit: (code = 0) => currentProcess().exit(code),
+  abort: () => currentProcess().exit(134),
+  emitWarning(
+    warningOrMessage: unknown,
+    type?: string | { type?: string; code?: string },
+    code = Object(type).code,
+  ): void {
+    const name = typeof type === 'string' ? type : (type?.type ?? 'Warning')
+    const warning =
+      warningOrMessage instanceof Error
+        ? warningOrMessage
+        : Object.assign(new Error(`${warningOrMessage}`), { name, code })
+    getOutput().write(2, `${warning}\n`)
+    nextTick(() => currentProcess().emitter!.emit('warning', warning))
+  },
+  loadEnvFile: unsupported('process.loadEnvFile', 'give the program the option env'),
+  binding: unsupported('process.binding', 'use the modules that Node documents'),
+  dlopen: unsupported('a native addon', 'use a package without one'),
+  kill(pid: number, signalOrNumber: string | number = 'SIGTERM'): boolean {
+    const owner = currentProcess()
+    if (pid !== owner.pid) throw socketError('ESRCH', 'kill')
+    if (signalOrNumber === 0) return true
+    const signal =
+      Object.entries(constants.signals).find(([, number]) => number === signalOrNumber)?.[0] ??
+      `${signalOrNumber}`
+    if (owner.emitter!.listenerCount(signal) > 0) owner.schedule('system', 1, () => owner.signal(signal))
+    else owner.signal(signal)
+    return true
+  },
+}
+
+share(processPrototype)
+
+export const getProcess = perProcess((owner): NonNullable<EmulatedProcess['emitter']> => {
+  const { args = [], env = {}, entry } = owner.launch
+  const { id } = owner.host
+  const processObject = Object.create(processPrototype)
+  Reflect.apply(EventEmitter, processObject, [])
+  processObject.pid = owner.pid
+  processObject.argv = [execPath, entry.virtualPath, ...(typeof args === 'function' ? args(id) : args)]
+  processObject.execArgv = []
+  processObject.env = new Proxy(
+    { HOSTNAME: id, HOME: home, ...(typeof env === 'function' ? env(id) : env) },
+    { set: (target, name, value) => Reflect.set(target, name, String(value)) },
+  )
+  owner.emitter = processObject
+  return processObject
+})
+
+const resolve = (...parts: string[]) => posix.resolve(getOpenFiles().cwd, ...parts)
+
+/** `node:path`, resolving against the emulated working directory. */
+export const path = {
+  ...posix,
+  resolve,
+  relative: (from: string, to: string) => posix.relative(resolve(from), resolve(to)),
+}
+path.posix = path
+
+function describeInterface(address: string, netmask: string, bits: number): object[] {
+  return [
+    {
+      address,
+      netmask,
+      family: 'IPv4',
+      mac: '00:00:00:00:00:00',
+      internal: address === loopback,
+      cidr: `${address}/${bits}`,
+    },
+  ]
+}
+
+/** `node:os`: a Linux machine with one core. */
+export const os = {
+  EOL: '\n',
+  hostname: () => currentProcess().host.id,
+  platform: () => 'linux',
+  type: () => 'Linux',
+  release: () => '6.1.0',
+  version: () => '#1 SMP',
+  arch: () => 'x64',
+  machine: () => 'x86_64',
+  endianness: () => 'LE',
+  homedir: () => home,
+  tmpdir: () => '/tmp',
+  uptime: () => currentProcess().steadyNow / 1e6,
+  loadavg: () => [0, 0, 0],
+  totalmem: () => 8 * gibibyte,
+  freemem: () => 4 * gibibyte,
+  availableParallelism: () => 1,
+  cpus: () => [{ model: 'simulated', speed: 3_000, times: { UID: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+  userInfo: () => ({ uid: UID, gid: UID, username: 'node', homedir: home, shell: null }),
+  networkInterfaces: () => ({
+    lo: describeInterface(loopback, '255.0.0.0', 8),
+    eth0: describeInterface(getNodeAddress(currentProcess().host.id), '255.255.0.0', 16),
+  }),
+}

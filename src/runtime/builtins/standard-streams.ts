@@ -1,0 +1,134 @@
+import { Console } from 'node:console'
+import { StringDecoder } from 'node:string_decoder'
+import { format } from 'node:util'
+import { currentProcess, type EmulatedProcess, HandleRef, perProcess } from '../emulated-process.ts'
+import { share } from '../realm/patches.ts'
+import { stream } from './streams.ts'
+
+export type Descriptor = 1 | 2
+
+/** Buffers a process's standard output and error, and emits them line by line. */
+class Output {
+  /** The first line of the latest write to standard error. */
+  lastErrorLine = ''
+  private readonly partialLines = { 1: '', 2: '' }
+  private readonly owner: EmulatedProcess
+
+  constructor(owner: EmulatedProcess) {
+    this.owner = owner
+  }
+
+  write(descriptor: Descriptor, text: string): void {
+    const lines = text.split('\n')
+    lines[0] = this.partialLines[descriptor] + lines[0]
+    if (descriptor === 2) this.lastErrorLine = lines[0]
+    this.partialLines[descriptor] = lines.pop()!
+    const { host, launch, hasExited } = this.owner
+    for (const line of lines)
+      if (descriptor === 1 && launch.onLine && !hasExited) launch.onLine(line)
+      else host.environment.print?.(host, `${descriptor === 1 ? 'stdout' : 'stderr'}: ${line}`)
+  }
+
+  close(): void {
+    for (const descriptor of [1, 2] as const)
+      if (this.partialLines[descriptor] !== '') this.write(descriptor, '\n')
+  }
+}
+
+export const getOutput = perProcess((owner) => new Output(owner))
+
+function createOutputStream(fd: Descriptor): NodeJS.WritableStream {
+  const decoder = new StringDecoder()
+  const stdioStream = new stream.Writable({
+    write(chunk, _encoding, done) {
+      getOutput().write(fd, decoder.write(chunk))
+      done()
+    },
+  })
+  // Piping into standard output must not end it.
+  const end = (chunk?: unknown) => {
+    if (chunk && typeof chunk !== 'function') stdioStream.write(chunk)
+    stdioStream.emit('finish')
+    stdioStream.emit('close')
+    return stdioStream
+  }
+  return Object.assign(stdioStream, { fd, end })
+}
+
+export const getStdout = perProcess(() => createOutputStream(1))
+export const getStderr = perProcess(() => createOutputStream(2))
+
+export const getStdin = perProcess((owner) => {
+  const { stdin = '', onLine } = owner.launch
+  const handleRef = new HandleRef()
+  const stdioStream = new stream.Readable({
+    read() {
+      if (onLine) handleRef.setActive(true)
+      else
+        owner.scheduleRequest('system', 1, () => {
+          stdioStream._read = () => {}
+          stdioStream.push(stdin)
+          stdioStream.push(null)
+        })
+    },
+  })
+  return Object.assign(stdioStream, {
+    fd: 0,
+    ref: () => handleRef.setRef(true),
+    unref: () => handleRef.setRef(false),
+  })
+})
+
+const DELEGATED_METHODS = [
+  'assert',
+  'count',
+  'countReset',
+  'dir',
+  'group',
+  'groupCollapsed',
+  'groupEnd',
+  'table',
+  'trace',
+  'clear',
+] as const
+
+/**
+ * Created lazily, because a native `Console` takes longer to construct than many programs take to
+ * start.
+ */
+const getNativeConsole = perProcess(
+  () => new Console({ stdout: getStdout(), stderr: getStderr(), colorMode: false, ignoreErrors: false }),
+)
+const getConsoleTimers = perProcess(() => new Map<string, number>())
+
+const createPrinter =
+  (descriptor: Descriptor) =>
+  (...args: unknown[]) =>
+    getOutput().write(descriptor, `${format(...args)}\n`)
+const log = createPrinter(1)
+const timeLog = (label = 'default') =>
+  log(`${label}: ${(currentProcess().steadyNow - getConsoleTimers().get(label)!) / 1_000}ms`)
+
+const methods = {
+  ...Object.fromEntries(
+    DELEGATED_METHODS.map((name) => [
+      name,
+      (...args: unknown[]) => Reflect.apply(getNativeConsole()[name], null, args),
+    ]),
+  ),
+  Console,
+  log,
+  info: log,
+  debug: log,
+  warn: createPrinter(2),
+  error: createPrinter(2),
+  time(label = 'default'): void {
+    getConsoleTimers().set(label, currentProcess().steadyNow)
+  },
+  timeLog,
+  timeEnd: timeLog,
+}
+
+share(methods)
+
+export const getConsole = perProcess(() => ({ ...methods }))

@@ -1,0 +1,103 @@
+import type NodeStream from 'node:stream'
+import type * as WebStreams from 'node:stream/web'
+import stringDecoder from 'node:string_decoder'
+import { libraryRequire } from '../../compiler/files.ts'
+import { unsupported } from '../emulated-process.ts'
+import { ProjectImage } from '../loader/project-image.ts'
+import { ProgramModules } from '../loader/modules.ts'
+import { type Coroutine, Iteration, spawn } from '../loop/coroutines.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { share } from '../realm/patches.ts'
+import { runtime } from '../realm/lowering-helpers.ts'
+import { toBuffer } from '../sockets/packets.ts'
+import { buffer } from './buffer.ts'
+import { EventEmitter } from './events.ts'
+import { queueMicrotask, timers } from './timers.ts'
+
+/**
+ * Loads a package through the program loader, once for all processes. The package must have no
+ * module-level state.
+ */
+function loadSharedLibrary(name: string): unknown {
+  const process = { nextTick, env: {} }
+  const global = {
+    ...timers,
+    Promise: ProgramPromise,
+    Math,
+    AbortController,
+    AbortSignal,
+    DOMException,
+    process,
+    queueMicrotask,
+  }
+  const provided: Record<string, unknown> = {
+    'abort-controller': global,
+    buffer,
+    events: EventEmitter,
+    process,
+    stream: null,
+    string_decoder: stringDecoder,
+  }
+  const modules = new ProgramModules(
+    Object.assign(global, { globalThis: global }),
+    (specifier) => provided[specifier.replace(/\/$/, '')],
+    { ...runtime, changing: runtime.same, reflecting: runtime.same },
+  )
+  const path = libraryRequire.resolve(name)
+  return modules.load(ProjectImage.forFile(path).source(path)).exports
+}
+
+/**
+ * `node:stream`, from the `readable-stream` package. It thus uses emulated promises and behaves the
+ * same on every Node.js version.
+ */
+export const stream = (loadSharedLibrary('readable-stream') as { Stream: typeof NodeStream }).Stream
+
+let web: typeof WebStreams | undefined
+
+/** `node:stream/web`. */
+export function webStreams(): typeof WebStreams {
+  web ??= share(loadSharedLibrary('web-streams-polyfill')) as typeof WebStreams
+  return web
+}
+
+/** Converts an iterable to a web `ReadableStream`. */
+export function toWeb(source: AsyncIterable<unknown> | Iterable<unknown>): WebStreams.ReadableStream {
+  return webStreams().ReadableStream.from(source)
+}
+
+// The package leaves these out.
+Object.assign(stream.Readable, {
+  toWeb,
+  fromWeb: (source: AsyncIterable<unknown>, options?: object) =>
+    stream.Readable.from(source, { objectMode: false, ...options }),
+})
+
+for (const name of ['Writable', 'Duplex'] as const)
+  for (const method of ['toWeb', 'fromWeb'])
+    Reflect.set(stream[name], method, unsupported(`stream.${name}.${method}`, 'write to the stream itself'))
+Object.assign(stream, {
+  setDefaultHighWaterMark: unsupported(
+    'stream.setDefaultHighWaterMark',
+    'give each stream its highWaterMark',
+  ),
+})
+
+function collectBytes(source: unknown): Promise<Buffer> {
+  return spawn(function* (): Coroutine<Buffer> {
+    const chunks: Buffer[] = []
+    const iteration = new Iteration(source)
+    while (iteration.accept(yield iteration.next())) chunks.push(toBuffer(iteration.value as string))
+    return Buffer.concat(chunks)
+  }) as unknown as Promise<Buffer>
+}
+
+/** `node:stream/consumers`. */
+export const consumers = {
+  buffer: collectBytes,
+  arrayBuffer: (source: unknown) => collectBytes(source).then((bytes) => new Uint8Array(bytes).buffer),
+  text: (source: unknown) => collectBytes(source).then(String),
+  json: (source: unknown): Promise<unknown> =>
+    collectBytes(source).then((bytes) => JSON.parse(String(bytes))),
+}

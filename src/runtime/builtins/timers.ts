@@ -1,0 +1,214 @@
+import { promisify } from 'node:util'
+import { currentProcess, type EmulatedProcess, HandleRef, perProcess } from '../emulated-process.ts'
+import type { Task } from '../loop/task-queue.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
+import { jobs } from '../loop/jobs.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { abortError } from '../system-error.ts'
+import { requireFunction } from './callbacks.ts'
+
+/**
+ * Virtual time per event loop iteration, in µs. Time must advance for a program that polls with
+ * `setImmediate`.
+ */
+const EVENT_LOOP_ITERATION_TIME = 20
+
+abstract class TimerHandle {
+  // Private, because programs log and clone objects that contain timers.
+  readonly #handleRef = new HandleRef()
+
+  abstract close(): void
+
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  ref(): this {
+    this.#handleRef.setRef(true)
+    return this
+  }
+
+  unref(): this {
+    this.#handleRef.setRef(false)
+    return this
+  }
+
+  hasRef(): boolean {
+    return this.#handleRef.hasRef
+  }
+
+  protected setActive(isActive: boolean): void {
+    this.#handleRef.setActive(isActive)
+  }
+}
+
+/** The timers that the program has converted to numeric IDs. */
+const getNumberedTimers = perProcess(() => [] as Timeout[])
+
+export class Timeout extends TimerHandle {
+  #callback: ((...args: unknown[]) => unknown) | null
+  readonly #args: unknown[]
+  readonly #delay: number
+  readonly #repeats: boolean
+  #task: Task | null = null
+  #id = 0
+
+  constructor(callback: unknown, delay: unknown, args: unknown[] = [], repeats = false) {
+    super()
+    requireFunction(callback)
+    const requested = Number(delay)
+    this.#callback = callback
+    this.#args = args
+    this.#delay = (requested >= 1 && requested <= 0x7fff_ffff ? Math.trunc(requested) : 1) * 1_000
+    this.#repeats = repeats
+    this.refresh()
+    if (repeats) this.#task!.period = this.#delay
+  }
+
+  get _destroyed(): boolean {
+    return this.#callback === null || (!this.#repeats && this.#task!.heapIndex < 0)
+  }
+
+  refresh(): this {
+    if (this.#callback === null) return this
+    const owner = currentProcess()
+    if (this.#task === null) this.#task = owner.schedule('timer', this.#delay, () => this.#fire())
+    else owner.tasks.set(this.#task, owner.steadyNow + this.#delay)
+    this.setActive(true)
+    return this
+  }
+
+  close(): this {
+    this.#callback = null
+    currentProcess().tasks.cancel(this.#task)
+    this.setActive(false)
+    return this
+  }
+
+  [Symbol.toPrimitive](): number {
+    this.#id ||= getNumberedTimers().push(this)
+    return this.#id
+  }
+
+  #fire(): void {
+    this.setActive(false)
+    try {
+      this.#callback!(...this.#args)
+    } finally {
+      if (this.#repeats) this.refresh()
+    }
+  }
+}
+
+class Immediate extends TimerHandle {
+  #run: (() => void) | null
+  readonly #context = jobs.context
+
+  constructor(callback: unknown, args: unknown[]) {
+    super()
+    requireFunction(callback)
+    this.#run = () => Reflect.apply(callback, this, args)
+    this.setActive(true)
+    getImmediates().queue.push(this)
+  }
+
+  close(): void {
+    this.#run = null
+    this.setActive(false)
+  }
+
+  fire(): void {
+    this.setActive(false)
+    if (this.#run !== null) jobs.run(this.#run, this.#context)
+  }
+}
+
+export const getImmediates = perProcess((owner: EmulatedProcess) => ({
+  queue: [] as Immediate[],
+  wakeUpTask: null as Task | null,
+  /** Runs the queued immediates. Any that they schedule wait for the next iteration. */
+  run(): void {
+    if (this.queue.length === 0 || owner.refCount === 0) return
+    for (const immediate of this.queue.splice(0)) immediate.fire()
+    if (this.queue.length > 0 && (this.wakeUpTask === null || this.wakeUpTask.heapIndex < 0))
+      this.wakeUpTask = owner.schedule('immediate', EVENT_LOOP_ITERATION_TIME, () => {})
+  },
+}))
+
+interface WaitOptions {
+  readonly signal?: AbortSignal
+  readonly ref?: boolean
+}
+
+function wait(
+  start: (done: () => void) => Timeout | Immediate,
+  value: unknown,
+  { signal, ref = true }: WaitOptions = {},
+): Promise<unknown> {
+  return new ProgramPromise((resolve, reject) => {
+    if (signal?.aborted) throw abortError(signal)
+    const abort = () => {
+      timer.close()
+      reject(abortError(signal!))
+    }
+    const timer = start(() => {
+      signal?.removeEventListener('abort', abort)
+      resolve(value)
+    })
+    if (!ref) timer.unref()
+    signal?.addEventListener('abort', abort)
+  })
+}
+
+const sleep = (delay: number, value?: unknown, options?: WaitOptions) =>
+  wait((done) => new Timeout(done, delay), value, options)
+const nextImmediate = (value?: unknown, options?: WaitOptions) =>
+  wait((done) => new Immediate(done, []), value, options)
+
+function* intervalTicks(delay = 1, value?: unknown, options?: WaitOptions): Coroutine {
+  for (let due = currentProcess().steadyNow; ; ) {
+    due += Math.max(1, delay) * 1_000
+    yield new Yielded(yield sleep(Math.ceil((due - currentProcess().steadyNow) / 1_000), value, options))
+  }
+}
+
+/** `node:timers/promises`. */
+export const timerPromises = {
+  setTimeout: sleep,
+  setImmediate: nextImmediate,
+  setInterval: (...args: Parameters<typeof intervalTicks>) =>
+    new EmulatedAsyncGenerator(intervalTicks(...args)),
+  scheduler: {
+    wait: (delay: number, options?: WaitOptions) => sleep(delay, undefined, options),
+    yield: () => nextImmediate(),
+  },
+}
+
+function clear(timer: unknown): void {
+  if (timer instanceof Timeout) timer.close()
+  else if (typeof timer === 'number' || typeof timer === 'string')
+    getNumberedTimers()[Number(timer) - 1]?.close()
+}
+
+/** `node:timers`. */
+export const timers = {
+  setTimeout: Object.assign(
+    (callback: unknown, delay?: unknown, ...args: unknown[]) => new Timeout(callback, delay, args),
+    { [promisify.custom]: sleep },
+  ),
+  setInterval: (callback: unknown, delay?: unknown, ...args: unknown[]) =>
+    new Timeout(callback, delay, args, true),
+  setImmediate: Object.assign((callback: unknown, ...args: unknown[]) => new Immediate(callback, args), {
+    [promisify.custom]: nextImmediate,
+  }),
+  clearTimeout: clear,
+  clearInterval: clear,
+  clearImmediate(immediate: unknown): void {
+    if (immediate instanceof Immediate) immediate.close()
+  },
+}
+
+export function queueMicrotask(callback: unknown): void {
+  requireFunction(callback)
+  jobs.microtasks.push(() => callback(), undefined)
+}

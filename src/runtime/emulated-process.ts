@@ -1,0 +1,317 @@
+// An emulated Node.js process runs only during a turn: one event of its node. A turn installs the
+// process's patched globals, runs the event's callbacks, restores the globals, flushes buffered
+// output and arms one node timer for the earliest scheduled task. Code takes no virtual time,
+// except for synchronous calls that block. The process exits when no ref'd handle remains.
+
+import type { EventEmitter } from 'node:events'
+import { UsageError } from '../kernel/errors.ts'
+import type { Micros } from '../kernel/time.ts'
+import type { NodeInstance } from '../node/instance/node-instance.ts'
+import { restoreHooks } from '../simulation/determinism-guard.ts'
+import type { LaunchConfig } from './launch.ts'
+import { type Task, TaskQueue } from './loop/task-queue.ts'
+import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
+import { SharedObjectPatches } from './realm/patches.ts'
+import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
+import { createCodedError } from './system-error.ts'
+
+/** How a process ended. `refusal` means that it used a feature that cannot be simulated. */
+export type ExitReason =
+  | { readonly by: 'exit'; readonly code: number }
+  | { readonly by: 'signal'; readonly signal: string }
+  | { readonly by: 'error' | 'refusal'; readonly error: unknown }
+
+/**
+ * Thrown to unwind the stack of a process that has exited. If the program catches it, every further
+ * runtime call throws it again.
+ */
+const processEndedError = new Error('The process has ended.')
+
+/**
+ * Code takes no virtual time, so a program that reads the clock this often in one event is
+ * busy-waiting forever.
+ */
+const MAX_CLOCK_READS_PER_TURN = 1_000_000
+
+let running: EmulatedProcess | null = null
+
+/** The real globals, saved for the duration of a turn. */
+const savedGlobals = { nextTick: process.nextTick, prepareStackTrace: Error.prepareStackTrace }
+
+restoreHooks.push(() => running?.leaveTurn())
+
+const formatStack = (error: Error, sites: NodeJS.CallSite[]) =>
+  formatProgramStack(running!.launch.image, error, sites)
+
+/**
+ * Returns the process whose code is running.
+ * @throws UsageError outside a turn.
+ */
+export function currentProcess(): EmulatedProcess {
+  if (running === null)
+    throw new UsageError(
+      'Expected the code of a program to run within an event of its node, but it was called from outside.',
+    )
+  if (running.hasExited) throw processEndedError
+  return running
+}
+
+export function isInProcess(): boolean {
+  return running !== null
+}
+
+let slotCount = 0
+
+/** Declares a per-process value. Returns a getter that creates it on first use. */
+export function perProcess<Value>(
+  make: (owner: EmulatedProcess) => Value,
+): (owner?: EmulatedProcess) => Value {
+  const slot = slotCount++
+  return (owner = currentProcess()) => {
+    owner.slotValues[slot] ??= make(owner)
+    return owner.slotValues[slot] as Value
+  }
+}
+
+/**
+ * Returns a stub for a feature that cannot be simulated. Calling it ends the run with an error. It
+ * can also serve as a base class.
+ */
+export function unsupported(feature: string, advice: string): () => never {
+  return function refusal() {
+    return currentProcess().abortUnsupported(feature, advice)
+  }
+}
+
+/** One incarnation of a Node.js program on a node, with its own event loop. */
+export class EmulatedProcess implements JobOwner {
+  readonly host: NodeInstance
+  readonly launch: LaunchConfig
+  readonly jobs: Jobs = new Jobs(this)
+  readonly slotValues: unknown[] = Array(slotCount).fill(null)
+  /** Output buffers to flush before virtual time advances. */
+  readonly pendingFlushes: { flush(): void }[] = []
+  readonly pid: number
+  readonly startedAt: Micros
+  /** The program's `process` object, created on first access. */
+  emitter: (EventEmitter & { exitCode?: number | undefined }) | null = null
+  exitReason: ExitReason | null = null
+  hasExited = false
+  /** Number of timers, sockets and requests that keep the process alive. */
+  refCount = 0
+  /** Virtual time spent in synchronous calls during this turn, in µs. */
+  blockedTime: Micros = 0
+  private readonly patches = new SharedObjectPatches()
+  private readonly reportedFeatures = new Set<string>()
+  readonly tasks = new TaskQueue()
+  /** The name of the node timer that is currently armed. It fires at `armedAt`. */
+  private armedKind: Task['kind'] | undefined
+  private armedAt: Micros = 0
+  private readonly origin: Micros
+  private clockReads = 0
+  private isExiting = false
+
+  constructor(host: NodeInstance, launch: LaunchConfig) {
+    this.host = host
+    this.launch = launch
+    this.pid = host.ctx.random.int(100, 32_767)
+    this.startedAt = host.ctx.steadyNow
+    this.origin = this.startedAt - this.elapsed(0)
+  }
+
+  /** The monotonic clock, in µs. */
+  get steadyNow(): Micros {
+    return this.origin + this.elapsed(this.blockedTime)
+  }
+
+  /** Counts a clock read, to detect busy-waiting. */
+  countClockRead(): this {
+    if (++this.clockReads > MAX_CLOCK_READS_PER_TURN)
+      this.abortUnsupported(
+        'a loop that waits for the clock',
+        'code takes no time here, so wait with a timer',
+      )
+    return this
+  }
+
+  /** Runs `body` as one turn, with this process's globals installed. */
+  runTurn(body: () => void): void {
+    // Node.js's own classes, such as EventTarget and Hash, also schedule through
+    // `process.nextTick`.
+    savedGlobals.nextTick = process.nextTick
+    process.nextTick = nextTick as typeof savedGlobals.nextTick
+    savedGlobals.prepareStackTrace = Error.prepareStackTrace
+    Error.prepareStackTrace = formatStack
+    running = this
+    this.patches.apply()
+    this.jobs.enter()
+    this.blockedTime = 0
+    this.clockReads = 0
+    try {
+      body()
+    } finally {
+      this.leaveTurn()
+    }
+    this.flush()
+    this.armTimer()
+  }
+
+  leaveTurn(): void {
+    this.patches.revert()
+    running = null
+    Error.prepareStackTrace = savedGlobals.prepareStackTrace
+    process.nextTick = savedGlobals.nextTick
+  }
+
+  /** Schedules a task after `delay` µs. The task does not keep the process alive. */
+  schedule(kind: Task['kind'], delay: Micros, run: () => void): Task {
+    return this.tasks.set(
+      { kind, context: this.jobs.context, run, period: 0, at: 0, sequence: 0, heapIndex: -1 },
+      this.steadyNow + delay,
+    )
+  }
+
+  /** Like {@link schedule}, but keeps the process alive until the task has run. */
+  scheduleRequest(kind: Task['kind'], delay: Micros, run: () => void): void {
+    this.refCount++
+    this.schedule(kind, delay, () => {
+      this.refCount--
+      run()
+    })
+  }
+
+  /**
+   * Runs the tasks that are due when the node timer fires. If the event is suppressed, drops them
+   * and only reschedules intervals.
+   */
+  runDueTasks(isSuppressed: boolean): void {
+    this.armedKind = undefined
+    const now = this.steadyNow
+    for (let task = this.tasks.first; task !== undefined && task.at <= now; task = this.tasks.first) {
+      this.tasks.cancel(task)
+      if (!isSuppressed) this.jobs.run(task.run, task.context)
+      else if (task.period > 0) this.tasks.set(task, now + task.period)
+    }
+  }
+
+  /** Blocks the node for `time` µs, as a synchronous call does. */
+  block(time: Micros): void {
+    if (time === 0) return
+    this.flush()
+    this.blockedTime += time
+    this.host.occupy(time)
+  }
+
+  exit(code: number): never {
+    this.end({ by: 'exit', code: this.emitExit(code) })
+    throw processEndedError
+  }
+
+  signal(signal: string): void {
+    if (signal !== 'SIGKILL' && this.emitter?.emit(signal, signal)) return
+    if (!/^SIG(PIPE|CHLD|CONT|URG|WINCH|USR1)$/.test(signal)) this.end({ by: 'signal', signal })
+  }
+
+  uncaught(error: unknown, origin = 'uncaughtException'): void {
+    if (this.hasExited) return
+    if (error instanceof UsageError) {
+      this.end({ by: 'refusal', error })
+      return
+    }
+    try {
+      this.emitter?.emit('uncaughtExceptionMonitor', error, origin)
+      if (!this.isExiting && this.emitter?.emit('uncaughtException', error, origin)) return
+      this.emitExit(1)
+    } catch (listenerError) {
+      error = listenerError
+    }
+    this.end({ by: 'error', error })
+  }
+
+  unhandled(reason: unknown, promise: object): void {
+    if (this.emitter?.emit('unhandledRejection', reason, promise)) return
+    const error =
+      reason instanceof Error
+        ? reason
+        : createCodedError('ERR_UNHANDLED_REJECTION', `Unhandled promise rejection: ${String(reason)}.`)
+    this.uncaught(error, 'unhandledRejection')
+  }
+
+  /** Ends the run with a usage error, even if the program catches the exception. */
+  abortUnsupported(feature: string, advice: string): never {
+    const error = new UsageError(
+      `Expected the program of ${this.host.id} to use what can be simulated, got ${feature}; ${advice}.`,
+    )
+    this.end({ by: 'refusal', error })
+    throw error
+  }
+
+  /**
+   * Records in the trace, once per feature, that the program's behaviour may depend on the Node.js
+   * version.
+   */
+  warnVersionDependent(feature: string): void {
+    if (this.reportedFeatures.has(feature)) return
+    this.reportedFeatures.add(feature)
+    this.host.environment.print?.(this.host, `uses ${feature}, which may differ on another version of Node`)
+  }
+
+  /** Returns the node's monotonic clock reading `after` µs of simulation time into this event. */
+  private elapsed(after: Micros): Micros {
+    const { clock, environment } = this.host
+    return clock === null ? environment.now + after : clock.readMonotonic(environment.now + after)
+  }
+
+  /** Emits `exit` and returns the exit code, which listeners may change. */
+  private emitExit(code: number): number {
+    const { emitter, isExiting } = this
+    this.isExiting = true
+    if (emitter === null || isExiting) return code
+    emitter.exitCode = code
+    emitter.emit('exit', code)
+    return emitter.exitCode
+  }
+
+  private end(exitReason: ExitReason): void {
+    if ('error' in exitReason) restoreRealPaths(this.launch.image, exitReason.error)
+    this.exitReason ??= exitReason
+    this.hasExited = true
+  }
+
+  private flush(): void {
+    const { pendingFlushes } = this
+    for (const buffer of pendingFlushes) buffer.flush()
+    while (pendingFlushes.length > 0) pendingFlushes.pop()
+  }
+
+  private armTimer(): void {
+    const { armedKind, host } = this
+    const first = this.hasExited ? undefined : this.tasks.first
+    if (first === undefined ? armedKind === undefined : first.kind === armedKind && first.at === this.armedAt)
+      return
+    this.armedKind = first?.kind
+    this.armedAt = first?.at ?? 0
+    if (armedKind !== undefined) host.ctx.cancel(armedKind)
+    if (first !== undefined) host.ctx.after(Math.max(0, first.at - this.origin - this.elapsed(0)), first.kind)
+  }
+}
+
+/**
+ * Keeps a process alive while a handle is active and has not been `unref()`ed, like a libuv
+ * handle's reference.
+ */
+export class HandleRef {
+  hasRef = true
+  private isActive = false
+  private readonly owner = currentProcess()
+
+  setActive(isActive: boolean): void {
+    if (this.hasRef) this.owner.refCount += Number(isActive) - Number(this.isActive)
+    this.isActive = isActive
+  }
+
+  setRef(hasRef: boolean): void {
+    if (this.isActive) this.owner.refCount += Number(hasRef) - Number(this.hasRef)
+    this.hasRef = hasRef
+  }
+}

@@ -1,0 +1,80 @@
+import type { Micros } from '../../kernel/time.ts'
+import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/callbacks.ts'
+import { currentProcess } from '../emulated-process.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { contentOperations, type IoSteps } from './content-operations.ts'
+import { metadataReads, metadataWrites } from './metadata-operations.ts'
+
+type FsOperation = (...args: unknown[]) => IoSteps
+
+function asSingleStep(
+  ioKind: 'read' | 'write',
+  functions: Record<string, AnyFunction>,
+): Record<string, FsOperation> {
+  const wrap = (call: AnyFunction): FsOperation =>
+    function* (...args) {
+      yield ioKind
+      return call(...(args as never[]))
+    }
+  return Object.fromEntries(Object.entries(functions).map(([name, call]) => [name, wrap(call)]))
+}
+
+/**
+ * Each `fs` function is implemented once, as a generator. Its synchronous, callback and promise
+ * forms drive that generator.
+ */
+export const fsOperations = {
+  ...asSingleStep('read', metadataReads),
+  ...asSingleStep('write', metadataWrites),
+  ...contentOperations,
+} as unknown as Record<string, FsOperation>
+
+function sampleLatency(ioKind: 'read' | 'write' | 'fsync'): Micros {
+  const { host, launch } = currentProcess()
+  return host.environment.storage[ioKind] || host.disk.random.int(...launch.diskLatency)
+}
+
+export function callSync(name: string, args: unknown[]): unknown {
+  const steps = fsOperations[name]!(...args)
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done) return step.value
+    currentProcess().block(
+      step.value === 'fsync' ? sampleLatency('fsync') : currentProcess().host.environment.storage[step.value],
+    )
+  }
+}
+
+/** The field names of the byte count and the buffer in these functions' promise results. */
+const resultNames: Record<string, readonly [string, string]> = {
+  read: ['bytesRead', 'buffer'],
+  readv: ['bytesRead', 'buffers'],
+  write: ['bytesWritten', 'buffer'],
+  writev: ['bytesWritten', 'buffers'],
+}
+
+export function callWithCallback(name: string, args: unknown[], callback: Callback): void {
+  if (name === 'read' && !ArrayBuffer.isView(args[1]))
+    args.splice(1, 0, Object(args[1]).buffer ?? Buffer.alloc(16_384))
+  const steps = fsOperations[name]!(...args)
+  const advance = (isFirst = false): void => {
+    const [error, step] = toCallbackArgs(() => steps.next()) as [unknown, ReturnType<IoSteps['next']>?]
+    if (step !== undefined && !step.done) {
+      currentProcess().scheduleRequest('disk', sampleLatency(step.value), advance)
+      return
+    }
+    const results =
+      step?.value === undefined ? [] : name in resultNames ? [step.value, args[1]] : [step.value]
+    if (isFirst) currentProcess().scheduleRequest('disk', 1, () => callback(error, ...results))
+    else callback(error, ...results)
+  }
+  advance(true)
+}
+
+export function callWithPromise(name: string, args: unknown[]): Promise<unknown> {
+  const names = resultNames[name]
+  return new ProgramPromise((resolve, reject) =>
+    callWithCallback(name, args, (error, result, buffer) =>
+      error ? reject(error) : resolve(names ? { [names[0]]: result, [names[1]]: buffer } : result),
+    ),
+  )
+}

@@ -1,0 +1,133 @@
+import type { Duplex } from 'node:stream'
+import { inherits } from 'node:util'
+import type { Callback } from '../builtins/callbacks.ts'
+import { stream } from '../builtins/streams.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { callWithCallback } from './dispatch.ts'
+import { normalizeOptions } from './content-operations.ts'
+import type { Path } from './open-files.ts'
+
+interface Options {
+  readonly fd?: number | { readonly fd: number; close(): Promise<unknown> }
+  readonly flags?: string
+  readonly mode?: number
+  readonly start?: number
+  readonly end?: number
+  readonly encoding?: BufferEncoding
+  readonly autoClose?: boolean
+  readonly flush?: boolean
+}
+
+interface FileStream extends Duplex {
+  readonly options: Options
+  readonly path: Path
+  readonly flags: string
+  fd: number | null
+  pending: boolean
+  bytesRead: number
+  bytesWritten: number
+}
+
+function initializeStream(
+  fileStream: FileStream,
+  Class: unknown,
+  path: Path,
+  flags: string,
+  options: Options,
+  defaults: object,
+): Duplex {
+  const { fd = null, autoClose = true } = options
+  Object.assign(fileStream, {
+    path,
+    options,
+    flags: options.flags ?? flags,
+    fd: Object(fd).fd ?? fd,
+    pending: fd === null,
+    bytesRead: 0,
+    bytesWritten: 0,
+  })
+  Reflect.apply(Class as () => void, fileStream, [{ ...defaults, ...options, autoDestroy: autoClose }])
+  return fileStream
+}
+
+// These are functions, not classes, because the widely used graceful-fs calls them on its own
+// objects.
+export function ReadStream(this: FileStream, path: Path, rawOptions?: Options): Duplex {
+  if (!(this instanceof stream.Readable)) return createReadStream(path, rawOptions)
+  return initializeStream(this, stream.Readable, path, 'r', normalizeOptions(rawOptions), {
+    highWaterMark: 65_536,
+  })
+}
+
+export function WriteStream(this: FileStream, path: Path, rawOptions?: Options): Duplex {
+  if (!(this instanceof stream.Writable)) return createWriteStream(path, rawOptions)
+  const options = normalizeOptions(rawOptions)
+  return initializeStream(this, stream.Writable, path, 'w', options, { defaultEncoding: options.encoding })
+}
+
+inherits(ReadStream, stream.Readable)
+inherits(WriteStream, stream.Writable)
+
+const commonMethods = {
+  _construct(this: FileStream, done: Callback): void {
+    if (this.fd !== null) done(null)
+    else
+      callWithCallback('open', [this.path, this.flags, this.options.mode], (error, fd) => {
+        this.fd = error ? null : (fd as number)
+        // Writes from `open` listeners must follow the writes that are already queued.
+        nextTick(done, error)
+        if (error) return
+        this.pending = false
+        this.emit('open', fd)
+        this.emit('ready')
+      })
+  },
+  _destroy(this: FileStream, error: unknown, done: Callback): void {
+    const { fd, options } = this
+    this.fd = null
+    if (fd === null) done(error)
+    else if (options.fd && typeof options.fd === 'object') options.fd.close().then(() => done(error), done)
+    else callWithCallback('close', [fd], (closeError) => done(error ?? closeError))
+  },
+  close(this: FileStream, callback: () => void = () => {}): void {
+    stream.finished(this, () => callback())
+    if (this.writable) this.end(() => this.destroy())
+    else if (!this.writableEnded || this.writableFinished) this.destroy()
+  },
+}
+
+Object.assign(ReadStream.prototype, commonMethods, {
+  _read(this: FileStream, size: number): void {
+    const { start, end = Number.POSITIVE_INFINITY } = this.options
+    const position = (start ?? 0) + this.bytesRead
+    const buffer = Buffer.alloc(Math.max(0, Math.min(size, end + 1 - position)))
+    callWithCallback('read', [this.fd, buffer, start === undefined ? {} : { position }], (error, count) => {
+      if (error) this.destroy(error as Error)
+      else {
+        this.bytesRead += count as number
+        this.push(count === 0 ? null : buffer.subarray(0, count as number))
+      }
+    })
+  },
+})
+
+Object.assign(WriteStream.prototype, commonMethods, {
+  _writev(this: FileStream, chunks: { chunk: Buffer }[], done: Callback): void {
+    const { start } = this.options
+    callWithCallback(
+      'writev',
+      [this.fd, chunks.map(({ chunk }) => chunk), start === undefined ? null : start + this.bytesWritten],
+      (error, count = 0) => {
+        this.bytesWritten += count as number
+        done(error)
+      },
+    )
+  },
+  _final(this: FileStream, done: Callback): void {
+    if (this.options.flush) callWithCallback('fsync', [this.fd], done)
+    else done(null)
+  },
+})
+
+export const createReadStream = (...args: unknown[]): Duplex => Reflect.construct(ReadStream, args)
+export const createWriteStream = (...args: unknown[]): Duplex => Reflect.construct(WriteStream, args)

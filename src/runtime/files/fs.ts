@@ -1,0 +1,44 @@
+import { promisify } from 'node:util'
+import { requireFunction, toCallbackArgs } from '../builtins/callbacks.ts'
+import { callSync, callWithCallback, callWithPromise, fsOperations } from './dispatch.ts'
+import { createReadStream, createWriteStream, ReadStream, WriteStream } from './file-streams.ts'
+import { getOpenFiles, type Path } from './open-files.ts'
+import { Dirent, Stats } from './stats.ts'
+
+function createExports(name: string): [string, unknown][] {
+  const syncForm = (...args: unknown[]) => callSync(name, args)
+  const callbackForm = (...args: unknown[]) => {
+    const callback = name === 'close' ? (args[1] ?? (() => {})) : args.pop()
+    requireFunction(callback)
+    callWithCallback(name, args, callback)
+  }
+  Object.assign(callbackForm, { [promisify.custom]: (...args: unknown[]) => callWithPromise(name, args) })
+  if (name === 'realpath') for (const form of [syncForm, callbackForm]) Object.assign(form, { native: form })
+  return [
+    [`${name}Sync`, syncForm],
+    [name, callbackForm],
+  ]
+}
+
+/** `node:fs`. */
+export const fs = {
+  ...Object.fromEntries(Object.keys(fsOperations).flatMap(createExports)),
+  Dirent,
+  Stats,
+  ReadStream,
+  WriteStream,
+  createReadStream,
+  createWriteStream,
+  existsSync: (path?: Path) => Boolean(toCallbackArgs(() => getOpenFiles().peek(path!))[1]),
+  exists: Object.assign(
+    (path: Path, callback: (exists: boolean) => void) =>
+      callWithCallback('access', [path], (error) => callback(!error)),
+    {
+      [promisify.custom]: (path: Path) =>
+        callWithPromise('access', [path]).then(
+          () => true,
+          () => false,
+        ),
+    },
+  ),
+}

@@ -1,0 +1,161 @@
+import { constants } from 'node:fs'
+import { posix } from 'node:path'
+import { type EmulatedProcess, perProcess } from '../emulated-process.ts'
+import { createCodedError, fileError, invalidArgTypeError } from '../system-error.ts'
+import { Inode } from './inode.ts'
+import { type Entry, home, type Volume } from './volume.ts'
+
+const { O_APPEND, O_CREAT, O_DSYNC, O_EXCL, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = constants
+
+export type Path = string | Buffer | URL
+
+interface OpenFile {
+  readonly inode: Inode
+  readonly flags: number
+  position: number
+}
+
+const FLAG_LETTERS: Record<string, number> = {
+  r: 0,
+  w: O_CREAT | O_TRUNC | O_WRONLY,
+  a: O_CREAT | O_APPEND | O_WRONLY,
+  x: O_EXCL,
+  s: O_SYNC,
+  '+': O_RDWR,
+}
+
+/** Indexed by file descriptor. */
+const devices = ['/dev/stdin', '/dev/stdout', '/dev/stderr']
+
+function parseFlags(flags: string | number): number {
+  if (typeof flags === 'number') return flags
+  if (!/^(rs?|wx?|a[sx]?)\+?$/.test(flags))
+    throw createCodedError(
+      'ERR_INVALID_ARG_VALUE',
+      `The argument 'flags' is invalid. Received '${flags}'`,
+      TypeError,
+    )
+  const bits = [...flags].reduce((sum, letter) => sum | FLAG_LETTERS[letter]!, 0)
+  return bits & O_RDWR ? bits & ~O_WRONLY : bits
+}
+
+export function pathToString(path: Path): string {
+  if (path instanceof URL) return decodeURIComponent(path.pathname)
+  if (typeof path !== 'string' && !Buffer.isBuffer(path)) throw invalidArgTypeError('path', 'string', path)
+  return String(path)
+}
+
+/** A process's working directory and file descriptor table. */
+class OpenFiles {
+  cwd = home
+  readonly volume: Volume
+  private readonly descriptors: (OpenFile | undefined)[]
+
+  constructor({ host, launch }: EmulatedProcess) {
+    this.volume = host.disk.mounted as Volume
+    this.descriptors = [0, O_WRONLY, O_WRONLY].map((flags) => ({
+      inode: new Inode('file', 0, 0),
+      flags,
+      position: 0,
+    }))
+    this.descriptors[0]!.inode.contents.write(0, Buffer.from(launch.stdin ?? ''))
+  }
+
+  /** Returns the inode at a path, if any. */
+  peek(path: Path, followsLink = true): Inode | undefined {
+    return Object(this.locate(path, followsLink)).inode
+  }
+
+  /** Resolves a path whose parent directory must exist. */
+  resolveEntry(path: Path, syscall: string, followsLink = false): Entry {
+    const entry = this.locate(path, followsLink)
+    if (typeof entry === 'string') throw fileError(entry, syscall, pathToString(path))
+    return entry
+  }
+
+  resolveExisting(path: Path, syscall: string, followsLink = true): Entry & { readonly inode: Inode } {
+    const entry = this.resolveEntry(path, syscall, followsLink)
+    if (entry.inode === undefined) throw fileError('ENOENT', syscall, pathToString(path))
+    return { ...entry, inode: entry.inode }
+  }
+
+  resolveNew(path: Path, syscall: string): Entry {
+    const entry = this.resolveEntry(path, syscall)
+    if (entry.inode !== undefined) throw fileError('EEXIST', syscall, pathToString(path))
+    return entry
+  }
+
+  resolveDirectory(path: Path, syscall: string, followsLink = true): Entry & { readonly inode: Inode } {
+    const entry = this.resolveExisting(path, syscall, followsLink)
+    if (entry.inode.kind !== 'directory') throw fileError('ENOTDIR', syscall, pathToString(path))
+    return entry
+  }
+
+  chdir(path: Path): void {
+    this.cwd = this.resolveDirectory(path, 'chdir').path
+  }
+
+  open(path: Path, rawFlags: string | number, mode: number): number {
+    const flags = parseFlags(rawFlags)
+    const device = devices.indexOf(pathToString(path))
+    if (device >= 0) return device
+    const entry = !(flags & O_CREAT)
+      ? this.resolveExisting(path, 'open')
+      : flags & O_EXCL
+        ? this.resolveNew(path, 'open')
+        : this.resolveEntry(path, 'open', true)
+    const inode =
+      entry.inode ?? Object.assign(this.volume.create(entry, 'file', 'open'), { mode: mode & 0o755 })
+    if (inode.kind === 'directory' && flags & (O_WRONLY | O_RDWR))
+      throw fileError('EISDIR', 'open', pathToString(path))
+    if (flags & O_TRUNC && entry.inode) this.volume.truncate(inode, 0)
+    const free = this.descriptors.indexOf(undefined, 3)
+    const fd = free < 0 ? this.descriptors.length : free
+    this.descriptors[fd] = { inode, flags, position: 0 }
+    return fd
+  }
+
+  close(fd: number): void {
+    this.getOpenFile(fd, 'close')
+    if (fd >= devices.length) this.descriptors[fd] = undefined
+  }
+
+  getOpenFile(fd: number, syscall: string): OpenFile {
+    if (typeof fd !== 'number') throw invalidArgTypeError('fd', 'number', fd)
+    const file = this.descriptors[fd]
+    if (file === undefined) throw fileError('EBADF', syscall)
+    return file
+  }
+
+  /**
+   * Returns a view of the bytes at `position`. A negative position reads from, and advances, the
+   * file offset.
+   */
+  read(fd: number, length: number, position: number): Buffer {
+    const file = this.getOpenFile(fd, 'read')
+    if (file.flags & O_WRONLY) throw fileError('EBADF', 'read')
+    if (file.inode.kind === 'directory') throw fileError('EISDIR', 'read')
+    const bytes = this.volume.read(file.inode, position < 0 ? file.position : position, length)
+    if (position < 0) file.position += bytes.length
+    return bytes
+  }
+
+  /** Returns true if the file was opened with O_SYNC or O_DSYNC, so the caller must fsync. */
+  write(fd: number, bytes: Uint8Array, position: number): boolean {
+    const file = this.getOpenFile(fd, 'write')
+    const { inode, flags } = file
+    if (!(flags & (O_WRONLY | O_RDWR))) throw fileError('EBADF', 'write')
+    const offset = flags & O_APPEND ? inode.contents.size : position < 0 ? file.position : position
+    this.volume.write(inode, offset, bytes)
+    if (position < 0) file.position = offset + bytes.length
+    return (flags & (O_SYNC | O_DSYNC)) !== 0
+  }
+
+  private locate(path: Path, followsLink: boolean): ReturnType<Volume['locate']> {
+    return path === ''
+      ? 'ENOENT'
+      : this.volume.locate(posix.resolve(this.cwd, pathToString(path)), followsLink)
+  }
+}
+
+export const getOpenFiles = perProcess((owner) => new OpenFiles(owner))

@@ -1,0 +1,216 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import type { Micros } from '../../kernel/time.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { DiskFaultKind, MountedFileSystem } from '../../storage/disk.ts'
+import { epoch, now } from '../builtins/clocks.ts'
+import { currentProcess } from '../emulated-process.ts'
+import type { LaunchConfig } from '../launch.ts'
+import { imageFolder } from '../loader/project-image.ts'
+import { watchFile } from '../loader/watch-mode.ts'
+import { toBuffer } from '../sockets/packets.ts'
+import { type ErrorCode, fileError } from '../system-error.ts'
+import { Inode } from './inode.ts'
+import { UnsyncedChanges } from './unsynced-changes.ts'
+
+/** The initial working directory of a process. */
+export const home = '/data'
+
+/** A name in a directory and its inode, if it exists. */
+export interface Entry {
+  readonly directory: Inode
+  readonly name: string
+  readonly inode: Inode | undefined
+  /** The absolute path, with symbolic links resolved. */
+  readonly path: string
+}
+
+const MAX_SYMLINK_DEPTH = 40
+
+/**
+ * A node's file system, which outlives its processes. Directory changes are journalled: they become
+ * durable in order, and any fsync commits them all. A file's contents become durable through an
+ * fsync of that file.
+ */
+export class Volume implements MountedFileSystem {
+  private readonly host: NodeInstance
+  private readonly launch: LaunchConfig
+  private readonly journal = new UnsyncedChanges()
+  private rootInode: Inode | null = null
+  private inodeCount = 0
+
+  constructor(host: NodeInstance, launch: LaunchConfig) {
+    this.host = host
+    this.launch = launch
+  }
+
+  /** @param followsLink whether to follow a symbolic link in the last path component */
+  locate(path: string, followsLink: boolean, links = 0): Entry | ErrorCode {
+    if (links > MAX_SYMLINK_DEPTH) return 'ELOOP'
+    const root = this.rootInode ?? this.format()
+    const names = path.split('/').filter((name) => name !== '')
+    let entry: Entry = { directory: root, name: '', inode: root, path }
+    for (const [index, name] of names.entries()) {
+      const directory = entry.inode
+      if (directory === undefined) return 'ENOENT'
+      if (directory.kind !== 'directory') return 'ENOTDIR'
+      const inode = directory.entries.get(name)
+      if (inode?.sourcePath) this.loadFromProject(inode, inode.sourcePath)
+      if (inode?.kind === 'link' && (followsLink || index < names.length - 1))
+        return this.locate(posix.resolve('/', ...names.with(index, inode.target)), followsLink, links + 1)
+      entry = { directory, name, inode, path }
+    }
+    return entry
+  }
+
+  create(entry: Entry, kind: Inode['kind'], syscall: string): Inode {
+    if (this.injectsFault('full')) throw fileError('ENOSPC', syscall, entry.path)
+    const inode = new Inode(kind, ++this.inodeCount, now())
+    this.updateEntries({ ...entry, inode })
+    return inode
+  }
+
+  /** Adds or removes directory entries. The update is atomic with respect to crashes. */
+  updateEntries(...entries: Entry[]): void {
+    const put = (into: Map<string, Inode>, { name, inode }: Entry) =>
+      inode ? into.set(name, inode) : into.delete(name)
+    for (const entry of entries) {
+      const { directory, name, inode } = entry
+      const previous = directory.entries.get(name)
+      if (previous) previous.links--
+      if (inode) inode.links++
+      directory.modifiedAt = now()
+      put(directory.entries, entry)
+    }
+    this.journal.add(this.host.environment.now, this.time, () => {
+      for (const entry of entries) put(entry.directory.durableEntries, entry)
+    })
+  }
+
+  /** Returns a view of part of a file. */
+  read({ contents, durableContents }: Inode, offset: number, length: number): Buffer {
+    const bytes = contents.bytes.subarray(offset, offset + length)
+    if (bytes.length > 0 && this.injectsFault('bit-rot')) {
+      const bit = this.host.disk.random.int(0, bytes.length * 8 - 1)
+      for (const copy of [contents, durableContents]) copy.bytes[offset + (bit >> 3)]! ^= 1 << (bit & 7)
+    }
+    return bytes
+  }
+
+  write(inode: Inode, offset: number, data: Uint8Array): void {
+    if (data.length === 0) return
+    if (this.injectsFault('full')) throw fileError('ENOSPC', 'write')
+    const bytes = Buffer.from(data)
+    inode.contents.write(offset, bytes)
+    inode.modifiedAt = now()
+    inode.unsynced.add(this.host.environment.now, this.time, (tearRandom) =>
+      inode.durableContents.write(offset, bytes.subarray(0, tearRandom?.int(0, bytes.length))),
+    )
+  }
+
+  truncate(inode: Inode, size: number): void {
+    inode.contents.resize(size)
+    inode.modifiedAt = now()
+    inode.unsynced.add(this.host.environment.now, this.time, () => inode.durableContents.resize(size))
+  }
+
+  /** Completes an fsync. It does not cover data written after `startedAt`. */
+  sync({ unsynced }: Inode, startedAt: Micros): void {
+    if (this.injectsFault('fsync-fails')) {
+      unsynced.drop(this.time)
+      throw fileError('EIO', 'fsync')
+    }
+    if (this.injectsFault('fsync-lies')) return
+    unsynced.sync(startedAt, this.time)
+    this.journal.sync(startedAt, this.time)
+  }
+
+  writeBack(file: string): boolean {
+    const entry = this.locate(posix.resolve(home, file), true)
+    if (typeof entry === 'string' || entry.inode === undefined) return false
+    const { unsynced } = entry.inode
+    const time = this.host.environment.now
+    unsynced.applyDurable(time)
+    if (unsynced.isEmpty) return false
+    unsynced.sync(time, time)
+    this.journal.sync(time, time)
+    return true
+  }
+
+  crash(): void {
+    if (this.rootInode === null) return
+    const { environment, disk } = this.host
+    this.journal.crash(environment.now, disk.random, false)
+    const reachable = new Set([this.rootInode])
+    for (const inode of reachable) {
+      if (inode.unsynced.crash(environment.now, disk.random, disk.faults.has('torn-write')))
+        environment.recordDiskFault('torn-write')
+      inode.contents.resize(0)
+      inode.contents.write(0, inode.durableContents.bytes)
+      inode.entries = new Map(inode.durableEntries)
+      for (const child of inode.entries.values()) {
+        child.links = reachable.has(child) ? child.links + 1 : 1
+        reachable.add(child)
+      }
+    }
+  }
+
+  /** The current simulation time including the process's blocking calls, in µs. */
+  get time(): Micros {
+    return this.host.environment.now + currentProcess().blockedTime
+  }
+
+  private injectsFault(fault: DiskFaultKind): boolean {
+    const { disk, environment } = this.host
+    if (disk.faults.has(fault)) environment.recordDiskFault(fault)
+    return disk.faults.has(fault)
+  }
+
+  private format(): Inode {
+    const root = new Inode('directory', ++this.inodeCount, epoch)
+    this.rootInode = root
+    for (const folder of [home, '/tmp']) this.install(root, folder.slice(1), 'directory')
+    this.install(root, imageFolder.slice(1), 'directory').sourcePath = this.launch.image.root
+    for (const [path, data] of Object.entries(this.launch.files ?? {})) {
+      const names = posix.resolve(home, path).slice(1).split('/')
+      const file = names.reduce(
+        (directory, name, index) =>
+          this.install(directory, name, index < names.length - 1 ? 'directory' : 'file'),
+        root,
+      )
+      fill(file, toBuffer(data))
+    }
+    return root
+  }
+
+  /** Adds an entry that is durable from the start. */
+  private install(directory: Inode, name: string, kind: Inode['kind']): Inode {
+    const inode = directory.entries.get(name) ?? new Inode(kind, ++this.inodeCount, epoch)
+    inode.links = 1
+    directory.entries.set(name, inode)
+    directory.durableEntries.set(name, inode)
+    return inode
+  }
+
+  /** Copies a file or directory listing from the real project. The project is never written to. */
+  private loadFromProject(inode: Inode, sourcePath: string): void {
+    inode.sourcePath = null
+    if (inode.kind === 'file') {
+      watchFile(sourcePath)
+      fill(inode, readFileSync(sourcePath))
+      return
+    }
+    for (const dirent of readdirSync(sourcePath, { withFileTypes: true })) {
+      const path = join(sourcePath, dirent.name)
+      const real = dirent.isSymbolicLink() ? statSync(path, { throwIfNoEntry: false }) : dirent
+      if (real?.isDirectory()) this.install(inode, dirent.name, 'directory').sourcePath = path
+      else if (real?.isFile() && !inode.entries.has(dirent.name))
+        this.install(inode, dirent.name, 'file').sourcePath = path
+    }
+  }
+}
+
+function fill({ contents, durableContents }: Inode, bytes: Uint8Array): void {
+  contents.write(0, bytes)
+  durableContents.write(0, bytes)
+}

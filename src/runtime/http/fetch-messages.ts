@@ -1,0 +1,209 @@
+import type { ReadableStream } from 'node:stream/web'
+import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { consumers, toWeb } from '../builtins/streams.ts'
+import { currentProcess } from '../emulated-process.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { share } from '../realm/patches.ts'
+import { toBuffer } from '../sockets/packets.ts'
+
+let cachedHeadersClass: typeof Headers | undefined
+
+/** Returns the native `Headers` class, which is deterministic but slow to load. */
+export function getNativeHeaders(): typeof Headers {
+  cachedHeadersClass ??= withoutDeterminismGuard(() => share(Headers))
+  return cachedHeadersClass
+}
+
+export type HeaderPair = [name: string, value: string]
+export type Content = string | Buffer | AsyncIterable<unknown> | null
+type HeadersInit = ConstructorParameters<typeof Headers>[0]
+
+export const isBuffered = (content: Content) => typeof content === 'string' || Buffer.isBuffer(content)
+
+export let getHeaderPairs: (body: Body) => Iterable<HeaderPair>
+export let getRequestInternals: (request: Request) => {
+  readonly url: URL
+  readonly signal: AbortSignal | undefined
+}
+
+/** Returns a body's content and marks the body as used. */
+export let takeContent: (body: Body) => Content
+
+/**
+ * The base of `Request` and `Response`. The native classes cannot be used, because they return
+ * native promises.
+ */
+class Body {
+  /**
+   * A native `Headers` or `AbortSignal` costs more to create than a request does to simulate, so
+   * both are created lazily.
+   */
+  #headers: Headers | HeaderPair[]
+  #content: Content
+  #stream: ReadableStream | null = null
+  #isUsed = false
+
+  static {
+    getHeaderPairs = (body) => body.#headers
+    takeContent = (body) => {
+      if (body.bodyUsed) throw new TypeError('Body is unusable: Body has already been read')
+      body.#isUsed = body.#content !== null
+      return body.#stream ?? body.#content
+    }
+  }
+
+  constructor(source: unknown, headers: HeadersInit) {
+    const pairs = (
+      !headers
+        ? []
+        : Symbol.iterator in headers
+          ? [...headers]
+          : Object.entries(headers).map(([name, value]) => [name, `${value}`])
+    ) as HeaderPair[]
+    this.#headers = pairs
+    if (source === undefined || source === null) this.#content = null
+    else if (source instanceof ArrayBuffer) this.#content = Buffer.from(source.slice(0))
+    else if (ArrayBuffer.isView(source)) this.#content = Buffer.from(toBuffer(source))
+    else if (typeof source === 'object' && Symbol.asyncIterator in source) this.#content = source as Content
+    else {
+      this.#content = String(source)
+      const type = source instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain'
+      if (!pairs.some(([name]) => name.toLowerCase() === 'content-type'))
+        pairs.push(['content-type', `${type};charset=UTF-8`])
+    }
+  }
+
+  get headers(): Headers {
+    if (Array.isArray(this.#headers)) this.#headers = new (getNativeHeaders())(this.#headers)
+    return this.#headers
+  }
+
+  get bodyUsed(): boolean {
+    return this.#isUsed || this.#stream?.locked === true
+  }
+
+  get body(): ReadableStream | null {
+    const content = this.#content
+    if (content !== null) this.#stream ??= toWeb(isBuffered(content) ? [toBuffer(content)] : content)
+    return this.#stream
+  }
+
+  bytes(): Promise<Uint8Array> {
+    return this.#readAll((bytes) => new Uint8Array(bytes))
+  }
+
+  arrayBuffer(): Promise<ArrayBufferLike> {
+    return this.bytes().then(({ buffer }) => buffer)
+  }
+
+  text(): Promise<string> {
+    return this.#readAll((bytes) => bytes.toString())
+  }
+
+  json(): Promise<unknown> {
+    return this.#readAll((bytes) => JSON.parse(bytes.toString()))
+  }
+
+  blob(): never {
+    return currentProcess().abortUnsupported('a Blob', 'use arrayBuffer()')
+  }
+
+  formData(): never {
+    return currentProcess().abortUnsupported('FormData', 'use text()')
+  }
+
+  protected cloneContent(): Content {
+    if (this.bodyUsed) throw new TypeError('Body has already been consumed.')
+    if (this.#content === null || isBuffered(this.#content)) return this.#content
+    const [retained, copy] = this.body!.tee()
+    this.#stream = retained
+    return copy
+  }
+
+  #readAll<Value>(read: (bytes: Buffer) => Value): Promise<Value> {
+    return new ProgramPromise((resolve) => {
+      const content = takeContent(this) ?? Buffer.alloc(0)
+      resolve(isBuffered(content) ? read(toBuffer(content)) : consumers.buffer(content).then(read))
+    })
+  }
+}
+
+export interface RequestOptions {
+  readonly method?: string
+  readonly headers?: HeadersInit
+  readonly body?: unknown
+  readonly signal?: AbortSignal | undefined
+  readonly redirect?: string
+}
+
+export class Request extends Body {
+  readonly url: string
+  readonly method: string
+  readonly redirect: string
+  readonly #url: URL
+  #signal: AbortSignal | undefined
+
+  static {
+    getRequestInternals = (request) => ({ url: request.#url, signal: request.#signal })
+  }
+
+  constructor(input: string | URL | Request, options: RequestOptions = {}) {
+    const template = input instanceof Request ? input : undefined
+    super(options.body ?? (template && takeContent(template)), options.headers ?? template?.headers)
+    try {
+      this.#url = new URL(template?.url ?? String(input))
+    } catch (cause) {
+      throw new TypeError(`Failed to parse URL from ${input}`, { cause })
+    }
+    this.url = this.#url.href
+    this.method = (options.method ?? template?.method ?? 'GET').toUpperCase()
+    this.redirect = options.redirect ?? template?.redirect ?? 'follow'
+    this.#signal = options.signal ?? template?.signal
+    if (options.body && /^(GET|HEAD)$/.test(this.method))
+      throw new TypeError('Request with GET/HEAD method cannot have body.')
+  }
+
+  get signal(): AbortSignal {
+    this.#signal ??= new AbortController().signal
+    return this.#signal
+  }
+
+  clone(): Request {
+    return new Request(this, { body: this.cloneContent() })
+  }
+}
+
+interface ResponseOptions {
+  readonly status?: number
+  readonly statusText?: string
+  readonly headers?: HeadersInit
+}
+
+export class Response extends Body {
+  readonly status: number
+  readonly statusText: string
+  readonly ok: boolean
+  url = ''
+  redirected = false
+
+  constructor(body?: unknown, { status = 200, statusText = '', headers }: ResponseOptions = {}) {
+    super(body, headers)
+    this.status = status
+    this.statusText = statusText
+    this.ok = status >= 200 && status < 300
+  }
+
+  static json(value: unknown, options?: ResponseOptions): Response {
+    const response = new Response(Buffer.from(JSON.stringify(value)), options)
+    if (!response.headers.has('content-type')) response.headers.set('content-type', 'application/json')
+    return response
+  }
+
+  static redirect(url: string | URL, status = 302): Response {
+    return new Response(null, { status, headers: { location: String(url) } })
+  }
+
+  clone(): Response {
+    return Object.assign(new Response(this.cloneContent(), this), this)
+  }
+}

@@ -1,0 +1,161 @@
+import { stream } from '../builtins/streams.ts'
+import { currentProcess, perProcess } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { ProgramPromise } from '../loop/promise.ts'
+import { createStacklessError } from '../system-error.ts'
+import { Agent } from './agent.ts'
+import { ClientRequest } from './client-request.ts'
+import {
+  type Content,
+  getHeaderPairs,
+  getRequestInternals,
+  type HeaderPair,
+  isBuffered,
+  Request,
+  type RequestOptions,
+  Response,
+  takeContent,
+} from './fetch-messages.ts'
+import type { IncomingMessage } from './incoming-message.ts'
+import { hasNoBody } from './parser.ts'
+
+const getFetchAgent = perProcess(() => new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: 4_000 }))
+const MAX_REDIRECTS = 20
+const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308])
+
+/** The default timeout of Node.js's `fetch`. */
+const HEADERS_TIMEOUT_MS = 300_000
+
+const createFetchError = (cause: unknown) => new TypeError('fetch failed', { cause })
+
+/** `fetch`, over the simulated `http`. */
+export function fetch(input: string | URL | Request, options?: RequestOptions): Promise<Response> {
+  return fetchWithRedirects(input, options, 0)
+}
+
+function fetchWithRedirects(
+  input: string | URL | Request,
+  options: RequestOptions | undefined,
+  redirects: number,
+): Promise<Response> {
+  return new ProgramPromise((resolve, reject) => {
+    const request = new Request(input, options)
+    const content = takeContent(request)
+    sendRequest(request, content, reject, (incoming, body) => {
+      const status = incoming.statusCode!
+      const { location } = incoming.headers
+      if (location === undefined || !REDIRECT_STATUSES.has(status) || request.redirect === 'manual') {
+        resolve(createResponse(request, incoming, body, redirects > 0))
+        return
+      }
+      if (body instanceof stream.Readable) body.resume()
+      if (
+        request.redirect === 'error' ||
+        redirects === MAX_REDIRECTS ||
+        !URL.canParse(`${location}`, request.url)
+      )
+        reject(createFetchError(new Error('unexpected redirect')))
+      else
+        resolve(
+          fetchWithRedirects(
+            new URL(`${location}`, request.url),
+            getRedirectOptions(request, content, status),
+            redirects + 1,
+          ),
+        )
+    })
+  })
+}
+
+function getRedirectOptions(request: Request, body: Content, status: number): RequestOptions {
+  const { method, headers, signal } = request
+  if (status > 303 || method === 'HEAD' || (status < 303 && method !== 'POST'))
+    return { headers, signal, method, body }
+  for (const name of ['content-type', 'content-length']) headers.delete(name)
+  return { headers, signal }
+}
+
+function createResponse(
+  { method, url }: Request,
+  incoming: IncomingMessage,
+  body: Content,
+  isRedirected: boolean,
+): Response {
+  const { rawHeaders } = incoming
+  const status = incoming.statusCode!
+  const headers: HeaderPair[] = []
+  for (let index = 0; index < rawHeaders.length; index += 2)
+    headers.push([rawHeaders[index]!, rawHeaders[index + 1]!])
+  const response = new Response(method === 'HEAD' || hasNoBody(status) ? null : body, {
+    status,
+    statusText: incoming.statusMessage!,
+    headers,
+  })
+  response.url = url
+  response.redirected = isRedirected
+  return response
+}
+
+function sendRequest(
+  request: Request,
+  content: Content,
+  onError: (reason: unknown) => void,
+  onResponse: (incoming: IncomingMessage, body: Content) => void,
+): void {
+  const { url, signal } = getRequestInternals(request)
+  if (url.protocol !== 'http:')
+    currentProcess().abortUnsupported(`fetch('${url}')`, 'send the request to a node over http://')
+  signal?.throwIfAborted()
+  const outgoing = new ClientRequest({
+    host: url.hostname,
+    port: url.port,
+    path: url.pathname + url.search,
+    method: request.method,
+    agent: getFetchAgent(),
+    timeout: HEADERS_TIMEOUT_MS,
+  })
+  for (const [name, value] of getHeaderPairs(request))
+    if (name.toLowerCase() !== 'host') outgoing.appendHeader(name, value)
+  if (!outgoing.hasHeader('accept')) outgoing.setHeader('accept', '*/*')
+  if (!outgoing.hasHeader('user-agent')) outgoing.setHeader('user-agent', 'node')
+  if (isBuffered(content)) outgoing.setHeader('content-length', Buffer.byteLength(content))
+  if (signal) {
+    const abort = () => {
+      onError(signal.reason)
+      outgoing.destroy()
+    }
+    signal.addEventListener('abort', abort)
+    outgoing.on('close', () => signal.removeEventListener('abort', abort))
+  }
+  outgoing.on('error', (error) => onError(createFetchError(error)))
+  outgoing.on('timeout', () =>
+    outgoing.destroy(createStacklessError('UND_ERR_HEADERS_TIMEOUT', 'Headers Timeout Error')),
+  )
+  // Most responses are complete by the next tick and need no stream.
+  outgoing.on('response', (incoming: IncomingMessage) =>
+    nextTick(() =>
+      onResponse(
+        incoming,
+        incoming.complete ? (incoming.read() ?? Buffer.alloc(0)) : createBodyStream(incoming, signal),
+      ),
+    ),
+  )
+  if (content === null || isBuffered(content)) outgoing.end(content)
+  else
+    stream.Readable.from(content)
+      .on('error', (error) => outgoing.destroy(error))
+      .pipe(outgoing)
+}
+
+/**
+ * Uses a separate buffer, so that the connection is released even if a short body is never read.
+ */
+function createBodyStream(incoming: IncomingMessage, signal: AbortSignal | undefined): Content {
+  const body = new stream.Readable({ read: () => incoming.resume(), highWaterMark: 65_536 })
+  incoming.on('data', (bytes) => body.push(bytes) || incoming.pause())
+  incoming.on('end', () => (signal?.aborted ? body.destroy(signal.reason) : body.push(null)))
+  incoming.on('error', (cause) =>
+    body.destroy(signal?.aborted ? signal.reason : new TypeError('terminated', { cause })),
+  )
+  return body.on('error', () => {}).on('close', () => incoming.destroy())
+}

@@ -1,0 +1,148 @@
+import { realpathSync, statSync } from 'node:fs'
+import { basename, dirname, isAbsolute, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { UsageError } from '../kernel/errors.ts'
+import type { Random } from '../kernel/random.ts'
+import { type Micros, ms } from '../kernel/time.ts'
+import type { NodeId } from '../node/context.ts'
+import type { Outlook } from '../node/definition.ts'
+import * as is from '../options/checks.ts'
+import { ProjectImage, precompile, type SourceFile } from './loader/project-image.ts'
+
+/** Options for starting a Node.js program on a node. */
+export interface ProgramOptions<State extends object = Record<string, unknown>> {
+  /** Command-line arguments, or a function from the node's ID to them. */
+  readonly args?: readonly string[] | ((self: NodeId) => readonly string[])
+  /**
+   * Environment variables, or a function from the node's ID to them. The real environment is not
+   * inherited. `HOSTNAME` is the node's ID.
+   */
+  readonly env?: Readonly<Record<string, string>> | ((self: NodeId) => Readonly<Record<string, string>>)
+  /**
+   * Initial files on the node's disk, by path. The working directory is `/data`, which is otherwise
+   * empty.
+   */
+  readonly files?: Readonly<Record<string, string | Uint8Array>>
+  /**
+   * The entire content of standard input.
+   * @defaultValue empty
+   */
+  readonly stdin?: string
+  /** The state that properties see until the program calls `expose`, and again after a crash. */
+  readonly state?: State
+  /**
+   * The node kind by which properties select these nodes.
+   * @defaultValue the file name without its extension
+   */
+  readonly kind?: string
+  /** Marks the program as a client of the system under test. Fault generators skip clients. */
+  readonly client?: boolean
+  /**
+   * Generates the workload that `operations()` of `lightcone/probe` returns. The shrinker removes
+   * operations one by one.
+   */
+  readonly operations?: (random: Random, workload: Outlook) => readonly unknown[]
+  /**
+   * Restarts the program this many µs after it exits, like a supervisor. Its crashes then no longer
+   * fail the run.
+   */
+  readonly restartAfter?: Micros
+  /** Signals to send to the program, each at a simulation time in µs. */
+  readonly signals?: readonly { readonly at: Micros; readonly signal: string }[]
+  /**
+   * Latency range of an fsync or asynchronous `fs` call in µs, unless the scenario's `storage` sets
+   * one.
+   * @defaultValue `[ms(1), ms(5)]`
+   */
+  readonly diskLatency?: readonly [min: Micros, max: Micros]
+  /**
+   * Probability that a TCP write is split in two at a random byte, such as `percent(10)`.
+   * @defaultValue 0
+   */
+  readonly fragmentation?: number
+}
+
+/** A program's compiled code and resolved options. */
+export interface LaunchConfig extends ProgramOptions<object> {
+  readonly kind: string
+  readonly image: ProjectImage
+  readonly entry: SourceFile
+  readonly diskLatency: readonly [min: Micros, max: Micros]
+  /**
+   * Receives the lines of standard output instead of the trace. If set, standard input stays open.
+   */
+  readonly onLine?: (line: string) => void
+}
+
+const isString = (value: unknown) => typeof value === 'string'
+const isFunction = (value: unknown) => typeof value === 'function'
+
+export function isSignal(name: unknown): boolean {
+  return /^SIG(HUP|INT|QUIT|ABRT|KILL|USR1|USR2|PIPE|ALRM|TERM|CHLD|CONT|URG|WINCH)$/.test(String(name))
+}
+
+const checkOptions = is.options<ProgramOptions>({
+  args: is.either(isFunction, is.anything, is.list(is.string())),
+  env: is.either(isFunction, is.anything, is.record(is.string())),
+  files: is.record(
+    is.satisfying('a string or bytes', (file) => isString(file) || file instanceof Uint8Array),
+  ),
+  stdin: is.string(),
+  state: is.satisfying('plain data, such as { term: 0 }', is.isObject),
+  kind: is.string(),
+  client: is.boolean(),
+  operations: is.callback(),
+  restartAfter: is.time(),
+  signals: is.list(
+    is.settings({
+      at: is.time(undefined, 0),
+      signal: is.satisfying("a signal, such as 'SIGTERM'", isSignal),
+    }),
+  ),
+  diskLatency: is.range('[ms(1), ms(5)]'),
+  fragmentation: is.perMillion(),
+})
+
+/**
+ * @param apiFunction the public function that the user called; a relative `file` is resolved
+ *   against its caller
+ * @throws UsageError if the file is missing or does not compile, or an option is invalid.
+ */
+export function createLaunchConfig(
+  file: string | URL,
+  options: ProgramOptions<object>,
+  apiFunction: (...args: never[]) => unknown,
+): LaunchConfig {
+  if (typeof file !== 'string' && !(file instanceof URL))
+    throw new UsageError(`Expected the file of a program, such as './server.ts', got ${typeof file}.`)
+  checkOptions(options, `the program ${file}`)
+  const resolvedPath = resolve(getCallerFolder(apiFunction), asPath(String(file)))
+  if (!statSync(resolvedPath, { throwIfNoEntry: false })?.isFile())
+    throw new UsageError(
+      `Expected the program ${file} at ${resolvedPath}, got no such file; give its path relative to the calling file, with its extension.`,
+    )
+  const path = realpathSync(resolvedPath)
+  const image = ProjectImage.forFile(path)
+  const entry = image.source(path)
+  precompile(entry)
+  const { kind = basename(path).replace(/\.\w+$/, ''), diskLatency = [ms(1), ms(5)] } = options
+  return { ...options, kind, diskLatency, image, entry }
+}
+
+function asPath(file: string): string {
+  return file.startsWith('file:') ? fileURLToPath(file) : file
+}
+
+function getCallerFolder(apiFunction: (...args: never[]) => unknown): string {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  const caller: { stack?: string } = {}
+  try {
+    Error.stackTraceLimit = 1
+    Error.prepareStackTrace = (_, [site]) => site?.getFileName()
+    Error.captureStackTrace(caller, apiFunction)
+    const path = asPath(caller.stack ?? '')
+    return isAbsolute(path) ? dirname(path) : process.cwd()
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  }
+}

@@ -1,0 +1,128 @@
+// Turns a file of a Node.js program into a function. TypeScript and ES modules go through the
+// compiler first. All code is then lowered, so that it uses the globals and the event loop of its
+// emulated process.
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { runInThisContext } from 'node:vm'
+import { isSource, withCache } from '../../compiler/cache.ts'
+import { type CompiledFile, CompileError, compile, readSource } from '../../compiler/compile.ts'
+import {
+  findFolderWith,
+  hashText,
+  type InputHashes,
+  type InputTracker,
+  isInstalled,
+  isTypeScript,
+  libraryRequire,
+} from '../../compiler/files.ts'
+import { findPosition, type Position, PositionMap } from '../../compiler/source-map.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { type Lowered, lower, moduleParameters } from './lowering.ts'
+import { undoShift } from './column-shifts.ts'
+import type { SyntaxNode } from './syntax.ts'
+
+/** Plain data, for the cache. */
+interface Translated extends Lowered, Partial<Omit<CompiledFile, 'code'>> {}
+
+/** A file that is ready to be run by any number of processes. */
+export interface Compiled extends Translated {
+  /** Hashes of the files that it was compiled from. */
+  readonly inputs: InputHashes
+  /** For an ES module, a generator function that yields its imports and awaited values. */
+  readonly run: (...parameters: unknown[]) => unknown
+  /** Maps a position in `run` to the source. */
+  readonly findSource: (position: Position) => Position
+}
+
+/** Identifies the lowering code in cache keys. A built module has its hash in its name. */
+const loweringVersion = isSource
+  ? readdirSync(new URL('.', import.meta.url))
+      .map((file) => hashText(readFileSync(new URL(file, import.meta.url), 'utf8')))
+      .join()
+  : import.meta.url
+
+/**
+ * @param forcesModule compile as an ES module even if the configuration says CommonJS
+ * @throws UsageError for a syntax error in the file or its tsconfig.json.
+ */
+export function compileProgramFile(path: string, forcesModule = false): Compiled {
+  try {
+    const { value, inputs } = withCache(`${loweringVersion}\n${path}\n${forcesModule}`, (read) =>
+      translate(path, read, forcesModule),
+    )
+    const map = value.mappings === undefined ? null : new PositionMap(path, value.mappings)
+    const findSource = (position: Position) => map?.find(undoShift(value.shifts, position)) ?? position
+    // In a block, an ES module may declare `require` or `__dirname` itself.
+    const code = value.isModule
+      ? `function*(${moduleParameters}){"use strict";{${value.code}\n}}`
+      : `function(${moduleParameters}){${value.code}\n}`
+    const comment = map === null || isInstalled(path) ? '' : `\n${map.toComment()}`
+    return { ...value, inputs, findSource, run: runInThisContext(`(${code})${comment}`, { filename: path }) }
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
+    const line = error instanceof CompileError ? `:${error.line}` : ''
+    throw new UsageError(`Expected JavaScript or TypeScript in ${path}${line}, but: ${error.message}`)
+  }
+}
+
+const functionCache = new Map<string, Compiled['run']>()
+const MAX_CACHED_FUNCTIONS = 10_000
+
+/**
+ * Compiles `new Function(...texts)` for use by any process.
+ * @throws SyntaxError if `new Function` would.
+ */
+export function compileFunction(texts: readonly string[]): Compiled['run'] {
+  const key = JSON.stringify(texts)
+  if (!functionCache.has(key)) {
+    if (functionCache.size === MAX_CACHED_FUNCTIONS) functionCache.clear()
+    const source = `return ${new Function(...texts)}`
+    const { code } = withoutDeterminismGuard(() =>
+      lower(source, parse(source, 'commonjs').program, { isStrict: false }),
+    )
+    functionCache.set(key, new Function('$lc', '$global', '$declared', code) as Compiled['run'])
+  }
+  return functionCache.get(key)!
+}
+
+function translate(path: string, inputs: InputTracker, forcesModule: boolean): Translated {
+  const source = readSource(path, inputs).replace(/^#!/, '//')
+  if (path.endsWith('.json')) {
+    const { code } = compile(path, source, 'await', inputs)
+    return { code, dependencies: [], hasComputedDependencies: false, shifts: [] }
+  }
+  if (mayBeScript(path, inputs)) {
+    const script = parse(source, 'commonjs')
+    if (script.error === undefined && !script.hasModuleSyntax)
+      return lower(source, script.program, { isStrict: false })
+  }
+  const compiled = compile(path, source, 'await', inputs, forcesModule)
+  const { program, error } = parse(compiled.code, compiled.isModule ? 'module' : 'commonjs')
+  if (error === undefined)
+    return {
+      ...compiled,
+      ...lower(compiled.code, program, { isStrict: compiled.isModule, tracksShifts: true }),
+    }
+  const generated = findPosition(compiled.code, error.labels.at(-1)?.start ?? 0)
+  const { line, column } = new PositionMap(path, compiled.mappings).find(generated)
+  throw new CompileError(error.message, path, line, column)
+}
+
+/** Whether neither its extension nor its package makes it TypeScript or an ES module. */
+function mayBeScript(path: string, inputs: InputTracker): boolean {
+  if (!path.endsWith('.js')) return !isTypeScript(path) && !path.endsWith('.mjs')
+  if (!isInstalled(path)) return inputs.readNearestField('package.json', path, 'type') !== 'module'
+  // Not an input of the cache entry: a large package would have it read for each of its files.
+  const folder = findFolderWith('package.json', path)
+  return (
+    folder === null || !isInstalled(folder) || libraryRequire(join(folder, 'package.json')).type !== 'module'
+  )
+}
+
+function parse(source: string, sourceType: 'module' | 'commonjs') {
+  const { parseSync } = libraryRequire('rolldown/utils') as typeof import('rolldown/utils')
+  const result = parseSync('file.js', source, { sourceType, showSemanticErrors: true, preserveParens: true })
+  const program = result.program as unknown as SyntaxNode
+  return { program, error: result.errors[0], hasModuleSyntax: result.module.hasModuleSyntax }
+}

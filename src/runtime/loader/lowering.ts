@@ -1,0 +1,333 @@
+// Lowering rewrites a program's code so that it runs on its emulated process. Free variables are
+// read from the process's global object (`$global`, `$declared`). Async functions become generators
+// that the runtime (`$lc`) drives, so `await` uses the emulated microtask queue. Writes to possibly
+// shared objects are intercepted. The rewrite splices source text and never moves code to another
+// line, so stack traces keep their line numbers.
+
+import type { ImportKind } from '../../compiler/resolve.ts'
+import { interceptExpression } from './interceptions.ts'
+import { type ColumnShift, findShifts, markOffset, removeMarks } from './column-shifts.ts'
+import {
+  containsNode,
+  findFreeVariables,
+  getChildren,
+  isFunction,
+  isVariable,
+  type SyntaxNode,
+} from './syntax.ts'
+
+/** The deterministic JavaScript built-ins, which all processes share. */
+export const PURE_GLOBALS =
+  `undefined NaN Infinity eval isFinite isNaN parseFloat parseInt decodeURI decodeURIComponent
+  encodeURI encodeURIComponent escape unescape Object Function Boolean Symbol Number BigInt String RegExp Array Map Set
+  WeakMap WeakSet JSON Reflect Proxy Error AggregateError EvalError RangeError ReferenceError SyntaxError TypeError
+  URIError ArrayBuffer SharedArrayBuffer DataView Int8Array Uint8Array Uint8ClampedArray Int16Array Uint16Array
+  Int32Array Uint32Array Float32Array Float64Array BigInt64Array BigUint64Array`.split(/\s+/)
+
+/** The parameters of a module's wrapper function. */
+export const moduleParameters =
+  `exports require module __filename __dirname $lcExports $lcObject $lcLink $lcImport $meta $lc $global
+  $declared`.split(/\s+/)
+
+const UNREWRITTEN_NAMES = new Set([...PURE_GLOBALS, ...moduleParameters, 'arguments'])
+
+/** Frequently used globals that always exist, so reading them needs no existence check. */
+const ALWAYS_DEFINED_GLOBALS =
+  /^(Promise|Buffer|Math|Date|process|console|performance|global(This)?|fetch|URL|queueMicrotask|(set|clear)(Timeout|Interval|Immediate))$/
+
+/** A file's code as a function body, and the specifiers that it requires or imports. */
+export interface Lowered {
+  readonly code: string
+  readonly dependencies: readonly (readonly [specifier: string, how: ImportKind])[]
+  /** Whether it also loads modules by specifiers that are known only at run time. */
+  readonly hasComputedDependencies: boolean
+  readonly shifts: readonly ColumnShift[]
+}
+
+interface LoweringOptions {
+  /** Whether the code is in strict mode without a `use strict` directive. */
+  readonly isStrict: boolean
+  /** Whether to find `shifts`, which only code with a source map needs. */
+  readonly tracksShifts?: boolean
+}
+
+/**
+ * Rewrites a script to use its process's globals and to `yield` instead of `await`. Existing
+ * compilers do not fit: they lower all newer syntax along with `async`, and reorder microtasks.
+ */
+export function lower(source: string, program: SyntaxNode, options: LoweringOptions): Lowered {
+  const lowering = new Lowering(source, program, options)
+  const text = lowering.lowerBlock(program, 0, source.length)
+  const { dependencies, hasComputedDependencies } = lowering
+  if (!options.tracksShifts) return { code: text, dependencies, hasComputedDependencies, shifts: [] }
+  return { code: removeMarks(text), dependencies, hasComputedDependencies, shifts: findShifts(text, source) }
+}
+
+class Lowering {
+  readonly dependencies: Lowered['dependencies'][number][] = []
+  hasComputedDependencies = false
+  private readonly source: string
+  private readonly tracksShifts: boolean
+  private isStrict: boolean
+  /** True inside a sloppy-mode function, whose `this` is the global object in a plain call. */
+  private mayHaveGlobalThis = false
+  /** Where the callee of the latest `new` starts. */
+  private constructorStart = -1
+  private readonly freeIdentifiers: Set<SyntaxNode>
+  private isInAsyncGenerator = false
+  /**
+   * True inside an async arrow function. Its lowered form has its own `arguments`, which hides the
+   * outer one.
+   */
+  private hidesArguments = false
+
+  constructor(source: string, program: SyntaxNode, { isStrict, tracksShifts = false }: LoweringOptions) {
+    this.source = source
+    this.tracksShifts = tracksShifts
+    this.isStrict = isStrict || hasUseStrict(program)
+    this.freeIdentifiers = findFreeVariables(program)
+  }
+
+  /**
+   * Lowers a statement list. Async function declarations are hoisted, so they are wrapped before
+   * the first statement.
+   */
+  lowerBlock(node: SyntaxNode, from = node.start, to = node.end): string {
+    const children = getChildren(node)
+    const wraps = children
+      .filter((child) => child.type === 'FunctionDeclaration' && child.async)
+      .map(({ id, generator }) => `;${id!.name}=$lc.wrap(${id!.name},${generator});`)
+    if (wraps.length === 0) return this.lowerSpan(node, from, to, children)
+    const first = children.findIndex(
+      ({ type, directive }) => !directive && /(Statement|Declaration)$/.test(type),
+    )
+    const { start } = children[first]!
+    const directives = this.lowerSpan(node, from, start, children.slice(0, first))
+    return directives + wraps.join('') + this.lowerSpan(node, start, to, children.slice(first))
+  }
+
+  private lowerNode(node: SyntaxNode, parent: SyntaxNode): string {
+    if (isFunction(node)) return this.function(node, parent)
+    switch (node.type) {
+      case 'Identifier':
+        return this.lowerIdentifier(node, parent)
+      case 'ThisExpression':
+        if (!this.mayHaveGlobalThis) break
+        return node.start === this.constructorStart
+          ? '($lc.receiver(this,$global))'
+          : ' $lc.receiver(this,$global)'
+      case 'BlockStatement':
+      case 'StaticBlock':
+      case 'SwitchCase':
+        return this.lowerBlock(node)
+      case 'AwaitExpression':
+        return ` $lc.same(yield(${this.lowerOperand(node)}))`
+      case 'YieldExpression':
+        if (!this.isInAsyncGenerator) break
+        if (node.delegate) return `yield new $lc.Iteration(${this.lowerOperand(node)})`
+        return `yield new $lc.Yielded(yield(${this.lowerOperand(node)}))`
+      case 'ReturnStatement':
+        if (this.isInAsyncGenerator && node.argument) return `return yield(${this.lowerOperand(node)});`
+        break
+      case 'LabeledStatement':
+      case 'ForOfStatement':
+        return this.lowerLoop(node)
+      case 'ClassBody':
+        return this.withFunctionContext(node, () => this.lowerClassBody(node))
+      case 'Property':
+      case 'MethodDefinition':
+        return this.lowerMember(node)
+      case 'MetaProperty':
+        if (node.meta.name === 'import') return '$meta()'
+        break
+      case 'ImportExpression':
+        this.addDependency(node.source, 'import')
+        return `$lcLink(${this.lowerNode(node.source, node)}${this.lineBreaksOutside(node, node.source)})`
+      case 'NewExpression':
+      case 'CallExpression':
+        if (
+          node.callee.name === 'Function' &&
+          this.freeIdentifiers.has(node.callee) &&
+          node.arguments.length > 0
+        )
+          return this.lowerFunctionConstructor(node)
+        if (node.type === 'NewExpression') this.constructorStart = node.callee.start
+        else this.recordModuleLoad(node, parent)
+    }
+    const lowerRange = (from: number, to: number) =>
+      this.lowerSpan(
+        node,
+        from,
+        to,
+        getChildren(node).filter(({ start, end }) => start >= from && end <= to),
+      )
+    return interceptExpression(node, parent, lowerRange) ?? this.lowerSpan(node)
+  }
+
+  private lowerFunctionConstructor(node: SyntaxNode): string {
+    const { start } = node.arguments[0]!
+    return ` $lc.function($global,$declared,${this.lineBreaksBetween(node.start, start)}${this.lowerSpan(node, start, node.end, node.arguments)}`
+  }
+
+  private recordModuleLoad({ callee, arguments: [specifier] }: SyntaxNode, parent: SyntaxNode): void {
+    if (callee.name === 'require') this.addDependency(specifier, 'require')
+    else if (callee.name === '$lcLink' || callee.name === '$lcImport') this.addDependency(specifier, 'import')
+    // Under another name, the calls of `require` are not recognized.
+    else if (/createRequire\)?$/.test(this.source.slice(Math.max(callee.start, callee.end - 14), callee.end)))
+      this.hasComputedDependencies ||= parent.id?.name !== 'require'
+  }
+
+  private addDependency(specifier: SyntaxNode | undefined, kind: ImportKind): void {
+    const value: unknown = specifier?.value
+    if (typeof value === 'string') this.dependencies.push([value, kind])
+    else this.hasComputedDependencies = true
+  }
+
+  private lowerIdentifier(node: SyntaxNode, parent: SyntaxNode): string {
+    const { name } = node
+    if (name === 'arguments' && this.hidesArguments && isVariable(node, parent)) return '$arguments'
+    if (!this.freeIdentifiers.has(node) || UNREWRITTEN_NAMES.has(name)) return name
+    return `${parent.operator === 'typeof' || ALWAYS_DEFINED_GLOBALS.test(name) ? '$global' : '$declared'}.${name}`
+  }
+
+  private function(node: SyntaxNode, parent: SyntaxNode): string {
+    if (!node.async) return this.withFunctionContext(node, () => this.lowerSpan(node))
+    const { type, id, generator } = node
+    if (type === 'FunctionDeclaration') return `function*${id!.name}${this.signatureAndBody(node)}`
+    const name = JSON.stringify((id ?? parent.id ?? parent.key ?? parent.left)?.name ?? '')
+    const isArrow = type === 'ArrowFunctionExpression'
+    const hasThis =
+      isArrow && containsNode(node, (child) => child.type === 'ThisExpression' || child.type === 'Super')
+    const wrapped = ` $lc.wrap(${this.lowerToGenerator(node)},${generator},${name}${hasThis ? ',()=>this' : ''})`
+    if (id) return ` $lc.same(${id.name}=>${id.name}=${wrapped})()`
+    const takesArguments =
+      isArrow &&
+      !this.hidesArguments &&
+      containsNode(node, (child) => child.name === 'arguments' && this.freeIdentifiers.has(child))
+    return takesArguments ? ` $lc.same($arguments=>${wrapped})(arguments)` : wrapped
+  }
+
+  /** Lowers an async function to an expression that evaluates to a generator function. */
+  private lowerToGenerator(node: SyntaxNode): string {
+    const rest = this.signatureAndBody(node)
+    return usesSuper(node) ? `{__proto__:$lc.outer($key=>super[$key]),*body${rest}}.body` : `function*${rest}`
+  }
+
+  private signatureAndBody(node: SyntaxNode): string {
+    const { params, body } = node
+    const from = params[0]?.start ?? body.start
+    const to = params.at(-1)?.end ?? body.start
+    return this.withFunctionContext(node, () => {
+      const signature = `(${this.lineBreaksBetween(node.start, from)}${this.lowerSpan(node, from, to, params)}${this.lineBreaksBetween(to, body.start)})`
+      const text = this.lowerNode(body, node)
+      return signature + (body.type === 'BlockStatement' ? text : `{return(${text})}`)
+    })
+  }
+
+  private withFunctionContext(node: SyntaxNode, write: () => string): string {
+    const { isInAsyncGenerator, hidesArguments, isStrict, mayHaveGlobalThis } = this
+    this.isStrict ||= node.type === 'ClassBody' || hasUseStrict(node.body)
+    if (node.type !== 'ArrowFunctionExpression') this.mayHaveGlobalThis = !this.isStrict
+    this.isInAsyncGenerator = node.async && node.generator
+    this.hidesArguments = node.type === 'ArrowFunctionExpression' && (node.async || hidesArguments)
+    const text = write()
+    Object.assign(this, { isInAsyncGenerator, hidesArguments, isStrict, mayHaveGlobalThis })
+    return text
+  }
+
+  private lowerClassBody(node: SyntaxNode): string {
+    const wraps = getChildren(node)
+      .filter(isWrappedByClass)
+      .map(
+        (method) =>
+          `$lc.method(this${method.static ? '' : '.prototype'},"${method.key.name}",${method.value.generator});`,
+      )
+    return wraps.length === 0
+      ? this.lowerSpan(node)
+      : `{static{${[...new Set(wraps)].join('')}}${this.lowerSpan(node, node.start + 1)}`
+  }
+
+  private lowerMember(node: SyntaxNode): string {
+    const { key, value, type } = node
+    if (node.shorthand) {
+      const text = this.lowerSpan(node)
+      return removeMarks(text).startsWith('$') ? `${key.name}:${text}` : text
+    }
+    if (!value.async || (type === 'Property' && !node.method)) return this.lowerSpan(node)
+    const name = node.computed ? `[${this.lowerNode(key, node)}]` : this.lowerNode(key, node)
+    if (type === 'Property' && !usesSuper(value)) return `${name}:${this.function(value, node)}`
+    const before = type === 'Property' ? '' : node.static ? ';static ' : ';'
+    if (isWrappedByClass(node)) return `${before}*${name}${this.signatureAndBody(value)}`
+    // This creates a generator function on every call, which is slow, but these methods cannot be
+    // wrapped after their definition.
+    return `${before}${name}(){return $lc.${value.generator ? 'generate' : 'spawn'}(${this.lowerToGenerator(value)},this,arguments)}`
+  }
+
+  /** Lowers `for await`. The loop's labels must stay directly before it. */
+  private lowerLoop(labeled: SyntaxNode): string {
+    let node = labeled
+    while (node.type === 'LabeledStatement') node = node.body
+    if (!node.await) return this.lowerSpan(labeled)
+    const { left, right, body } = node
+    const assigned = `${this.lowerNode(left, node)}=$each.value`
+    return [
+      `{const $each=new $lc.Iteration(${this.lowerNode(right, node)});`,
+      `try{${this.source.slice(labeled.start, node.start)}while($each.accept(yield $each.next())){`,
+      left.type === 'VariableDeclaration' ? `${assigned};` : `(${assigned});`,
+      this.lineBreaksOutside(node, left, right, body),
+      this.lowerNode(body, node),
+      '}}catch($error){yield*$each.close(true);throw $error}finally{yield*$each.close(false)}}',
+    ].join('')
+  }
+
+  private lowerOperand(node: SyntaxNode): string {
+    return node.argument
+      ? this.lineBreaksOutside(node, node.argument) + this.lowerNode(node.argument, node)
+      : 'void 0'
+  }
+
+  /** Returns a range of the source with the nodes in it lowered. */
+  private lowerSpan(
+    node: SyntaxNode,
+    from = node.start,
+    to = node.end,
+    children: readonly SyntaxNode[] = getChildren(node),
+  ): string {
+    let text = ''
+    for (const child of children) {
+      const mark = this.tracksShifts && canAppearInStack(child) ? markOffset(child.start) : ''
+      text += this.source.slice(from, child.start) + mark + this.lowerNode(child, node)
+      from = child.end
+    }
+    return text + this.source.slice(from, to)
+  }
+
+  /** Returns the line breaks of a node that lie outside the `kept` children. */
+  private lineBreaksOutside(node: SyntaxNode, ...kept: SyntaxNode[]): string {
+    const before = kept.map(({ start }, index) =>
+      this.lineBreaksBetween(kept[index - 1]?.end ?? node.start, start),
+    )
+    return before.join('') + this.lineBreaksBetween(kept.at(-1)!.end, node.end)
+  }
+
+  private lineBreaksBetween(from: number, to: number): string {
+    return this.source.slice(from, to).replace(/[^\n]/g, '')
+  }
+}
+
+/** Returns true if a stack frame can point at the node. */
+function canAppearInStack({ type }: SyntaxNode): boolean {
+  return type === 'Identifier' || type === 'NewExpression' || type.endsWith('Statement')
+}
+
+function hasUseStrict(body: SyntaxNode): boolean {
+  return getChildren(body).some(({ directive }) => directive === 'use strict')
+}
+
+function usesSuper(node: SyntaxNode): boolean {
+  return containsNode(node, ({ type }) => type === 'Super')
+}
+
+function isWrappedByClass({ type, value, computed, key }: SyntaxNode): boolean {
+  return type === 'MethodDefinition' && value.async && !computed && key.type === 'Identifier'
+}

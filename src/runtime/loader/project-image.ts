@@ -1,0 +1,185 @@
+import { statSync } from 'node:fs'
+import Module from 'node:module'
+import { dirname, join, posix, relative } from 'node:path'
+import { areUnchanged, findFolderWith, isInstalled } from '../../compiler/files.ts'
+import { type ImportKind, resolveModule } from '../../compiler/resolve.ts'
+import { withoutDeterminismGuard } from '../../simulation/determinism-guard.ts'
+import { type Compiled, compileProgramFile } from './compiler.ts'
+import { watchFile } from './watch-mode.ts'
+
+/** The virtual path at which programs see their project. */
+export const imageFolder = '/app'
+
+/** A file of a program, compiled once for all runs. */
+export class SourceFile {
+  readonly path: string
+  /** The path as the program sees it. `folder` is its directory. */
+  readonly virtualPath: string
+  readonly folder: string
+  private readonly image: ProjectImage
+  private readonly resolvedImports = {
+    require: new Map<string, SourceFile | null>(),
+    import: new Map<string, SourceFile | null>(),
+  }
+  private cachedCompiled: Compiled | null = null
+  /** The size and time of the file when it was compiled. */
+  private stamp = ''
+
+  constructor(image: ProjectImage, path: string) {
+    const within = relative(image.root, path).replaceAll('\\', '/')
+    this.image = image
+    this.path = path
+    this.virtualPath = posix.join(imageFolder, within.replace(/^\.\.\/.*?(?=node_modules\/)/, ''))
+    this.folder = posix.dirname(this.virtualPath)
+  }
+
+  get compiled(): Compiled {
+    watchFile(this.path)
+    this.cachedCompiled ??= withoutDeterminismGuard(() => {
+      this.stamp = readStamp(this.path)
+      return compileProgramFile(this.path)
+    })
+    return this.cachedCompiled
+  }
+
+  /** Recompiles the file as an ES module, regardless of its configuration. */
+  compileAsModule(): void {
+    this.cachedCompiled = withoutDeterminismGuard(() => compileProgramFile(this.path, true))
+  }
+
+  /** Whether the file, its configuration or the targets of its imports have changed. */
+  get isStale(): boolean {
+    // Packages have thousands of files, and are seldom edited: they are not read again.
+    if (isInstalled(this.path)) return this.cachedCompiled !== null && this.stamp !== readStamp(this.path)
+    if (this.cachedCompiled !== null && !areUnchanged(this.cachedCompiled.inputs)) return true
+    return (['require', 'import'] as const).some((kind) =>
+      [...this.resolvedImports[kind]].some(
+        ([specifier, source]) => this.findPath(specifier, kind) !== (source?.path ?? null),
+      ),
+    )
+  }
+
+  /** Resolves a specifier imported by this file; `null` if it cannot be resolved. */
+  resolve(specifier: string, kind: ImportKind): SourceFile | null {
+    let source = this.resolvedImports[kind].get(specifier)
+    if (source === undefined) {
+      const path = withoutDeterminismGuard(() => this.findPath(specifier, kind))
+      source = path === null ? null : this.image.source(path)
+      this.resolvedImports[kind].set(specifier, source)
+    }
+    return source
+  }
+
+  private findPath(specifier: string, kind: ImportKind): string | null {
+    const importer = { path: this.path, aliases: this.cachedCompiled?.aliases ?? null }
+    return resolveModule(this.image.realPath(specifier), importer, kind)
+  }
+}
+
+function readStamp(path: string): string {
+  const stats = statSync(path, { throwIfNoEntry: false })
+  return `${stats?.size} ${stats?.ctimeMs}`
+}
+
+const images = new Map<string, ProjectImage>()
+
+/** A project's installed files, mapped under `/app` like a container image. */
+export class ProjectImage {
+  readonly root: string
+  private readonly sources = new Map<string, SourceFile>()
+  /** Maps each virtual folder that programs have loaded files from to its real folder. */
+  private readonly folders = new Map<string, string>()
+
+  /**
+   * Returns the image of the package that contains `file`. If any file has changed, creates a new
+   * image, because a thread may outlive many saves. Existing scenarios keep their old image.
+   */
+  static forFile(file: string): ProjectImage {
+    const root = findFolderWith('package.json', file) ?? dirname(file)
+    const sources = images.get(root)?.sources.values()
+    if (sources === undefined || withoutDeterminismGuard(() => [...sources].some(({ isStale }) => isStale)))
+      images.set(root, new ProjectImage(root))
+    return images.get(root)!
+  }
+
+  private constructor(root: string) {
+    this.root = root
+    this.folders.set(imageFolder, root)
+  }
+
+  source(path: string): SourceFile {
+    let source = this.sources.get(path)
+    if (source === undefined) {
+      source = new SourceFile(this, path)
+      this.sources.set(path, source)
+      this.folders.set(source.folder, dirname(path))
+    }
+    return source
+  }
+
+  /** The file at a real path, if a program has loaded it. */
+  find(path: string): SourceFile | undefined {
+    return this.sources.get(path)
+  }
+
+  /** Maps a virtual path or file URL to the real path. Other specifiers are returned unchanged. */
+  realPath(specifier: string): string {
+    const path = specifier.startsWith('file:') ? decodeURIComponent(new URL(specifier).pathname) : specifier
+    if (!path.startsWith('/')) return path
+    for (let folder = posix.normalize(path); folder !== '/'; folder = posix.dirname(folder)) {
+      const real = this.folders.get(folder)
+      if (real !== undefined) return join(real, posix.relative(folder, path))
+    }
+    return path
+  }
+}
+
+/** Returns true for a module that the runtime provides. */
+export function isBuiltinModule(specifier: string): boolean {
+  return Module.isBuiltin(specifier) || specifier === 'lightcone/probe'
+}
+
+/**
+ * Compiles a file and its statically known imports, so that errors are found before any run.
+ * @returns the files that compiled
+ * @throws UsageError for a syntax error outside installed packages, whose broken files may never be
+ *   loaded.
+ */
+export function precompile(entry: SourceFile): SourceFile[] {
+  const sources = new Set([entry])
+  const compiled: SourceFile[] = []
+  for (const source of sources)
+    try {
+      const { dependencies, inputs } = source.compiled
+      compiled.push(source)
+      for (const path in inputs) if (inputs[path] !== null) watchFile(path)
+      for (const [specifier, kind] of dependencies) {
+        const dependency = isBuiltinModule(specifier) ? null : source.resolve(specifier, kind)
+        if (dependency !== null && !dependency.path.endsWith('.node')) sources.add(dependency)
+      }
+    } catch (error) {
+      if (!source.virtualPath.includes('/node_modules/')) throw error
+    }
+  const blocked = findAwaiting(compiled).filter((source) => !source.compiled.isModule)
+  if (blocked.length === 0) return compiled
+  // CommonJS cannot wait for an import. Node, given the sources, runs these as ES modules too.
+  for (const source of blocked) source.compileAsModule()
+  return precompile(entry)
+}
+
+/** The files that have a top-level await, or reach one through static imports. */
+function findAwaiting(sources: readonly SourceFile[]): SourceFile[] {
+  const awaiting = new Set(sources.filter(({ compiled }) => compiled.hasTopLevelAwait))
+  for (const target of awaiting)
+    for (const source of sources) {
+      const { dependencies, staticImports } = source.compiled
+      const importsTarget = dependencies.some(
+        ([specifier, kind]) =>
+          staticImports?.includes(specifier) &&
+          !isBuiltinModule(specifier) &&
+          source.resolve(specifier, kind) === target,
+      )
+      if (importsTarget) awaiting.add(source)
+    }
+  return [...awaiting]
+}

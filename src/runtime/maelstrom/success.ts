@@ -1,0 +1,66 @@
+/**
+ * Maelstrom fails a test in which some kind of operation never succeeds (Jepsen's `stats` checker).
+ * Its tests have thousands of operations. A run here has dozens, and over many seeds a correct
+ * program would break that rule by bad luck: faults may hit all three attempts of a rare kind.
+ *
+ * So the rule applies only where bad luck is no explanation. The most available kind gives the rate
+ * at which operations fail because of faults, and a kind that never succeeds is a violation if that
+ * many failures in a row are very improbable at that rate.
+ */
+import type { History } from '../../checkers/history.ts'
+import { createHistoryProperty } from '../../checkers/history-property.ts'
+import { equal } from '../../data/equal.ts'
+import type { Input } from './properties.ts'
+
+/** The largest probability that does not count as bad luck. */
+const significance = 1 / 10_000
+
+interface Tally {
+  attempts: number
+  successes: number
+}
+
+export const everyKindSucceeds = createHistoryProperty('every kind of operation succeeds', (history) => {
+  const operations = history as History<Input>
+  const tallies = [...countByKind(operations)]
+  // The final operations run after the faults, so they say nothing about the failure rate.
+  const duringFaults = [...countByKind(operations.filter(({ input }) => !input.atLast)).values()]
+  // Laplace's rule of succession, so that a few successes do not give a rate of zero.
+  const rates = duringFaults.map(({ attempts, successes }) => (attempts - successes + 1) / (attempts + 2))
+  const failureRate = Math.min(1, ...rates)
+  const sentences = tallies
+    .filter(([, { attempts, successes }]) => successes === 0 && isImprobable(failureRate, attempts))
+    .map(
+      ([f, { attempts }]) =>
+        `no ${f} succeeded in ${attempts} attempts, although other operations did; if a fault lasted the whole run, increase 'duration'`,
+    )
+  if (sentences.length > 0) return { verdict: 'invalid', messages: sentences }
+  return {
+    verdict: tallies.some(([, { successes }]) => successes > 0) ? 'valid' : 'unknown',
+    messages: sentences,
+  }
+})
+
+function isImprobable(failureRate: number, attempts: number): boolean {
+  let probability = 1
+  for (let attempt = 0; attempt < attempts; attempt++) probability *= failureRate
+  return probability < significance
+}
+
+function countByKind(history: History<Input>): Map<string, Tally> {
+  const tallies = new Map<string, Tally>()
+  /** For each key, the value that the latest write or read probably left there. */
+  const values = new Map<unknown, unknown>()
+  for (const { input, outcome, output } of history) {
+    const { f, key, value } = input
+    if (f === 'write' && outcome !== 'failed') values.set(key, outcome === 'ok' ? value : undefined)
+    if (f === 'read' && outcome === 'ok') values.set(key, output)
+    // A compare-and-set that expects another value is right to fail.
+    if (f === 'cas' && outcome !== 'ok' && !equal((value as unknown[])[0], values.get(key))) continue
+    const tally = tallies.get(f) ?? { attempts: 0, successes: 0 }
+    tallies.set(f, tally)
+    tally.attempts++
+    if (outcome === 'ok') tally.successes++
+  }
+  return tallies
+}

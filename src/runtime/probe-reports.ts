@@ -1,0 +1,99 @@
+import { deserialize, serialize } from '../data/serialize.ts'
+import type * as Probe from '../entries/probe.ts'
+import { currentProcess, type EmulatedProcess, perProcess } from './emulated-process.ts'
+
+/**
+ * Applies a process's `lightcone/probe` calls to its node. A call made after a blocking call is
+ * deferred until that time has passed: a crash in between undoes an fsync, so it must also undo the
+ * report that the fsync finished.
+ */
+class ProbeReports {
+  readonly views: (() => object)[] = []
+  private readonly owner: EmulatedProcess
+  private readonly deferred: (() => void)[] = []
+  /** The last exposed value of each field, serialized. */
+  private readonly lastExposed = new Map<string, string>()
+  private state: Record<string, unknown> = {}
+
+  constructor(owner: EmulatedProcess) {
+    this.owner = owner
+  }
+
+  beginTurn(state: Record<string, unknown>): void {
+    this.state = state
+    if (this.deferred.length > 0) for (const report of this.deferred.splice(0)) report()
+  }
+
+  refreshViews(): void {
+    for (const view of this.views) this.owner.jobs.run(() => this.expose(view()))
+  }
+
+  endTurn(): void {
+    if (this.deferred.length > 0) this.owner.host.ctx.after(0, 'disk', 'reports')
+  }
+
+  submit(report: () => void): void {
+    if (this.owner.blockedTime > 0) this.deferred.push(report)
+    else report()
+  }
+
+  expose(fields: object): void {
+    for (const [name, value] of Object.entries(fields)) {
+      const text = serializeExposed(
+        typeof value === 'function' || typeof value === 'symbol' ? null : (value ?? null),
+      )
+      if (this.lastExposed.get(name) === text) continue
+      this.lastExposed.set(name, text)
+      this.submit(() => {
+        this.state[name] = deserialize(text)
+      })
+    }
+  }
+
+  /** Restores the initial state after the process has exited. */
+  resetState(): void {
+    this.submit(() => {
+      for (const name of this.lastExposed.keys()) delete this.state[name]
+      Object.assign(this.state, toPlainData(this.owner.launch.state))
+    })
+  }
+}
+
+export const getProbeReports = perProcess((owner) => new ProbeReports(owner))
+
+function toPlainData(value: unknown): unknown {
+  if (value instanceof Error) return value.message
+  return typeof value === 'object' ? deserialize(serializeExposed(value)) : value
+}
+
+/**
+ * Properties see plain data only. Values with a `toJSON` method, including dates, are converted by
+ * it.
+ */
+function serializeExposed(value: unknown): string {
+  return serialize(value, { prefersToJson: true })
+}
+
+/** The implementation of `lightcone/probe` inside the simulator. */
+export const probe: typeof Probe = {
+  isSimulated: true,
+  invoke(input) {
+    const { ctx } = currentProcess().host
+    const operation = ctx.invoke(toPlainData(input))
+    const createFinisher = (method: 'complete' | 'fail') => (value: unknown) => {
+      const copy = toPlainData(value)
+      getProbeReports().submit(() => ctx[method](operation, copy))
+    }
+    return { complete: createFinisher('complete'), fail: createFinisher('fail') }
+  },
+  expose(fields) {
+    if (typeof fields === 'function') getProbeReports().views.push(fields as () => object)
+    else getProbeReports().expose(fields)
+  },
+  note(label) {
+    const { ctx } = currentProcess().host
+    getProbeReports().submit(() => ctx.note(label))
+  },
+  measure: (name, value, unit) => currentProcess().host.ctx.measure(name, value, unit),
+  operations: <Operation>() => toPlainData(currentProcess().host.ctx.operations) as Operation[],
+}

@@ -1,0 +1,191 @@
+import { deserialize, serialize } from '../data/serialize.ts'
+import type { AnyMessage } from '../node/context.ts'
+import { defineNode } from '../node/define-node.ts'
+import type { NodeDefinition, NodeSpec } from '../node/definition.ts'
+import type { NodeInstance } from '../node/instance/node-instance.ts'
+import type { InstanceContext } from '../node/instance/instance-context.ts'
+import { restoreHooks } from '../simulation/determinism-guard.ts'
+import { getModules } from './builtins/module-registry.ts'
+import { getOutput } from './builtins/standard-streams.ts'
+import { getImmediates } from './builtins/timers.ts'
+import { Volume } from './files/volume.ts'
+import { EmulatedProcess } from './emulated-process.ts'
+import type { LaunchConfig } from './launch.ts'
+import { hashProgram } from './loader/program-hash.ts'
+import { taskKinds } from './loop/task-queue.ts'
+import { getProbeReports } from './probe-reports.ts'
+import { type Packet, packetSizes, packetTypes } from './sockets/packets.ts'
+import { getPorts } from './sockets/ports.ts'
+
+/** Real programs run only in the simulator, where the node behind a context is a `Host`. */
+type RealContext = InstanceContext & { readonly instance: NodeInstance }
+
+type Handler<Args extends unknown[]> = (state: unknown, ...args: Args) => void
+
+/** Hooks that run inside the process and deliver messages other than packets and signals. */
+export interface MessageAdapter {
+  started(): void
+  received(message: AnyMessage): void
+}
+
+/** Each node's most recent process. */
+const processes = new WeakMap<NodeInstance, EmulatedProcess>()
+
+/**
+ * True while the current event is withheld from the program, so that `explain` can test whether the
+ * failure needs it.
+ */
+let isSuppressed = false
+
+restoreHooks.push(() => (isSuppressed = false))
+
+function runSuppressed<Result>(handle: () => Result): Result {
+  isSuppressed = true
+  try {
+    return handle()
+  } finally {
+    isSuppressed = false
+  }
+}
+
+/** Creates the node that starts a program, forwards events to it and handles its exit. */
+export function createProgramNode<State>(launch: LaunchConfig, adapter?: MessageAdapter): NodeSpec<State> {
+  const { kind, client = false, operations, signals = [] } = launch
+  const initial = serialize(launch.state ?? {}, { prefersToJson: true })
+
+  function start(state: unknown, { instance }: RealContext): void {
+    if (isSuppressed) return
+    processes.set(instance, new EmulatedProcess(instance, launch))
+    runEventLoopTurn(state, instance, ({ jobs }) => {
+      const load = () => getModules().load(launch.entry)
+      // Node runs an ES module as a microtask, so that its promises come before its ticks.
+      jobs.run(launch.entry.compiled.isModule ? () => jobs.microtasks.push(load, undefined) : load)
+      if (adapter !== undefined) jobs.run(adapter.started)
+    })
+  }
+
+  function boot(state: unknown, ctx: RealContext): void {
+    const { disk, environment } = ctx.instance
+    disk.mounted ??= new Volume(ctx.instance, launch)
+    for (const [index, { at }] of signals.entries())
+      if (at >= environment.now) ctx.after(at - environment.now, 'signal', `${index}`)
+    start(state, ctx)
+  }
+
+  const timeout = new Map<string, Handler<[RealContext, string]>>()
+  for (const name of taskKinds)
+    timeout.set(name, (state, { instance }) => {
+      runEventLoopTurn(state, instance, runDueTasks)
+    })
+  timeout.set('restart', start)
+  timeout.set('signal', (state, ctx, index) => handleSignal(state, signals[Number(index)]!, ctx))
+
+  const on = new Map<string, Handler<[never, RealContext]>>(packetTypes.map((type) => [type, received]))
+  on.set('SIGNAL', handleSignal)
+  if (adapter !== undefined) {
+    const builtInHandlers = new Map(on)
+    const forwardToAdapter: Handler<[AnyMessage, RealContext]> = (state, message, { instance }) => {
+      runEventLoopTurn(state, instance, ({ jobs }) => jobs.run(() => adapter.received(message)))
+    }
+    on.get = (type) => builtInHandlers.get(type) ?? forwardToAdapter
+  }
+
+  const base = defineNode<object, Packet>(kind, {
+    initial: () => deserialize(initial) as Record<string, unknown>,
+    client,
+    sizes: packetSizes,
+    ...(operations && { operations: (_, random, workload) => operations(random, workload) }),
+  })
+  const definition = {
+    ...base.definition,
+    isReal: true,
+    unheard: runSuppressed,
+    steady: () => true,
+    boot,
+    on,
+    timeout,
+    hashProgram: () => hashProgram(launch.entry),
+  }
+  return { kind, definition: definition as unknown as NodeDefinition, options: {} }
+}
+
+function runDueTasks(proc: EmulatedProcess): void {
+  proc.runDueTasks(isSuppressed)
+}
+
+function handleSignal(
+  state: unknown,
+  { signal }: { readonly signal: string },
+  { instance }: RealContext,
+): void {
+  runEventLoopTurn(state, instance, (proc) => proc.jobs.run(() => proc.signal(signal)))
+}
+
+function received(state: unknown, packet: Packet, ctx: RealContext): void {
+  const wasDelivered = runEventLoopTurn(state, ctx.instance, (proc) =>
+    getPorts(proc).receive(packet, ctx.from, ctx.connection),
+  )
+  if (!wasDelivered && packet.type === 'SYN' && ctx.connection !== '') ctx.close(ctx.connection)
+}
+
+/**
+ * Runs one iteration of a process's event loop. Returns false if the process has already exited.
+ */
+function runEventLoopTurn(
+  state: unknown,
+  host: NodeInstance,
+  body: (proc: EmulatedProcess) => void,
+): boolean {
+  const proc = processes.get(host)!
+  const reports = getProbeReports(proc)
+  reports.beginTurn(state as Record<string, unknown>)
+  if (proc.hasExited) return false
+  proc.runTurn(() => {
+    if (!isSuppressed || body === runDueTasks) body(proc)
+    getImmediates(proc).run()
+    reports.refreshViews()
+    if (proc.refCount === 0) exitIfIdle(proc)
+  })
+  if (proc.hasExited) cleanUpAfterExit(proc)
+  reports.endTurn()
+  return true
+}
+
+/** Emits `beforeExit`, then exits unless a listener has scheduled more work. */
+function exitIfIdle(proc: EmulatedProcess): void {
+  const { jobs, emitter } = proc
+  jobs.run(() => emitter?.emit('beforeExit', emitter.exitCode ?? 0))
+  getImmediates(proc).run()
+  if (proc.refCount === 0)
+    jobs.run(() => proc.exit(emitter?.exitCode ?? (getModules().hasUnsettledAwait ? 13 : 0)))
+}
+
+/**
+ * Closes an exited process's output and ports, as the operating system would.
+ * @throws the cause of a failure, unless the program is supervised (`restartAfter`).
+ */
+function cleanUpAfterExit(proc: EmulatedProcess): void {
+  const { host, launch } = proc
+  const exitReason = proc.exitReason!
+  const output = getOutput(proc)
+  output.close()
+  getPorts(proc).close()
+  const isSupervised = launch.restartAfter !== undefined
+  if (exitReason.by === 'refusal' || (exitReason.by === 'error' && !isSupervised)) throw exitReason.error
+  if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
+  const code = exitReason.by === 'exit' ? exitReason.code : 1
+  host.ctx.note(exitReason.by === 'signal' ? `is killed by ${exitReason.signal}` : `exits with ${code}`)
+  if (isSupervised) {
+    getProbeReports(proc).resetState()
+    host.ctx.after(launch.restartAfter, 'restart')
+  } else if (exitReason.by === 'signal') getProbeReports(proc).resetState()
+  else if (code !== 0) {
+    const reason =
+      code === 13 && getModules(proc).hasUnsettledAwait
+        ? 'it awaits a promise that can never settle'
+        : output.lastErrorLine
+    throw Object.assign(new Error(`the program exited with ${code}${reason === '' ? '' : `: ${reason}`}`), {
+      stack: undefined,
+    })
+  }
+}

@@ -1,0 +1,36 @@
+import type { ProjectImage } from '../loader/project-image.ts'
+
+/**
+ * Formats a stack with only the program's frames and virtual paths. It must be deterministic,
+ * because servers send stacks in responses.
+ */
+export function formatProgramStack(
+  image: ProjectImage,
+  error: Error,
+  sites: readonly NodeJS.CallSite[],
+): string {
+  let stack = Error.prototype.toString.call(error)
+  for (const site of sites) {
+    const source = image.find(site.getFileName() ?? '')
+    if (source === undefined) continue
+    const generated = { line: site.getLineNumber() ?? 1, column: site.getColumnNumber() ?? 1 }
+    const { line, column } = source.compiled.findSource(generated)
+    const location = `${source.virtualPath}:${line}:${column}`
+    const name = site.getFunctionName()?.replace(/.*\$lc\.\w+\.?/, '')
+    stack += `\n    at ${name ? `${name} (${location})` : location}`
+  }
+  return stack
+}
+
+/**
+ * Rewrites the stack of an error that escapes its program to real paths, so that an editor can open
+ * them.
+ */
+export function restoreRealPaths(image: ProjectImage, error: unknown): void {
+  if (error instanceof Error && typeof error.stack === 'string')
+    Reflect.set(
+      error,
+      'stack',
+      error.stack.replace(/(?<=^ {4}at (?:.* \()?)\/.*?(?=:\d+:\d+)/gm, (path) => image.realPath(path)),
+    )
+}

@@ -1,0 +1,146 @@
+import { EventEmitter } from '../builtins/events.ts'
+import { currentProcess, HandleRef, unsupported } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { createCodedError, socketError } from '../system-error.ts'
+import { findNodeByAddress, parsePort, resolveHostname } from './addresses.ts'
+import { toBuffer } from './packets.ts'
+import { getPorts, type SocketAddress } from './ports.ts'
+import { parseSocketArgs } from './socket-options.ts'
+
+type Data = string | Uint8Array
+
+/** The IPv4 limit for a UDP payload. */
+const MAX_DATAGRAM_BYTES = 65_507
+
+/**
+ * `dgram.Socket`. Each datagram is a node message, which the network may drop, duplicate or delay.
+ */
+export class DatagramSocket extends EventEmitter {
+  readonly addMembership = unsupported('multicast', 'send to each node, or to 255.255.255.255')
+  readonly #handleRef = new HandleRef()
+  #localAddress: SocketAddress | null = null
+  #remote: SocketAddress | null = null
+  #isClosed = false
+
+  constructor(options?: { readonly signal?: AbortSignal }, listener?: () => void) {
+    super()
+    const abort = () => this.#isClosed || this.close()
+    if (options?.signal?.aborted) abort()
+    options?.signal?.addEventListener('abort', abort)
+    if (listener) this.on('message', listener)
+  }
+
+  bind(...args: unknown[]): this {
+    this.#requireOpen()
+    if (this.#localAddress !== null)
+      throw createCodedError('ERR_SOCKET_ALREADY_BOUND', 'Socket is already bound')
+    const [options, callback] = parseSocketArgs(args)
+    const name = (options as Partial<SocketAddress>).address ?? options.host ?? '0.0.0.0'
+    const bound = getPorts().udp.bind(
+      'bind',
+      name,
+      parsePort(options.port ?? 0),
+      (bytes, { address, port }) => {
+        const remote = this.#remote
+        if (
+          remote === null ||
+          (remote.port === port && findNodeByAddress(remote.address) === findNodeByAddress(address))
+        )
+          this.emit('message', bytes, { address, family: 'IPv4', port, size: bytes.length })
+      },
+    )
+    if (callback) this.once('listening', callback)
+    nextTick(() => (bound instanceof Error ? this.emit('error', bound) : this.emit('listening')))
+    this.#localAddress = bound instanceof Error ? null : bound
+    this.#handleRef.setActive(this.#localAddress !== null)
+    return this
+  }
+
+  connect(...args: unknown[]): void {
+    const [{ port, host = 'localhost' }, callback] = parseSocketArgs(args)
+    if (this.#remote !== null) throw createCodedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected')
+    if (this.#localAddress === null) this.bind()
+    this.#remote = { address: resolveHostname(host) ?? host, port: parsePort(port) }
+    if (callback) this.once('connect', callback)
+    nextTick(() => this.emit('connect'))
+  }
+
+  disconnect(): void {
+    this.#remote = null
+  }
+
+  send(data: Data | Data[], ...args: unknown[]): void {
+    this.#requireOpen()
+    let bytes = Array.isArray(data) ? Buffer.concat(data.map((chunk) => toBuffer(chunk))) : toBuffer(data)
+    if (typeof args[1] === 'number') {
+      const [offset, length] = args.splice(0, 2) as [number, number]
+      bytes = bytes.subarray(offset, offset + length)
+    }
+    const [{ port = this.#remote?.port, host = this.#remote?.address }, callback] = parseSocketArgs(args)
+    const error = this.#transmit(bytes, parsePort(port), host ?? 'localhost')
+    if (callback)
+      currentProcess().scheduleRequest('system', 1, () =>
+        (callback as (...result: unknown[]) => void)(error, bytes.length),
+      )
+    else if (error) nextTick(() => this.emit('error', error))
+  }
+
+  address(): object {
+    this.#requireOpen()
+    if (this.#localAddress === null) throw socketError('EBADF', 'getsockname')
+    return { ...this.#localAddress, family: 'IPv4' }
+  }
+
+  remoteAddress(): object {
+    if (this.#remote === null) throw createCodedError('ERR_SOCKET_DGRAM_NOT_CONNECTED', 'Not connected')
+    return { ...this.#remote, family: 'IPv4' }
+  }
+
+  close(callback?: () => void): this {
+    this.#requireOpen()
+    this.#isClosed = true
+    this.#handleRef.setActive(false)
+    if (this.#localAddress !== null) getPorts().udp.release(this.#localAddress)
+    if (typeof callback === 'function') this.once('close', callback)
+    nextTick(() => this.emit('close'))
+    return this
+  }
+
+  ref(): this {
+    this.#handleRef.setRef(true)
+    return this
+  }
+
+  unref(): this {
+    this.#handleRef.setRef(false)
+    return this
+  }
+
+  // The simulated network has neither hops nor buffers.
+  setBroadcast(): void {}
+  setTTL(): void {}
+  setRecvBufferSize(): void {}
+  setSendBufferSize(): void {}
+
+  #transmit(bytes: Buffer, port: number, hostname: string): Error | null {
+    if (this.#localAddress === null) this.bind()
+    const address = resolveHostname(hostname)
+    if (address === null) return socketError('ENOTFOUND', 'getaddrinfo', { hostname })
+    if (bytes.length > MAX_DATAGRAM_BYTES) return socketError('EMSGSIZE', 'send', { address, port })
+    const packet = {
+      type: 'UDP',
+      port,
+      from: Number(this.#localAddress!.port),
+      bytes: bytes.toString('latin1'),
+    } as const
+    for (const node of address.endsWith('.255.255')
+      ? currentProcess().host.environment.nodes
+      : [findNodeByAddress(address)])
+      if (node !== undefined) getPorts().sendDatagram(node, packet)
+    return null
+  }
+
+  #requireOpen(): void {
+    if (this.#isClosed) throw createCodedError('ERR_SOCKET_DGRAM_NOT_RUNNING', 'Not running')
+  }
+}

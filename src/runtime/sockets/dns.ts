@@ -1,0 +1,58 @@
+import { isIP } from 'node:net'
+import { promisify as nodePromisify } from 'node:util'
+import { promisify } from '../builtins/callbacks.ts'
+import { currentProcess, unsupported } from '../emulated-process.ts'
+import { socketError } from '../system-error.ts'
+import { findNodeByAddress, resolveHostname } from './addresses.ts'
+
+type Callback = (error: Error | null, ...results: unknown[]) => void
+
+/** Virtual time per query, in µs. */
+const QUERY_LATENCY = 100
+
+/** Creates a callback-style DNS function. `getRecord` returns `null` if there is no record. */
+function defineQuery(syscall: string, getRecord: (address: string, options: { all?: boolean }) => unknown) {
+  return (hostname: string, ...rest: unknown[]): void => {
+    const callback = rest.pop() as Callback
+    const address = resolveHostname(hostname)
+    const found = address === null ? null : getRecord(address, Object(rest[0]))
+    currentProcess().scheduleRequest('system', QUERY_LATENCY, () =>
+      found === null ? callback(socketError('ENOTFOUND', syscall, { hostname })) : callback(null, found),
+    )
+  }
+}
+
+const resolve4 = defineQuery('queryA', (address) => [address])
+const queries = {
+  lookup: defineQuery('getaddrinfo', (address, { all }) => {
+    const found = { address, family: isIP(address) }
+    return all ? [found] : found
+  }),
+  resolve4,
+  resolve: (hostname: string, ...rest: unknown[]) =>
+    rest.length > 1 && rest[0] !== 'A' ? otherRecords() : resolve4(hostname, ...rest),
+  resolve6: defineQuery('queryAaaa', () => null),
+  reverse: defineQuery('getHostByAddr', (address) =>
+    findNodeByAddress(address) === undefined ? null : [findNodeByAddress(address)],
+  ),
+}
+
+const otherRecords = unsupported('a DNS record other than an address', 'use node IDs as host names')
+
+export const dnsPromises = Object.fromEntries(
+  Object.entries(queries).map(([name, query]) => [name, promisify(query)]),
+)
+
+function lookup(hostname: string, ...rest: unknown[]): void {
+  const callback = rest.pop() as Callback
+  queries.lookup(hostname, ...rest, (error: Error | null, found: object = {}) =>
+    callback(error, ...(Array.isArray(found) ? [found] : Object.values(found))),
+  )
+}
+
+/** `node:dns`, which resolves node IDs. */
+export const dns = {
+  ...queries,
+  lookup: Object.assign(lookup, { [nodePromisify.custom]: dnsPromises.lookup }),
+  setDefaultResultOrder() {},
+}

@@ -1,0 +1,183 @@
+import { type Micros, seconds } from '../../kernel/time.ts'
+import { currentProcess, HandleRef } from '../emulated-process.ts'
+import type { Task } from '../loop/task-queue.ts'
+import { type ErrorCode, socketError } from '../system-error.ts'
+import { type Packet, segmentSize, windowSize } from './packets.ts'
+
+/** Delivers packets to the peer exactly once and in order. */
+export interface Wire {
+  send(packet: Packet): void
+  close(): void
+}
+
+/** The socket that owns an endpoint. */
+export interface EndpointListener {
+  connected(): void
+  /** Receives bytes, or `null` at end of stream. Returns false to apply backpressure. */
+  read(bytes: string | null): boolean
+  failed(code: ErrorCode): void
+}
+
+const CONNECT_PROBE_INTERVAL = seconds(1)
+
+/** The kernel's side of one end of a TCP connection: flow control, keep-alive and half-close. */
+export class Endpoint {
+  listener!: EndpointListener
+  isEstablished = false
+  private readonly owner = currentProcess()
+  readonly context = this.owner.jobs.context
+  private readonly wire: Wire
+  private outbox = ''
+  private credit = windowSize
+  /** Called once all written data has fitted into the peer's window. */
+  private onWritten: ((error?: Error) => void) | null = null
+  private readonly writeHandleRef = new HandleRef()
+  private readonly inbox: (string | null)[] = []
+  private isReading = true
+  /** Bytes that were read but not yet reported to the peer in a window update. */
+  private unacknowledgedBytes = 0
+  private hasEnded = false
+  /** Becomes `reset` after the first write to a closed peer, which would respond with RST. */
+  private peer: 'open' | 'closed' | 'reset' = 'open'
+  private isClosed = false
+  private probe: Task | null = null
+  private probeInterval: Micros | null = null
+  private hasProbed = false
+
+  constructor(wire: Wire) {
+    this.wire = wire
+  }
+
+  receive(packet: Packet): void {
+    if (this.isClosed) return
+    if (packet.type === 'DATA') this.receiveData(packet.bytes)
+    else if (packet.type === 'FIN') this.receiveData(null)
+    else if (packet.type === 'WINDOW') this.extendWindow(packet.read)
+    else if (packet.type === 'RST') this.listener.failed('ECONNRESET')
+    else if (packet.type === 'ACCEPT' && !this.isEstablished) {
+      this.isEstablished = true
+      this.keepAlive(this.probeInterval)
+      this.listener.connected()
+    } else if (packet.type === 'disconnected') {
+      this.peer = 'closed'
+      if (packet.reason === 'timed out') this.listener.failed('ETIMEDOUT')
+      else if (!this.isEstablished) this.listener.failed(this.hasProbed ? 'ETIMEDOUT' : 'ECONNREFUSED')
+      else if (packet.reason === 'reset' || this.onWritten !== null) this.listener.failed('ECONNRESET')
+      else this.receiveData(null)
+    }
+  }
+
+  /** Writes within one event are sent together, as they usually arrive together in reality. */
+  write(bytes: string, done: (error?: Error) => void): void {
+    if (this.peer !== 'open') {
+      const error = this.peer === 'reset' ? socketError('EPIPE', 'write') : undefined
+      this.peer = 'reset'
+      done(error)
+      return
+    }
+    if (this.tryWrite(bytes)) done()
+    else {
+      this.enqueue(bytes)
+      this.onWritten = done
+      this.writeHandleRef.setActive(true)
+    }
+  }
+
+  /** Writes the bytes if they fit the window. Returns false otherwise. */
+  tryWrite(bytes: string): boolean {
+    const fits = this.peer === 'open' && this.outbox.length + bytes.length <= this.credit
+    if (fits) this.enqueue(bytes)
+    return fits
+  }
+
+  flush(): void {
+    const { host, launch } = this.owner
+    while (this.outbox !== '' && this.credit > 0 && !this.isClosed) {
+      let size = Math.min(this.outbox.length, this.credit, segmentSize)
+      if (launch.fragmentation && host.ctx.random.chance(launch.fragmentation))
+        size = host.ctx.random.int(1, size)
+      this.wire.send({ type: 'DATA', bytes: this.outbox.slice(0, size) })
+      this.outbox = this.outbox.slice(size)
+      this.credit -= size
+    }
+  }
+
+  /** Resumes delivery after backpressure. */
+  resume(): void {
+    if (this.isReading) return
+    this.isReading = true
+    if (this.inbox.length > 0) this.owner.scheduleRequest('system', 0, () => this.drainInbox())
+  }
+
+  /** Closes the sending direction. */
+  shutDown(): void {
+    this.flush()
+    if (this.peer === 'open') this.wire.send({ type: 'FIN' })
+  }
+
+  /** Sets the keep-alive interval in µs; `null` disables it. */
+  keepAlive(interval: Micros | null): void {
+    this.probeInterval = interval
+    this.owner.tasks.cancel(this.probe)
+    // A connecting endpoint always probes, because the peer may have given up sending its ACCEPT.
+    const delay = this.isEstablished ? interval : CONNECT_PROBE_INTERVAL
+    if (delay === null || this.peer !== 'open' || this.isClosed) return
+    this.probe = this.owner.schedule('system', delay, () => {
+      this.hasProbed = true
+      this.wire.send({ type: 'KEEPALIVE' })
+      this.keepAlive(interval)
+    })
+  }
+
+  /** Closing with unread data resets the connection. */
+  close(resets = typeof this.inbox[0] === 'string'): void {
+    if (this.isClosed) return
+    this.flush()
+    this.isClosed = true
+    this.writeHandleRef.setActive(false)
+    this.keepAlive(null)
+    if (resets && this.peer === 'open') this.wire.send({ type: 'RST' })
+    this.wire.close()
+    if (!this.owner.hasExited) this.onWritten?.(socketError('ECANCELED', 'write'))
+  }
+
+  private enqueue(bytes: string): void {
+    const { pendingFlushes } = currentProcess()
+    if (this.outbox === '') pendingFlushes.push(this)
+    this.outbox += bytes
+  }
+
+  private extendWindow(read: number): void {
+    this.credit += read
+    this.flush()
+    const { onWritten } = this
+    if (this.outbox !== '') return
+    this.onWritten = null
+    this.writeHandleRef.setActive(false)
+    onWritten?.()
+  }
+
+  private receiveData(bytes: string | null): void {
+    if (this.hasEnded) return
+    this.hasEnded = bytes === null
+    if (this.isReading && this.inbox.length === 0) this.deliver(bytes)
+    else {
+      this.inbox.push(bytes)
+      this.drainInbox()
+    }
+  }
+
+  private drainInbox(): void {
+    while (this.isReading && this.inbox.length > 0 && !this.isClosed)
+      this.deliver(this.inbox.shift() as string | null)
+  }
+
+  private deliver(bytes: string | null): void {
+    this.unacknowledgedBytes += bytes?.length ?? 0
+    if (this.unacknowledgedBytes >= segmentSize && this.peer === 'open') {
+      this.wire.send({ type: 'WINDOW', read: this.unacknowledgedBytes })
+      this.unacknowledgedBytes = 0
+    }
+    this.isReading = this.listener.read(bytes)
+  }
+}

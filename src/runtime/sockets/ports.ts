@@ -1,0 +1,143 @@
+import type { Connection, NodeId } from '../../node/context.ts'
+import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
+import { socketError } from '../system-error.ts'
+import { findNodeByAddress, getNodeAddress, isLoopback, loopback, resolveHostname } from './addresses.ts'
+import { Endpoint, type Wire } from './endpoint.ts'
+import { fromLatin1, type Packet } from './packets.ts'
+
+/** A socket's address. For a Unix socket, `port` is its path. */
+export interface SocketAddress {
+  readonly address: string
+  readonly port: number | string
+}
+
+/** Loopback latency, in µs. */
+const loopbackLatency = 5
+
+/** The bound ports of one protocol and their handlers. */
+class Bindings<Arrival> {
+  private readonly bound = new Map<
+    SocketAddress['port'],
+    { address: string; handler(arrival: Arrival, from: SocketAddress): void }
+  >()
+  private ephemeralCount = 0
+
+  /** Returns a free port from Linux's ephemeral range. */
+  allocatePort(): number {
+    const port = 32_768 + (this.ephemeralCount++ % 28_232)
+    return this.bound.has(port) ? this.allocatePort() : port
+  }
+
+  bind(
+    syscall: string,
+    name: string,
+    requestedPort: SocketAddress['port'],
+    handler: (arrival: Arrival, from: SocketAddress) => void,
+  ): SocketAddress | Error {
+    const address = resolveHostname(name)
+    if (address === null) return socketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
+    const socketAddress = { address, port: requestedPort === 0 ? this.allocatePort() : requestedPort }
+    if (findNodeByAddress(address) !== currentProcess().host.id)
+      return socketError('EADDRNOTAVAIL', syscall, socketAddress)
+    if (this.bound.has(socketAddress.port)) return socketError('EADDRINUSE', syscall, socketAddress)
+    this.bound.set(socketAddress.port, { address, handler })
+    return socketAddress
+  }
+
+  release({ port }: SocketAddress): void {
+    this.bound.delete(port)
+  }
+
+  /** A socket bound to the loopback address receives nothing from other nodes. */
+  findHandler(
+    port: SocketAddress['port'],
+    from: SocketAddress,
+  ): ((arrival: Arrival, from: SocketAddress) => void) | undefined {
+    const binding = this.bound.get(port)
+    return binding && (isLoopback(from.address) || !isLoopback(binding.address)) ? binding.handler : undefined
+  }
+}
+
+/** Maps a process's sockets onto its node's connections and messages. */
+class Ports {
+  readonly tcp = new Bindings<Endpoint>()
+  readonly udp = new Bindings<Buffer>()
+  private readonly endpoints = new Map<Connection, Endpoint>()
+  private readonly owner: EmulatedProcess
+  private loopbackCount = 0
+
+  constructor(owner: EmulatedProcess) {
+    this.owner = owner
+  }
+
+  connect(node: NodeId, port: SocketAddress['port'], from: number): Endpoint {
+    const { ctx, id } = this.owner.host
+    const connection = node === id ? `${++this.loopbackCount}` : ctx.connect(node)
+    const wire = this.createWire(node, connection)
+    wire.send({ type: 'SYN', port, from })
+    return this.open(connection, wire)
+  }
+
+  sendDatagram(node: NodeId, packet: Packet): void {
+    this.createWire(node, node).send(packet)
+  }
+
+  receive(packet: Packet, node: NodeId, connection: Connection): void {
+    this.owner.jobs.run(() => this.dispatch(packet, node, connection))
+  }
+
+  close(): void {
+    for (const endpoint of this.endpoints.values()) endpoint.close()
+  }
+
+  private dispatch(packet: Packet, node: NodeId, connection: Connection): void {
+    const endpoint = this.endpoints.get(connection)
+    if (packet.type !== 'SYN' && packet.type !== 'UDP') {
+      this.owner.jobs.context = endpoint?.context ?? null
+      endpoint?.receive(packet)
+      return
+    }
+    const from = { address: node === this.owner.host.id ? loopback : getNodeAddress(node), port: packet.from }
+    if (packet.type === 'UDP') this.udp.findHandler(packet.port, from)?.(fromLatin1(packet.bytes), from)
+    else if (endpoint === undefined && connection !== '')
+      this.accept(this.createWire(node, connection), connection, packet.port, from)
+  }
+
+  private accept(wire: Wire, connection: Connection, port: SocketAddress['port'], from: SocketAddress): void {
+    const handler = this.tcp.findHandler(port, from)
+    if (handler === undefined) {
+      wire.close()
+      return
+    }
+    wire.send({ type: 'ACCEPT' })
+    const endpoint = this.open(connection, wire)
+    endpoint.isEstablished = true
+    handler(endpoint, from)
+  }
+
+  private open(connection: Connection, wire: Wire): Endpoint {
+    const endpoint = new Endpoint(wire)
+    this.endpoints.set(connection, endpoint)
+    return endpoint
+  }
+
+  /** The two ends of a loopback connection are identified by a number and its negation. */
+  private createWire(node: NodeId, connection: Connection): Wire {
+    const { ctx, id } = this.owner.host
+    const send = (packet: Packet) => {
+      if (node !== id) ctx.send(connection, packet)
+      else
+        this.owner.scheduleRequest('system', loopbackLatency, () =>
+          this.dispatch(packet, id, `${-connection}`),
+        )
+    }
+    const close = () => {
+      this.endpoints.delete(connection)
+      if (node !== id) ctx.close(connection)
+      else send({ type: 'disconnected', reason: 'closed' })
+    }
+    return { send, close }
+  }
+}
+
+export const getPorts = perProcess((owner) => new Ports(owner))

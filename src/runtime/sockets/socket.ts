@@ -1,0 +1,322 @@
+import { isIP } from 'node:net'
+import { stream } from '../builtins/streams.ts'
+import { timers } from '../builtins/timers.ts'
+import { currentProcess, HandleRef } from '../emulated-process.ts'
+import type { Task } from '../loop/task-queue.ts'
+import { jobs } from '../loop/jobs.ts'
+import { createCodedError, type ErrorCode, socketError } from '../system-error.ts'
+import {
+  findNodeByAddress,
+  getNodeAddress,
+  isLoopback,
+  loopback,
+  parsePort,
+  resolveHostname,
+} from './addresses.ts'
+import type { Endpoint } from './endpoint.ts'
+import { fromLatin1, toLatin1 } from './packets.ts'
+import { getPorts, type SocketAddress } from './ports.ts'
+import { parseSocketArgs, type SocketOptions } from './socket-options.ts'
+
+type Done = (error?: Error | null) => void
+
+type WritableState = Readonly<Record<'length' | 'corked' | 'highWaterMark', number>>
+
+/** Linux's default keep-alive time. */
+const DEFAULT_KEEP_ALIVE_MS = 7_200_000
+
+/** `net.Socket`. */
+export class Socket extends stream.Duplex {
+  connecting = false
+  bytesRead = 0
+  bytesWritten = 0
+  timeout: number | undefined
+  localAddress: string | undefined
+  localPort: SocketAddress['port'] | undefined
+  remoteAddress: string | undefined
+  remotePort: SocketAddress['port'] | undefined
+  remoteFamily: string | undefined
+  localFamily: string | undefined
+  /** Used by `http`: the message that owns the socket, and the server's keep-alive timeout. */
+  _httpMessage: object | null = null
+  _keepAliveMs = 0
+  /** A fast path that replaces the only `data` listener, avoiding a round trip through a buffer. */
+  _parse: ((latin1: string) => void) | null = null
+  readonly #owner = currentProcess()
+  #endpoint: Endpoint | null = null
+  #idleTask: Task | null = null
+  #keepAlive: number | null = null
+  readonly #handleRef = new HandleRef()
+
+  constructor(options: SocketOptions = {}) {
+    const { allowHalfOpen = false, highWaterMark, signal } = options
+    super({ allowHalfOpen, highWaterMark, emitClose: false, decodeStrings: false })
+    if (signal) stream.addAbortSignal(signal, this)
+    if (options.onread)
+      currentProcess().abortUnsupported('the option onread of a socket', "listen for 'data'")
+    if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay)
+  }
+
+  static accepted(
+    options: SocketOptions,
+    endpoint: Endpoint,
+    port: SocketAddress['port'],
+    remote: SocketAddress,
+  ): Socket {
+    const socket = new Socket(options)
+    socket.#attach(endpoint, port, remote)
+    socket.#establish(remote)
+    return socket
+  }
+
+  /**
+   * Equivalent to `socket.write(bytes, 'latin1', done)`, but bypasses the stream if nothing is
+   * buffered.
+   */
+  static send(socket: Socket, bytes: string, done?: Done): boolean {
+    const state = (socket as unknown as { _writableState: WritableState })._writableState
+    const canBypassStream =
+      #endpoint in socket &&
+      socket.write === write &&
+      !socket.connecting &&
+      state.length + state.corked === 0 &&
+      bytes.length < state.highWaterMark
+    if (!canBypassStream || !socket.#endpoint?.tryWrite(bytes)) return socket.write(bytes, 'latin1', done)
+    socket.bytesWritten += bytes.length
+    socket.#refreshTimeout()
+    if (done) jobs.ticks.push(done, null)
+    return true
+  }
+
+  get pending(): boolean {
+    return this.#endpoint === null || this.connecting
+  }
+
+  get readyState(): string {
+    if (this.connecting) return 'opening'
+    if (this.readable) return this.writable ? 'open' : 'readOnly'
+    return this.writable ? 'writeOnly' : 'closed'
+  }
+
+  get bufferSize(): number {
+    return this.writableLength
+  }
+
+  address(): object {
+    return this.#endpoint === null ? {} : { address: this.localAddress, family: 'IPv4', port: this.localPort }
+  }
+
+  connect(...args: unknown[]): this {
+    const [options, callback] = parseSocketArgs(args)
+    const port = options.path || parsePort(options.port)
+    const hostname = (!options.path && options.host) || 'localhost'
+    if (this.destroyed && !options.signal?.aborted)
+      Object.assign(this as unknown as { _undestroy(): void }, { bytesRead: 0, bytesWritten: 0 })._undestroy()
+    if (callback) this.once('connect', callback)
+    if (this.destroyed) return this
+    this.connecting = true
+    const onLookup = (error: Error | null, address: string | { address: string }[]) => {
+      const first = Array.isArray(address) ? address[0]!.address : address
+      this.emit('lookup', error, error ? undefined : first, error ? undefined : 4, hostname)
+      if (error) this.destroy(error)
+      else if (this.connecting) this.#dial({ address: first, port }, options)
+    }
+    const address = resolveHostname(hostname)
+    if (options.path || isIP(hostname) !== 0) this.#dial({ address: address!, port }, options)
+    else if (options.lookup) options.lookup(hostname, { all: true }, onLookup)
+    else if (address !== null) jobs.ticks.push(() => onLookup(null, address), undefined)
+    else
+      currentProcess().scheduleRequest('system', 1_000, () =>
+        onLookup(socketError('ENOTFOUND', 'getaddrinfo', { hostname }), ''),
+      )
+    return this
+  }
+
+  setTimeout(delay: number, callback?: () => void): this {
+    this.timeout = delay
+    if (delay > 0 && !this.destroyed) {
+      this.#idleTask ??= this.#owner.schedule('timer', 0, () => this.emit('timeout'))
+      this.#refreshTimeout()
+    } else this.#owner.tasks.cancel(this.#idleTask)
+    if (callback) this[delay > 0 ? 'once' : 'off']('timeout', callback)
+    return this
+  }
+
+  setKeepAlive(isOn = false, delay = 0): this {
+    // The operating system rounds the delay down to whole seconds.
+    this.#keepAlive = isOn ? (Math.floor(delay / 1_000) * 1_000 || DEFAULT_KEEP_ALIVE_MS) * 1_000 : null
+    this.#endpoint?.keepAlive(this.#keepAlive)
+    return this
+  }
+
+  setNoDelay(): this {
+    return this
+  }
+
+  ref(): this {
+    this.#handleRef.setRef(true)
+    return this
+  }
+
+  unref(): this {
+    this.#handleRef.setRef(false)
+    return this
+  }
+
+  resetAndDestroy(): this {
+    this.#endpoint?.close(true)
+    return this.destroy()
+  }
+
+  destroySoon(): void {
+    if (this.writable) this.end()
+    if (this.writableFinished) this.destroy()
+    else this.once('finish', () => this.destroy())
+  }
+
+  override write(chunk: unknown, encoding?: BufferEncoding | Done, done?: Done): boolean {
+    if (!this.writableEnded || !this.readableEnded || this.allowHalfOpen)
+      return super.write(chunk, encoding as BufferEncoding, done)
+    const error = createCodedError('EPIPE', 'This socket has been ended by the other party')
+    const callback = typeof encoding === 'function' ? encoding : done
+    if (callback) jobs.ticks.push(callback, error)
+    this.destroy(error)
+    return false
+  }
+
+  override _read(): void {
+    this.#endpoint?.resume()
+  }
+
+  override _write(chunk: Buffer | string, encoding: BufferEncoding, done: Done): void {
+    if (this.connecting) this.#whenConnected(() => this._write(chunk, encoding, done), done)
+    else if (this.#endpoint === null) done(createCodedError('ERR_SOCKET_CLOSED', 'Socket is closed'))
+    else {
+      const bytes = toLatin1(chunk, encoding)
+      this.bytesWritten += bytes.length
+      this.#refreshTimeout()
+      this.#endpoint.write(bytes, done)
+    }
+  }
+
+  override _final(done: Done): void {
+    if (this.connecting) this.#whenConnected(() => this._final(done), done)
+    else {
+      this.#endpoint?.shutDown()
+      done()
+    }
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    this.connecting = false
+    this.#owner.tasks.cancel(this.#idleTask)
+    this.#idleTask = null
+    this.#handleRef.setActive(false)
+    this.#endpoint?.close()
+    this.#endpoint = null
+    done(error)
+    timers.setImmediate(() => this.emit('close', Boolean(error)))
+  }
+
+  #dial(remote: SocketAddress, { localPort, localAddress }: SocketOptions): void {
+    const owner = this.#owner
+    const node = findNodeByAddress(remote.address)
+    const fail = (error: Error) => owner.scheduleRequest('system', 1_000, () => this.destroy(error))
+    if (node === undefined) fail(socketError('EHOSTUNREACH', 'connect', { ...remote }))
+    else if (localAddress && findNodeByAddress(localAddress) !== owner.host.id)
+      fail(socketError('EADDRNOTAVAIL', 'bind', { address: localAddress }))
+    else {
+      const from = localPort || getPorts().tcp.allocatePort()
+      this.#attach(getPorts().connect(node, remote.port, from), from, remote)
+    }
+  }
+
+  /** Restarts the idle timeout. */
+  #refreshTimeout(): void {
+    const { timeout = 0 } = this
+    if (this.#idleTask !== null && timeout > 0)
+      this.#owner.tasks.set(
+        this.#idleTask,
+        this.#owner.steadyNow + Math.ceil(Math.min(timeout, 0x7fff_ffff)) * 1_000,
+      )
+  }
+
+  /** The peer has ended the stream, so the socket no longer keeps the process alive. */
+  #onPeerEnd(): false {
+    this.#handleRef.setActive(false)
+    this.push(null)
+    // Emit `end` even if nobody is reading.
+    this.read(0)
+    return false
+  }
+
+  #whenConnected(proceed: () => void, done: Done): void {
+    const connected = () => {
+      this.off('close', closed)
+      proceed()
+    }
+    const closed = () => {
+      this.off('connect', connected)
+      done(
+        createCodedError(
+          'ERR_SOCKET_CLOSED_BEFORE_CONNECTION',
+          'Socket closed before the connection was established',
+        ),
+      )
+    }
+    this.once('connect', connected).prependOnceListener('close', closed)
+  }
+
+  #attach(endpoint: Endpoint, port: SocketAddress['port'], remote: SocketAddress): void {
+    this.#endpoint = endpoint
+    this.#handleRef.setActive(true)
+    this.localAddress = isLoopback(remote.address) ? loopback : getNodeAddress(currentProcess().host.id)
+    this.localPort = port
+    this.localFamily = 'IPv4'
+    endpoint.keepAlive(this.#keepAlive)
+    endpoint.listener = {
+      connected: () => {
+        this.#establish(remote)
+        this.emit('connect')
+        this.emit('ready')
+      },
+      read: (bytes) => {
+        this.#refreshTimeout()
+        this.bytesRead += bytes?.length ?? 0
+        if (bytes === null) return this.#onPeerEnd()
+        if (
+          this._parse === null ||
+          !this.readableFlowing ||
+          this.readableLength > 0 ||
+          this.listenerCount('data') !== 1
+        )
+          return this.push(fromLatin1(bytes))
+        this._parse(bytes)
+        return true
+      },
+      failed: (code: ErrorCode) =>
+        this.destroy(
+          this.connecting
+            ? socketError(typeof remote.port === 'string' ? 'ENOENT' : code, 'connect', { ...remote })
+            : socketError(code, 'read'),
+        ),
+    }
+  }
+
+  #establish({ address, port }: SocketAddress): void {
+    this.connecting = false
+    this.remoteAddress = address
+    this.remotePort = port
+    this.remoteFamily = 'IPv4'
+    this.#refreshTimeout()
+  }
+}
+
+const { write } = Socket.prototype
+
+export function connect(...args: unknown[]): Socket {
+  const [options] = parseSocketArgs(args)
+  const socket = new Socket(options)
+  if (options.timeout) socket.setTimeout(options.timeout)
+  return socket.connect(...args)
+}

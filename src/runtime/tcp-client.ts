@@ -1,0 +1,206 @@
+import { UsageError } from '../kernel/errors.ts'
+import type { Micros } from '../kernel/time.ts'
+import type { AnyMessage, ProgramContext, Wait } from '../node/context.ts'
+import * as is from '../options/checks.ts'
+import { toHeaders } from './http/header-fields.ts'
+import { HttpParser, type MessageHead } from './http/parser.ts'
+import { type Packet, segmentSize, toLatin1 } from './sockets/packets.ts'
+
+/**
+ * A TCP connection from a generator node (`defineProgram`) to a Node.js program. While a read
+ * waits, the node's other messages are dropped.
+ */
+export interface Line {
+  /** False once either side has closed the connection. */
+  readonly isOpen: boolean
+  /** Sends bytes, or a string as UTF-8. */
+  write(data: string | Uint8Array): void
+  /** Returns the next bytes received, or `null` at end of stream or after `timeout` µs. */
+  read(timeout: Micros): Wait<Uint8Array | null>
+  /**
+   * Returns the text before the next delimiter `mark`, such as a newline, or `null` at end of
+   * stream or after `timeout` µs.
+   */
+  readUntil(mark: string, timeout: Micros): Wait<string | null>
+  /** Closes the connection after the data already written. */
+  close(): void
+}
+
+/**
+ * Each node's connections by ID, so that data for one is buffered while the node waits on another.
+ */
+const connectionsByNode = new WeakMap<object, Map<string, ClientConnection>>()
+
+class ClientConnection implements Line {
+  isOpen = true
+  isAccepted = false
+  private buffered = ''
+  private unacknowledgedBytes = 0
+  private readonly ctx: ProgramContext<Packet>
+  private readonly connection: string
+  private readonly siblings: Map<string, ClientConnection>
+
+  constructor(ctx: ProgramContext<Packet>, node: string, port: number) {
+    this.ctx = ctx
+    this.connection = ctx.connect(node)
+    this.siblings = (connectionsByNode.get(ctx) ?? new Map()).set(this.connection, this)
+    connectionsByNode.set(ctx, this.siblings)
+    ctx.send(this.connection, {
+      type: 'SYN',
+      port,
+      from: 32_768 + (Number(this.connection.split('#').at(-1)) % 28_232),
+    })
+  }
+
+  write(data: string | Uint8Array): void {
+    this.ctx.send(this.connection, { type: 'DATA', bytes: toLatin1(data) })
+  }
+
+  *read(timeout: Micros): Wait<Buffer | null> {
+    return (yield* this.waitUntil(() => this.buffered !== '', timeout))
+      ? this.take(this.buffered.length, 0)
+      : null
+  }
+
+  *readUntil(mark: string, timeout: Micros): Wait<string | null> {
+    const bytes = toLatin1(mark)
+    const found = yield* this.waitUntil(() => this.buffered.includes(bytes), timeout)
+    return found ? this.take(this.buffered.indexOf(bytes), bytes.length).toString() : null
+  }
+
+  close(): void {
+    this.isOpen = false
+    this.siblings.delete(this.connection)
+    this.ctx.close(this.connection)
+  }
+
+  *waitUntil(condition: () => boolean, timeout: Micros): Wait<boolean> {
+    const { ctx } = this
+    const deadline = ctx.steadyNow + timeout
+    while (!condition()) {
+      const received = this.isOpen ? yield* ctx.receive(Math.max(0, deadline - ctx.steadyNow)) : null
+      if (received === null) return false
+      this.siblings.get(received.caller.node)?.handlePacket(received.message)
+    }
+    return true
+  }
+
+  private take(length: number, skipped: number): Buffer {
+    const bytes = Buffer.from(this.buffered.slice(0, length), 'latin1')
+    this.buffered = this.buffered.slice(length + skipped)
+    return bytes
+  }
+
+  private handlePacket(packet: Packet): void {
+    if (packet.type === 'ACCEPT') this.isAccepted = true
+    if (packet.type === 'FIN' || packet.type === 'RST' || packet.type === 'disconnected') this.isOpen = false
+    if (packet.type !== 'DATA') return
+    this.buffered += packet.bytes
+    this.unacknowledgedBytes += packet.bytes.length
+    if (this.unacknowledgedBytes < segmentSize) return
+    this.ctx.send(this.connection, { type: 'WINDOW', read: this.unacknowledgedBytes })
+    this.unacknowledgedBytes = 0
+  }
+}
+
+/**
+ * Opens a TCP connection to a Node.js program: `yield* dial(ctx, 'n1:7000', ms(100))`. Returns
+ * `null` if it is refused or not accepted within `timeout` µs.
+ * @throws UsageError if `address` is not `node:port`.
+ */
+export function* dial<Message extends AnyMessage>(
+  ctx: ProgramContext<Message>,
+  address: string,
+  timeout: Micros,
+): Wait<Line | null> {
+  const [, node, port] = /^(.+):(\d+)$/.exec(address) ?? []
+  if (node === undefined)
+    throw new UsageError(
+      `Expected dial(ctx, address, timeout) with a node and a port, such as 'n1:7000', got '${address}'.`,
+    )
+  const line = new ClientConnection(ctx as unknown as ProgramContext<Packet>, node, Number(port))
+  if (yield* line.waitUntil(() => line.isAccepted, timeout)) return line
+  line.close()
+  return null
+}
+
+/** The HTTP request that {@link httpCall} sends. */
+export interface HttpQuestion {
+  /** Timeout for the whole request, including connecting, in µs. */
+  readonly timeout: Micros
+  /** @defaultValue `'GET'` */
+  readonly method?: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: string
+}
+
+const validateRequest = is.options<HttpQuestion>(
+  { timeout: is.time(undefined, 0), method: is.name(), headers: is.record(is.string()), body: is.string() },
+  ['timeout'],
+)
+
+/** The HTTP response that {@link httpCall} returns. */
+export interface HttpAnswer {
+  readonly status: number
+  /** Keyed by lower-case header name. */
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>
+  readonly body: string
+}
+
+/**
+ * Sends an HTTP request to a Node.js program over a new connection: `yield* httpCall(ctx,
+ * 'http://n1:8080/x', { timeout: ms(100) })`. Returns `'unsent'` if no connection was made, so the
+ * request had no effect, and `'unanswered'` if its outcome is unknown.
+ * @throws UsageError if `url` is not an `http://` URL.
+ */
+export function* httpCall<Message extends AnyMessage>(
+  ctx: ProgramContext<Message>,
+  url: string,
+  request: HttpQuestion,
+): Wait<HttpAnswer | 'unsent' | 'unanswered'> {
+  const [, node, port = '80', path = '/'] = /^http:\/\/([^:/]+)(?::(\d+))?(\/\S*)?$/.exec(url) ?? []
+  if (node === undefined)
+    throw new UsageError(
+      `Expected httpCall(ctx, url, …) with a URL such as 'http://n1:8080/keys/x', got '${url}'.`,
+    )
+  const { timeout, method = 'GET', headers, body = '' } = validateRequest(request, 'httpCall()')
+  const deadline = ctx.steadyNow + timeout
+  const line = yield* dial(ctx, `${node}:${port}`, timeout)
+  if (line === null) return 'unsent'
+  const fields = Object.entries({
+    host: `${node}:${port}`,
+    'content-length': Buffer.byteLength(body),
+    ...headers,
+  })
+  line.write(
+    [`${method} ${path} HTTP/1.1`, ...fields.map((field) => field.join(': ')), '', body].join('\r\n'),
+  )
+  const response = yield* readResponse(line, new HttpParser(method), () =>
+    Math.max(0, deadline - ctx.steadyNow),
+  )
+  line.close()
+  return response
+}
+
+function* readResponse(
+  line: Line,
+  parser: HttpParser,
+  timeLeft: () => Micros,
+): Wait<HttpAnswer | 'unanswered'> {
+  const chunks: Buffer[] = []
+  let head!: MessageHead
+  for (;;) {
+    const bytes = yield* line.read(timeLeft())
+    if (bytes !== null || !line.isOpen) parser.feed(bytes && toLatin1(bytes))
+    for (let piece = parser.next(); piece !== null; piece = parser.next())
+      if (piece.kind === 'head') head = piece
+      else if (piece.kind === 'body') chunks.push(piece.bytes)
+      else if (piece.kind === 'end' && head.status! >= 200)
+        return {
+          status: head.status!,
+          headers: toHeaders(head.fields.raw),
+          body: Buffer.concat(chunks).toString(),
+        }
+    if (bytes === null) return 'unanswered'
+  }
+}

@@ -1,0 +1,199 @@
+import type { Fault } from '../../faults/fault.ts'
+import { faultLabel } from '../../faults/label.ts'
+import { expandOutage } from '../../faults/outage.ts'
+import { NodeClock } from '../../node/instance/clock.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { DiskFaultKind } from '../../storage/disk.ts'
+import type { ActiveFault, FaultTarget } from '../fault-target.ts'
+import { NodeOutages } from './node-outages.ts'
+
+/** Applies faults to a simulation, and reverts them when they end. */
+export class FaultInjector {
+  private readonly target: FaultTarget
+  private nextId = 0
+  private readonly outages: NodeOutages
+  /** The active slowdowns, drifts and disk faults, oldest first. The latest of a kind wins. */
+  private ongoing: { readonly id: number; readonly fault: OngoingFault }[] = []
+
+  constructor(target: FaultTarget) {
+    this.target = target
+    this.outages = new NodeOutages(target)
+  }
+
+  /** Injects a fault. One that has no effect, such as restarting a running node, is not counted. */
+  inject(fault: Fault): void {
+    const id = this.nextId++
+    if (!this.apply(id, fault)) return
+    this.target.recordInjection(faultLabel(fault))
+    if ('lasts' in fault && fault.lasts !== undefined) this.target.scheduleEnd(fault.lasts, { id, fault })
+  }
+
+  end({ id, fault }: ActiveFault): void {
+    const { target } = this
+    switch (fault.type) {
+      case 'crash':
+      case 'wipe':
+      case 'upgrade':
+      case 'pause':
+        this.outages.end(id, fault)
+        break
+      case 'delay':
+        target.delays.end(id)
+        break
+      case 'slow':
+      case 'clockDrift':
+      case 'disk':
+        this.ongoing = this.ongoing.filter((other) => other.id !== id)
+        this.applyOngoing(target.getInstance(fault.node))
+        break
+      case 'partition':
+      case 'degrade':
+        target.network.end(id)
+        break
+      case 'clog':
+        target.network.end(id)
+        target.releaseClogged()
+        break
+      case 'restart':
+      case 'resume':
+      case 'heal':
+      case 'clockJump':
+      case 'writeBack':
+      case 'outage':
+      case 'add':
+      case 'remove':
+      case 'replay':
+      case 'alter':
+      case 'forge':
+        break
+      default:
+        fault satisfies never
+    }
+  }
+
+  /** Ends all faults, and resumes or restarts all nodes. */
+  heal(): void {
+    const { target } = this
+    target.network.heal(true)
+    target.releaseClogged()
+    target.delays.endAll()
+    this.ongoing = []
+    for (const instance of target.instances) {
+      this.applyOngoing(instance)
+      if (!instance.isMember) continue
+      this.outages.resume(instance)
+      this.outages.restart(instance)
+    }
+  }
+
+  /** Returns whether the caller is to count the fault and schedule its end; some kinds do both themselves. */
+  private apply(id: number, fault: Fault): boolean {
+    const { target, outages } = this
+    switch (fault.type) {
+      case 'crash':
+      case 'wipe':
+      case 'upgrade':
+        outages.stop(id, fault)
+        return false
+      case 'pause':
+        outages.pause(id, fault)
+        return false
+      case 'restart':
+        return outages.restart(target.getInstance(fault.node))
+      case 'resume':
+        return outages.resume(target.getInstance(fault.node))
+      case 'delay':
+        target.transmission.enableDelays(target.delays)
+        target.delays.begin(id, fault)
+        if (fault.lasts !== undefined) target.scheduleEnd(fault.lasts, { id, fault })
+        return false
+      case 'add':
+        return target.add(target.getInstance(fault.node))
+      case 'remove':
+        return target.remove(target.getInstance(fault.node), fault.keepsDisk ?? false)
+      case 'slow':
+      case 'clockDrift':
+      case 'disk':
+        this.ongoing.push({ id, fault })
+        this.applyOngoing(target.getInstance(fault.node))
+        return true
+      case 'partition':
+        target.network.partition(id, fault.cut)
+        target.cutInFlight()
+        return true
+      case 'clog':
+        target.network.clog(id, fault.from, fault.to)
+        return true
+      case 'degrade':
+        target.network.degrade(id, fault.from ?? null, fault.to ?? null, fault.change)
+        return true
+      case 'heal': {
+        const hadDelays = target.delays.endAll()
+        if (target.network.isHealthy) return hadDelays
+        target.network.heal(true)
+        target.releaseClogged()
+        return true
+      }
+      case 'clockJump': {
+        const machine = target.colocation.getColocated(target.getInstance(fault.node))
+        getSharedClock(machine).jump(fault.by)
+        for (const instance of machine) {
+          instance.timers.postpone(fault.by, instance.spec.definition.steady)
+          target.rescheduleTimers(instance)
+        }
+        return true
+      }
+      case 'writeBack':
+        return target.getInstance(fault.node).disk.writeBack(fault.file)
+      case 'outage': {
+        const nodeFaults = expandOutage(fault, target.nodes, (node) => target.locate(node))
+        for (const nodeFault of nodeFaults) target.inject(nodeFault)
+        return nodeFaults.length > 0
+      }
+      case 'replay':
+      case 'alter':
+      case 'forge':
+        return target.intrude(fault)
+      default:
+        return fault satisfies never
+    }
+  }
+
+  /**
+   * Recomputes a node's slowdown, and its machine's clock drift and disk faults, from the ongoing
+   * faults.
+   */
+  private applyOngoing(instance: NodeInstance): void {
+    const { target } = this
+    const machine = target.colocation.getColocated(instance)
+    const names = new Set(machine.map(({ id }) => id))
+    let slowdown = 1
+    let drift = machine.map(({ id }) => target.scenario.clocks[id]?.drift).find(Number) ?? 0
+    const diskFaults = new Set<DiskFaultKind>()
+    for (const { fault } of this.ongoing) {
+      if (!names.has(fault.node)) continue
+      if (fault.type === 'clockDrift') drift = fault.drift
+      else if (fault.type === 'disk') diskFaults.add(fault.fault)
+      else if (fault.node === instance.id) slowdown = fault.factor
+    }
+    instance.slowdown = slowdown
+    target.updateSpeed(instance)
+    for (const { disk } of machine) {
+      for (const kind of disk.faults) if (!diskFaults.has(kind)) disk.faults.delete(kind)
+      for (const kind of diskFaults) disk.faults.add(kind)
+    }
+    if (diskFaults.size > 0) for (const colocated of machine) colocated.trackDurability()
+    if (drift === (instance.clock?.drift ?? 0)) return
+    getSharedClock(machine).setDrift(drift, target.now)
+    for (const colocated of machine) target.rescheduleTimers(colocated)
+  }
+}
+
+type OngoingFault = Extract<Fault, { type: 'slow' | 'clockDrift' | 'disk' }>
+
+/** Returns the clock shared by a machine's nodes, creating it if needed. */
+function getSharedClock(machine: readonly NodeInstance[]): NodeClock {
+  const clock = machine[0]!.clock ?? new NodeClock({})
+  for (const instance of machine) instance.clock = clock
+  return clock
+}

@@ -1,0 +1,144 @@
+import { cloneGraph } from '../../data/clone.ts'
+import type { Intrusion } from '../../faults/fault.ts'
+import type { Network } from '../../network/network.ts'
+import type { AnyMessage, NodeId } from '../../node/context.ts'
+import type { Connections } from '../transport/connections.ts'
+import { tamperWith } from './message-tampering.ts'
+import type { IndexedMessage } from '../transport/pinned-network.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Transmission } from '../transport/transmission.ts'
+
+interface ObservedMessage extends IndexedMessage {
+  readonly isOnConnection: boolean
+}
+
+/**
+ * A man-in-the-middle attacker. Once enabled, it observes every message between machines. It knows
+ * no keys.
+ */
+export class Intruder {
+  private readonly observed: ObservedMessage[] = []
+  /** Alterations waiting for a matching message. */
+  private alterations: Extract<Intrusion, { type: 'alter' }>[] = []
+  private readonly recorder: RunRecorder
+  private readonly network: Network
+  private readonly transmission: Transmission
+  private readonly connections: Connections
+  private readonly nodes: readonly NodeId[]
+
+  constructor(
+    recorder: RunRecorder,
+    network: Network,
+    transmission: Transmission,
+    connections: Connections,
+    nodes: readonly NodeId[],
+  ) {
+    this.recorder = recorder
+    this.network = network
+    this.transmission = transmission
+    this.connections = connections
+    this.nodes = nodes
+  }
+
+  /** Observes an outgoing message, and returns the message to transmit in its place. */
+  intercept(
+    from: number,
+    to: number,
+    message: AnyMessage,
+    call: number,
+    isOnConnection: boolean,
+  ): AnyMessage {
+    if (!this.network.crossesMachines(from, to)) return message
+    this.observed.push({ from, to, message, call, isOnConnection })
+    const next = this.alterations.find((alteration) => this.matches(alteration, { from, to }))
+    if (next === undefined) return message
+    this.alterations = this.alterations.filter((alteration) => alteration !== next)
+    const { change } = next
+    this.recorder.counters.countFault('alter')
+    return typeof change === 'number'
+      ? tamperWith(message, this.observed, change)
+      : applyAlteration(message, change)
+  }
+
+  /** Performs an attack. Returns false if it has had no effect yet. */
+  attack(intrusion: Intrusion): boolean {
+    this.transmission.enableIntruder(this)
+    switch (intrusion.type) {
+      case 'replay': {
+        const matching = this.observed.filter((candidate) => this.matches(intrusion, candidate))
+        const replayed = matching.at(-1 - (intrusion.back ?? 0))
+        return replayed !== undefined && this.injectMessage(replayed)
+      }
+      case 'alter':
+        this.alterations.push(intrusion)
+        // It is counted when a message is actually altered.
+        return false
+      case 'forge': {
+        const forged = this.forge(intrusion)
+        return forged !== null && this.injectMessage(forged)
+      }
+      default:
+        return intrusion satisfies never
+    }
+  }
+
+  cancelAlterations(): void {
+    this.alterations = []
+  }
+
+  private forge(intrusion: Extract<Intrusion, { type: 'forge' }>): ObservedMessage | null {
+    const { message } = intrusion
+    if (typeof message !== 'number') {
+      const [from, to] = [this.nodes.indexOf(intrusion.from!), this.nodes.indexOf(intrusion.to!)]
+      return {
+        from,
+        to,
+        message: cloneGraph(message).copy,
+        call: 0,
+        isOnConnection: this.connections.areConnected(from, to),
+      }
+    }
+    const matching = this.observed.filter((candidate) => this.matches(intrusion, candidate))
+    const template = matching[message % Math.max(1, matching.length)]
+    return template === undefined
+      ? null
+      : { ...template, message: tamperWith(template.message, this.observed, message) }
+  }
+
+  /**
+   * Delivers a message now, on its claimed link or connection. Returns false if that route is
+   * unavailable.
+   */
+  private injectMessage({ from, to, message, call, isOnConnection }: ObservedMessage): boolean {
+    const { recorder, network, connections, transmission } = this
+    if (!network.crossesMachines(from, to) || network.isBlocked(from, to)) return false
+    if (isOnConnection && !connections.areConnected(from, to)) return false
+    const type = recorder.types.find(message.type) ?? recorder.types.add(message.type)
+    const sent = recorder.transformsMessages ? recorder.prepareMessage(message, type.sent) : message
+    type.sent++
+    if (isOnConnection)
+      connections.injectMessage(from, to, { type, message: sent, call, cause: recorder.currentEntry })
+    else transmission.injectMessage(type, { from, to, message: sent, call })
+    return true
+  }
+
+  private matches(
+    endpoints: { from?: NodeId; to?: NodeId },
+    { from, to }: Pick<IndexedMessage, 'from' | 'to'>,
+  ): boolean {
+    return (
+      (endpoints.from === undefined || endpoints.from === this.nodes[from]) &&
+      (endpoints.to === undefined || endpoints.to === this.nodes[to])
+    )
+  }
+}
+
+/** Overwrites fields of a message or, for a nested protocol's envelope, of the inner message. */
+function applyAlteration(message: AnyMessage, change: Readonly<Record<string, unknown>>): AnyMessage {
+  const { message: inner } = message as { readonly message?: AnyMessage }
+  const isEnvelope = inner?.type !== undefined && message.type.endsWith(`.${inner.type}`)
+  return {
+    ...message,
+    ...(isEnvelope ? { message: applyAlteration(inner, change) } : cloneGraph(change).copy),
+  } as AnyMessage
+}

@@ -1,0 +1,145 @@
+import type { Delay, MessagePredicate } from '../../faults/delay.ts'
+import type { Fault } from '../../faults/fault.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { NodeId } from '../../node/context.ts'
+import { type EventList, entryKinds } from '../loop/event-list.ts'
+import type { MessageType } from '../transport/message-types.ts'
+import type { IndexedMessage } from '../transport/pinned-network.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+
+interface ActiveDelay {
+  readonly id: number
+  readonly fault: Delay
+  readonly predicate: MessagePredicate | undefined
+  /** How many messages it has delayed, by link and type. */
+  readonly counts: Map<string, number>
+}
+
+/** A message that waits outside the network, where partitions do not reach it. */
+export interface HeldMessage extends IndexedMessage {
+  readonly type: MessageType
+  /** The journal entry in which it was sent. */
+  readonly cause: number
+}
+
+/** Applies the active `delay` faults to the messages that are sent. */
+export class MessageDelays {
+  private active: ActiveDelay[] = []
+  private readonly held = new Set<HeldMessage>()
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly scenario: Scenario
+  private readonly nodes: readonly NodeId[]
+
+  constructor(eventList: EventList, recorder: RunRecorder, scenario: Scenario, nodes: readonly NodeId[]) {
+    this.eventList = eventList
+    this.recorder = recorder
+    this.scenario = scenario
+    this.nodes = nodes
+  }
+
+  begin(id: number, fault: Delay): void {
+    this.active.push({ id, fault, predicate: findPredicate(this.scenario, fault), counts: new Map() })
+  }
+
+  end(id: number): void {
+    this.active = this.active.filter((delay) => delay.id !== id)
+  }
+
+  /** Ends every delay fault, and returns whether there was one. Held messages stay held. */
+  endAll(): boolean {
+    return this.active.splice(0).length > 0
+  }
+
+  /**
+   * Holds back a message due at `arrival`, or duplicates of it. Returns true if the original is
+   * held.
+   */
+  intercept(arrival: Micros, type: MessageType, sent: IndexedMessage): boolean {
+    const faults = this.match(sent, true)
+    const { from, to, message } = sent
+    for (const { by } of faults.filter(({ duplicate }) => duplicate))
+      this.hold(arrival, by, type, {
+        ...sent,
+        message: this.recorder.recordDuplicate(type, from, to, message),
+      })
+    const delay = sumDelays(faults.filter(({ duplicate }) => !duplicate))
+    if (delay > 0) this.hold(arrival, delay, type, sent)
+    return delay > 0
+  }
+
+  /** The arrival time of a message on a connection, which would otherwise arrive at `arrival`. */
+  postpone(arrival: Micros, sent: IndexedMessage): Micros {
+    return this.capAtHeal(arrival, sumDelays(this.match(sent, false)))
+  }
+
+  /** Delivers a held message that is now due. */
+  release(held: HeldMessage): void {
+    const { from, to, message, call, type, cause } = held
+    this.held.delete(held)
+    this.eventList.add(this.eventList.now, entryKinds.deliver, to, from, call, cause, message, type.number)
+  }
+
+  /** The type of each message that is still held. */
+  listInFlightTypes(): MessageType[] {
+    return [...this.held].map(({ type }) => type)
+  }
+
+  private hold(arrival: Micros, delay: Micros, type: MessageType, sent: IndexedMessage): void {
+    const held = { ...sent, type, cause: this.recorder.currentEntry }
+    this.held.add(held)
+    this.recorder.recordHold(sent.from, sent.to, sent.message, held.cause)
+    this.eventList.schedule(this.capAtHeal(arrival, delay), entryKinds.release, -1, held)
+  }
+
+  /** No fault outlasts `healAt`, from which liveness properties count. */
+  private capAtHeal(arrival: Micros, delay: Micros): Micros {
+    return Math.max(arrival, Math.min(arrival + delay, this.scenario.healAt ?? Number.POSITIVE_INFINITY))
+  }
+
+  /** Returns the faults that apply to a message, and increments their counts. */
+  private match({ from, to, message }: IndexedMessage, canDuplicate: boolean): Delay[] {
+    if (from === to) return []
+    const matching = this.active.filter(({ fault, predicate, counts }) => {
+      if (fault.duplicate && !canDuplicate) return false
+      if (fault.message !== undefined && fault.message !== message.type) return false
+      if (fault.from?.includes(this.nodes[from]!) === false) return false
+      if (fault.to?.includes(this.nodes[to]!) === false) return false
+      const key = `${from} ${to} ${message.type}`
+      const count = counts.get(key) ?? 0
+      if (count === fault.count || (predicate && !evaluate(predicate, message))) return false
+      // Reports count the fault only once it has had an effect.
+      if (counts.size === 0) this.recorder.counters.countFault('delay')
+      counts.set(key, count + 1)
+      return true
+    })
+    return matching.map(({ fault }) => fault)
+  }
+}
+
+/** @throws UsageError if the fault refers to a predicate that the scenario does not have. */
+function findPredicate({ faults, title }: Scenario, { where }: Delay): MessagePredicate | undefined {
+  if (typeof where !== 'number') return where
+  const listed = (faults[where] as { fault?: Fault } | undefined)?.fault
+  if (listed?.type === 'delay' && typeof listed.where === 'function') return listed.where
+  throw new UsageError(
+    `The plan refers to delayMessages({ where }) in faults[${where}] of the scenario '${title}', which has no such fault there. Has the scenario changed since the plan was saved?`,
+  )
+}
+
+function evaluate(predicate: MessagePredicate, message: IndexedMessage['message']): boolean {
+  try {
+    return predicate(message as Parameters<MessagePredicate>[0])
+  } catch (error) {
+    throw new UsageError(
+      `delayMessages({ where }) threw ${String(error)} for a message of type '${message.type}'. Add { type } to choose the type first.`,
+      { cause: error },
+    )
+  }
+}
+
+function sumDelays(faults: readonly Delay[]): Micros {
+  return faults.reduce((sum, { by }) => sum + by, 0)
+}

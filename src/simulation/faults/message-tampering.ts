@@ -1,0 +1,34 @@
+import { clone } from '../../data/clone.ts'
+import { equal } from '../../data/equal.ts'
+import { deriveDraw } from '../../kernel/random.ts'
+import type { AnyMessage } from '../../node/context.ts'
+import { corruptValue, type Leaf, listLeaves } from './corruption.ts'
+
+/** Replacement values are taken from this many recent messages. */
+const historyWindow = 64
+
+/**
+ * Returns a copy of a message with one field replaced by that field's value in another observed
+ * message, or by a nearby value if all agree. The result is deterministic in `seed`.
+ */
+export function tamperWith(
+  message: AnyMessage,
+  observed: readonly { readonly message: AnyMessage }[],
+  seed: number,
+): AnyMessage {
+  const leaves = listPayloadLeaves(message)
+  const leaf = leaves[(deriveDraw(seed, 31) >>> 0) % Math.max(1, leaves.length)]
+  if (leaf === undefined) return clone(message)
+  const { key, value } = leaf
+  const others = observed
+    .slice(-historyWindow)
+    .flatMap((other) => listPayloadLeaves(other.message))
+    .filter((other) => other.key === key && !equal(other.value, value) && typeof other.value === typeof value)
+  const other = others[(deriveDraw(seed, 32) >>> 0) % Math.max(1, others.length)]
+  return leaf.replace(other ? other.value : corruptValue(value, deriveDraw(seed, 33) >>> 0))
+}
+
+/** Lists a message's leaves, excluding `type` fields at any depth. */
+function listPayloadLeaves(message: AnyMessage): Leaf[] {
+  return listLeaves(message).filter(({ key }) => key !== 'type')
+}

@@ -1,0 +1,263 @@
+import type { Fault, Intrusion } from '../../faults/fault.ts'
+import { hashText } from '../../kernel/text-hash.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Network } from '../../network/network.ts'
+import type { Location } from '../../network/topology.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { kindNumbers } from '../../trace/journal.ts'
+import type { Connections } from '../transport/connections.ts'
+import { type EventList, entryKinds } from './event-list.ts'
+import { FaultInjector } from '../faults/fault-injector.ts'
+import type { ActiveFault, FaultTarget } from '../fault-target.ts'
+import type { InFlight } from '../transport/in-flight.ts'
+import type { Intruder } from '../faults/intruder.ts'
+import type { HeldMessage, MessageDelays } from '../faults/message-delays.ts'
+import type { Colocation } from './colocation.ts'
+import type { NodeEvents } from './node-events.ts'
+import type { SimulatedEnvironment } from './simulated-environment.ts'
+import type { Observer } from '../properties/observer.ts'
+import type { FaultCoverageTracker } from '../faults/fault-coverage.ts'
+import type { Membership } from './membership.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { Traffic } from '../transport/traffic.ts'
+import type { Transmission } from '../transport/transmission.ts'
+import type { MachineScheduler } from './work-scheduler.ts'
+
+export interface ClusterEventsDependencies {
+  readonly scenario: Scenario
+  readonly eventList: EventList
+  readonly recorder: RunRecorder
+  readonly network: Network
+  readonly instances: readonly NodeInstance[]
+  readonly colocation: Colocation
+  readonly environment: SimulatedEnvironment
+  readonly indexes: ReadonlyMap<string, number>
+  readonly inFlight: InFlight
+  readonly connections: Connections
+  readonly intruder: Intruder
+  readonly delays: MessageDelays
+  readonly transmission: Transmission
+  readonly nodeEvents: NodeEvents
+  readonly workScheduler: MachineScheduler
+  readonly traffic: Traffic | null
+  readonly observer: Observer
+  /** `null` unless fault coverage was requested. */
+  readonly faultCoverage: FaultCoverageTracker | null
+  readonly membership: Membership
+}
+
+/** Handles cluster-wide events: faults starting and ending, membership changes and healing. */
+export class ClusterEvents implements FaultTarget {
+  readonly scenario: Scenario
+  readonly network: Network
+  readonly instances: readonly NodeInstance[]
+  readonly colocation: Colocation
+  readonly delays: MessageDelays
+  readonly transmission: Transmission
+  private readonly environment: SimulatedEnvironment
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly indexes: ReadonlyMap<string, number>
+  private readonly inFlight: InFlight
+  private readonly connections: Connections
+  private readonly intruder: Intruder
+  private readonly nodeEvents: NodeEvents
+  private readonly workScheduler: MachineScheduler
+  private readonly traffic: Traffic | null
+  private readonly observer: Observer
+  private readonly faultCoverage: FaultCoverageTracker | null
+  private readonly membership: Membership
+  private readonly injector: FaultInjector
+  /**
+   * The journal index of the latest fault, fault end or heal; recorded as the cause of restarts.
+   */
+  private latestFaultEntry = -1
+  private hasHealed = false
+
+  constructor(dependencies: ClusterEventsDependencies) {
+    this.scenario = dependencies.scenario
+    this.network = dependencies.network
+    this.instances = dependencies.instances
+    this.colocation = dependencies.colocation
+    this.environment = dependencies.environment
+    this.eventList = dependencies.eventList
+    this.recorder = dependencies.recorder
+    this.indexes = dependencies.indexes
+    this.inFlight = dependencies.inFlight
+    this.connections = dependencies.connections
+    this.intruder = dependencies.intruder
+    this.delays = dependencies.delays
+    this.transmission = dependencies.transmission
+    this.nodeEvents = dependencies.nodeEvents
+    this.workScheduler = dependencies.workScheduler
+    this.traffic = dependencies.traffic
+    this.observer = dependencies.observer
+    this.faultCoverage = dependencies.faultCoverage
+    this.membership = dependencies.membership
+    this.injector = new FaultInjector(this)
+  }
+
+  get now(): Micros {
+    return this.eventList.now
+  }
+
+  /** Handles an event list entry of kind `fault` or higher. */
+  process(kind: number, entry: number): void {
+    const { eventList } = this
+    if (kind === entryKinds.workDone || kind === entryKinds.connectionDelivery) {
+      this.nodeEvents.process(kind, entry)
+      return
+    }
+    if (kind === entryKinds.addNode || kind === entryKinds.removeNode) {
+      this.changeMembership(kind, entry)
+      return
+    }
+    const payload = eventList.getPayload(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.cancelled) return
+    if (kind === entryKinds.sampleGauges) {
+      this.recorder.gauges!.sample()
+      return
+    }
+    if (kind === entryKinds.transferDone) {
+      this.traffic!.advance()
+      return
+    }
+    if (kind === entryKinds.segment) {
+      this.connections.transport.process(payload)
+      return
+    }
+    if (kind === entryKinds.release) {
+      this.delays.release(payload as HeldMessage)
+      return
+    }
+    if (kind === entryKinds.fault) {
+      // A delayed conditional fault may come due after healing.
+      if (!this.hasHealed) this.inject(payload as Fault)
+    } else if (kind === entryKinds.faultEnd) {
+      const active = payload as ActiveFault
+      this.beginEvent(kindNumbers['fault-end'], active.id, active.fault)
+      this.injector.end(active)
+    } else if (kind === entryKinds.reseed) this.reseed(payload as string)
+    else this.heal()
+  }
+
+  inject(fault: Fault): void {
+    this.beginEvent(kindNumbers.fault, hashText(fault.type), fault)
+    this.injector.inject(fault)
+  }
+
+  getInstance(id: string): NodeInstance {
+    return this.instances[this.indexes.get(id)!]!
+  }
+
+  get nodes(): readonly string[] {
+    return this.environment.nodes
+  }
+
+  locate(node: string): Location {
+    return this.environment.locate(this.getInstance(node), node)
+  }
+
+  crash(instance: NodeInstance, wiped: boolean): void {
+    this.faultCoverage?.beforeCrash(instance, wiped)
+    this.nodeEvents.crash(instance, wiped)
+  }
+
+  upgrade(instance: NodeInstance, spec: NodeSpec): void {
+    this.nodeEvents.crash(instance, false)
+    instance.upgrade(spec)
+    this.observer.onUncheckedChange(instance)
+  }
+
+  restart(instance: NodeInstance): void {
+    this.faultCoverage?.beforeRestart(instance)
+    this.nodeEvents.boot(instance, this.latestFaultEntry)
+  }
+
+  add(instance: NodeInstance): boolean {
+    if (instance.isMember) return false
+    this.nodeEvents.add(instance, -1, this.latestFaultEntry)
+    return true
+  }
+
+  remove(instance: NodeInstance, keepsDisk: boolean): boolean {
+    if (!instance.isMember) return false
+    this.nodeEvents.remove(instance, keepsDisk, -1, this.latestFaultEntry)
+    return true
+  }
+
+  resume(instance: NodeInstance): void {
+    instance.paused = false
+    this.workScheduler.updateSpeed(instance)
+    this.nodeEvents.drain(instance)
+  }
+
+  updateSpeed(instance: NodeInstance): void {
+    this.workScheduler.updateSpeed(instance)
+  }
+
+  rescheduleTimers(instance: NodeInstance): void {
+    this.nodeEvents.rescheduleTimers(instance)
+  }
+
+  cutInFlight(): void {
+    this.inFlight.dropCutMessages()
+    this.traffic?.dropCutTransfers()
+  }
+
+  releaseClogged(): void {
+    this.inFlight.releaseClogged()
+  }
+
+  scheduleEnd(delay: Micros, end: ActiveFault): void {
+    this.eventList.schedule(this.eventList.now + delay, entryKinds.faultEnd, -1, end)
+  }
+
+  intrude(intrusion: Intrusion): boolean {
+    return this.intruder.attack(intrusion)
+  }
+
+  recordInjection(label: string): void {
+    this.recorder.counters.countFault(label)
+    this.faultCoverage?.onFault()
+  }
+
+  /** Adds or removes a node at another node's request. */
+  private changeMembership(kind: number, entry: number): void {
+    const { eventList, membership } = this
+    const instance = this.instances[eventList.getNode(entry)]!
+    const word = eventList.getWord(entry)
+    const requester = eventList.getPeer(entry)
+    const cause = eventList.getCause(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.addNode) {
+      if (membership.isJoinPending(instance.index, word)) this.nodeEvents.add(instance, requester, cause)
+    } else if (instance.isMember) this.nodeEvents.remove(instance, word === 1, requester, cause)
+    else membership.leave(instance, false)
+  }
+
+  /** Switches all random streams to another seed. */
+  private reseed(seed: string): void {
+    this.network.reseed(seed)
+    this.connections.reseed(seed)
+    for (const instance of this.instances) instance.reseed(seed)
+  }
+
+  private heal(): void {
+    this.beginEvent(kindNumbers.heal, 0, null)
+    this.hasHealed = true
+    this.faultCoverage?.onHeal()
+    this.observer.dropConditions()
+    this.injector.heal()
+    this.intruder.cancelAlterations()
+    this.observer.onHeal()
+  }
+
+  private beginEvent(kind: number, word: number, detail: unknown): void {
+    this.recorder.beginEvent(kind, -1, -1, word, -1, detail)
+    this.latestFaultEntry = this.recorder.currentEntry
+  }
+}

@@ -1,0 +1,54 @@
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { needsWrite, type Snapshot } from '../../storage/snapshot.ts'
+import type { Departures } from '../transport/departures.ts'
+import { type EventList, entryKinds } from './event-list.ts'
+
+/** Makes what handlers write to persistent fields durable, before their messages leave. */
+export class Durability {
+  private readonly eventList: EventList
+  private readonly departures: Departures
+
+  constructor(eventList: EventList, departures: Departures) {
+    this.eventList = eventList
+    this.departures = departures
+  }
+
+  /**
+   * Persists a node's fields after a handler. Returns `durable` if that is already done, `pending`
+   * if the write takes time, or `failed` if the disk rejects it and the node must stop.
+   */
+  persist(instance: NodeInstance): 'durable' | 'pending' | 'failed' {
+    const written = instance.snapshotPersistent()
+    let immediate = true
+    if (written === instance.durable || !needsWrite(written, instance.durable!)) instance.durable = written
+    else {
+      const { faults } = instance.disk
+      if (faults.has('fsync-fails') || faults.has('full')) {
+        instance.environment.recordDiskFault(faults.has('full') ? 'full' : 'fsync-fails')
+        this.departures.discardOutbox(instance)
+        return 'failed'
+      }
+      const { persist } = instance.environment.storage
+      if (faults.has('fsync-lies')) instance.environment.recordDiskFault('fsync-lies')
+      else if (persist === 0) instance.durable = written
+      else {
+        instance.occupy(persist)
+        this.eventList.schedule(
+          instance.busyUntil,
+          entryKinds.durable,
+          instance.index,
+          written,
+          instance.incarnation,
+        )
+        immediate = false
+      }
+    }
+    this.departures.releaseOutbox(instance)
+    return immediate ? 'durable' : 'pending'
+  }
+
+  /** Called when a pending write completes. */
+  complete(instance: NodeInstance, written: unknown): void {
+    instance.durable = written as Snapshot
+  }
+}

@@ -1,0 +1,198 @@
+import { UsageError } from '../../kernel/errors.ts'
+import { EventQueue, headerWords } from '../../kernel/event-queue.ts'
+import type { Micros } from '../../kernel/time.ts'
+
+/**
+ * The kinds of event list entry. The event loop sends those below `fault` to `NodeEvents`, and the
+ * rest to `ClusterEvents`.
+ */
+export const entryKinds = {
+  free: 0,
+  deliver: 1,
+  corrupted: 2,
+  timer: 3,
+  wake: 4,
+  depart: 5,
+  synced: 6,
+  durable: 7,
+  fault: 8,
+  faultEnd: 9,
+  heal: 10,
+  cancelled: 11,
+  reseed: 12,
+  workDone: 13,
+  transferDone: 14,
+  segment: 15,
+  connectionDelivery: 16,
+  addNode: 17,
+  removeNode: 18,
+  sampleGauges: 19,
+  release: 20,
+} as const
+
+/**
+ * Word offsets within an entry. The first word holds the kind in its low bits, and the message type
+ * number above them.
+ */
+export const entryLayout = {
+  kindAt: headerWords,
+  nodeAt: headerWords + 1,
+  peerAt: headerWords + 2,
+  wordAt: headerWords + 3,
+  causeAt: headerWords + 4,
+  kindBits: 5,
+  kindMask: 31,
+} as const
+const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits, kindMask } = entryLayout
+
+/**
+ * A run's virtual clock and pending events. An entry is a few words in the `EventQueue` plus a
+ * payload reference: 36 bytes and no allocation. `node` is the index of the affected node, `peer`
+ * the other endpoint, `word` a call id, timer generation or incarnation depending on the kind, and
+ * `cause` a journal index.
+ */
+export class EventList {
+  /** The true time, µs. */
+  now: Micros = 0
+  readonly queue = new EventQueue()
+  /** Indexed by entry number, which starts at 1. */
+  readonly payloads: unknown[] = [null]
+  private readonly capacity: number
+
+  /**
+   * @param capacity The maximum number of entries. It stops a handler that sends or sets timers in
+   *   an infinite loop.
+   */
+  constructor(capacity: number) {
+    this.capacity = capacity
+  }
+
+  /** Schedules an event without a peer or message type. */
+  schedule(at: Micros, kind: number, node: number, payload: unknown, word = 0, cause = -1): void {
+    this.add(at, kind, node, -1, word, cause, payload)
+  }
+
+  /** Schedules an event. */
+  add(
+    at: Micros,
+    kind: number,
+    node: number,
+    peer: number,
+    word: number,
+    cause: number,
+    payload: unknown,
+    type = 0,
+  ): void {
+    const { queue, payloads } = this
+    const entry = queue.allocate()
+    const { words } = queue
+    // The `| 0` casts let V8 skip number type checks on the stores.
+    words[entry + kindAt] = kind | (type << kindBits)
+    words[entry + nodeAt] = node | 0
+    words[entry + peerAt] = peer | 0
+    words[entry + wordAt] = word | 0
+    words[entry + causeAt] = cause | 0
+    const entryNumber = queue.entryNumber(entry)
+    if (entryNumber < payloads.length) payloads[entryNumber] = payload
+    else this.append(payload)
+    queue.push(at, entry)
+  }
+
+  /**
+   * Stores the payload of an entry that has never been used.
+   * @throws UsageError beyond the capacity.
+   */
+  append(payload: unknown): void {
+    if (this.payloads.push(payload) <= this.capacity) return
+    const type = (payload as { readonly type?: unknown } | null | undefined)?.type
+    throw new UsageError(
+      `Expected at most ${this.capacity} pending events, got more; does a handler ${typeof type === 'string' ? `send '${type}'` : 'set timers'} in an endless loop?`,
+    )
+  }
+
+  getKind(entry: number): number {
+    return this.queue.words[entry + kindAt]! & kindMask
+  }
+
+  /** The number of the message's type. */
+  getType(entry: number): number {
+    return this.queue.words[entry + kindAt]! >> kindBits
+  }
+
+  getNode(entry: number): number {
+    return this.queue.words[entry + nodeAt]!
+  }
+
+  getPeer(entry: number): number {
+    return this.queue.words[entry + peerAt]!
+  }
+
+  getWord(entry: number): number {
+    return this.queue.words[entry + wordAt]!
+  }
+
+  getCause(entry: number): number {
+    return this.queue.words[entry + causeAt]!
+  }
+
+  getPayload(entry: number): unknown {
+    return this.payloads[this.queue.entryNumber(entry)]
+  }
+
+  /** Frees an entry that has been popped. */
+  release(entry: number): void {
+    const { queue } = this
+    queue.words[entry + kindAt] = entryKinds.free
+    this.payloads[queue.entryNumber(entry)] = undefined
+    queue.release(entry)
+  }
+
+  /** Requeues a popped entry at the current time, after all others due now. */
+  requeue(entry: number): void {
+    this.queue.push(this.now, entry)
+  }
+
+  /** Moves a pending entry that is due now behind all others due now. */
+  moveToBack(entry: number): void {
+    this.add(
+      this.now,
+      this.getKind(entry),
+      this.getNode(entry),
+      this.getPeer(entry),
+      this.getWord(entry),
+      this.getCause(entry),
+      this.getPayload(entry),
+      this.getType(entry),
+    )
+    this.cancel(entry)
+  }
+
+  /** Turns a pending entry into a no-op. */
+  cancel(entry: number): void {
+    const { queue } = this
+    queue.words[entry + kindAt] = entryKinds.cancelled
+    this.payloads[queue.entryNumber(entry)] = undefined
+  }
+
+  /** Lists the pending entries in order. Too slow for the hot path. */
+  listPending(): { time: Micros; entry: number }[] {
+    return this.queue.listPending()
+  }
+
+  /** Lists all unreleased entries, pending or popped, in arbitrary order. */
+  listLive(): number[] {
+    return this.queue.listAllocated().filter((entry) => this.getKind(entry) !== entryKinds.free)
+  }
+
+  listLiveOfKind(kind: number): number[] {
+    return this.queue.findAllocated(kindAt, kindMask, kind)
+  }
+}
+
+/** The payload of a `synced` entry: an fsync in progress. */
+export interface PendingSync {
+  readonly file: string
+  readonly completion: string
+  /** The number of writes made before it started, which it makes durable. */
+  readonly covered: number
+}

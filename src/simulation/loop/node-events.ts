@@ -1,0 +1,419 @@
+import { hashText } from '../../kernel/text-hash.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Network } from '../../network/network.ts'
+import type { AnyMessage } from '../../node/context.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { kindNumbers } from '../../trace/journal.ts'
+import type { Connections } from '../transport/connections.ts'
+import type { Departures } from '../transport/departures.ts'
+import type { Durability } from './durability.ts'
+import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
+import type { InFlight } from '../transport/in-flight.ts'
+import type { PropertyChecker } from '../properties/property-checker.ts'
+import type { MessageType } from '../transport/message-types.ts'
+import type { SimulatedEnvironment } from './simulated-environment.ts'
+import type { Observer } from '../properties/observer.ts'
+import type { Membership } from './membership.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { Traffic } from '../transport/traffic.ts'
+import type { ConnectionDelivery } from '../transport/transport.ts'
+import type { Job, MachineScheduler } from './work-scheduler.ts'
+
+/** The time in µs that `slow` multiplies if the scenario sets no `handling`. */
+const defaultProcessingTime: Micros = 100
+
+export interface NodeEventsDependencies {
+  readonly scenario: Scenario
+  readonly eventList: EventList
+  readonly recorder: RunRecorder
+  readonly instances: readonly NodeInstance[]
+  readonly environment: SimulatedEnvironment
+  readonly network: Network
+  readonly inFlight: InFlight
+  readonly connections: Connections
+  readonly departures: Departures
+  readonly durability: Durability
+  readonly workScheduler: MachineScheduler
+  readonly traffic: Traffic | null
+  readonly observer: Observer
+  readonly checker: PropertyChecker
+  readonly membership: Membership
+}
+
+/** Drives each node's lifecycle: booting, handling events when it is ready, and crashing. */
+export class NodeEvents {
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly instances: readonly NodeInstance[]
+  private readonly environment: SimulatedEnvironment
+  private readonly network: Network
+  private readonly inFlight: InFlight
+  private readonly connections: Connections
+  private readonly departures: Departures
+  private readonly durability: Durability
+  private readonly workScheduler: MachineScheduler
+  private readonly traffic: Traffic | null
+  private readonly observer: Observer
+  private readonly checker: PropertyChecker
+  private readonly membership: Membership
+  /** Processing time per event, in µs. */
+  private readonly processingTime: Micros
+
+  constructor(dependencies: NodeEventsDependencies) {
+    this.eventList = dependencies.eventList
+    this.recorder = dependencies.recorder
+    this.instances = dependencies.instances
+    this.environment = dependencies.environment
+    this.network = dependencies.network
+    this.inFlight = dependencies.inFlight
+    this.connections = dependencies.connections
+    this.departures = dependencies.departures
+    this.durability = dependencies.durability
+    this.workScheduler = dependencies.workScheduler
+    this.traffic = dependencies.traffic
+    this.observer = dependencies.observer
+    this.checker = dependencies.checker
+    this.membership = dependencies.membership
+    this.processingTime = dependencies.scenario.handling
+  }
+
+  /** Delivers, queues or drops a message that is due. */
+  receive(entry: number): void {
+    const { eventList } = this
+    const instance = this.instances[eventList.getNode(entry)]!
+    if (this.network.hasClogs && this.inFlight.holdIfClogged(entry)) return
+    if (instance.up === false) {
+      this.inFlight.drop(entry, 'node down')
+      return
+    }
+    if (instance.mustWait()) {
+      instance.pushBacklog(entry)
+      return
+    }
+    this.deliver(instance, entry)
+  }
+
+  /** Handles any node-level entry other than an ordinary delivery. */
+  process(kind: number, entry: number): void {
+    const { eventList } = this
+    const instance = this.instances[eventList.getNode(entry)]!
+    if (kind === entryKinds.corrupted) {
+      if (this.network.hasClogs && this.inFlight.holdIfClogged(entry)) return
+      if (!instance.up) {
+        this.inFlight.drop(entry, 'node down')
+        return
+      }
+    } else if (kind === entryKinds.wake) {
+      eventList.release(entry)
+      this.drain(instance)
+      return
+    } else if (kind === entryKinds.depart || kind === entryKinds.durable) {
+      this.processAfterStorage(kind, instance, entry)
+      return
+    } else if (
+      (kind === entryKinds.synced && eventList.getWord(entry) !== instance.incarnation) ||
+      (kind === entryKinds.workDone && !this.workScheduler.tryComplete(eventList.getPayload(entry) as Job))
+    ) {
+      eventList.release(entry)
+      return
+    }
+    if (instance.mustWait()) {
+      instance.pushBacklog(entry)
+      return
+    }
+    this.handle(kind, instance, entry)
+  }
+
+  boot(instance: NodeInstance, cause: number): void {
+    this.membership.updateView(instance)
+    this.beginEvent(kindNumbers.boot, instance, -1, 0, cause, null)
+    this.runHandler(instance, () => instance.boot())
+  }
+
+  /**
+   * Adds a node to the cluster and boots it.
+   * @param requester The index of the requesting node; −1 for a fault.
+   */
+  add(instance: NodeInstance, requester: number, cause: number): void {
+    this.recorder.counters.added++
+    this.membership.join(instance)
+    this.observer.onMembershipChange(instance)
+    this.membership.updateView(instance)
+    this.beginEvent(kindNumbers.boot, instance, requester, 1, cause, 'added')
+    this.runHandler(instance, () => instance.boot())
+  }
+
+  /** Removes a node from the cluster. */
+  remove(instance: NodeInstance, keepsDisk: boolean, requester: number, cause: number): void {
+    this.recorder.counters.removed++
+    this.beginEvent(kindNumbers.crash, instance, requester, keepsDisk ? 3 : 2, cause, 'removed')
+    this.dropBacklog(instance)
+    this.membership.leave(instance, keepsDisk)
+    this.abortWork(instance)
+    this.observer.onMembershipChange(instance)
+  }
+
+  crash(instance: NodeInstance, wiped: boolean): void {
+    this.beginEvent(kindNumbers.crash, instance, -1, wiped ? 1 : 0, this.recorder.currentEntry, wiped)
+    this.dropBacklog(instance)
+    if (wiped) instance.wipe()
+    else instance.crash()
+    this.abortWork(instance)
+    this.observer.onStateChange(instance)
+  }
+
+  /** Handles a node's backlog for as long as it is ready. */
+  drain(instance: NodeInstance): void {
+    while (
+      instance.backlog !== null &&
+      !instance.paused &&
+      instance.busyUntil <= this.eventList.now &&
+      !this.checker.stopped
+    ) {
+      const entry = instance.shiftBacklog()
+      this.handle(this.eventList.getKind(entry), instance, entry)
+    }
+  }
+
+  /** Requeues a node's timers after a change of its clock. */
+  rescheduleTimers(instance: NodeInstance): void {
+    for (const { id, deadline } of instance.timers.listArmed()) {
+      instance.timers.unqueue(id)
+      const at = instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, this.eventList.now)
+      if (instance.timers.set(id, deadline, at)) this.environment.setTimer(instance, at, id)
+    }
+  }
+
+  /** After a handler: persists its writes, releases its messages and checks properties. */
+  finishEvent(instance: NodeInstance): void {
+    if (instance.durable !== null && !this.tryPersist(instance)) return
+    this.scheduleWakeUp(instance)
+    this.observer.onStateChange(instance)
+  }
+
+  onHandlerError(instance: NodeInstance, error: unknown): void {
+    this.observer.onHandlerError(instance, error)
+    this.departures.discardOutbox(instance)
+    if (instance.up) this.crash(instance, false)
+  }
+
+  /** Dispatches an entry to a node that is ready. */
+  private handle(kind: number, instance: NodeInstance, entry: number): void {
+    if (kind === entryKinds.deliver) {
+      this.deliver(instance, entry)
+      return
+    }
+    const { eventList } = this
+    const peer = eventList.getPeer(entry)
+    const payload = eventList.getPayload(entry)
+    const word = eventList.getWord(entry)
+    const cause = eventList.getCause(entry)
+    const type = eventList.getType(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.timer) this.handleTimerEntry(instance, peer, word, cause)
+    else if (kind === entryKinds.corrupted)
+      this.deliverCorrupted(instance, peer, this.recorder.types.all[type]!, payload as AnyMessage, cause)
+    else if (kind === entryKinds.workDone) this.completeWork(instance, payload as Job)
+    else if (kind === entryKinds.connectionDelivery)
+      this.deliverFromConnection(instance, peer, payload as ConnectionDelivery)
+    else this.completeSync(instance, payload as PendingSync, cause)
+  }
+
+  private deliver(instance: NodeInstance, entry: number): void {
+    const { eventList } = this
+    const from = eventList.getPeer(entry)
+    const message = eventList.getPayload(entry) as AnyMessage
+    const call = eventList.getWord(entry)
+    const cause = eventList.getCause(entry)
+    const type = this.recorder.types.all[eventList.getType(entry)]!
+    eventList.release(entry)
+    type.delivered++
+    this.beginEvent(kindNumbers.deliver, instance, from, type.hash, cause, message)
+    if (this.recorder.deepHash === true) this.recorder.hashValue(message)
+    let handled: boolean
+    try {
+      handled = instance.deliver(from, type, message, call)
+    } catch (error) {
+      this.onHandlerError(instance, error)
+      return
+    }
+    if (handled === true) this.finishEvent(instance)
+    else this.finishUnhandled(instance, type)
+  }
+
+  private finishUnhandled(instance: NodeInstance, type: MessageType): void {
+    this.countUnhandled(instance, type)
+    this.scheduleWakeUp(instance)
+  }
+
+  private countUnhandled(instance: NodeInstance, type: MessageType): void {
+    this.recorder.counters.unhandled++
+    if (instance.generator === null) this.recorder.counters.countIgnored(instance.spec.kind, type.name)
+  }
+
+  private deliverCorrupted(
+    instance: NodeInstance,
+    from: number,
+    type: MessageType,
+    message: AnyMessage,
+    cause: number,
+  ): void {
+    this.beginEvent(kindNumbers.corrupted, instance, from, type.hash, cause, message)
+    if (instance.spec.definition.corrupted === null) {
+      this.recorder.recordLoss(type, 'corrupted', from, instance.index, message)
+      this.scheduleWakeUp(instance)
+      return
+    }
+    type.delivered++
+    this.runHandler(instance, () => instance.deliverCorrupted(from))
+  }
+
+  private deliverFromConnection(instance: NodeInstance, from: number, delivery: ConnectionDelivery): void {
+    const { end, payload } = delivery
+    if (!end.isReceiving) {
+      this.connections.transport.recordLoss(delivery)
+      this.scheduleWakeUp(instance)
+      return
+    }
+    const { type, message, call, cause } = payload
+    type.delivered++
+    this.beginEvent(kindNumbers.deliver, instance, from, type.hash, cause, message)
+    this.recorder.hashValue(message)
+    let handled = true
+    this.runHandler(instance, () => {
+      handled = instance.deliverOver(end.connection, from, type, message, call)
+    })
+    if (!handled) this.countUnhandled(instance, type)
+  }
+
+  private handleTimerEntry(instance: NodeInstance, timer: number, generation: number, cause: number): void {
+    const expiry = instance.timers.expire(timer, generation, instance.localNow)
+    if (expiry === 'stale') return
+    if (expiry !== 'due') {
+      // The timer was postponed after this entry was queued.
+      const at = instance.clock === null ? expiry : instance.clock.toTrueTime(expiry, this.eventList.now)
+      if (instance.timers.set(timer, expiry, at)) this.environment.setTimer(instance, at, timer, cause)
+      return
+    }
+    this.recorder.counters.timeouts++
+    const name = instance.timers.getName(timer)
+    this.beginEvent(kindNumbers.timeout, instance, -1, instance.timers.getHash(timer), cause, name)
+    try {
+      instance.fireTimer(timer)
+    } catch (error) {
+      this.onHandlerError(instance, error)
+      return
+    }
+    instance.timers.firing = -1
+    this.finishEvent(instance)
+  }
+
+  private completeSync(
+    instance: NodeInstance,
+    { file, completion, covered }: PendingSync,
+    cause: number,
+  ): void {
+    this.beginEvent(kindNumbers.synced, instance, -1, 0, cause, file)
+    this.runHandler(instance, () =>
+      instance.completeFsync(completion, { file, ok: instance.disk.completeFsync(file, covered) }),
+    )
+  }
+
+  private completeWork(instance: NodeInstance, { item, cause }: Job): void {
+    const { message } = item
+    this.beginEvent(
+      kindNumbers.worked,
+      instance,
+      -1,
+      message === null ? 0 : hashText(message.type),
+      cause,
+      message,
+    )
+    this.recorder.hashValue(message)
+    this.runHandler(instance, () => instance.completeWork(item))
+  }
+
+  private processAfterStorage(kind: number, instance: NodeInstance, entry: number): void {
+    const { eventList } = this
+    const isSameIncarnation = eventList.getWord(entry) === instance.incarnation
+    const payload = eventList.getPayload(entry)
+    const cause = eventList.getCause(entry)
+    eventList.release(entry)
+    if (kind === entryKinds.depart)
+      this.departures.completeDeparture(instance, payload, isSameIncarnation, cause)
+    else if (isSameIncarnation) {
+      this.durability.complete(instance, payload)
+      this.observer.onStateChange(instance)
+    }
+  }
+
+  /** Drops the queued events of a node that stops. */
+  private dropBacklog(instance: NodeInstance): void {
+    const { eventList } = this
+    for (const entry of instance.backlog ?? []) {
+      const kind = eventList.getKind(entry)
+      if (kind === entryKinds.deliver || kind === entryKinds.corrupted) this.inFlight.drop(entry, 'node down')
+      else {
+        if (kind === entryKinds.connectionDelivery)
+          this.connections.transport.recordLoss(eventList.getPayload(entry) as ConnectionDelivery)
+        eventList.release(entry)
+      }
+    }
+  }
+
+  private abortWork(instance: NodeInstance): void {
+    this.workScheduler.abortAll(instance)
+    this.traffic?.abortTransfersFrom(instance)
+  }
+
+  /** Runs a handler and finishes the event. The hot paths for messages and timers inline this. */
+  private runHandler(instance: NodeInstance, body: () => void): void {
+    try {
+      body()
+    } catch (error) {
+      this.onHandlerError(instance, error)
+      return
+    }
+    this.finishEvent(instance)
+  }
+
+  /** Records the start of an event, and charges its processing time to the node. */
+  private beginEvent(
+    kind: number,
+    instance: NodeInstance,
+    peer: number,
+    word: number,
+    cause: number,
+    detail: unknown,
+  ): void {
+    this.recorder.beginEvent(kind, instance.index, peer, word, cause, detail)
+    if (this.processingTime > 0 || instance.slowdown > 1) this.chargeProcessingTime(instance)
+  }
+
+  private chargeProcessingTime(instance: NodeInstance): void {
+    instance.occupy(Math.ceil((this.processingTime || defaultProcessingTime) * instance.slowdown))
+  }
+
+  /**
+   * Persists a node's writes. Returns false if that fails or is still pending; properties are
+   * checked only once it completes.
+   */
+  private tryPersist(instance: NodeInstance): boolean {
+    const outcome = this.durability.persist(instance)
+    // A node that cannot persist its state stops, as databases do.
+    if (outcome === 'failed') this.crash(instance, false)
+    else if (outcome === 'pending') {
+      this.scheduleWakeUp(instance)
+      this.observer.onUncheckedChange(instance)
+    }
+    return outcome === 'durable'
+  }
+
+  /** Schedules a busy node to drain its backlog when it is free. */
+  private scheduleWakeUp(instance: NodeInstance): void {
+    const { eventList } = this
+    if (instance.busyUntil > eventList.now)
+      eventList.schedule(instance.busyUntil, entryKinds.wake, instance.index, null)
+  }
+}

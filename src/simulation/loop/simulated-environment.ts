@@ -1,0 +1,235 @@
+import { Random } from '../../kernel/random.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Location, Topology } from '../../network/topology.ts'
+import { checkEmptyBroadcast, failUnknownNode } from '../../node/argument-checks.ts'
+import { monotonicOrigin } from '../../node/instance/clock.ts'
+import type { AnyMessage, Connection, NodeId, NodeKind } from '../../node/context.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { resolveLocations } from '../../node/machine.ts'
+import type { MessageHandlers, NodeEnvironment, StorageLatencies } from '../../node/world.ts'
+import type { DiskFaultKind } from '../../storage/disk.ts'
+import type { Connections } from '../transport/connections.ts'
+import { type EventList, entryKinds, type PendingSync } from './event-list.ts'
+import type { Membership } from './membership.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { MessageSender } from '../transport/message-sender.ts'
+import type { TimerPolicy } from '../scenario/timer-pins.ts'
+import type { Transmission } from '../transport/transmission.ts'
+import type { MachineScheduler } from './work-scheduler.ts'
+
+/** Settings shared by all nodes of a run. */
+export interface EnvironmentOptions {
+  readonly nodes: readonly NodeId[]
+  readonly indexes: ReadonlyMap<NodeId, number>
+  /** Node locations, if the scenario declares machines. */
+  readonly locations: readonly Location[] | null
+  readonly topology: Topology | null
+  readonly rewindable: boolean
+  readonly tracksWaitLocations: boolean
+  readonly storage: StorageLatencies
+  readonly workers: MachineScheduler
+  readonly timerOverrides: TimerPolicy | null
+  /** The prefix of all random stream labels. */
+  readonly seed: string
+}
+
+/** The simulator's `NodeEnvironment`, which routes the effects of nodes to the run's components. */
+export class SimulatedEnvironment implements NodeEnvironment {
+  readonly nodes: readonly NodeId[]
+  readonly rewindable: boolean
+  readonly tracksWaitLocations: boolean
+  readonly storage: StorageLatencies
+  readonly workers: MachineScheduler
+  readonly timerOverrides: TimerPolicy | null
+  private readonly indexes: ReadonlyMap<NodeId, number>
+  private readonly topology: Topology | null
+  private locations: readonly Location[] | null
+  private readonly seed: string
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly messageSender: MessageSender
+  private readonly transmission: Transmission
+  private readonly connections: Connections
+  private readonly handlers = new Map<NodeSpec, MessageHandlers>()
+  private lastCallId = 0
+  private instances: readonly NodeInstance[] = []
+  private membership!: Membership
+
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    messageSender: MessageSender,
+    transmission: Transmission,
+    connections: Connections,
+    options: EnvironmentOptions,
+  ) {
+    this.eventList = eventList
+    this.recorder = recorder
+    this.messageSender = messageSender
+    this.transmission = transmission
+    this.connections = connections
+    this.nodes = options.nodes
+    this.indexes = options.indexes
+    this.rewindable = options.rewindable
+    this.tracksWaitLocations = options.tracksWaitLocations
+    this.storage = options.storage
+    this.workers = options.workers
+    this.timerOverrides = options.timerOverrides
+    this.topology = options.topology
+    this.locations = options.locations
+    this.seed = options.seed
+  }
+
+  /** Supplies the dependencies that are created after this object. */
+  attach(instances: readonly NodeInstance[], membership: Membership): void {
+    this.instances = instances
+    this.membership = membership
+  }
+
+  get now(): Micros {
+    return this.eventList.now
+  }
+
+  resolveAddress(from: NodeInstance, to: NodeId): number {
+    const { nodes } = this
+    // Skip the map lookup for the two common cases: the previous recipient, or the next one in a
+    // broadcast.
+    const last = from.lastRecipient
+    if (to === nodes[last]) return last
+    const next = last + 1
+    if (next < nodes.length && to === nodes[next]) {
+      from.lastRecipient = next
+      return next
+    }
+    return this.lookUp(from, to)
+  }
+
+  private lookUp(from: NodeInstance, to: NodeId): number {
+    const index = this.indexes.get(to)
+    if (index === undefined)
+      return this.connections.allocateAddress(from, to) ?? this.throwUnknownNode(from, to, 'send(to, …)')
+    from.lastRecipient = index
+    return index
+  }
+
+  steadyNow(instance: NodeInstance): Micros {
+    const { now } = this
+    const origin = monotonicOrigin(this.locate(instance, instance.id).machine)
+    return origin + (instance.clock === null ? now : instance.clock.readMonotonic(now))
+  }
+
+  locate(from: NodeInstance, node: NodeId): Location {
+    const index = this.indexes.get(node)
+    if (index === undefined) this.throwUnknownNode(from, node, 'locate(node)')
+    this.locations ??= resolveLocations(this.nodes, {}, this.topology)
+    return this.locations[index]!
+  }
+
+  connect(from: NodeInstance, to: NodeId, localNotice: AnyMessage, remoteNotice: AnyMessage): number {
+    const index = this.indexes.get(to) ?? this.throwUnknownNode(from, to, 'connect(to)')
+    this.transmission.enableConnections()
+    return this.connections.connect(from, index, localNotice, remoteNotice)
+  }
+
+  close(from: NodeInstance, connection: Connection): void {
+    this.connections.close(from, connection)
+  }
+
+  private throwUnknownNode(from: NodeInstance, to: NodeId, call: string): never {
+    return failUnknownNode(from.id, call, to, this.nodes)
+  }
+
+  addNode(from: NodeInstance, node: NodeId | NodeKind<unknown>, delay: Micros): number {
+    const { membership } = this
+    const instance =
+      typeof node === 'string'
+        ? this.getInstance(from, node, 'addNode(node)')
+        : membership.findUnused(from, node)
+    return instance === null ? -1 : membership.requestJoin(from, instance, delay)
+  }
+
+  removeNode(from: NodeInstance, node: NodeId, keepsDisk: boolean): void {
+    this.membership.requestRemoval(from, this.getInstance(from, node, 'removeNode(node)'), keepsDisk)
+  }
+
+  private getInstance(from: NodeInstance, node: NodeId, call: string): NodeInstance {
+    const index = this.indexes.get(node)
+    return index === undefined ? this.throwUnknownNode(from, node, call) : this.instances[index]!
+  }
+
+  send(from: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
+    this.messageSender.send(from, to, name, message, call)
+  }
+
+  setTimer(instance: NodeInstance, at: Micros, timer: number, cause = this.recorder.currentEntry): void {
+    const generation = instance.timers.getGeneration(timer)
+    this.eventList.add(at, entryKinds.timer, instance.index, timer, generation, cause, undefined)
+  }
+
+  fsync(instance: NodeInstance, file: string, completion: string): void {
+    const covered = instance.disk.countWrites(file)
+    const sync: PendingSync = { file, completion, covered }
+    const pinned = this.timerOverrides?.sync?.(instance.id, file) ?? null
+    if (pinned === null && this.workers.write(instance, instance.disk.countUnsyncedBytes(file), sync)) return
+    const at = this.eventList.now + (pinned ?? this.storage.fsync)
+    this.eventList.schedule(
+      at,
+      entryKinds.synced,
+      instance.index,
+      sync,
+      instance.incarnation,
+      this.recorder.currentEntry,
+    )
+  }
+
+  getHandlers(spec: NodeSpec): MessageHandlers {
+    let handlers = this.handlers.get(spec)
+    if (handlers === undefined) {
+      handlers = []
+      this.handlers.set(spec, handlers)
+    }
+    return handlers
+  }
+
+  checkEmptyBroadcast(from: NodeInstance, message: AnyMessage): void {
+    const specs = this.instances.map(({ spec }) => spec)
+    checkEmptyBroadcast(from.id, from.spec, message, specs)
+  }
+
+  newCall(): number {
+    return ++this.lastCallId
+  }
+
+  random(label: string): Random {
+    return new Random(`${this.seed}/${label}`)
+  }
+
+  note(instance: NodeInstance, label: string): void {
+    this.recorder.note(instance.index, label)
+  }
+
+  print(instance: NodeInstance, line: string): void {
+    this.recorder.print(instance.index, line)
+  }
+
+  measure(instance: NodeInstance, name: string, value: number, unit: string): void {
+    this.recorder.measure(instance.index, name, value, unit)
+  }
+
+  invoke(instance: NodeInstance, input: unknown): number {
+    return this.recorder.invoke(instance, input)
+  }
+
+  complete(instance: NodeInstance, operation: number, output: unknown): void {
+    this.recorder.recordReturn(instance, operation, 'ok', output)
+  }
+
+  fail(instance: NodeInstance, operation: number, reason: unknown): void {
+    this.recorder.recordReturn(instance, operation, 'failed', reason)
+  }
+
+  recordDiskFault(kind: DiskFaultKind): void {
+    this.recorder.counters.countFault(`${kind} took effect`)
+  }
+}

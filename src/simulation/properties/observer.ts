@@ -1,0 +1,127 @@
+import type { History } from '../../checkers/history.ts'
+import type { ConditionalFault, States } from '../../faults/fault.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import { dropWarmUp } from '../../metrics/series.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { type EventList, entryKinds } from '../loop/event-list.ts'
+import type { PropertyChecker } from './property-checker.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { NodeWatcher } from '../simulation-options.ts'
+
+/** Forwards node state changes to the property checker, conditional faults and the `watch` hook. */
+export class Observer {
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly checker: PropertyChecker
+  private readonly scenario: Scenario
+  private readonly states: States
+  private readonly indexes: ReadonlyMap<string, number>
+  /** The conditional faults that have not been triggered yet. */
+  private conditions: readonly ConditionalFault[]
+  /** Number of violations already written to the journal. */
+  private recordedCount = 0
+  private readonly listener: ReturnType<NodeWatcher> | null
+
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    checker: PropertyChecker,
+    scenario: Scenario,
+    conditions: readonly ConditionalFault[],
+    states: States,
+    indexes: ReadonlyMap<string, number>,
+    watch?: NodeWatcher,
+  ) {
+    this.eventList = eventList
+    this.recorder = recorder
+    this.checker = checker
+    this.scenario = scenario
+    this.conditions = conditions
+    this.states = states
+    this.indexes = indexes
+    this.listener = watch?.(checker.views) ?? null
+  }
+
+  /** Whether a conditional fault or a tool needs to see changes that no property reads. */
+  get seesEveryChange(): boolean {
+    return this.conditions.length > 0 || this.listener !== null
+  }
+
+  onStateChange(instance: NodeInstance): void {
+    const { dirtyTracker } = instance
+    const dirtyMask = dirtyTracker === null ? 0 : this.checker.getDirtyMask(instance, dirtyTracker)
+    if (dirtyMask !== 0) this.checkProperties(instance, dirtyMask)
+    this.listener?.(this.checker.views[instance.index]!, this.eventList.now)
+    if (this.conditions.length > 0) this.checkConditions()
+  }
+
+  private checkProperties(instance: NodeInstance, dirtyMask: number): void {
+    if (this.checker.onStateChange(instance, dirtyMask, this.eventList.now, this.recorder.events))
+      this.recordViolations()
+  }
+
+  /** Reports a change that will be checked later. */
+  onUncheckedChange(instance: NodeInstance): void {
+    this.checker.onUncheckedChange(instance)
+  }
+
+  onMembershipChange(instance: NodeInstance): void {
+    if (this.checker.onMembershipChange(instance, this.eventList.now, this.recorder.events))
+      this.recordViolations()
+  }
+
+  onHandlerError(instance: NodeInstance, error: unknown): void {
+    this.checker.onHandlerError(instance, error, this.eventList.now, this.recorder.events)
+    this.recordViolations()
+  }
+
+  /** Disables all remaining conditional faults. */
+  dropConditions(): void {
+    this.conditions = []
+  }
+
+  onHeal(): void {
+    this.checker.onHeal(this.eventList.now, this.recorder.events)
+  }
+
+  /** Runs the final checks. */
+  onEnd(history: History, isComplete: boolean): void {
+    const { eventList, recorder, scenario } = this
+    const { notes } = recorder.counters
+    const measures = dropWarmUp(recorder.measures, scenario.measures.warmUp)
+    this.checker.onEnd(
+      { at: eventList.now, history, notes, measures, isCutShort: !isComplete },
+      recorder.events,
+    )
+    this.recordViolations()
+  }
+
+  private checkConditions(): void {
+    const met = this.conditions.filter((condition) => this.isMet(condition))
+    if (met.length === 0) return
+    this.conditions = this.conditions.filter((condition) => !met.includes(condition))
+    for (const { fault, delay } of met)
+      this.eventList.schedule(this.eventList.now + (delay ?? 0), entryKinds.fault, -1, fault)
+  }
+
+  private isMet(condition: ConditionalFault): boolean {
+    try {
+      return condition.when(this.states)
+    } catch (error) {
+      const index = this.scenario.faults.indexOf(condition)
+      throw new UsageError(
+        `Expected when of faults[${index}] of the scenario '${this.scenario.title}' to return a result for every state, but it threw ${String(error)}.`,
+        { cause: error },
+      )
+    }
+  }
+
+  private recordViolations(): void {
+    const { violations } = this.checker
+    for (; this.recordedCount < violations.length; this.recordedCount++) {
+      const violation = violations[this.recordedCount]!
+      this.recorder.recordViolation(this.indexes.get(violation.node ?? '') ?? -1, violation)
+    }
+  }
+}

@@ -1,0 +1,377 @@
+import { type Ending, type Monitor, type Property, undecided } from '../../checkers/property.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import { mapPacked } from '../../kernel/map-packed.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { News } from '../../node/instance/dirty-tracker.ts'
+import { describeCrash } from '../../node/step.ts'
+import { isFrozenWriteError } from './message-mutation.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { type Violation, withLazyMessage } from './lazy-message.ts'
+
+/**
+ * The property that no handler throws. It is always checked, and may be listed under `violates`.
+ */
+export const noCrash: Property = {
+  name: 'no-crash',
+  type: 'always',
+  kinds: [],
+  monitor: () => ({ exercised: () => 0 }),
+}
+
+/** The result of one property in a run. */
+export interface PropertyReport {
+  readonly name: string
+  readonly type: Property['type']
+  readonly violated: boolean
+  /**
+   * How often it was evaluated and could have failed; for `sometimes`, how often it was reached.
+   */
+  readonly exercised: number
+  /** For statistical properties, this run's measurement. */
+  readonly measured?: { readonly value: number; readonly unit: string }
+}
+
+interface TrackedProperty {
+  readonly property: Property
+  readonly monitor: Monitor
+  readonly expected: boolean
+  /** The dirty bits that it depends on. Evaluation is skipped if none of them is set. */
+  readonly readMask: number
+  /** How much a skipped evaluation adds to `skipped`, which counts towards `exercised`. */
+  readonly skipCredit: 0 | 1
+  skipped: number
+  violated: boolean
+  /** Whether it still needs state changes. `mayDeactivate` says whether a change can end that. */
+  isActive: boolean
+  mayDeactivate: boolean
+}
+
+/** Properties that share a node kind and a dirty tracker. */
+interface SubscriberGroup {
+  readonly properties: readonly TrackedProperty[]
+  /** Creates the dirty tracker for a node; `null` if every event counts as a change. */
+  readonly createTracker: (() => News) | null
+  /** Whether any of its properties is active. */
+  isActive: boolean
+}
+
+const allDirty = -1
+
+/** The tracker for properties that declare none. */
+const alwaysDirty: News = { of: () => allDirty }
+
+/**
+ * Checks a scenario's properties incrementally. A property is evaluated only when a node of a kind
+ * that it reads has changed, and only if that change overlaps its read mask. Each property is
+ * reported at most once per run, and an unexpected violation stops the run.
+ */
+export class PropertyChecker {
+  readonly violations: Violation[] = []
+  /** Whether a required property was violated, which ends the run. */
+  stopped = false
+  /** A property could not be decided within its budget. */
+  undecided = false
+  private readonly properties: TrackedProperty[]
+  private readonly groups: readonly SubscriberGroup[]
+  /** Indexed by node. */
+  readonly views: readonly InstanceView[]
+  private readonly crashExpected: boolean
+
+  constructor(
+    scenario: Pick<Scenario, 'holds' | 'violates' | 'reaches'>,
+    instances: readonly NodeInstance[],
+  ) {
+    const nodes = mapPacked(instances, (instance) => new InstanceView(instance))
+    this.views = nodes
+    const track = (property: Property, expected: boolean): TrackedProperty => {
+      const monitor = property.monitor(nodes)
+      const { reads: readMask = allDirty } = property
+      const skipCredit = property.unread === 'nothing at risk' ? 0 : 1
+      const mayDeactivate = monitor.isAttentive !== undefined
+      return {
+        property,
+        monitor,
+        expected,
+        readMask,
+        skipCredit,
+        skipped: 0,
+        violated: false,
+        isActive: true,
+        mayDeactivate,
+      }
+    }
+    this.properties = [
+      ...mapPacked(scenario.holds, (property) => track(property, false)),
+      ...mapPacked(scenario.violates, (property) => track(property, true)),
+      ...mapPacked(scenario.reaches, (property) => track(property, true)),
+    ]
+    this.crashExpected = scenario.violates.some(({ name }) => name === noCrash.name)
+    const groupsByKind = new Map<string, readonly SubscriberGroup[]>()
+    const defaultTrackers = new Map<string, readonly News[]>()
+    for (const { kind } of nodes)
+      if (!groupsByKind.has(kind)) {
+        const kindGroups = groupSubscribers(kind, this.properties)
+        groupsByKind.set(kind, kindGroups)
+        defaultTrackers.set(
+          kind,
+          mapPacked(kindGroups, () => alwaysDirty),
+        )
+      }
+    this.groups = [...groupsByKind.values()].flat()
+    for (const view of nodes) {
+      view.groups = groupsByKind.get(view.kind)!
+      // Share one array where possible, to avoid a cache miss per node in large clusters.
+      const needsNoTracking = view.groups.every(({ createTracker }) => createTracker === null)
+      view.trackers = needsNoTracking
+        ? defaultTrackers.get(view.kind)!
+        : mapPacked(view.groups, ({ createTracker }) => createTracker?.() ?? alwaysDirty)
+    }
+    this.refreshActive()
+  }
+
+  /** Returns the dirty mask of a node that has handled an event, crashed or started. */
+  getDirtyMask(instance: NodeInstance, tracker: News): number {
+    // Keeps the call below monomorphic, so that V8 inlines it.
+    if (tracker === alwaysDirty) return allDirty
+    try {
+      return tracker.of(instance.state)
+    } catch (error) {
+      const view = this.views[instance.index]!
+      throw toPropertyError(view.groups[view.trackers.indexOf(tracker)]!.properties[0]!, error)
+    }
+  }
+
+  /**
+   * Evaluates the properties that read the changed parts of a node. Returns true if one was
+   * violated.
+   */
+  onStateChange(instance: NodeInstance, dirtyMask: number, now: Micros, event: number): boolean {
+    const view = this.views[instance.index]!
+    const { groups, trackers } = view
+    const instanceTracker = instance.dirtyTracker
+    const before = this.violations.length
+    let needsRefresh = false
+    for (let i = 0; i < groups.length; i++) {
+      const group = groups[i]!
+      if (group.isActive === false) continue
+      const groupMask =
+        trackers[i] === instanceTracker ? dirtyMask : this.getDirtyMask(instance, trackers[i]!)
+      if (groupMask === 0) continue
+      for (const tracked of group.properties) {
+        if (tracked.isActive === false) continue
+        if ((groupMask & tracked.readMask) === 0) {
+          tracked.skipped += tracked.skipCredit
+          continue
+        }
+        const message = notifyMonitor(view, tracked, now)
+        if (message !== null) {
+          this.addViolation(tracked, instance.id, now, event, message)
+          needsRefresh = true
+        } else if (tracked.mayDeactivate === true && !needsUpdates(tracked)) needsRefresh = true
+      }
+    }
+    if (needsRefresh) this.refreshActive()
+    return this.violations.length > before
+  }
+
+  /** Notifies monitors of a change that is not checked now, such as one that is not yet durable. */
+  onUncheckedChange(instance: NodeInstance): void {
+    const view = this.views[instance.index]
+    // A copy of a run checks no properties, and has no views.
+    if (view === undefined) return
+    for (const { monitor, isActive } of this.properties) if (isActive) monitor.missed?.(view)
+  }
+
+  /**
+   * Notifies the properties that read a node's kind that it was added or removed. Returns true if
+   * one was violated.
+   */
+  onMembershipChange(instance: NodeInstance, now: Micros, event: number): boolean {
+    const before = this.violations.length
+    const view = this.views[instance.index]
+    if (view === undefined) return false
+    for (const tracked of this.properties) {
+      if (tracked.violated || !tracked.property.kinds.includes(view.kind)) continue
+      const message = callMonitor(tracked, () => tracked.monitor.regrouped?.(view, now) ?? null)
+      if (message !== null) this.addViolation(tracked, instance.id, now, event, message)
+    }
+    this.refreshActive()
+    return this.violations.length > before
+  }
+
+  /** Records a violation of `no-crash`. */
+  onHandlerError(instance: NodeInstance, error: unknown, now: Micros, event: number): void {
+    const isReported = this.violations.some(({ property }) => property === noCrash.name)
+    if (!this.crashExpected) this.stopped = true
+    if (isReported) return
+    for (const tracked of this.properties) if (tracked.property.name === noCrash.name) tracked.violated = true
+    const { message, stack } = describeCrash(instance.id, instance.spec.kind, error)
+    const hint = isFrozenWriteError(message)
+      ? ' (messages may be frozen, and entries of persistent fields: change a copy, such as [...entries])'
+      : ''
+    this.violations.push({
+      property: noCrash.name,
+      node: instance.id,
+      at: now,
+      event,
+      message: message + hint,
+      ...(stack !== undefined && { stack }),
+    })
+  }
+
+  /** Called once all nodes have booted. */
+  onStart(): void {
+    for (const tracked of this.properties) callMonitor(tracked, () => tracked.monitor.started?.())
+    this.refreshActive()
+  }
+
+  onHeal(now: Micros, event: number): void {
+    for (const tracked of this.properties) {
+      if (tracked.violated) continue
+      const message = callMonitor(tracked, () => tracked.monitor.healed?.(now) ?? null)
+      if (message !== null) this.addViolation(tracked, null, now, event, message)
+    }
+    this.refreshActive()
+  }
+
+  /**
+   * Runs the final checks. Liveness and statistical properties are skipped if the run was cut
+   * short.
+   */
+  onEnd(ending: Ending, event: number): void {
+    for (const tracked of this.properties) {
+      if (tracked.violated || (ending.isCutShort && needsWholeRun.has(tracked.property.type))) continue
+      if (this.stopped && tracked.property.type !== 'sometimes') continue
+      const message = callMonitor(tracked, () => tracked.monitor.ended?.(ending) ?? null)
+      if (message === undecided) this.undecided = true
+      else if (message !== null) {
+        const { monitor } = tracked
+        const explain = monitor.explained && (() => callMonitor(tracked, () => monitor.explained!()))
+        this.addViolation(tracked, null, ending.at, event, message, explain)
+      }
+    }
+  }
+
+  /** @param events Number of events handled; each one exercises `no-crash`. */
+  report(events: number): PropertyReport[] {
+    return this.properties.map(({ property, monitor, skipped, violated }) => {
+      const measured = monitor.measured?.()
+      return {
+        name: property.name,
+        type: property.type,
+        violated,
+        exercised: property.name === noCrash.name ? events : monitor.exercised() + skipped,
+        ...(measured && { measured }),
+      }
+    })
+  }
+
+  /** Recomputes which properties need state changes, and each node's dirty tracker. */
+  private refreshActive(): void {
+    for (const tracked of this.properties) tracked.isActive = needsUpdates(tracked)
+    for (const group of this.groups) group.isActive = group.properties.some((tracked) => tracked.isActive)
+    for (const { instance, groups, trackers } of this.views)
+      instance.dirtyTracker = selectTracker(groups, trackers)
+  }
+
+  private addViolation(
+    tracked: TrackedProperty,
+    node: string | null,
+    at: Micros,
+    event: number,
+    description: string,
+    explain?: () => string,
+  ): void {
+    tracked.violated = true
+    if (!tracked.expected) this.stopped = true
+    const message = description === '' ? `${tracked.property.name} does not hold` : description
+    const violation = { property: tracked.property.name, node, at, event, message }
+    this.violations.push(explain === undefined ? violation : withLazyMessage(violation, explain))
+  }
+}
+
+/** Property types that cannot be decided on a partial run. */
+const needsWholeRun: ReadonlySet<Property['type']> = new Set(['eventually', 'distribution'])
+
+function groupSubscribers(kind: string, properties: readonly TrackedProperty[]): SubscriberGroup[] {
+  const interested = properties.filter(
+    ({ property, monitor }) => monitor.changed && property.kinds.includes(kind),
+  )
+  return mapPacked([...new Set(mapPacked(interested, ({ property }) => property.news))], (createTracker) => ({
+    properties: interested.filter(({ property }) => property.news === createTracker),
+    createTracker: createTracker ?? null,
+    isActive: true,
+  }))
+}
+
+/**
+ * Returns the tracker of the only active group; `alwaysDirty` if several are active, and `null` if
+ * none is.
+ */
+function selectTracker(groups: readonly SubscriberGroup[], trackers: readonly News[]): News | null {
+  let selected: News | null = null
+  for (let i = 0; i < groups.length; i++)
+    if (groups[i]!.isActive) selected = selected === null ? trackers[i]! : alwaysDirty
+  return selected
+}
+
+/** Whether a state change could still affect a property's result. */
+function needsUpdates({ violated, monitor }: TrackedProperty): boolean {
+  return !violated && (monitor.isAttentive === undefined || monitor.isAttentive())
+}
+
+function notifyMonitor(view: InstanceView, tracked: TrackedProperty, now: Micros): string | null {
+  try {
+    return tracked.monitor.changed!(view, now)
+  } catch (error) {
+    throw toPropertyError(tracked, error)
+  }
+}
+
+/** @throws UsageError naming the property, if its monitor throws. */
+function callMonitor<Result>(tracked: TrackedProperty, call: () => Result): Result {
+  try {
+    return call()
+  } catch (error) {
+    throw toPropertyError(tracked, error)
+  }
+}
+
+function toPropertyError({ property }: TrackedProperty, error: unknown): UsageError {
+  if (error instanceof UsageError) return error
+  return new UsageError(
+    `Expected the property '${property.name}' to return a result for every state, but it threw ${String(error)}; states can be anything a handler leaves, and nodes that are down count with what a restart would begin with.`,
+    { cause: error },
+  )
+}
+
+/** The view of a node that properties get, with its subscribers. */
+class InstanceView {
+  readonly id: string
+  readonly index: number
+  readonly kind: string
+  readonly instance: NodeInstance
+  groups: readonly SubscriberGroup[] = []
+  /** One dirty tracker for each group. */
+  trackers: readonly News[] = []
+
+  constructor(instance: NodeInstance) {
+    this.instance = instance
+    this.id = instance.id
+    this.index = instance.index
+    this.kind = instance.spec.kind
+  }
+
+  get up(): boolean {
+    return this.instance.up
+  }
+
+  get isThere(): boolean {
+    return this.instance.isMember
+  }
+
+  get state(): unknown {
+    return this.instance.state
+  }
+}

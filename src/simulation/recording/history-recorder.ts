@@ -1,0 +1,91 @@
+import type { History, Outcome } from '../../checkers/history.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
+
+interface RecordedOperation {
+  process: string
+  input: unknown
+  outcome: Outcome
+  output?: unknown
+  invoked: number
+  returned: number | null
+  invokedAt: Micros
+  returnedAt?: Micros
+}
+
+/**
+ * A client. After each indeterminate operation it continues as a new logical process, as in Jepsen.
+ */
+interface Client {
+  process: string
+  /** Number of its operations that were left indeterminate. */
+  indeterminateCount: number
+  latest: RecordedOperation
+}
+
+/** Records the history of client invocations and responses. */
+export class HistoryRecorder {
+  private readonly operations: RecordedOperation[] = []
+  private position = 0
+  private readonly clients = new Map<string, Client>()
+  private readonly freezes: boolean
+
+  /**
+   * @param freezes Whether to freeze completed operations, so that copies of a run can share them.
+   */
+  constructor(freezes = false) {
+    this.freezes = freezes
+  }
+
+  /** How many operations were invoked. */
+  get length(): number {
+    return this.operations.length
+  }
+
+  /** Whether some client's latest operation has not returned. */
+  get hasPendingOperation(): boolean {
+    for (const { latest } of this.clients.values()) if (latest.returned === null) return true
+    return false
+  }
+
+  invoke(id: string, input: unknown, now: Micros): number {
+    const client = this.clients.get(id)
+    if (client?.latest.outcome === 'indeterminate') client.process = `${id}#${++client.indeterminateCount}`
+    const operation = this.operations.length
+    const recorded: RecordedOperation = {
+      process: client?.process ?? id,
+      input,
+      outcome: 'indeterminate',
+      invoked: this.position++,
+      returned: null,
+      invokedAt: now,
+    }
+    if (client === undefined) this.clients.set(id, { process: id, indeterminateCount: 0, latest: recorded })
+    else client.latest = recorded
+    this.operations.push(recorded)
+    return operation
+  }
+
+  /** @throws UsageError when there is no such operation, or it has returned. */
+  end(operation: number, outcome: 'ok' | 'failed', output: unknown, now: Micros): void {
+    const recorded = this.operations[operation]
+    if (!recorded)
+      throw new UsageError(
+        `Expected the number that ctx.invoke(…) gave, got ${operation}; ${this.operations.length} operations were invoked.`,
+      )
+    if (recorded.outcome !== 'indeterminate')
+      throw new UsageError(
+        `Expected ctx.complete or ctx.fail once for each operation, got it twice for operation ${operation} of ${recorded.process}.`,
+      )
+    recorded.outcome = outcome
+    if (output !== undefined) recorded.output = output
+    recorded.returned = this.position++
+    recorded.returnedAt = now
+    if (this.freezes) Object.freeze(recorded)
+  }
+
+  /** Returns the live history, not a copy. */
+  getHistory(): History {
+    return this.operations
+  }
+}

@@ -1,0 +1,250 @@
+import { cloneGraph } from '../../data/clone.ts'
+import { deepFreeze } from '../../data/freeze.ts'
+import { ValueHash } from '../../data/value-hash.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
+import { TraceHash } from '../../kernel/trace-hash.ts'
+import type { Measures } from '../../metrics/series.ts'
+import type { AnyMessage, NodeId } from '../../node/context.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { type EventKind, eventKinds, Journal, kindNumbers } from '../../trace/journal.ts'
+import type { MessageMode } from '../properties/message-mutation.ts'
+import type { EventList } from '../loop/event-list.ts'
+import { HistoryRecorder } from './history-recorder.ts'
+import { MetricRecorder } from './metric-recorder.ts'
+import { type MessageType, MessageTypes } from '../transport/message-types.ts'
+import { type Pin, SentMessageLog } from '../transport/pinned-network.ts'
+import { abbreviateValue } from '../abbreviate-value.ts'
+import { Counters, type LossReason, type Statistics } from './statistics.ts'
+import type { Violation } from '../properties/lazy-message.ts'
+
+/** What to record in addition to the hash, the statistics and the history. */
+export interface RecordOptions {
+  readonly record?: boolean
+  readonly freeze?: boolean
+  readonly messages?: MessageMode
+  readonly recordSent?: boolean
+  readonly deepHash?: boolean | 'exact'
+  readonly vitals?: Int32Array
+}
+
+const floatBuffer = new DataView(new ArrayBuffer(8))
+
+/** This many events at one virtual instant are treated as an infinite loop. */
+const eventsPerInstantMax = 1_000_000
+
+/** Counts delivered messages (`arrived`) and records a periodic sample (`read`). */
+interface GaugeSampler {
+  recordArrival(from: number, to: number, message: AnyMessage): void
+  sample(): void
+}
+
+/**
+ * Records a run: its event count, trace hash, statistics, client history and, optionally, its
+ * journal.
+ */
+export class RunRecorder {
+  /** How many events have been handled. */
+  events = 0
+  /** Journal index of the current event; −1 without a journal. */
+  currentEntry = -1
+  readonly counters = new Counters()
+  readonly types = new MessageTypes()
+  readonly history: HistoryRecorder
+  /** The journal, if the run is recorded. */
+  readonly journal: Journal | null
+  readonly deepHash: boolean
+  /** Whether messages are copied or frozen when sent. */
+  readonly transformsMessages: boolean
+  private readonly messageMode: MessageMode
+  /** Whether messages and operations are frozen to catch later mutation. */
+  private readonly freezes: boolean
+  private readonly hash = new TraceHash()
+  private readonly valueHasher: ValueHash | null
+  /** Every sent message, if `recordSent` is set. */
+  readonly sent: SentMessageLog | null
+  private readonly vitals: Int32Array | null
+  private hasObservers: boolean
+  /** Samples the built-in metrics, if the scenario enables them. */
+  gauges: GaugeSampler | null = null
+  /** `null` until the first metric is recorded. */
+  private metricRecorder: MetricRecorder | null = null
+  private readonly nodes: readonly NodeId[]
+  private readonly eventList: EventList
+  /** The time of the latest event in µs, used to detect that time has stalled. */
+  private instant: Micros = -1
+  private eventsBeforeInstant = 0
+
+  constructor(eventList: EventList, nodes: readonly NodeId[], options: RecordOptions) {
+    this.eventList = eventList
+    this.journal = options.record ? new Journal(nodes) : null
+    this.messageMode = options.messages ?? 'shared'
+    this.freezes = options.freeze || this.messageMode === 'frozen'
+    this.transformsMessages = this.freezes || this.messageMode === 'copied'
+    this.history = new HistoryRecorder(this.freezes || options.record)
+    this.sent = options.recordSent ? new SentMessageLog(nodes) : null
+    this.valueHasher = options.deepHash ? new ValueHash(options.deepHash === 'exact') : null
+    this.deepHash = this.valueHasher !== null
+    this.vitals = options.vitals ?? null
+    this.hasObservers = this.journal !== null || this.vitals !== null
+    this.nodes = nodes
+  }
+
+  /** The outputs that do not influence the run, and that a copy of it can drop. */
+  get sinks(): readonly (object | null)[] {
+    return [this.journal, this.sent, this.vitals, this.metricRecorder]
+  }
+
+  /** Records the start of an event. `node` is a node index, or −1 for a cluster-wide event. */
+  beginEvent(kind: number, node: number, peer: number, word: number, cause: number, detail: unknown): void {
+    const { now } = this.eventList
+    const before = this.events++
+    this.hash.add(now, node, peer, word)
+    if (this.hasObservers === true) this.notifyObservers(kind, node, peer, cause, detail)
+    if (now !== this.instant) {
+      this.instant = now
+      this.eventsBeforeInstant = before
+    } else if (before - this.eventsBeforeInstant >= eventsPerInstantMax)
+      this.throwTimeStalled(kind, node, detail)
+  }
+
+  /** Reports the event to the watchdog's counters, the gauges and the journal. */
+  private notifyObservers(kind: number, node: number, peer: number, cause: number, detail: unknown): void {
+    if (this.vitals !== null) {
+      this.vitals[0] = this.events
+      this.vitals[1] = node
+    }
+    if (this.gauges !== null && kind === kindNumbers.deliver)
+      this.gauges.recordArrival(peer, node, detail as AnyMessage)
+    if (this.journal !== null)
+      this.currentEntry = this.journal.write(kind, this.eventList.now, node, peer, cause, detail)
+  }
+
+  /** Adds a payload or state to the hash, if `deepHash` is enabled. */
+  hashValue(value: unknown): void {
+    if (this.valueHasher !== null) this.hash.addValueHash(this.valueHasher.hash(value))
+  }
+
+  digest(): string {
+    return this.hash.digest()
+  }
+
+  /** @param inFlight The type of each message still in flight. */
+  getStatistics(inFlight: readonly MessageType[]): Statistics {
+    return this.counters.toStatistics(this.types.all, inFlight)
+  }
+
+  /** Copies or freezes the nth message of a type, according to the message mode. */
+  prepareMessage(message: AnyMessage, nth: number): AnyMessage {
+    if (this.messageMode === 'copied') return cloneGraph(message).copy
+    if (this.messageMode === 'frozen' || shouldFreeze(nth)) deepFreeze(message)
+    return message
+  }
+
+  /** Records a message's delivery decision. `arrivals` holds each copy's delay in µs. */
+  recordTransmission(
+    from: number,
+    to: number,
+    message: AnyMessage,
+    arrivals: readonly Micros[],
+    damage?: Pin['damage'],
+  ): void {
+    this.sent?.add(this.eventList.now, from, to, message, arrivals, damage)
+  }
+
+  recordLoss(
+    type: MessageType,
+    reason: LossReason,
+    from: number,
+    to: number,
+    message: unknown,
+    cause = this.currentEntry,
+  ): void {
+    type.dropped++
+    this.counters.dropped[reason]++
+    this.addJournalEntry('lost', to, from, { reason, message }, cause)
+  }
+
+  /** Records a duplication, and returns the message to deliver as the duplicate. */
+  recordDuplicate(type: MessageType, from: number, to: number, message: AnyMessage): AnyMessage {
+    type.duplicated++
+    this.counters.duplicates++
+    this.addJournalEntry('duplicate', to, from, message)
+    return this.messageMode === 'copied' ? cloneGraph(message).copy : message
+  }
+
+  recordHold(from: number, to: number, message: unknown, cause: number): void {
+    this.addJournalEntry('held', to, from, message, cause)
+  }
+
+  attachGauges(gauges: GaugeSampler): void {
+    this.gauges = gauges
+    this.hasObservers = true
+  }
+
+  /** Records a metric sample and adds it to the trace hash. */
+  measure(node: number, name: string, value: number, unit: string): void {
+    const { now } = this.eventList
+    this.metricRecorder ??= new MetricRecorder(this.nodes)
+    const nameHash = this.metricRecorder.add(now, node, name, value, unit)
+    floatBuffer.setFloat64(0, value)
+    this.hash.add(now, node, nameHash ^ floatBuffer.getInt32(0), floatBuffer.getInt32(4))
+  }
+
+  get measures(): Measures {
+    return this.metricRecorder?.toMetrics() ?? {}
+  }
+
+  print(node: number, line: string): void {
+    this.addJournalEntry('note', node, -1, line)
+  }
+
+  note(node: number, label: string): void {
+    this.counters.countNote(label)
+    this.addJournalEntry('note', node, -1, label)
+  }
+
+  invoke(instance: NodeInstance, input: unknown): number {
+    if (this.freezes) deepFreeze(input)
+    this.addJournalEntry('invoke', instance.index, -1, input)
+    return this.history.invoke(instance.id, input, this.eventList.now)
+  }
+
+  recordReturn(instance: NodeInstance, operation: number, outcome: 'ok' | 'failed', output: unknown): void {
+    if (this.freezes) deepFreeze(output)
+    if (this.journal !== null)
+      this.addJournalEntry('return', instance.index, -1, { operation, outcome, output })
+    this.history.end(operation, outcome, output, this.eventList.now)
+  }
+
+  recordViolation(node: number, violation: Violation): void {
+    // Avoid reading the message, which may be expensive to compute.
+    if (this.journal === null) return
+    const { property, message } = violation
+    this.addJournalEntry('violation', node, -1, { property, message })
+  }
+
+  private addJournalEntry(
+    kind: EventKind,
+    node: number,
+    peer: number,
+    detail: unknown,
+    cause = this.currentEntry,
+  ): void {
+    this.journal?.add(kind, this.eventList.now, node, peer, cause, detail)
+  }
+
+  private throwTimeStalled(kind: number, node: number, detail: unknown): never {
+    throw new UsageError(
+      `Expected time to advance, but ${eventsPerInstantMax} events happened at ${this.eventList.now} µs, the last at ${this.nodes[node] ?? 'no node'} (${eventKinds[kind]} ${abbreviateValue(detail)}); does a handler send or set a timer without delay each time it runs?`,
+    )
+  }
+}
+
+/**
+ * Freezes only a sample of each type, because freezing costs more than delivery and mutation bugs
+ * recur.
+ */
+function shouldFreeze(nth: number): boolean {
+  return nth <= 4 || (nth & 63) === 0
+}

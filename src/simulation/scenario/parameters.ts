@@ -1,0 +1,40 @@
+import { UsageError } from '../../kernel/errors.ts'
+import { didYouMean } from '../../kernel/nearest.ts'
+import type { Parameters, Scenario, Variable } from './scenario.ts'
+
+/**
+ * Rebuilds the scenario with some parameters fixed to other values. Seeds no longer draw these from
+ * `swarm`.
+ * @throws UsageError for an unknown parameter, or a value whose type differs from its default's.
+ */
+export function withParameters(scenario: Scenario, values: Parameters): Scenario {
+  checkParameters(scenario, values)
+  const { parameters, build } = scenario.variable!
+  const built = build({ ...parameters, ...values })
+  if (scenario.swarm === undefined) return built
+  const drawn = Object.entries(scenario.swarm).filter(([name]) => !Object.hasOwn(values, name))
+  return { ...built, swarm: Object.fromEntries(drawn) }
+}
+
+/** @throws UsageError for an unknown parameter, or a value of another type than its default. */
+export function checkParameters(
+  { title, variable }: { readonly title: string; readonly variable: Pick<Variable, 'parameters'> | null },
+  values: Parameters,
+): void {
+  if (variable === null)
+    throw new UsageError(
+      `Expected the scenario '${title}' to declare parameters, as scenario({ servers: 4 }, ({ servers }) => ({ … })) does, to be varied by ${Object.keys(values).join(', ')}.`,
+    )
+  const { parameters } = variable
+  const names = Object.keys(parameters)
+  for (const [name, value] of Object.entries(values)) {
+    if (!Object.hasOwn(parameters, name))
+      throw new UsageError(
+        `Expected a parameter of the scenario '${title}' (${names.join(', ')}), got '${name}'.${didYouMean(name, names)}`,
+      )
+    if (typeof value !== typeof parameters[name])
+      throw new UsageError(
+        `Expected the parameter ${name} of the scenario '${title}' to be a ${typeof parameters[name]}, such as ${JSON.stringify(parameters[name])}, got ${JSON.stringify(value)}.`,
+      )
+  }
+}

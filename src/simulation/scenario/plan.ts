@@ -1,0 +1,226 @@
+import type { Fault, TimedFault } from '../../faults/fault.ts'
+import type { FaultGenerator, FaultOutlook } from '../../faults/generator.ts'
+import { validateFault } from '../../faults/validate.ts'
+import { activities, runAsActivity } from '../../kernel/activity.ts'
+import { Random } from '../../kernel/random.ts'
+import { formatTime, type Micros } from '../../kernel/time.ts'
+import * as is from '../../options/checks.ts'
+import { invalid } from '../../options/messages.ts'
+import type { Pin, PinnedNetwork } from '../transport/pinned-network.ts'
+import type { Parameters, Scenario } from './scenario.ts'
+import { drawParameters, selectVariant } from './swarm.ts'
+import { PinnedTimers, type TimerPin } from './timer-pins.ts'
+import { getNodeLocations } from './node-locations.ts'
+
+/** A seed: an integer or a non-empty string. */
+export type Seed = number | string
+
+/** An externally seeded random source, such as the per-test `context.random` of vitest 5.2. */
+export interface RandomSource {
+  /** Returns an integer in [min, max]. */
+  int(min: number, max: number): number
+}
+
+/**
+ * All inputs of a run other than the scenario's code, as plain JSON. Running a plan does not invoke
+ * fault or workload generators.
+ */
+export interface Plan {
+  readonly seed: string
+  /** The values that the seed drew from the scenario's `swarm`. */
+  readonly parameters?: Parameters
+  /** The timed faults, sorted by time. */
+  readonly faults: readonly TimedFault[]
+  /** The enabled conditional faults, as indexes into the scenario's `faults`. */
+  readonly conditions: readonly number[]
+  /** Each client's workload, by node id. */
+  readonly operations: Readonly<Record<string, readonly unknown[]>>
+  /** Overrides for fields of initial states, by node id. */
+  readonly initial?: Readonly<Record<string, Readonly<Record<string, unknown>>>>
+  /**
+   * The subset of the scenario's nodes that take part.
+   * @defaultValue all
+   */
+  readonly nodes?: readonly string[]
+  /** An earlier end time in µs. Liveness properties are then not evaluated. */
+  readonly until?: Micros
+  /** A deterministic network that replaces the scenario's. */
+  readonly network?: PinnedNetwork
+  /**
+   * Pins for individual messages on the scenario's own network. They do not affect the draws of
+   * other messages.
+   */
+  readonly pins?: readonly Pin[]
+  /** Overrides for the delays of individual timers. */
+  readonly timers?: readonly TimerPin[]
+  /** Times at which all random streams switch to another seed. The run is unchanged before then. */
+  readonly chances?: readonly OtherChance[]
+}
+
+/** A switch to another seed during a run. */
+export interface OtherChance {
+  /** Virtual time in µs. */
+  readonly at: Micros
+  readonly seed: string
+}
+
+/**
+ * Generates a scenario's plan from a seed, or from a seed drawn from a random source.
+ * @throws UsageError if the seed is missing or invalid.
+ */
+export function planOf(scenario: Scenario, seed: Seed | RandomSource): Plan {
+  const chosen = isSource(seed) ? seed.int(0, 4_294_967_295) : seed
+  return runAsActivity(activities.planning, () => createPlanWithout([], scenario, chosen))
+}
+
+function isSource(seed: Seed | RandomSource): seed is RandomSource {
+  return typeof seed === 'object' && typeof seed?.int === 'function'
+}
+
+/** Like `planOf`, but skips the given fault generators. */
+export function createPlanWithout(omitted: readonly FaultGenerator[], declared: Scenario, seed: Seed): Plan {
+  const label = seedLabel(seed)
+  const parameters = drawParameters(declared, label)
+  const drawn = parameters && { parameters }
+  const scenario = drawn ? selectVariant(declared, drawn) : declared
+  const ids = Object.keys(scenario.nodes)
+  const faults = drawFaults(scenario, label, omitted)
+  const conditions = scenario.faults.flatMap((source, index) => ('when' in source ? index : []))
+  const initialNodes = ids.filter((id) => !scenario.nodes[id]!.isLater)
+  const operations: Record<string, readonly unknown[]> = {}
+  for (const id of ids) {
+    const { definition, options } = scenario.nodes[id]!
+    if (definition.operations === null) continue
+    const random = new Random(`${label}/operations/${id}`)
+    operations[id] = definition.operations(options, random, {
+      self: id,
+      nodes: initialNodes,
+      until: scenario.until,
+    })
+  }
+  return { seed: label, ...drawn, faults, conditions, operations }
+}
+
+/** Returns a seed's timed faults, both explicit and generated, sorted by time. */
+export function drawFaults(
+  scenario: Scenario,
+  seed: string,
+  omitted: readonly FaultGenerator[] = [],
+): TimedFault[] {
+  const ids = Object.keys(scenario.nodes)
+  const context = getFaultContext(scenario)
+  const faults: TimedFault[] = []
+  for (const [index, source] of scenario.faults.entries()) {
+    if ('generate' in source) {
+      if (omitted.includes(source)) continue
+      const generated = source.generate(new Random(`${seed}/faults/${index}`), context)
+      for (const { at, fault } of generated)
+        validateTimed(scenario, ids, at, fault, `faults[${index}], drawn by ${source.name}`)
+      faults.push(...generated)
+    } else if ('at' in source) {
+      const { at, fault } = source
+      const hasPredicate = fault.type === 'delay' && fault.where !== undefined
+      faults.push(hasPredicate ? { at, fault: { ...fault, where: index } } : source)
+    }
+  }
+  return sortByTime(faults)
+}
+
+/** Returns the context for a scenario's fault generators. */
+export function getFaultContext(scenario: Scenario): FaultOutlook {
+  const { nodes, healAt, until } = scenario
+  const servers = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
+  return {
+    nodes: servers,
+    later: servers.filter((id) => nodes[id]!.isLater),
+    until: healAt ?? until,
+    locate: (node) => getNodeLocations(scenario)[node]!,
+  }
+}
+
+const checkPlanFields = is.options<Plan>({
+  seed: is.anything,
+  faults: is.anything,
+  conditions: is.anything,
+  operations: is.record(is.satisfying('a list', Array.isArray)),
+  initial: is.record(is.anything),
+  nodes: is.list(is.name()),
+  until: is.number(undefined, 0),
+  network: is.anything,
+  pins: is.anything,
+  timers: is.anything,
+  chances: is.anything,
+  parameters: is.anything,
+})
+
+/**
+ * Validates a plan, which may be hand-written JSON, against its scenario.
+ * @throws UsageError if they are inconsistent.
+ */
+export function validatePlan(declared: Scenario, plan: Plan): void {
+  checkPlanFields(plan, 'plan')
+  seedLabel(plan.seed)
+  const scenario = selectVariant(declared, plan)
+  const ids = Object.keys(scenario.nodes)
+  for (const list of ['faults', 'conditions'] as const)
+    if (!Array.isArray(plan[list]))
+      throw invalid(
+        `Expected plan.${list} to be a list, as planOf(scenario, seed) gives it, got ${JSON.stringify(plan[list])}.`,
+      )
+  const nodes = plan.nodes ?? ids
+  for (const id of [...nodes, ...Object.keys(plan.operations ?? {}), ...Object.keys(plan.initial ?? {})])
+    if (!ids.includes(id))
+      throw invalid(`Expected the plan to name nodes of its scenario (${ids.join(', ')}), got '${id}'.`)
+  for (const [index, { at, fault }] of plan.faults.entries())
+    validateTimed(scenario, nodes, at, fault, `plan.faults[${index}]`)
+  if (plan.timers !== undefined) new PinnedTimers(plan.timers, nodes)
+  for (const reseed of plan.chances ?? []) {
+    seedLabel(reseed?.seed)
+    if (!Number.isSafeInteger(reseed.at) || reseed.at < 0)
+      throw invalid(
+        `Expected plan.chances to be like { at: 1000, seed: '7' } with at in whole µs, got ${JSON.stringify(reseed)}.`,
+      )
+  }
+  for (const index of plan.conditions) {
+    const source = scenario.faults[index]
+    if (source === undefined || !('when' in source))
+      throw invalid(
+        `Expected plan.conditions to be indexes of conditional faults in the scenario's faults, got ${JSON.stringify(index)}.`,
+      )
+  }
+}
+
+function validateTimed(
+  scenario: Scenario,
+  nodes: readonly string[],
+  time: Micros,
+  fault: Fault,
+  where: string,
+): void {
+  const { versions, healAt } = scenario
+  validateFault(fault, nodes, Object.keys(versions), where, () => Object.values(getNodeLocations(scenario)))
+  if (fault.type === 'delay' && typeof fault.where === 'function')
+    throw invalid(
+      `The fault in ${where} has a predicate, which a plan cannot store. List it in the scenario's faults.`,
+    )
+  if (!Number.isSafeInteger(time) || time < 0)
+    throw invalid(`Expected the time of ${where} to be whole µs, 0 or more, got ${time}.`)
+  if (healAt !== null && time >= healAt)
+    throw invalid(
+      `Expected ${where} to start before the scenario heals, at ${formatTime(healAt)}, got ${formatTime(time)}.`,
+    )
+}
+
+/** @throws UsageError if the seed is missing or invalid. */
+export function seedLabel(seed: Seed): string {
+  const valid =
+    (typeof seed === 'number' && Number.isSafeInteger(seed)) || (typeof seed === 'string' && seed !== '')
+  if (!valid)
+    throw invalid(`Expected a seed: a whole number or a non-empty string, got ${JSON.stringify(seed)}.`)
+  return String(seed)
+}
+
+/** Returns a copy sorted by time. The sort is stable. */
+function sortByTime(faults: readonly TimedFault[]): TimedFault[] {
+  return [...faults].sort((a, b) => a.at - b.at)
+}

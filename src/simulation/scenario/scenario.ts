@@ -1,0 +1,154 @@
+import type { Property } from '../../checkers/property.ts'
+import type { ConditionalFault, States, TimedFault } from '../../faults/fault.ts'
+import type { FaultGenerator } from '../../faults/generator.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { NetworkOptions } from '../../network/network.ts'
+import type { ClockOptions } from '../../node/instance/clock.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import type { Hardware } from '../../node/hardware.ts'
+import type { MachineOptions } from '../../node/machine.ts'
+import type { StorageLatencies } from '../../node/world.ts'
+import type { VerifyBounds } from './verify-bounds.ts'
+
+/** Options for metrics. */
+export interface MeasureOptions {
+  /**
+   * The interval in µs at which each node's queue length, utilisation, throughput and bytes are
+   * sampled. By default they are not.
+   */
+  readonly every?: Micros
+  /**
+   * An initial period in µs whose samples are excluded from tables, sweeps and properties.
+   * @defaultValue 0
+   */
+  readonly warmUp?: Micros
+}
+
+export type Nodes = Readonly<Record<string, NodeSpec>>
+
+/** The states of a scenario's nodes, by name. */
+export type StatesOfNodes<N extends Nodes> = {
+  readonly [Id in keyof N]: N[Id] extends NodeSpec<infer State> ? State : never
+}
+
+/** A source of faults: scheduled, conditional, or generated from the seed. */
+export type FaultSource<Id extends string = string, S = States> =
+  | TimedFault<Id>
+  | ConditionalFault<Id, S>
+  | FaultGenerator
+
+/** The argument of {@link scenario}. */
+export interface ScenarioParts<N extends Nodes> {
+  /** One sentence that says what the scenario demonstrates. */
+  readonly title: string
+  readonly nodes: N
+  /** The machines, with their nodes, racks and sites. By default each node has its own machine. */
+  readonly machines?: Readonly<Record<string, MachineOptions<keyof N & string>>>
+  /** CPU cores, and the bandwidth of network interfaces, disks and rack uplinks. */
+  readonly hardware?: Hardware
+  readonly network?: NetworkOptions
+  /**
+   * Storage latencies in µs.
+   * @defaultValue all 0
+   */
+  readonly storage?: Partial<StorageLatencies>
+  /** Initial clock offset and drift, by node id. By default clocks are exact. */
+  readonly clocks?: { readonly [Id in keyof N]?: ClockOptions }
+  /**
+   * Processing time per event, in µs.
+   * @defaultValue 0
+   */
+  readonly handling?: Micros
+  /** Built-in metrics and the warm-up period. */
+  readonly measures?: MeasureOptions
+  readonly faults?: readonly FaultSource<keyof N & string, StatesOfNodes<N>>[]
+  /** Other versions of nodes, by the names that `upgrade` faults use. */
+  readonly versions?: Nodes
+  /**
+   * The time in µs at which all faults end: nodes restart, links recover and clock drift is reset.
+   * `eventually` counts from here.
+   */
+  readonly healAt?: Micros
+  /** When a run ends, µs. */
+  readonly until: Micros
+  /**
+   * The event limit. A run that reaches it is `undecided`.
+   * @defaultValue unlimited
+   */
+  readonly events?: number
+  /**
+   * The state abstraction for guided search and coverage: maps the states to one of a small set of
+   * strings. The default keeps booleans, short words, nulls and the order of counters.
+   */
+  readonly abstract?: (states: StatesOfNodes<N>) => string
+  /** Safety and liveness properties that every run must satisfy. */
+  readonly holds?: readonly Property[]
+  /** Properties that some run is expected to violate, to demonstrate a bug. */
+  readonly violates?: readonly Property[]
+  /** What some run must reach (`sometimes`). */
+  readonly reaches?: readonly Property[]
+  /** Bounds for model checking with `verify`, which replace `faults` and `network` there. */
+  readonly verify?: VerifyBounds<keyof N & string, StatesOfNodes<N>>
+  /**
+   * Values for the scenario's parameters, from which each seed picks its own:
+   * `{ servers: [3, 5], preVote: [false, true] }`. `verify` uses the defaults.
+   */
+  readonly swarm?: Swarm
+}
+
+/** A validated scenario with defaults filled in. */
+export interface Scenario {
+  readonly title: string
+  readonly nodes: Nodes
+  readonly machines: Readonly<Record<string, MachineOptions>>
+  readonly hardware: Hardware
+  readonly network: NetworkOptions
+  readonly storage: StorageLatencies
+  readonly clocks: Readonly<Record<string, ClockOptions>>
+  readonly handling: Micros
+  readonly measures: MeasureOptions
+  readonly faults: readonly FaultSource[]
+  readonly versions: Nodes
+  readonly healAt: Micros | null
+  readonly until: Micros
+  readonly events: number
+  readonly abstract: ((states: States) => string) | null
+  readonly holds: readonly Property[]
+  readonly violates: readonly Property[]
+  readonly reaches: readonly Property[]
+  readonly verify: VerifyBounds | null
+  /** Its parameters and builder; `null` if it declares no parameters. */
+  readonly variable: Variable | null
+  readonly swarm?: Swarm
+}
+
+/** A scenario's parameter values, by name. */
+export type Parameters = Readonly<Record<string, number | string | boolean>>
+
+/** A scenario's parameters, and the function that builds it for other values. */
+export interface Variable {
+  readonly parameters: Parameters
+  readonly build: (parameters: Parameters) => Scenario
+  /** What `build` returned for `parameters`, before any caller replaced a part of it. */
+  readonly original: Scenario
+}
+
+/** For some of a scenario's parameters, the values that a seed picks from, with equal probability. */
+export type Swarm = Readonly<Record<string, readonly Parameters[string][]>>
+
+/** Whether a value is a scenario: what a scenario file must export by default. */
+export function isScenario(value: unknown): value is Scenario {
+  const candidate = value as Partial<Scenario> | null
+  return (
+    typeof candidate === 'object' &&
+    candidate !== null &&
+    typeof candidate.title === 'string' &&
+    typeof candidate.nodes === 'object' &&
+    Array.isArray(candidate.holds)
+  )
+}
+
+/** Whether the scenario declares a property, apart from `no-crash`, which every run checks. */
+export function hasProperties({ holds, violates, reaches }: Scenario): boolean {
+  return holds.length + violates.length + reaches.length > 0
+}

@@ -1,0 +1,102 @@
+/**
+ * Swarm testing (Groce et al., ISSTA 2012): each seed draws its own values for a scenario's
+ * parameters, so that one scenario covers many configurations. The values are part of the plan, and
+ * `selectVariant` gives the scenario that a plan runs in.
+ */
+import type { Property } from '../../checkers/property.ts'
+import { Random } from '../../kernel/random.ts'
+import * as is from '../../options/checks.ts'
+import { checkParameters } from './parameters.ts'
+import type { Parameters, Scenario, Swarm, Variable } from './scenario.ts'
+
+/** How many variants of one scenario are cached. */
+const cacheSize = 512
+const caches = new WeakMap<Variable['build'], Map<string, Scenario>>()
+
+/** @throws UsageError unless it lists valid values for parameters that the scenario declares. */
+export function checkSwarm(swarm: Swarm, title: string, variable: Pick<Variable, 'parameters'> | null): void {
+  is.record(is.list(is.anything, { min: 1 }))(swarm, `swarm of the scenario '${title}'`)
+  for (const [name, values] of Object.entries(swarm))
+    for (const value of values) checkParameters({ title, variable }, { [name]: value })
+}
+
+/** The parameters that a seed draws; `undefined` if it draws none. */
+export function drawParameters({ swarm = {} }: Scenario, seed: string): Parameters | undefined {
+  const names = Object.keys(swarm)
+  if (names.length === 0) return undefined
+  const draw = (name: string) => new Random(`${seed}/parameters/${name}`).pick(swarm[name]!)
+  return Object.fromEntries(names.map((name) => [name, draw(name)]))
+}
+
+/**
+ * Whether a plan drew a value for a parameter that `withParameters` has since fixed to another
+ * value.
+ */
+export function contradictsFixedParameters(
+  { swarm = {}, variable }: Scenario,
+  { parameters = {} }: { parameters?: Parameters },
+): boolean {
+  return Object.keys(variable?.original.swarm ?? {}).some(
+    (name) =>
+      !Object.hasOwn(swarm, name) &&
+      Object.hasOwn(parameters, name) &&
+      parameters[name] !== variable!.parameters[name],
+  )
+}
+
+/**
+ * Returns the scenario built with a plan's parameters. Caller overrides, as in
+ * `{ ...scenario, holds: [one] }`, are preserved. Idempotent.
+ * @throws UsageError if the scenario lacks one of the parameters, or if they add a property.
+ */
+export function selectVariant(scenario: Scenario, { parameters }: { parameters?: Parameters }): Scenario {
+  if (parameters === undefined) return scenario
+  checkParameters(scenario, parameters)
+  const { variable } = scenario
+  const changes = Object.keys(parameters).some((name) => parameters[name] !== variable!.parameters[name])
+  if (!changes) return scenario
+
+  const { original } = variable!
+  const variant = buildVariant(variable!, parameters)
+  const replaced = Object.entries(scenario).filter(
+    ([key, value]) => value !== original[key as keyof Scenario],
+  )
+  const [originalProperties, variantProperties] = [listProperties(original), listProperties(variant)]
+  const translate = (properties: readonly Property[]) =>
+    properties.flatMap((property) =>
+      originalProperties.includes(property)
+        ? variantProperties.filter(({ name }) => name === property.name)
+        : property,
+    )
+  return {
+    ...variant,
+    ...Object.fromEntries(replaced),
+    variable: variant.variable,
+    holds: translate(scenario.holds),
+    violates: translate(scenario.violates),
+    reaches: translate(scenario.reaches),
+  }
+}
+
+function buildVariant({ parameters: defaults, build, original }: Variable, values: Parameters): Scenario {
+  const parameters = { ...defaults, ...values }
+  const key = JSON.stringify(parameters)
+  const cache = caches.get(build) ?? new Map<string, Scenario>()
+  caches.set(build, cache)
+  if (cache.size >= cacheSize) cache.clear()
+  const variant = cache.get(key) ?? build(parameters)
+  cache.set(key, variant)
+
+  // Reports list the properties of the default variant, so any other would go unchecked.
+  for (const list of ['holds', 'violates', 'reaches'] as const)
+    for (const { name } of variant[list])
+      is.ensure(
+        original[list].some((property) => property.name === name),
+        `The scenario '${original.title}' has the property '${name}' in ${list} with the parameters ${key}, but not with its defaults. Choose defaults that have every property.`,
+      )
+  return variant
+}
+
+function listProperties({ holds, violates, reaches }: Scenario): Property[] {
+  return [...holds, ...violates, ...reaches]
+}

@@ -1,0 +1,67 @@
+import { UsageError } from '../../kernel/errors.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { Delay, NodeId } from '../../node/context.ts'
+
+/** The reserved timer name for pinning fsync durations. The key is the file name. */
+export const fsyncTimer = 'fsync()'
+
+/** Overrides the delay of one timer. */
+export interface TimerPin {
+  readonly node: NodeId
+  /** The name of the timer. */
+  readonly timer: string
+  /** The key it is set with, if any. */
+  readonly key?: string
+  /** The 1-based count of times that the node has set this timer, across restarts. */
+  readonly nth: number
+  /** The delay in µs of the node's local time. */
+  readonly after: Micros
+}
+
+/**
+ * Decides each timer's delay in µs. `range` is what the node requested, `delay` the value drawn
+ * from it, and `now` the time at which the timer is set.
+ */
+export interface TimerPolicy {
+  next(node: NodeId, timer: string, key: string, delay: Micros, range: Delay, now: Micros): Micros
+  /** Returns the duration of an fsync; `null` for the default. */
+  sync?(node: NodeId, file: string): Micros | null
+}
+
+/** The timer policy given by a plan's pins. */
+export class PinnedTimers implements TimerPolicy {
+  private readonly pins = new Map<string, Micros>()
+  private readonly counts = new Map<string, number>()
+
+  /** @throws UsageError if a pin is malformed or names an unknown node. */
+  constructor(pins: readonly TimerPin[], nodes: readonly NodeId[]) {
+    for (const pin of pins) {
+      const { node, timer, key = '', nth, after } = pin
+      const isIntegerAtLeast = (value: number, min: number) => Number.isSafeInteger(value) && value >= min
+      if (
+        !nodes.includes(node) ||
+        typeof timer !== 'string' ||
+        typeof key !== 'string' ||
+        !isIntegerAtLeast(nth, 1) ||
+        !isIntegerAtLeast(after, 0)
+      )
+        throw new UsageError(
+          `Expected a timer's pin to be { node, timer, nth, after } with a node of ${nodes.join(', ')}, nth from 1 and after in whole µs, got ${JSON.stringify(pin)}.`,
+        )
+      this.pins.set(`${node}\n${timer}\n${key}\n${nth}`, after)
+    }
+  }
+
+  sync(node: NodeId, file: string): Micros | null {
+    const pinned = this.next(node, fsyncTimer, file, -1)
+    return pinned < 0 ? null : pinned
+  }
+
+  /** Returns the pinned delay of the timer being set, or else `delay`. */
+  next(node: NodeId, timer: string, key: string, delay: Micros): Micros {
+    const label = `${node}\n${timer}\n${key}`
+    const nth = (this.counts.get(label) ?? 0) + 1
+    this.counts.set(label, nth)
+    return this.pins.get(`${label}\n${nth}`) ?? delay
+  }
+}

@@ -1,0 +1,177 @@
+import type { Property } from '../../checkers/property.ts'
+import { validateFault } from '../../faults/validate.ts'
+import { formatTime } from '../../kernel/time.ts'
+import { validateNetwork } from '../../network/network.ts'
+import { checkClock } from '../../node/instance/clock.ts'
+import type { NodeSpec } from '../../node/definition.ts'
+import { checkHardware } from '../../node/hardware.ts'
+import { resolveLocations } from '../../node/machine.ts'
+import { checkNodeSpec } from '../../node/validate-definition.ts'
+import type { StorageLatencies } from '../../node/world.ts'
+import * as is from '../../options/checks.ts'
+import { formatValue, invalid, invalidValue, locate } from '../../options/messages.ts'
+import type { MeasureOptions, ScenarioParts } from './scenario.ts'
+import { validatePlacement } from './validate-machines.ts'
+import { validateVerifyBounds } from './verify-bounds.ts'
+
+type Parts = ScenarioParts<Readonly<Record<string, NodeSpec>>>
+
+/** @throws UsageError unless the arguments are a record of default values and a function. */
+export function validateParameters(parameters: unknown, define: unknown): void {
+  const isPlain = (value: unknown) => ['number', 'string', 'boolean'].includes(typeof value)
+  const values = is.isObject(parameters) ? Object.values(parameters) : []
+  if (values.length === 0 || !values.every(isPlain))
+    throw invalid(
+      `Expected scenario(parameters, world) with default values, such as { servers: 4, policy: 'random' }, got ${formatValue(parameters)}.`,
+    )
+  is.callback()(define, 'the second argument of scenario(parameters, world)')
+}
+
+/**
+ * Validates the argument of `scenario`. Report pages are bundled without this function, by its
+ * name, because their scenario was validated before.
+ * @throws UsageError for an unknown key, a wrong value, or parts that do not fit together.
+ */
+export function validateParts(given: unknown): void {
+  const title = is.isObject(given) ? given.title : undefined
+  const where = typeof title === 'string' && title !== '' ? `the scenario '${title}'` : 'scenario()'
+  const parts = checkFields(given, where)
+  const ids = validateNodes(parts.nodes)
+  const pathTo = (key: string) => locate(where, key)
+  validateNetwork(parts.network ?? {}, ids)
+  is.record(is.optional(checkClock), is.node(ids))(parts.clocks, pathTo('clocks'))
+  validatePlacement(parts, ids, pathTo)
+  const { until, healAt = 0, measures: { warmUp = 0 } = {} } = parts
+  if (healAt > until)
+    throw invalid(
+      `Expected ${pathTo('healAt')} to be before its end (until is ${formatTime(until)}), got ${formatTime(healAt)}.`,
+    )
+  if (warmUp > 0 && warmUp >= until)
+    throw invalidValue(pathTo('measures.warmUp'), `before the end (until is ${formatTime(until)})`, warmUp)
+  validateFaults(parts, ids, pathTo)
+  validateProperties(parts, ids)
+  if (parts.verify) validateVerifyBounds(parts.verify, ids, pathTo('verify'))
+}
+
+/** Checks the keys and the values that do not depend on the scenario's nodes. */
+function checkFields(given: unknown, where: string): Parts {
+  const time = is.time(undefined, 0)
+  const object = is.satisfying('an object', is.isObject)
+  const properties = is.list(
+    is.satisfying<Property>(
+      'a property, made by always(…), eventually(…), …',
+      (property) => typeof property.monitor === 'function',
+    ),
+  )
+  return is.options<Parts>(
+    {
+      title: is.satisfying(
+        "a descriptive title, such as 'A leader dies'",
+        (title) => typeof title === 'string' && title !== '',
+      ),
+      nodes: is.record(checkNodeSpec),
+      machines: object,
+      hardware: checkHardware,
+      network: object,
+      storage: is.options<StorageLatencies>({ persist: time, read: time, write: time, fsync: time }),
+      clocks: object,
+      handling: time,
+      measures: is.options<MeasureOptions>({ every: is.time(), warmUp: time }),
+      faults: is.list(checkFaultSource),
+      versions: is.record(checkNodeSpec),
+      healAt: time,
+      until: time,
+      events: is.limit(is.integer()),
+      abstract: is.callback(),
+      holds: properties,
+      violates: properties,
+      reaches: properties,
+      verify: object,
+      swarm: object,
+    },
+    ['title', 'nodes', 'until'],
+    {
+      invariants: 'holds',
+      properties: 'holds',
+      safety: 'holds',
+      liveness: 'holds',
+      name: 'title',
+      duration: 'until',
+      nemesis: 'faults',
+    },
+  )(given, where)
+}
+
+function checkFaultSource(given: unknown, where: string): unknown {
+  if (!is.isObject(given) || 'type' in given)
+    throw invalidValue(where, 'at(time, fault), { when, fault } or a generator such as chaos()', given)
+  if ('generate' in given) return is.callback()(given.generate, locate(where, 'generate'))
+  const time = is.time(undefined, 0)
+  const fault = is.anything
+  return 'at' in given
+    ? is.options({ at: time, fault }, ['at', 'fault'])(given, where)
+    : is.options({ when: is.callback(), fault, delay: time }, ['when', 'fault'])(given, where)
+}
+
+function validateFaults(parts: Parts, ids: readonly string[], pathTo: (key: string) => string): void {
+  const { healAt } = parts
+  const versions = Object.keys(parts.versions ?? {})
+  const locations = () => resolveLocations(ids, parts.machines ?? {}, parts.network?.topology ?? null)
+  for (const [index, source] of (parts.faults ?? []).entries()) {
+    if ('generate' in source) continue
+    const where = pathTo(`faults[${index}]`)
+    validateFault(source.fault, ids, versions, where, locations)
+    if ('at' in source && healAt !== undefined && source.at >= healAt)
+      throw invalid(
+        `Expected ${where} to start before healAt (${formatTime(healAt)}), got ${formatTime(source.at)}.`,
+      )
+  }
+}
+
+function validateNodes(nodes: Parts['nodes']): string[] {
+  const ids = Object.keys(nodes)
+  if (ids.length === 0)
+    throw invalid('Expected a scenario to have nodes, such as nodes: cluster(3, raft()), got none.')
+  for (const id of ids) {
+    if (/^\d+$/.test(id))
+      throw invalid(
+        `Expected names of nodes that are not plain numbers (JavaScript would reorder them), got '${id}'; write 'n${id}'.`,
+      )
+    if (/[>~\s|{}]/.test(id))
+      throw invalid(`Expected names of nodes without spaces and without any of > ~ | { }, got '${id}'.`)
+  }
+  if (ids.every((id) => nodes[id]!.isLater))
+    throw invalid(
+      `Expected some node of a scenario to be present at the start, got later(…) for all of them (${ids.join(', ')}).`,
+    )
+  return ids
+}
+
+function validateProperties(parts: Parts, ids: readonly string[]): void {
+  const kinds = new Set(
+    ids.flatMap((id) => {
+      const { kind, definition } = parts.nodes[id]!
+      return [kind, ...(definition.holding?.kinds ?? []).map((part) => part.definition.kind)]
+    }),
+  )
+  const names = new Set<string>()
+  for (const list of ['holds', 'violates', 'reaches'] as const)
+    for (const property of parts[list] ?? []) {
+      if (names.has(property.name))
+        throw invalid(
+          `Expected each property once in the scenario '${parts.title}', got '${property.name}' twice.`,
+        )
+      names.add(property.name)
+      if ((property.type === 'sometimes') !== (list === 'reaches'))
+        throw invalid(
+          list === 'reaches'
+            ? `Expected reaches of the scenario '${parts.title}' to list sometimes(…), got the ${property.type} property '${property.name}'.`
+            : `Expected sometimes('${property.name}') under reaches of the scenario '${parts.title}', not under ${list}.`,
+        )
+      for (const kind of property.kinds)
+        if (!kinds.has(kind) && !property.optionalKinds?.includes(kind))
+          throw invalid(
+            `Expected the scenario '${parts.title}' to have nodes of the kind '${kind}', which its property '${property.name}' reads; it has ${[...kinds].join(', ')}.`,
+          )
+    }
+}

@@ -1,0 +1,191 @@
+import type { States } from '../../faults/fault.ts'
+import type { Micros } from '../../kernel/time.ts'
+import type { AnyMessage } from '../../node/context.ts'
+import * as is from '../../options/checks.ts'
+import { invalid, invalidValue, locate } from '../../options/messages.ts'
+
+/**
+ * The network model for model checking.
+ * - `unordered`: each message is delivered once, in any order.
+ * - `ordered`: each message is delivered once, in FIFO order per link.
+ * - `set`: sent messages are never removed, and may be delivered any number of times (as in TLA+).
+ * - `duplicating`: like `set`, but messages can be dropped.
+ */
+export type VerifyNetwork = 'unordered' | 'ordered' | 'set' | 'duplicating'
+
+/** Discrete time for model checking; see `VerifyBounds.clock`. */
+export interface VerifyClock {
+  /** The time step in µs. */
+  readonly tick: Micros
+  /** The time at which the clock stops, in µs. */
+  readonly until: Micros
+}
+
+/**
+ * Bounds for model checking with `verify`. Most define the model, such as the number of faults for
+ * which a verdict holds. `depth`, `states` and `memory` limit the search; if one is reached, there
+ * is no verdict.
+ */
+export interface VerifyBounds<Id extends string = string, S = States> {
+  /**
+   * The initial states, each as overrides of the nodes' `initial` states:
+   * `[{}, { n1: { vote: 'no' } }]`. A restarting node uses `initial` plus its persistent fields.
+   * @defaultValue `[{}]`
+   */
+  readonly initial?: readonly { readonly [Node in Id]?: Partial<Node extends keyof S ? S[Node] : unknown> }[]
+  /** @defaultValue `'unordered'` */
+  readonly network?: VerifyNetwork
+  /**
+   * Total number of crashes. A crashed node may restart at any time.
+   * @defaultValue 0
+   */
+  readonly crashes?: number
+  /**
+   * Total number of restarts.
+   * @defaultValue `crashes`
+   */
+  readonly restarts?: number
+  /**
+   * The nodes that may crash.
+   * @defaultValue all except clients
+   */
+  readonly mayCrash?: readonly Id[]
+  /**
+   * Total number of dropped messages.
+   * @defaultValue 0
+   */
+  readonly drops?: number
+  /**
+   * Total number of duplicated messages.
+   * @defaultValue 0
+   */
+  readonly duplicates?: number
+  /**
+   * Total number of connection failures, apart from those caused by crashes. One end disconnects,
+   * its undelivered messages are lost, and the other end may notice at any time. Must be set, if
+   * only to 0, for nodes to use connections.
+   */
+  readonly breaks?: number
+  /**
+   * Maximum number of timer firings per node, for all nodes or by id. If a liveness property needs
+   * a further firing, there is no verdict.
+   * @defaultValue unlimited
+   */
+  readonly timeouts?: number | { readonly [Node in Id]?: number }
+  /**
+   * The names of the timers that may fire, with `part.timer` for nested protocols. The others count
+   * as having no `timeouts` left. Excluding heartbeats and retries greatly reduces the state space.
+   * @defaultValue all
+   */
+  readonly mayFire?: readonly string[]
+  /**
+   * Assume a synchronous system: no timer fires while a message is in flight, or while a timer with
+   * a shorter delay is set on any node. Otherwise any timer may fire at any time. If a liveness
+   * property needs a timer that is blocked forever, there is no verdict.
+   * @defaultValue false
+   */
+  readonly synchronous?: boolean
+  /**
+   * Enables discrete time, which handlers need in order to read `ctx.now`. Without it, any timer
+   * may fire at any time.
+   *
+   * All clocks agree, and may advance by one tick whenever no timer is due, up to `until`. A timer
+   * fires at some tick within its requested range, and a message takes zero or more ticks. A
+   * verdict covers all such runs, with any order of events within a tick. A due timer with no
+   * `timeouts` left stops the clock.
+   */
+  readonly clock?: VerifyClock
+  /**
+   * Guarded receives, by node id: a message stays in flight until the predicate accepts it, and in
+   * an `ordered` network blocks those behind it. Other nodes accept all messages. Simulation
+   * ignores these guards, so the verdict covers only runs in which no message arrives too early.
+   */
+  readonly receives?: {
+    readonly [Node in Id]?: (state: Node extends keyof S ? S[Node] : unknown, message: AnyMessage) => boolean
+  }
+  /**
+   * A state constraint, like TLC's CONSTRAINT: successors of states that fail it are not explored.
+   */
+  readonly within?: (states: S) => boolean
+  /**
+   * The states that are acceptable as terminal states.
+   * @defaultValue all
+   */
+  readonly mayEnd?: (states: S) => boolean
+  /**
+   * Groups of interchangeable nodes, for symmetry reduction. Handlers that distinguish them are
+   * rejected. If a property or a bound does, the search is repeated without symmetry.
+   */
+  readonly symmetry?: readonly (readonly Id[])[]
+
+  /** Maximum search depth in steps. */
+  readonly depth?: number
+  /** Maximum number of states. Once it is reached, the frontier is not expanded. */
+  readonly states?: number
+  /**
+   * Memory limit for the search in megabytes. Node states, messages, histories and cached
+   * transitions are estimated by their serialized length. Node.js's own overhead, about 50 MB per
+   * thread, is not counted.
+   * @defaultValue 1000
+   */
+  readonly memory?: number
+}
+
+/** @throws UsageError for bounds that are unknown, out of range or in conflict. */
+export function validateVerifyBounds(bounds: VerifyBounds, nodes: readonly string[], where: string): void {
+  const count = is.integer(undefined, 0)
+  const node = is.node(nodes)
+  const fields = is.satisfying("fields of the node's state, such as { vote: 'no' }", is.isObject)
+  is.options<VerifyBounds>({
+    initial: is.list(is.record(fields, node), { min: 1 }),
+    network: is.oneOf(['unordered', 'ordered', 'set', 'duplicating']),
+    crashes: count,
+    restarts: count,
+    mayCrash: is.list(node),
+    drops: count,
+    duplicates: count,
+    breaks: count,
+    timeouts: is.either(is.isObject, is.record(count, node), count),
+    mayFire: is.list(is.string()),
+    synchronous: is.boolean(),
+    clock: is.options<VerifyClock>({ tick: is.time(), until: is.time() }, ['tick', 'until']),
+    receives: is.record(is.callback(), node),
+    within: is.callback(),
+    mayEnd: is.callback(),
+    symmetry: is.list(is.list(node)),
+    depth: count,
+    states: count,
+    memory: count,
+  })(bounds, where)
+  validateCombination(bounds, (key) => locate(where, key))
+}
+
+function validateCombination(bounds: VerifyBounds, pathTo: (key: keyof VerifyBounds) => string): void {
+  const { network = 'unordered', drops = 0, duplicates = 0, synchronous, clock, symmetry = [] } = bounds
+  const redelivers = network === 'set' || network === 'duplicating'
+  if (synchronous && redelivers)
+    throw invalid(
+      `Expected no ${pathTo('synchronous')} in a network '${network}', where messages stay in flight for ever and no timer would fire; write network: 'unordered' or 'ordered'.`,
+    )
+  if (clock && clock.until < clock.tick)
+    throw invalidValue(
+      pathTo('clock'),
+      'at least one tick long, such as { tick: ms(50), until: ms(500) }',
+      clock,
+    )
+  if (clock && synchronous)
+    throw invalid(
+      `Expected no ${pathTo('synchronous')} with a clock, by which timers fire when they are due; leave one of them out.`,
+    )
+  if (network === 'set' && drops > 0)
+    throw invalid(
+      `Expected no ${pathTo('drops')} in a network that is a set, as a message that is never delivered is as good as lost there; leave drops out, or write network: 'duplicating'.`,
+    )
+  if (redelivers && duplicates > 0)
+    throw invalid(
+      `Expected no ${pathTo('duplicates')} in a network '${network}', where everything may be delivered again anyway; leave duplicates out, or write network: 'unordered'.`,
+    )
+  const symmetric = symmetry.flat()
+  if (new Set(symmetric).size < symmetric.length)
+    throw invalidValue(pathTo('symmetry'), 'groups of nodes, each named once', symmetry)
+}

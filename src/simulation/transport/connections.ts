@@ -1,0 +1,210 @@
+import { Random } from '../../kernel/random.ts'
+import type { Network } from '../../network/network.ts'
+import { checkConnect } from '../../node/argument-checks.ts'
+import { connectionName, getPeer, isConnection } from '../../node/connection.ts'
+import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { getMessageSize } from '../../node/sizes.ts'
+import { ConnectionEnd, type Segment, type SegmentPayload } from './connection-end.ts'
+import { type EventList, entryKinds } from '../loop/event-list.ts'
+import type { MessageType } from './message-types.ts'
+import type { PinnedNetwork } from './pinned-network.ts'
+import { PinnedStream } from './pinned-stream.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Traffic } from './traffic.ts'
+import { type ConnectionDelivery, Transport } from './transport.ts'
+
+/** A message that has not yet left its sender. */
+interface PendingSend {
+  /** The recipient's node index. */
+  readonly to: number
+  /** The sending end; `null` if the connection has ended. */
+  readonly end: ConnectionEnd | null
+  readonly segment: Segment
+}
+
+/**
+ * Manages a run's connections. Each message sent on one gets a single-use address above the node
+ * indexes, so that it can share the send path of ordinary messages.
+ */
+export class Connections {
+  readonly transport: Transport
+  private readonly countByPair = new Map<string, number>()
+  /** By single-use address. */
+  private readonly pendingSends = new Map<number, PendingSend>()
+  private lastAddress: number
+  private instances: readonly NodeInstance[] = []
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly nodes: readonly NodeId[]
+  private readonly pinned: PinnedNetwork | null
+  private seed: string
+
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    network: Network,
+    nodes: readonly NodeId[],
+    pinned: PinnedNetwork | null,
+    seed: string,
+  ) {
+    this.eventList = eventList
+    this.recorder = recorder
+    this.nodes = nodes
+    this.lastAddress = nodes.length
+    this.transport = new Transport(eventList, recorder, network, nodes.length, pinned?.latency ?? null)
+    this.pinned = pinned
+    this.seed = seed
+  }
+
+  /** Supplies the dependencies that are created after this object. */
+  attach(instances: readonly NodeInstance[], traffic: Traffic | null): void {
+    this.instances = instances
+    this.transport.traffic = traffic
+  }
+
+  /**
+   * Opens a connection with the given disconnect notices. Returns its sequence number between the
+   * two nodes.
+   */
+  connect(from: NodeInstance, to: number, localNotice: AnyMessage, remoteNotice: AnyMessage): number {
+    const peer = this.instances[to]!
+    checkConnect(from.id, peer.id)
+    const pair = `${from.id}~${peer.id}`
+    const number = (this.countByPair.get(pair) ?? 0) + 1
+    this.countByPair.set(pair, number)
+    const connection = connectionName(from.id, peer.id, number)
+    const sequence = ++this.lastAddress
+    const createEnd = (instance: NodeInstance, notice: AnyMessage) =>
+      new ConnectionEnd(connection, instance, sequence, notice, this.createStream(connection, instance))
+    const local = createEnd(from, localNotice)
+    const remote = createEnd(peer, remoteNotice)
+    local.peer = remote
+    remote.peer = local
+    local.incarnation = from.incarnation
+    const pins = this.pinned?.pins.filter(({ over }) => over === connection)
+    if (pins?.length)
+      for (const end of [local, remote])
+        end.pinned = new PinnedStream(pins, end.instance.id, this.pinned!.latency)
+    this.transport.open(local, remote)
+    return number
+  }
+
+  /**
+   * Reserves a message's position on a connection and returns its address; `null` if `to` is not a
+   * connection.
+   * @throws UsageError if the node is not an endpoint.
+   */
+  allocateAddress(from: NodeInstance, to: unknown): number | null {
+    if (!isConnection(to)) return null
+    const address = ++this.lastAddress
+    const existing = this.findEnd(from, to)
+    const end = existing?.isAlive && !existing.isClosed ? existing : null
+    const segment: Segment = { kind: 'message', payload: null, bytesLeft: 0, hasArrived: false }
+    end?.segments.push(segment)
+    const peer = existing?.peer.instance.index ?? this.nodes.indexOf(getPeer(to, from.id))
+    this.pendingSends.set(address, { to: peer, end, segment })
+    return address
+  }
+
+  /** Whether `to` is a connection address rather than a node index. */
+  isAddress(to: number): boolean {
+    return to >= this.nodes.length
+  }
+
+  getRecipient(address: number): number {
+    return this.pendingSends.get(address)!.to
+  }
+
+  /** Called when a message leaves its sender. */
+  send(from: number, address: number, type: MessageType, message: AnyMessage, call: number): void {
+    const { to, end, segment } = this.takePending(address)
+    if (!end?.isAlive) {
+      this.recorder.recordLoss(type, 'cut in flight', from, to, message)
+      return
+    }
+    segment.payload = { type, message, call, cause: this.recorder.currentEntry }
+    if (this.transport.traffic !== null) segment.bytesLeft = getMessageSize(end.instance.spec, message)
+    this.transport.transmit(end)
+  }
+
+  /** Whether the two nodes have a live connection. */
+  areConnected(from: number, to: number): boolean {
+    return this.findLatestEnd(from, to) !== undefined
+  }
+
+  /** Delivers a forged or replayed message on the latest connection between two nodes. */
+  injectMessage(from: number, to: number, payload: SegmentPayload): void {
+    this.transport.deliver(this.findLatestEnd(from, to)!, payload)
+  }
+
+  /** Drops a message that never left its sender. Returns its recipient's index. */
+  discard(address: number): number {
+    return this.takePending(address).to
+  }
+
+  /** Closes gracefully: earlier messages are delivered, and then the peer is notified. */
+  close(from: NodeInstance, connection: Connection): void {
+    getPeer(connection, from.id)
+    const end = this.findEnd(from, connection)
+    if (!end?.isAlive || end.isClosed) return
+    end.isClosed = true
+    end.closeEntry = this.recorder.currentEntry
+    this.transport.sendControl(end, 'close')
+  }
+
+  /** The type of each message that has left its sender and has neither been delivered nor lost. */
+  listInFlightTypes(): MessageType[] {
+    const { eventList, transport } = this
+    const types: MessageType[] = []
+    for (const ends of transport.endsByConnection.values())
+      for (const { segments } of ends)
+        for (const { payload, hasArrived } of segments)
+          if (payload !== null && !hasArrived) types.push(payload.type)
+    for (const entry of this.countByPair.size > 0 ? eventList.listLive() : [])
+      if (eventList.getKind(entry) === entryKinds.connectionDelivery)
+        types.push((eventList.getPayload(entry) as ConnectionDelivery).payload.type)
+    return types
+  }
+
+  /** Lists the types of a node's in-flight outgoing messages. */
+  listTypesSentBy({ index }: NodeInstance): MessageType[] {
+    const types: MessageType[] = []
+    for (const ends of this.transport.endsByConnection.values())
+      for (const { instance, segments, inFlightCount } of ends)
+        if (instance.index === index)
+          for (const { payload, hasArrived } of segments.slice(0, inFlightCount))
+            if (payload !== null && !hasArrived) types.push(payload.type)
+    return types
+  }
+
+  /** Switches all connections to the random streams of another seed. */
+  reseed(seed: string): void {
+    this.seed = seed
+    for (const ends of this.transport.endsByConnection.values())
+      for (const end of ends) end.random = this.createStream(end.connection, end.instance)
+  }
+
+  private createStream(connection: Connection, instance: NodeInstance): Random {
+    return new Random(`${this.seed}/connection/${connection}/${instance.id}`)
+  }
+
+  private findLatestEnd(from: number, to: number): ConnectionEnd | undefined {
+    return [...this.transport.endsByConnection.values()]
+      .flat()
+      .findLast(
+        ({ instance, peer, isAlive, isReceiving }) =>
+          instance.index === to && peer.instance.index === from && isAlive && isReceiving && peer.isAlive,
+      )
+  }
+
+  private takePending(address: number): PendingSend {
+    const pending = this.pendingSends.get(address)!
+    this.pendingSends.delete(address)
+    return pending
+  }
+
+  private findEnd(instance: NodeInstance, connection: Connection): ConnectionEnd | undefined {
+    return this.transport.endsByConnection.get(connection)?.find((end) => end.instance === instance)
+  }
+}

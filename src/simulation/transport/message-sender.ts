@@ -1,0 +1,97 @@
+import type { Network } from '../../network/network.ts'
+import { checkMessage } from '../../node/argument-checks.ts'
+import type { AnyMessage } from '../../node/context.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { Departures } from './departures.ts'
+import { type EventList, entryKinds, entryLayout } from '../loop/event-list.ts'
+import type { MessageType } from './message-types.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Transmission } from './transmission.ts'
+
+const { kindAt, nodeAt, peerAt, wordAt, causeAt, kindBits } = entryLayout
+
+/** The entry point of the send path. */
+export class MessageSender {
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly network: Network
+  private readonly departures: Departures
+  private readonly transmission: Transmission
+
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    network: Network,
+    departures: Departures,
+    transmission: Transmission,
+  ) {
+    this.eventList = eventList
+    this.recorder = recorder
+    this.network = network
+    this.departures = departures
+    this.transmission = transmission
+  }
+
+  /**
+   * Sends a message. The fast path, for a message that leaves immediately and is subject only to
+   * latency, writes directly into the event list. All others go to {@link Departures} or {@link
+   * Transmission}. It is deliberately one long function: V8 would inline short ones into every
+   * handler that sends.
+   */
+  send(sender: NodeInstance, to: number, name: string, message: AnyMessage, call: number): void {
+    const { eventList, recorder, network, transmission } = this
+    // Nodes often send the same type repeatedly, so try the last one first.
+    let type = sender.lastType as MessageType | null
+    if (type === null || type.name !== name) type = this.findType(sender, name, message)
+    type.sent++
+    // On the hot path, `=== true` saves V8 a truthiness conversion.
+    if (recorder.transformsMessages === true) message = recorder.prepareMessage(message, type.sent)
+    if (sender.status !== 0 && (sender.durable !== null || sender.busyUntil > eventList.now)) {
+      this.departures.sendLater(sender, to, type, message, call)
+      return
+    }
+    const from = sender.index
+    if (transmission.needsSlowPath === true) {
+      transmission.transmit(from, to, type, message, call)
+      return
+    }
+
+    const behaviour =
+      network.isUniform === true && from !== to ? network.defaultBehaviour : network.getBehaviour(from, to)
+    const isOpen = network.isUniform === true || !network.isBlocked(from, to)
+    let latency = behaviour.latencyMin
+    if (isOpen && behaviour.isDeterministic === true) network.draws.skip(from, to)
+    else {
+      const draw = network.draws.draw(from, to)
+      latency = isOpen ? behaviour.fastPathLatency(draw) : -1
+      if (latency < 0) {
+        transmission.transmitWithDraw(draw, type, from, to, message, call)
+        return
+      }
+    }
+
+    const { queue, payloads } = eventList
+    const entry = queue.allocate()
+    const { words } = queue
+    words[entry + kindAt] = entryKinds.deliver | (type.number << kindBits)
+    words[entry + nodeAt] = to | 0
+    words[entry + peerAt] = from
+    words[entry + wordAt] = call | 0
+    words[entry + causeAt] = recorder.currentEntry
+    const entryNumber = queue.entryNumber(entry)
+    if (entryNumber < payloads.length) payloads[entryNumber] = message
+    else eventList.append(message)
+    queue.push(eventList.now + latency, entry)
+  }
+
+  private findType(from: NodeInstance, name: string, message: AnyMessage): MessageType {
+    const type = this.recorder.types.find(name) ?? this.registerType(from, message)
+    from.lastType = type
+    return type
+  }
+
+  private registerType(from: NodeInstance, message: AnyMessage): MessageType {
+    checkMessage(message)
+    return this.recorder.types.add(message.type, from.spec.kind)
+  }
+}

@@ -1,0 +1,145 @@
+import { UsageError } from '../../kernel/errors.ts'
+import { type Micros, us } from '../../kernel/time.ts'
+import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
+
+/** Fixes the delivery of one message, overriding the network's random decision. */
+export interface Pin {
+  readonly from: NodeId
+  readonly to: NodeId
+  /** The message's 1-based position on its link. */
+  readonly nth: number
+  /** The delay of each delivered copy in µs; empty if the message is dropped. */
+  readonly arrivals: readonly Micros[]
+  /** Corrupts the first copy: `detected`, or silently with these random bits. */
+  readonly damage?: 'detected' | number
+  /**
+   * In a pinned network, the connection that carries it. `nth` then counts the segments that `from`
+   * sends on it, including connect and close. It arrives at most once, and in order.
+   */
+  readonly over?: Connection
+  /**
+   * Pins a connection failure instead of a message: `to` detects it with this reason, `arrivals[0]`
+   * after the connection was opened, and in no other way.
+   */
+  readonly fails?: 'reset' | 'timed out'
+}
+
+/** A deterministic network: every message takes `latency` µs unless it is pinned. */
+export interface PinnedNetwork {
+  readonly latency: Micros
+  readonly pins: readonly Pin[]
+}
+
+/** The delay of each copy of a message, and whether the first is corrupted. */
+export type DeliveryDecision = Pick<Pin, 'arrivals' | 'damage'>
+
+/** A sent message, with its endpoints as node indexes. */
+export interface IndexedMessage {
+  readonly from: number
+  readonly to: number
+  readonly message: AnyMessage
+  readonly call: number
+}
+
+/**
+ * Decides the delivery of each message in send order. `null` leaves the decision to the random
+ * network.
+ */
+export interface DeliveryPolicy {
+  next(from: number, to: number, message: AnyMessage, call: number): DeliveryDecision | null
+}
+
+/** The delivery policy given by a plan's pins. */
+export class PinnedDeliveries implements DeliveryPolicy {
+  private readonly pins = new Map<string, Pin>()
+  /** The decision for unpinned messages; `null` to leave them to the random network. */
+  private readonly defaultDecision: DeliveryDecision | null
+  private readonly loopbackDecision: DeliveryDecision = { arrivals: [us(1)] }
+  private readonly counts: LinkMessageCounter
+
+  /**
+   * @param latency The latency of unpinned messages; `null` to leave them to the random network.
+   * @throws UsageError if a pin is malformed or names an unknown node.
+   */
+  constructor(latency: Micros | null, pins: readonly Pin[], nodes: readonly NodeId[]) {
+    const isValidTime = (value: Micros) => Number.isSafeInteger(value) && value >= 0
+    if (latency !== null && !isValidTime(latency))
+      throw new UsageError(`Expected the latency of a pinned network in whole µs, 0 or more, got ${latency}.`)
+    this.defaultDecision = latency === null ? null : { arrivals: [latency] }
+    this.counts = new LinkMessageCounter(nodes.length)
+    for (const pin of pins) {
+      const from = nodes.indexOf(pin.from)
+      const to = nodes.indexOf(pin.to)
+      if (
+        from < 0 ||
+        to < 0 ||
+        !(Number.isSafeInteger(pin.nth) && pin.nth >= 1) ||
+        !pin.arrivals.every(isValidTime)
+      )
+        throw new UsageError(
+          `Expected a pin to be { from, to, nth, arrivals } with nodes of ${nodes.join(', ')}, nth from 1 and arrivals in whole µs, got ${JSON.stringify(pin)}.`,
+        )
+      if (pin.over === undefined) this.pins.set(`${from}>${to}>${pin.nth}`, pin)
+    }
+  }
+
+  next(from: number, to: number): DeliveryDecision | null {
+    const nth = this.counts.next(from, to)
+    const pin = this.pins.get(`${from}>${to}>${nth}`)
+    return (
+      pin ?? (from === to && this.defaultDecision !== null ? this.loopbackDecision : this.defaultDecision)
+    )
+  }
+}
+
+/** A sent message with its delivery decision. */
+export interface SentMessage extends Pin {
+  /** When it was sent, µs. */
+  readonly at: Micros
+  readonly message: AnyMessage
+}
+
+/** Returns the pin that reproduces a sent message's delivery. */
+export function toPin({ from, to, nth, arrivals, damage }: SentMessage): Pin {
+  return { from, to, nth, arrivals, ...(damage !== undefined && { damage }) }
+}
+
+/** Records every message and its delivery decision. */
+export class SentMessageLog {
+  readonly all: SentMessage[] = []
+  private readonly nodes: readonly NodeId[]
+  private readonly counts: LinkMessageCounter
+
+  constructor(nodes: readonly NodeId[]) {
+    this.nodes = nodes
+    this.counts = new LinkMessageCounter(nodes.length)
+  }
+
+  add(
+    at: Micros,
+    from: number,
+    to: number,
+    message: AnyMessage,
+    arrivals: readonly Micros[],
+    damage?: Pin['damage'],
+  ) {
+    const nth = this.counts.next(from, to)
+    const sent = { at, from: this.nodes[from]!, to: this.nodes[to]!, nth, message, arrivals }
+    this.all.push(damage === undefined ? sent : { ...sent, damage })
+  }
+}
+
+/** Counts the messages of each link from 1. */
+export class LinkMessageCounter {
+  private readonly counts: Int32Array
+  private readonly nodeCount: number
+
+  constructor(nodes: number) {
+    this.nodeCount = nodes
+    this.counts = new Int32Array(nodes * nodes)
+  }
+
+  next(from: number, to: number): number {
+    return ++this.counts[from * this.nodeCount + to]!
+  }
+}

@@ -1,0 +1,252 @@
+import type { Network } from '../../network/network.ts'
+import type { AnyMessage } from '../../node/context.ts'
+import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { getMessageSize } from '../../node/sizes.ts'
+import type { ConnectionEnd } from './connection-end.ts'
+import type { Connections } from './connections.ts'
+import { corruptedCopy } from '../faults/corruption.ts'
+import { type EventList, entryKinds } from '../loop/event-list.ts'
+import type { MessageDelays } from '../faults/message-delays.ts'
+import type { MessageType } from './message-types.ts'
+import type { DeliveryDecision, DeliveryPolicy, IndexedMessage } from './pinned-network.ts'
+import type { RunRecorder } from '../recording/run-recorder.ts'
+import type { Traffic } from './traffic.ts'
+
+/** Sees each message as it is sent, and returns the message to transmit in its place. */
+interface Wiretap {
+  intercept(from: number, to: number, message: AnyMessage, call: number, isOnConnection: boolean): AnyMessage
+}
+
+/** Decides the delivery of each message that leaves its sender, and schedules its arrivals. */
+export class Transmission {
+  private readonly eventList: EventList
+  private readonly recorder: RunRecorder
+  private readonly network: Network
+  private readonly policy: DeliveryPolicy | null
+  /**
+   * Whether pinned messages still consume their link's draw, so that other messages are unaffected.
+   */
+  private readonly drawsWhenPinned: boolean
+  private readonly connections: Connections
+  /**
+   * Whether messages need more than their link's latency: pins, recording, bandwidth, connections
+   * or interception.
+   */
+  needsSlowPath: boolean
+  private instances: readonly NodeInstance[] = []
+  /** The bandwidth model; `null` if bandwidth is not shared. */
+  private traffic: Traffic | null = null
+  /** `null` unless the run has a man-in-the-middle fault. */
+  private intruder: Wiretap | null = null
+  /** `null` until the first `delay` fault. */
+  private delays: MessageDelays | null = null
+
+  constructor(
+    eventList: EventList,
+    recorder: RunRecorder,
+    network: Network,
+    policy: DeliveryPolicy | null,
+    drawsWhenPinned: boolean,
+    connections: Connections,
+  ) {
+    this.eventList = eventList
+    this.recorder = recorder
+    this.network = network
+    this.policy = policy
+    this.drawsWhenPinned = drawsWhenPinned
+    this.connections = connections
+    this.needsSlowPath = policy !== null || recorder.sent !== null
+  }
+
+  /** Supplies the dependencies that are created after this object. */
+  attach(instances: readonly NodeInstance[], traffic: Traffic | null): void {
+    this.instances = instances
+    this.traffic = traffic
+    this.needsSlowPath ||= traffic !== null
+  }
+
+  /** Routes all further messages through the attacker. */
+  enableIntruder(intruder: Wiretap): void {
+    this.intruder = intruder
+    this.needsSlowPath = true
+  }
+
+  /** Routes all further messages through the `delay` faults. */
+  enableDelays(delays: MessageDelays): void {
+    this.delays = delays
+    this.connections.transport.delays = delays
+    this.needsSlowPath = true
+  }
+
+  enableConnections(): void {
+    this.needsSlowPath = true
+  }
+
+  /** Called when a connection's transfer completes or is interrupted. */
+  onTransferEnd(end: ConnectionEnd, bytesLeft: number): void {
+    this.connections.transport.onTransferEnd(end, bytesLeft)
+  }
+
+  /** Drops a message that never left its sender. Returns its recipient's index. */
+  discard(to: number): number {
+    return this.connections.isAddress(to) ? this.connections.discard(to) : to
+  }
+
+  /**
+   * Routes an outgoing message through the attacker, and then its connection or the bandwidth
+   * model.
+   */
+  transmit(from: number, to: number, type: MessageType, message: AnyMessage, call: number): void {
+    const { connections, traffic, intruder } = this
+    const isOnConnection = connections.isAddress(to)
+    const sent =
+      intruder === null
+        ? message
+        : intruder.intercept(
+            from,
+            isOnConnection ? connections.getRecipient(to) : to,
+            message,
+            call,
+            isOnConnection,
+          )
+    if (isOnConnection) connections.send(from, to, type, sent, call)
+    else if (traffic === null) this.sendOnLink(from, to, type, sent, call)
+    else traffic.enqueue(from, to, type, sent, call)
+  }
+
+  /** Puts a message on its link. */
+  sendOnLink(from: number, to: number, type: MessageType, message: AnyMessage, call: number): void {
+    const { policy, network } = this
+    if (policy === null || !this.tryTransmitPinned(policy, type, from, to, message, call))
+      this.transmitWithDraw(network.draw(from, to), type, from, to, message, call)
+  }
+
+  /** Applies the link's loss, corruption, latency and duplication for the given draw. */
+  transmitWithDraw(
+    draw: number,
+    type: MessageType,
+    from: number,
+    to: number,
+    message: AnyMessage,
+    call: number,
+  ): void {
+    const { recorder, network } = this
+    const { now } = this.eventList
+    const isBlocked = network.isBlocked(from, to)
+    const behaviour = network.getBehaviour(from, to)
+    const latency = isBlocked || recorder.sent !== null ? -1 : behaviour.fastPathLatency(draw)
+    if (latency >= 0) {
+      this.schedule(now + latency, entryKinds.deliver, type, from, to, message, call)
+      return
+    }
+    if (isBlocked || behaviour.loses(draw)) {
+      recorder.recordTransmission(from, to, message, [])
+      recorder.recordLoss(type, isBlocked ? 'partition' : 'loss', from, to, message)
+      return
+    }
+    let kind: number = entryKinds.deliver
+    let sent = message
+    if (behaviour.corrupts(draw)) {
+      recorder.counters.corruptions++
+      if (behaviour.corruptionIsSilent) sent = corruptedCopy(message, draw)
+      else kind = entryKinds.corrupted
+    }
+    const link = network.getLink(from, to)
+    const size = behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
+    const arrival = link.computeArrival(behaviour, now, draw, size)
+    this.schedule(arrival, kind, type, from, to, sent, call)
+    const arrivals = [arrival - now]
+    if (behaviour.duplicates(draw)) {
+      const copy = recorder.recordDuplicate(type, from, to, message)
+      const second = link.computeDuplicateArrival(behaviour, now, draw, size)
+      this.schedule(second, entryKinds.deliver, type, from, to, copy, call)
+      arrivals.push(second - now)
+    }
+    const damage = kind === entryKinds.corrupted ? 'detected' : sent === message ? undefined : draw >>> 0
+    recorder.recordTransmission(from, to, message, arrivals, damage)
+  }
+
+  /** Transmits a message as the policy decides. Returns false if the policy makes no decision. */
+  private tryTransmitPinned(
+    policy: DeliveryPolicy,
+    type: MessageType,
+    from: number,
+    to: number,
+    message: AnyMessage,
+    call: number,
+  ): boolean {
+    const decision = policy.next(from, to, message, call)
+    if (decision === null) return false
+    if (this.drawsWhenPinned) this.consumeDraw(from, to, message)
+    this.transmitPinned(decision, type, from, to, message, call)
+    return true
+  }
+
+  /**
+   * Advances a link's random stream and queue as if the message were unpinned, so that later
+   * messages are unaffected.
+   */
+  private consumeDraw(from: number, to: number, message: AnyMessage): void {
+    const { network } = this
+    const { now } = this.eventList
+    const draw = network.draw(from, to)
+    const behaviour = network.getBehaviour(from, to)
+    if (network.isBlocked(from, to) || behaviour.loses(draw)) return
+    const link = network.getLink(from, to)
+    const size = behaviour.bandwidth === null ? 0 : getMessageSize(this.instances[from]!.spec, message)
+    link.computeArrival(behaviour, now, draw, size)
+    if (behaviour.duplicates(draw)) link.computeDuplicateArrival(behaviour, now, draw, size)
+  }
+
+  /** Applies a pinned decision. Partitions and clogs still take effect. */
+  private transmitPinned(
+    { arrivals, damage }: DeliveryDecision,
+    type: MessageType,
+    from: number,
+    to: number,
+    message: AnyMessage,
+    call: number,
+  ): void {
+    const { recorder } = this
+    const isBlocked = this.network.isBlocked(from, to)
+    recorder.recordTransmission(from, to, message, isBlocked ? [] : arrivals, damage)
+    if (isBlocked || arrivals.length === 0) {
+      recorder.recordLoss(type, isBlocked ? 'partition' : 'loss', from, to, message)
+      return
+    }
+    for (const [copy, after] of arrivals.entries()) {
+      const delivered = copy > 0 ? recorder.recordDuplicate(type, from, to, message) : message
+      const damaged = copy === 0 && damage !== undefined
+      if (damaged) recorder.counters.corruptions++
+      const kind = damaged && damage === 'detected' ? entryKinds.corrupted : entryKinds.deliver
+      const sent = damaged && damage !== 'detected' ? corruptedCopy(message, damage) : delivered
+      this.schedule(this.eventList.now + after, kind, type, from, to, sent, call)
+    }
+  }
+
+  /** Delivers another copy of a sent message at time `arrival`, in µs. */
+  redeliver(arrival: number, { from, to, message, call }: IndexedMessage): void {
+    const type = this.recorder.types.find(message.type)!
+    const copy = this.recorder.recordDuplicate(type, from, to, message)
+    this.schedule(arrival, entryKinds.deliver, type, from, to, copy, call)
+  }
+
+  /** Delivers a forged or replayed message now. */
+  injectMessage(type: MessageType, { from, to, message, call }: IndexedMessage): void {
+    this.schedule(this.eventList.now, entryKinds.deliver, type, from, to, message, call)
+  }
+
+  private schedule(
+    arrival: number,
+    kind: number,
+    type: MessageType,
+    from: number,
+    to: number,
+    message: AnyMessage,
+    call: number,
+  ): void {
+    if (kind === entryKinds.deliver && this.delays?.intercept(arrival, type, { from, to, message, call }))
+      return
+    this.eventList.add(arrival, kind, to, from, call, this.recorder.currentEntry, message, type.number)
+  }
+}

@@ -1,0 +1,32 @@
+import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
+import type { Ctx, LeaderPartition } from '../broker/state.ts'
+import type { ProducerStamp } from '../log/log.ts'
+import type { Header, KafkaError, ProducerIdentity } from '../requests.ts'
+import { applyCoordinatorEntry, type Coordinator, type CoordinatorRecord } from './state.ts'
+
+export const getCoordinator = ({ role }: LeaderPartition): Coordinator => role.coordinator!
+
+/** Appends records as one batch and applies them to the coordinator state at once. */
+export function appendAndApply(
+  local: LeaderPartition,
+  changes: readonly CoordinatorRecord[],
+  ctx: Ctx,
+  stamp: ProducerStamp | null = null,
+): void {
+  const records = changes.map(([key, value]) => ({ key, value, timestamp: ctx.now }))
+  for (const entry of appendBatch(local, records, stamp, 'data', ctx))
+    applyCoordinatorEntry(getCoordinator(local), entry)
+}
+
+/**
+ * A refusal also waits for the commit, because it may depend on entries that the next coordinator
+ * lacks.
+ */
+export function refuse(local: LeaderPartition, header: Header, error: KafkaError, ctx: Ctx): void {
+  replyWhenCommitted(local, { type: 'refused', error, header }, ctx)
+}
+
+/** Batches that a coordinator writes for a producer use none of its sequence numbers. */
+export function createCoordinatorStamp({ producerId, producerEpoch }: ProducerIdentity): ProducerStamp {
+  return { producerId, producerEpoch, sequence: 0, count: 0, isTransactional: true }
+}

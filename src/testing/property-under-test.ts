@@ -1,0 +1,56 @@
+import type { Property } from '../checkers/property.ts'
+import { UsageError } from '../kernel/errors.ts'
+import { didYouMean } from '../kernel/nearest.ts'
+import { noCrash } from '../simulation/properties/property-checker.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
+import type { Run } from '../simulation/simulation.ts'
+
+/**
+ * Returns the given property, or the scenario's property with that name.
+ * @throws UsageError if it is not a property that a single run can uphold.
+ */
+export function resolveProperty(
+  { title, holds, violates }: Scenario,
+  propertyOrName: Property | string,
+): Property {
+  if (typeof propertyOrName === 'string') {
+    const declared = [...holds, ...violates, noCrash]
+    const found = declared.find(({ name }) => name === propertyOrName)
+    if (found) return found
+    const names = [...new Set(declared.map(({ name }) => name))]
+    throw new UsageError(
+      `Expected a property of the scenario '${title}' (${names.join(', ')}), got '${propertyOrName}'.${didYouMean(propertyOrName, names)}`,
+    )
+  }
+  if (typeof propertyOrName?.monitor !== 'function')
+    throw new UsageError(
+      `Expected a property, made by always(…), eventually(…), linearizable(…), …, or its name, got ${JSON.stringify(propertyOrName)}.`,
+    )
+  if (propertyOrName.type === 'sometimes')
+    throw new UsageError(
+      `Expected a property that each run must uphold, got sometimes('${propertyOrName.name}'), which some run must reach; write toHaveExercised('${propertyOrName.name}').`,
+    )
+  return propertyOrName
+}
+
+/** Whether the scenario declares the property, so that the command line can check it too. */
+export function declaresProperty({ holds, violates }: Scenario, { name }: Property): boolean {
+  return [...holds, ...violates, noCrash].some((property) => property.name === name)
+}
+
+/**
+ * A copy of the scenario that checks only this property. A handler that throws still fails the run,
+ * unless the scenario expects that.
+ */
+export function withOnlyProperty(scenario: Scenario, property: Property): Scenario {
+  const crashes = scenario.violates.filter(({ name }) => name === noCrash.name && name !== property.name)
+  return { ...scenario, holds: [property], violates: crashes, reaches: [] }
+}
+
+/** The result of a run that checked a single property. */
+export type PropertyOutcome = 'upheld' | 'violated' | 'undecided'
+
+export function getPropertyOutcome({ violations, verdict }: Run): PropertyOutcome {
+  if (violations.length > 0) return 'violated'
+  return verdict === 'passed' ? 'upheld' : 'undecided'
+}

@@ -1,0 +1,84 @@
+import type { Plan } from '../../simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import { type Counterexample, violates } from '../counterexample.ts'
+import type { ExhaustedBound } from '../termination.ts'
+import { type LassoPath, reconstructLasso } from '../path.ts'
+import { createPlanForPath } from '../path-plan.ts'
+import type { Search } from '../search.ts'
+import type { BlockingBound } from './fair-components.ts'
+import { checkLiveness } from './liveness.ts'
+
+/**
+ * Returns the liveness counterexamples of a finished search, and the properties left undecided.
+ * `heartbeat` is called periodically.
+ */
+export function findLivenessViolations(
+  scenario: Scenario,
+  search: Search,
+  seed: string,
+  operations: Plan['operations'],
+  heartbeat: () => void,
+): { endless: Counterexample[]; unsettled: Record<string, ExhaustedBound | BlockingBound> } {
+  const { graph, exhausted, model } = search
+  const endless: Counterexample[] = []
+  const unsettled: Record<string, ExhaustedBound | BlockingBound> = {}
+  if (graph === null) return { endless, unsettled }
+  // Liveness is not checked if the search was cut short for another reason, such as a violation.
+  const isComplete = exhausted === null && search.queued === 0
+  const isBounded = exhausted === 'depth' || exhausted === 'states' || exhausted === 'walks'
+  const getAction = (step: number) => graph.actionsById[graph.actions.items[step]!]!
+  for (const { property, type, lasso, blockingBound } of isComplete || isBounded
+    ? checkLiveness(graph, (scenario.healAt ?? 0) > 0, heartbeat)
+    : []) {
+    if (lasso === null) {
+      if (blockingBound !== null) unsettled[property.name] = blockingBound
+      continue
+    }
+    const path = reconstructLasso(
+      model,
+      search.traceToState(lasso.initialState),
+      lasso.stem.map(getAction),
+      lasso.cycle.map(getAction),
+    )
+    const reason = property.check(path.vector, -1) ?? ''
+    const hasHeld = path.vectors.some((vector) => property.check(vector, -1) === null)
+    const how =
+      type === 'stay' ? 'does not stay true' : hasHeld || type === 'progress' ? 'never again so' : 'never so'
+    endless.push(createLassoCounterexample(scenario, property.name, { how, reason }, path, seed, operations))
+  }
+  const violated = new Set(endless.map(({ property }) => property))
+  if (exhausted !== null)
+    for (const { property } of graph.goals)
+      if (!violated.has(property.name)) unsettled[property.name] ??= exhausted
+  return { endless, unsettled }
+}
+
+function createLassoCounterexample(
+  scenario: Scenario,
+  property: string,
+  { how, reason }: { readonly how: string; readonly reason: string },
+  { steps, cycle }: LassoPath,
+  seed: string,
+  operations: Plan['operations'],
+): Counterexample {
+  const cycleSteps = cycle === null ? [] : steps.slice(cycle)
+  const plan = createPlanForPath(scenario, seed, operations, [...steps, ...cycleSteps, ...cycleSteps], {
+    isEndless: true,
+  })
+  const replays = violates(scenario, plan, property)
+  const depth = steps.filter(({ type }) => type !== 'begin').length
+  const repetition =
+    cycleSteps.length === 1
+      ? 'the last step can be repeated'
+      : `the last ${cycleSteps.length} steps can be repeated`
+  const ending = cycle === null ? 'nothing more has to happen' : `${repetition} for ever`
+  return {
+    property,
+    message: `${how}, as ${ending}${reason && `: ${reason}`}`,
+    depth,
+    steps,
+    cycle,
+    plan,
+    replays,
+  }
+}

@@ -1,0 +1,117 @@
+import type { BitSet } from '../order/bit-set.ts'
+import { actions as kinds } from '../states/action.ts'
+import type { StepGraph } from './step-graph.ts'
+
+/**
+ * When a goal must hold.
+ * - `once`: at some moment. An initial stretch in which it already holds does not count, unless it
+ *   never ends.
+ * - `recurring`: infinitely often.
+ * - `progress`: infinitely often, even if crashed nodes never restart.
+ * - `stable`: forever from some moment on.
+ */
+export type LivenessRequirement = 'once' | 'recurring' | 'progress' | 'stable'
+
+/**
+ * The shortest paths to the states in which a counterexample's cycle can begin; the goal is false
+ * in all of them. A path has two phases: a prefix in which the goal may hold, and a suffix in which
+ * it does not. The breadth-first search runs over vertices that are (state, phase) pairs.
+ */
+export class StemPaths {
+  /** The candidate states, nearest first. */
+  readonly states: number[] = []
+
+  private readonly graph: StepGraph
+  private readonly holds: BitSet
+  private readonly requirement: LivenessRequirement
+  /** Per vertex: its distance (-1 if unreached), the step into it, and its parent. */
+  private readonly distance: Int32Array
+  private readonly parentStep: Int32Array
+  private readonly parentVertex: Int32Array
+
+  constructor(graph: StepGraph, holds: BitSet, requirement: LivenessRequirement) {
+    this.graph = graph
+    this.holds = holds
+    this.requirement = requirement
+    // Vertex `state` is in the suffix phase, and `size + state` in the prefix phase.
+    const vertexCount = 2 * graph.size
+    this.distance = new Int32Array(vertexCount).fill(-1)
+    this.parentStep = new Int32Array(vertexCount).fill(-1)
+    this.parentVertex = new Int32Array(vertexCount).fill(-1)
+    this.search()
+  }
+
+  getDistance(state: number): number {
+    return this.distance[state]!
+  }
+
+  /** Returns the initial state of the shortest path to a state. */
+  findInitialState(state: number): number {
+    let vertex = state
+    while (this.parentStep[vertex]! >= 0) vertex = this.parentVertex[vertex]!
+    return vertex % this.graph.size
+  }
+
+  /** Returns the steps of the shortest path to a state. */
+  traceSteps(state: number): readonly number[] {
+    const steps: number[] = []
+    for (let vertex = state; this.parentStep[vertex]! >= 0; vertex = this.parentVertex[vertex]!)
+      steps.push(this.parentStep[vertex]!)
+    return steps.reverse()
+  }
+
+  /** Whether an action must be taken if it stays enabled. */
+  isFair(action: number): boolean {
+    const type = this.graph.getActionType(action)
+    if (type === kinds.restart) return this.requirement !== 'progress'
+    return type === kinds.deliver || type === kinds.timeout || this.graph.isFsync(action)
+  }
+
+  /** Returns the fair actions that are enabled in a state, including those blocked by a bound. */
+  listFairActions(state: number): Set<number> {
+    const { graph } = this
+    const fair = new Set<number>()
+    for (let step = graph.getFirstStep(state); step < graph.getStepsEnd(state); step++) {
+      const action = graph.actions.items[step]!
+      if (this.isFair(action)) fair.add(action)
+    }
+    return fair
+  }
+
+  /** Whether a step can be part of a counterexample's cycle. */
+  canBeInCycle(step: number): boolean {
+    const target = this.graph.targets.items[step]!
+    return target >= 0 && (this.requirement === 'stable' || !this.holds.has(target))
+  }
+
+  /** Whether the goal is false in a state. */
+  fails(state: number): boolean {
+    return !this.holds.has(state)
+  }
+
+  private search(): void {
+    const { graph, holds, requirement, distance } = this
+    const { size, targets } = graph
+    const queue: number[] = []
+    const enter = (vertex: number, from: number, step: number) => {
+      if (distance[vertex]! >= 0) return
+      distance[vertex] = from < 0 ? 0 : distance[from]! + 1
+      this.parentStep[vertex] = step
+      this.parentVertex[vertex] = from
+      queue.push(vertex)
+      if (vertex < size) this.states.push(vertex)
+    }
+    const reach = (state: number, from: number, step: number, isPrefix: boolean) => {
+      if (!holds.has(state)) enter(state, from, step)
+      if (isPrefix && (requirement !== 'once' || holds.has(state))) enter(size + state, from, step)
+    }
+    for (let state = 0; state < graph.initialCount; state++) reach(state, -1, -1, true)
+    for (const vertex of queue) {
+      const state = vertex % size
+      for (let step = Math.max(0, graph.getFirstStep(state)); step < graph.getStepsEnd(state); step++) {
+        const target = targets.items[step]!
+        if (target >= 0) reach(target, vertex, step, vertex >= size)
+      }
+    }
+  }
+}

@@ -1,0 +1,160 @@
+import { stateFingerprint } from '../data/fingerprint.ts'
+import type { TimedFault } from '../faults/fault.ts'
+import { crash, restart, writeBack } from '../faults/fault.ts'
+import { type Micros, ms } from '../kernel/time.ts'
+import type { NodeId } from '../node/context.ts'
+import type { Pin } from '../simulation/transport/pinned-network.ts'
+import type { Plan } from '../simulation/scenario/plan.ts'
+import type { Scenario } from '../simulation/scenario/scenario.ts'
+import type { TimerPin } from '../simulation/scenario/timer-pins.ts'
+import { fsyncTimer } from '../simulation/scenario/timer-pins.ts'
+import { describeLayout } from './audit/layouts.ts'
+import { ConnectionPins } from './connection-pins.ts'
+import type { Step } from './step.ts'
+
+/**
+ * Builds a plan that reproduces the steps, and tests whether its run has the same outcome. With a
+ * clock, ticks come out a few microseconds too long; if that changes the outcome, slightly short
+ * ticks are tried.
+ */
+export function createReplay(
+  scenario: Scenario,
+  seed: string,
+  operations: Plan['operations'],
+  steps: readonly Step[],
+  isReproduced: (plan: Plan) => boolean,
+): { readonly plan: Plan; readonly replays: boolean } {
+  const plan = createPlanForPath(scenario, seed, operations, steps)
+  if (isReproduced(plan)) return { plan, replays: true }
+  if (!steps.some(({ type }) => type === 'tick')) return { plan, replays: false }
+  const shorter = createPlanForPath(scenario, seed, operations, steps, { hasShortTicks: true })
+  return isReproduced(shorter) ? { plan: shorter, replays: true } : { plan, replays: false }
+}
+
+/**
+ * Builds a plan whose run performs the steps in order. Every message and timer is pinned, and
+ * crashes and restarts are scheduled. Steps are 1 ms apart, or less if the scenario is too short;
+ * with a clock, they are 1 µs apart within a tick. An endless run is idle from its last step to the
+ * end of the scenario.
+ */
+export function createPlanForPath(
+  scenario: Scenario,
+  seed: string,
+  operations: Plan['operations'],
+  steps: readonly Step[],
+  { isEndless = false, hasShortTicks = false } = {},
+): Plan {
+  const clock = scenario.verify?.clock ?? null
+  const stepCount = steps.filter(({ type }) => type !== 'begin').length
+  const timePerStep = (scenario.healAt ?? scenario.until) / (stepCount + 2)
+  const stepInterval = clock === null ? Math.max(1, Math.min(ms(1), Math.floor(timePerStep))) : 1
+  const script = new PinScript()
+  let now = 0
+  for (const step of steps) {
+    if (step.type === 'tick') now += clock!.tick - (hasShortTicks ? stepCount : 0)
+    else if (step.type !== 'begin') now += stepInterval
+    if (step.type !== 'tick') script.add(step, now)
+  }
+  const initial = steps.flatMap(({ node, initial: fields }) => (fields === undefined ? [] : [[node, fields]]))
+  return {
+    seed,
+    ...(initial.length > 0 && { initial: Object.fromEntries(initial) as NonNullable<Plan['initial']> }),
+    faults: script.faults,
+    conditions: [],
+    operations,
+    // Liveness is checked only at the end of the full scenario.
+    ...(!isEndless && { until: now }),
+    network: { latency: ms(1), pins: [...script.messages.map(({ pin }) => pin), ...script.connections.pins] },
+    timers: script.timers(isEndless ? scenario.until + 1 : now + stepInterval),
+  }
+}
+
+interface SentMessage {
+  readonly text: string
+  readonly at: Micros
+  readonly pin: Pin & { readonly arrivals: Micros[] }
+  isConsumed: boolean
+}
+
+interface TimerSetting {
+  readonly node: NodeId
+  readonly label: string
+  readonly nth: number
+  readonly at: Micros
+  firesAt: Micros | null
+}
+
+/** Matches each step to the message or timer that it refers to, and collects the pins. */
+class PinScript {
+  readonly faults: TimedFault[] = []
+  readonly messages: SentMessage[] = []
+  readonly connections = new ConnectionPins()
+  private readonly settings: TimerSetting[] = []
+  private readonly counts = new Map<string, number>()
+
+  add(step: Step, now: Micros): void {
+    const { type, node } = step
+    if (step.over !== undefined) this.connections.add(step, now)
+    else if (type === 'crash') this.faults.push({ at: now, fault: crash(node) })
+    else if (type === 'restart') this.faults.push({ at: now, fault: restart(node) })
+    else if (type === 'writeBack') this.faults.push({ at: now, fault: writeBack(node, step.file!) })
+    else if (type === 'timeout') {
+      const setting = this.settings.findLast(
+        (candidate) => candidate.node === node && candidate.label === step.timer,
+      )
+      if (setting) setting.firesAt = now
+    } else if (type === 'synced') {
+      // Setting a timer again replaces it, but the fsyncs of a file queue up and complete in order.
+      const label = `${fsyncTimer}\n${step.file}`
+      const setting = this.settings.find(
+        (candidate) => candidate.node === node && candidate.label === label && candidate.firesAt === null,
+      )
+      if (setting) setting.firesAt = now
+    } else if (type !== 'begin') {
+      const sent = this.find(step)
+      if (sent && type !== 'drop') sent.pin.arrivals.push(now - sent.at)
+      // In a network that keeps messages, `find` can still match a consumed one.
+      if (sent && type !== 'duplicate') sent.isConsumed = true
+    }
+    for (const { to, message, over } of step.sent) {
+      if (over !== undefined) {
+        this.connections.send(node, to, over, now)
+        continue
+      }
+      const nth = this.increment(`${node}>${to}`)
+      const text = toMessageKey(node, to, message)
+      this.messages.push({ text, at: now, pin: { from: node, to, nth, arrivals: [] }, isConsumed: false })
+    }
+    for (const label of step.settings) {
+      const nth = this.increment(`${node}\n${label}`)
+      this.settings.push({ node, label, nth, at: now, firesAt: null })
+    }
+  }
+
+  /** Returns a pin for each time a timer was set. Those that never fire are due at `end`. */
+  timers(end: Micros): TimerPin[] {
+    return this.settings.map(({ node, label, nth, at, firesAt }) => {
+      const [timer, key] = label.split('\n') as [string, string?]
+      return { node, timer, ...(key !== undefined && { key }), nth, after: (firesAt ?? end) - at }
+    })
+  }
+
+  /** Finds the sent message for a step: preferably an undelivered copy, or else any copy. */
+  private find({ from, node, message }: Step): SentMessage | undefined {
+    const text = toMessageKey(from!, node, message)
+    return (
+      this.messages.find((sent) => !sent.isConsumed && sent.text === text) ??
+      this.messages.find((sent) => sent.text === text)
+    )
+  }
+
+  private increment(label: string): number {
+    const count = (this.counts.get(label) ?? 0) + 1
+    this.counts.set(label, count)
+    return count
+  }
+}
+
+function toMessageKey(from: NodeId, to: NodeId, message: unknown): string {
+  return `${from}>${to} ${stateFingerprint(message, () => 'a message')} ${describeLayout(message)}`
+}

@@ -1,0 +1,309 @@
+import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
+import type { LayoutBatch, UnsoundReduction } from '../audit/audit.ts'
+import type { Gap } from '../audit/gaps.ts'
+import { type ExhaustedBound, isOutOfMemory, isVerdictCertain } from '../termination.ts'
+import type { Fingerprint } from '../order/fingerprints.ts'
+import type { VerifyProgress } from '../progress.ts'
+import {
+  type CandidateFinding,
+  type Coordination,
+  isBefore,
+  type JoinRequest,
+  type KnownFindings,
+  type ShardReply,
+} from './protocol.ts'
+import { RoundScheduler } from './round-scheduler.ts'
+import type { Shard } from './shard.ts'
+import { exportVisited, type SearchSnapshot } from './search-snapshot.ts'
+import type { SharedMemory } from './table.ts'
+
+/** A violation or a reached `sometimes` target. */
+export interface Finding {
+  readonly property: string
+  readonly message: string
+  /** The number of steps from the initial state. */
+  readonly depth: number
+  /** A shortest path to it, starting at an initial state. */
+  readonly states: readonly Fingerprint[]
+  readonly stack?: string
+}
+
+/** The coordinator's counts and findings, as stored in a checkpoint. */
+export interface SavedLevels {
+  readonly violations: readonly Finding[]
+  readonly reached: readonly Finding[]
+  readonly generated: number
+  /** Absent in older checkpoints. */
+  readonly unchanged?: number | null
+  readonly states: number
+  readonly queued: number
+  readonly ends: number
+  readonly handlerRuns: number
+  readonly depth: number
+  /** The depth of the states being found. */
+  readonly level: number
+  /** Whether all states at that depth have been found. */
+  readonly isLevelDone: boolean
+  readonly levels: readonly number[]
+  /** The layouts seen; absent in older checkpoints. */
+  readonly layouts?: LayoutBatch
+  /** Absent in older checkpoints. */
+  readonly gaps?: readonly Gap[]
+}
+
+/**
+ * Coordinates a level-synchronous breadth-first search. All shards finish one depth, in several
+ * rounds, before any goes deeper. Counts and findings therefore do not depend on the number of
+ * shards.
+ */
+export class LevelCoordinator {
+  readonly violations: Finding[] = []
+  readonly reached: Finding[] = []
+  /** The number of transitions examined, including those into initial states. */
+  generated = 0
+  /** How many of those are self-loops; `null` if unknown. */
+  unchanged: number | null = 0
+  states = 0
+  /** The number of states waiting to be expanded. */
+  queued = 0
+  /** The greatest depth reached. */
+  depth = 0
+  /** The number of terminal states. */
+  ends = 0
+  bytes = 0
+  handlerRuns = 0
+  exhausted: ExhaustedBound | null = null
+  /** A reduction that the audit at the end of the search found invalid. */
+  unsound: UnsoundReduction | null = null
+  /** The cases that the search or its audit did not cover. */
+  readonly gaps = new Set<Gap>()
+  /** The most states that a shard expands per round. It does not affect the results. */
+  statesPerRound = 1024
+
+  private readonly bounds: VerifyBounds
+  private readonly expected: ReadonlySet<string>
+  /** The depth of the states being found. */
+  private level = 0
+  /** Whether all states at that depth have been found. */
+  private isLevelDone = false
+  /** The number of states at each depth. */
+  private readonly levelSizes: number[] = []
+  private isPaused = false
+  /** The counts from the checkpoint that this search resumed. */
+  private restoredCounts: Pick<LevelCoordinator, 'generated' | 'unchanged' | 'ends' | 'handlerRuns'> = {
+    generated: 0,
+    unchanged: 0,
+    ends: 0,
+    handlerRuns: 0,
+  }
+  private readonly firstShard: Shard
+  private readonly scheduler: RoundScheduler
+  /** The findings in the shards' latest replies. */
+  private candidates: {
+    readonly violations: readonly CandidateFinding[]
+    readonly reached: readonly CandidateFinding[]
+  } = {
+    violations: [],
+    reached: [],
+  }
+
+  /**
+   * @param expected the properties that are expected to be violated
+   * @param firstShard the shard on this thread
+   */
+  constructor(bounds: VerifyBounds, expected: ReadonlySet<string>, firstShard: Shard) {
+    this.firstShard = firstShard
+    this.scheduler = new RoundScheduler(firstShard.visited)
+    this.bounds = bounds
+    this.expected = expected
+  }
+
+  get progress(): VerifyProgress {
+    const { generated, unchanged, states, queued, depth, bytes, levelSizes } = this
+    return { generated, unchanged, states, queued, depth, bytes, walks: null, levels: levelSizes }
+  }
+
+  /** The properties violated or reached at earlier depths. */
+  private get known(): KnownFindings {
+    return { violated: listNames(this.violations), reached: listNames(this.reached) }
+  }
+
+  /** Ends the search after this round. */
+  stop(reason: 'time' | 'stopped'): void {
+    this.exhausted ??= reason
+  }
+
+  /** Pauses the search after this round. Call `rounds` again to resume it. */
+  pause(): void {
+    this.isPaused = true
+  }
+
+  /** Runs the search. Returns true when it is over, or false if it was paused. */
+  *rounds(): Coordination<boolean> {
+    this.isPaused = false
+    for (;;) {
+      if ((this.isLevelDone && this.isOver()) || this.exhausted !== null) {
+        const { unsound, gaps } = yield* this.scheduler.audit(this.exhausted !== null)
+        this.unsound = unsound
+        for (const gap of gaps) this.gaps.add(gap)
+        return true
+      }
+      if (this.isPaused) return false
+      const level = this.isLevelDone ? { ...this.known, levelStart: this.firstShard.visited.allocated } : null
+      if (this.isLevelDone) this.level++
+      this.isLevelDone = false
+      this.aggregate(yield* this.scheduler.expand(level, this.statesPerRound))
+      if (!this.isLevelDone && isOutOfMemory(this.bounds, this.bytes)) this.exhausted ??= 'memory'
+    }
+  }
+
+  /** Creates the requests with which `others` more shards join a paused single-shard search. */
+  invite(others: number, memory: SharedMemory): readonly JoinRequest[] {
+    const count = 1 + others
+    const table = this.scheduler.share(count, memory)
+    const level = { ...this.known, levelStart: this.firstShard.visited.levelStart }
+    this.firstShard.shardCount = count
+    return Array.from({ length: others }, (_, other) => ({ index: other + 1, count, table, level }))
+  }
+
+  /** Collects the visited and queued states of all shards, for a checkpoint. */
+  *snapshot(): Coordination<SearchSnapshot> {
+    const replies = yield* this.scheduler.broadcast(() => ({ part: true }))
+    this.aggregate(replies)
+    return {
+      ...exportVisited(this.firstShard.visited),
+      waiting: replies.map(({ part }) => part!),
+      ...this.candidates,
+    }
+  }
+
+  /** Returns the violations, including those of an unfinished level if the search ended early. */
+  listViolations(): readonly Finding[] {
+    if (!this.isLevelDone) this.reportLevelFindings()
+    return this.violations
+  }
+
+  /** Returns the counts and findings, for a checkpoint. */
+  save(): SavedLevels {
+    const { generated, unchanged, states, queued, ends, handlerRuns, depth, level, isLevelDone } = this
+    const [violations, reached] = [[...this.violations], [...this.reached]]
+    const levels = [...this.levelSizes]
+    const { local } = this.firstShard.system
+    return {
+      violations,
+      reached,
+      generated,
+      unchanged,
+      states,
+      queued,
+      ends,
+      handlerRuns,
+      depth,
+      level,
+      isLevelDone,
+      levels,
+      layouts: { locals: [...local.locals.layouts.all], envelopes: [...local.envelopes.layouts.all] },
+      gaps: [...new Set([...this.gaps, ...this.firstShard.audit.gaps])],
+    }
+  }
+
+  /** Resumes from a checkpoint. The first shard counts from zero. */
+  restore(saved: SavedLevels, parts: readonly SearchSnapshot[]): void {
+    this.violations.splice(0, this.violations.length, ...saved.violations)
+    this.reached.splice(0, this.reached.length, ...saved.reached)
+    const {
+      generated,
+      unchanged = null,
+      states,
+      queued,
+      ends,
+      handlerRuns,
+      depth,
+      level,
+      isLevelDone,
+    } = saved
+    this.levelSizes.splice(0, this.levelSizes.length, ...saved.levels)
+    this.restoredCounts = { generated, unchanged, ends, handlerRuns }
+    this.generated = generated
+    this.unchanged = unchanged
+    this.states = states
+    this.queued = queued
+    this.ends = ends
+    this.handlerRuns = handlerRuns
+    this.depth = depth
+    this.level = level
+    this.isLevelDone = isLevelDone
+    for (const gap of saved.gaps ?? []) this.gaps.add(gap)
+    this.gaps.add('resumed')
+    if (saved.layouts !== undefined) this.firstShard.audit.importLayouts(saved.layouts)
+    this.firstShard.restore(parts, this.known)
+  }
+
+  /** Sums the shards' counts, and finishes the level once all its states have been found. */
+  private aggregate(replies: readonly ShardReply[]): void {
+    const sum = (select: (reply: ShardReply) => number) =>
+      replies.reduce((all, reply) => all + select(reply), 0)
+    const { restoredCounts } = this
+    this.generated = restoredCounts.generated + sum(({ generated }) => generated)
+    this.unchanged =
+      restoredCounts.unchanged === null ? null : restoredCounts.unchanged + sum(({ unchanged }) => unchanged)
+    this.states = sum(({ states }) => states)
+    this.queued = sum(({ waiting, next }) => waiting + next)
+    this.ends = restoredCounts.ends + sum(({ ends }) => ends)
+    this.bytes = this.firstShard.visited.bytes + sum(({ bytes }) => bytes)
+    this.handlerRuns = restoredCounts.handlerRuns + sum(({ handlerRuns }) => handlerRuns)
+    if (replies.some(({ next }) => next > 0)) this.depth = this.level
+    this.candidates = {
+      violations: replies.flatMap(({ violations }) => violations),
+      reached: replies.flatMap(({ reached }) => reached),
+    }
+    if (this.isLevelDone || replies.some(({ waiting }) => waiting > 0)) return
+    this.isLevelDone = true
+    if (this.queued > 0) this.levelSizes.push(this.queued)
+    this.reportLevelFindings()
+  }
+
+  /** Turns this level's best candidates into findings with traces. */
+  private reportLevelFindings(): void {
+    const { violations, reached } = this.candidates
+    for (const [candidates, findings] of [
+      [pickBestPerProperty(violations), this.violations],
+      [pickBestPerProperty(reached), this.reached],
+    ] as const)
+      for (const candidate of candidates) {
+        const { property, message, stack } = candidate
+        const states = this.firstShard.traceTo(candidate)
+        const depth = states.length - 1
+        findings.push({ property, message, depth, states, ...(stack !== undefined && { stack }) })
+      }
+  }
+
+  /** Whether the state space is exhausted, the verdict is certain, or a bound is reached. */
+  private isOver(): boolean {
+    const isFinished = this.queued === 0 || isVerdictCertain(this.violations, this.expected)
+    if (isFinished) this.exhausted = null
+    else this.checkBounds()
+    return isFinished || this.exhausted !== null
+  }
+
+  private checkBounds(): void {
+    const { depth, states } = this.bounds
+    if (depth !== undefined && this.depth >= depth) this.exhausted ??= 'depth'
+    else if (states !== undefined && this.states >= states) this.exhausted ??= 'states'
+    else if (isOutOfMemory(this.bounds, this.bytes)) this.exhausted ??= 'memory'
+  }
+}
+
+/** Returns the candidate to report for each property, sorted by name. */
+function pickBestPerProperty(candidates: readonly CandidateFinding[]): readonly CandidateFinding[] {
+  const bestByProperty = new Map<string, CandidateFinding>()
+  for (const candidate of candidates) {
+    const other = bestByProperty.get(candidate.property)
+    if (other === undefined || isBefore(candidate, other)) bestByProperty.set(candidate.property, candidate)
+  }
+  return [...bestByProperty.values()].sort((a, b) => (a.property < b.property ? -1 : 1))
+}
+
+function listNames(findings: readonly Finding[]): readonly string[] {
+  return findings.map(({ property }) => property)
+}

@@ -1,0 +1,97 @@
+// The messages between the coordinator of a sharded breadth-first search and its shards.
+
+import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
+import type { Fingerprint } from '../order/fingerprints.ts'
+import type { WorkBatch } from './work-sharing.ts'
+import type { VisitedTable } from './table.ts'
+import { isFingerprintLess } from './visited.ts'
+import type { QueueSnapshot } from './queue-snapshot.ts'
+
+/**
+ * A violation or reached target at the current depth. Per property, the one with the least
+ * fingerprint is reported. For a deadlock, the state is its own parent.
+ */
+export interface CandidateFinding extends Fingerprint {
+  readonly property: string
+  readonly message: string
+  /** The id and fingerprint of the state before the step; -1 for an initial state. */
+  readonly parent: number
+  readonly parentHigh: number
+  readonly parentLow: number
+  readonly stack?: string
+}
+
+/** The properties that any shard has violated or reached at earlier depths. */
+export interface KnownFindings {
+  readonly violated: readonly string[]
+  readonly reached: readonly string[]
+}
+
+/** Starts the next level. */
+export interface LevelStart extends KnownFindings {
+  /** The lowest id of the states that will be found. */
+  readonly levelStart: number
+}
+
+/** Sent to a shard that joins a search: its index, the shard count, and the search's position. */
+export interface JoinRequest {
+  readonly index: number
+  readonly count: number
+  readonly table: VisitedTable
+  readonly level: LevelStart
+}
+
+/**
+ * A coordinator routine. It yields one command per shard, receives their replies, and returns a
+ * result.
+ */
+export type Coordination<Result> = Generator<readonly ShardCommand[], Result, readonly ShardReply[]>
+
+/** A shard's work for one round. */
+export interface ShardCommand {
+  /** A larger table, into which the shard rehashes its share of the visited states. */
+  readonly rehashInto: VisitedTable | null
+  /** Advance to the next level. */
+  readonly level: LevelStart | null
+  /** Hand `count` queued states over to another shard, or accept states from one. */
+  readonly give: { readonly to: number; readonly count: number } | null
+  readonly take: WorkBatch | null
+  /** The most states to expand, and the most ids to allocate in a shared table. */
+  readonly expand: number
+  readonly allowance: number
+  /** Whether to reply with all queued states, for a checkpoint. */
+  readonly part: boolean
+  /** Import the other shards' layouts, and audit this shard's part of the search. */
+  readonly audit: readonly LayoutBatch[] | null
+}
+
+/** A shard's status after a round. */
+export interface ShardReply {
+  readonly batch: WorkBatch | null
+  /** Whether it stopped because the table is full. */
+  readonly isTableFull: boolean
+  /** The number of queued states at this depth, and at the next. */
+  readonly waiting: number
+  readonly next: number
+  readonly generated: number
+  readonly unchanged: number
+  readonly states: number
+  readonly ends: number
+  readonly bytes: number
+  readonly handlerRuns: number
+  readonly violations: readonly CandidateFinding[]
+  readonly reached: readonly CandidateFinding[]
+  readonly part: QueueSnapshot | null
+  /** After an audit: its result, and the layouts not yet sent to the other shards. */
+  readonly audit: (AuditResult & { readonly layouts: LayoutBatch }) | null
+}
+
+/**
+ * A total order on the findings of one depth, so that the reported one does not depend on timing.
+ */
+export function isBefore(a: CandidateFinding, b: CandidateFinding): boolean {
+  if (a.high !== b.high || a.low !== b.low) return isFingerprintLess(a.high, a.low, b.high, b.low)
+  // Compare messages last: under symmetry, the names in them depend on which state was found first.
+  if (a.parent === b.parent) return a.message < b.message
+  return isFingerprintLess(a.parentHigh, a.parentLow, b.parentHigh, b.parentLow)
+}

@@ -1,0 +1,128 @@
+import type { AuditResult, LayoutBatch } from '../audit/audit.ts'
+import type { Coordination, ShardCommand, ShardReply } from './protocol.ts'
+import {
+  allocatedAt,
+  createTable,
+  endedAt,
+  getCapacity,
+  rehashShare,
+  type SharedMemory,
+  type VisitedTable,
+} from './table.ts'
+import type { VisitedSet } from './visited.ts'
+
+/** Smaller batches are faster to expand than to hand over. */
+const batchSizeMin = 128
+
+const idleCommand: ShardCommand = {
+  rehashInto: null,
+  level: null,
+  give: null,
+  take: null,
+  expand: 0,
+  allowance: 0,
+  part: false,
+  audit: null,
+}
+
+/** Runs the shards in rounds. Between rounds it balances their work and grows the shared table. */
+export class RoundScheduler {
+  private readonly visited: VisitedSet
+  private shardCount = 1
+  /** The shards' latest replies. */
+  private replies: readonly ShardReply[] = []
+
+  /** @param visited the first shard's visited set */
+  constructor(visited: VisitedSet) {
+    this.visited = visited
+  }
+
+  /** Moves the visited states into a shared table for `count` shards. */
+  share(count: number, memory: SharedMemory): VisitedTable {
+    const { visited } = this
+    const table = this.createSharedTable(visited.allocated, memory)
+    rehashShare(visited.table, table, visited.allocated, 0, 1)
+    visited.share(table, memory)
+    this.shardCount = count
+    return table
+  }
+
+  /** Runs one round with a command for each shard. */
+  *broadcast(createCommand: (shard: number) => Partial<ShardCommand>): Coordination<readonly ShardReply[]> {
+    this.replies = yield Array.from({ length: this.shardCount }, (_, shard) => ({
+      ...idleCommand,
+      ...createCommand(shard),
+    }))
+    return this.replies
+  }
+
+  /**
+   * Has each shard audit its part of the search. One shard may have expanded a state that another
+   * saw in a different layout, so they exchange layouts until none finds a new one.
+   * @param mayResume The search is unfinished. Its later steps may read the order of keys, so a
+   *   checkpoint needs all orders, even if no step has read them so far.
+   */
+  *audit(mayResume: boolean): Coordination<AuditResult> {
+    const request: LayoutBatch = { locals: [], envelopes: [], needsOrders: mayResume }
+    for (let batches: readonly LayoutBatch[] = []; ; ) {
+      const replies = yield* this.broadcast((shard) => ({
+        audit: [request, ...batches.filter((_, other) => other !== shard)],
+      }))
+      const audits = replies.map(({ audit }) => audit!)
+      const unsound = audits.find((audit) => audit.unsound !== null)?.unsound ?? null
+      batches = audits.map(({ layouts }) => layouts)
+      const isSettled = batches.every(
+        ({ locals, envelopes, memories = [], needsOrders }) =>
+          locals.length + envelopes.length + memories.length === 0 && !needsOrders,
+      )
+      if (unsound !== null || isSettled || this.shardCount === 1)
+        return { unsound, gaps: audits.flatMap(({ gaps }) => gaps) }
+    }
+  }
+
+  /** Runs a round that ends when any shard has expanded `expand` states or run out of them. */
+  *expand(level: ShardCommand['level'], expand: number): Coordination<readonly ShardReply[]> {
+    const { visited, shardCount } = this
+    if (shardCount === 1) return yield* this.broadcast(() => ({ level, expand }))
+    if (this.replies.some(({ isTableFull }) => isTableFull)) {
+      const rehashInto = this.createSharedTable(getCapacity(visited.table) + 1, visited.memory!)
+      yield* this.broadcast(() => ({ rehashInto }))
+    }
+    const transfers = this.planTransfers(level === null ? 'waiting' : 'next', Math.min(expand, batchSizeMin))
+    const giverReplies =
+      transfers.length === 0
+        ? []
+        : yield* this.broadcast((shard) => ({ level, give: transfers[shard] ?? null }))
+    const allowance = Math.floor((getCapacity(visited.table) - visited.allocated) / shardCount)
+    visited.table.signals![endedAt] = 0
+    return yield* this.broadcast((shard) => {
+      const take = giverReplies[transfers.findIndex((transfer) => transfer?.to === shard)]?.batch ?? null
+      return { level: giverReplies.length === 0 ? level : null, take, expand, allowance }
+    })
+  }
+
+  /**
+   * Plans transfers, indexed by sender. Once a shard is idle, the fullest shard evens out with the
+   * emptiest, and so on.
+   */
+  private planTransfers(depth: 'waiting' | 'next', sizeMin: number): readonly ShardCommand['give'][] {
+    const waiting = (shard: number) => this.replies[shard]?.[depth] ?? 0
+    const shards = Array.from({ length: this.shardCount }, (_, shard) => shard).sort(
+      (a, b) => waiting(a) - waiting(b),
+    )
+    const transfers: ShardCommand['give'][] = []
+    if (waiting(shards[0]!) > 0) return transfers
+    while (shards.length > 1) {
+      const [to, from] = [shards.shift()!, shards.pop()!]
+      const count = (waiting(from) - waiting(to)) >> 1
+      if (count >= sizeMin) transfers[from] = { to, count }
+    }
+    return transfers
+  }
+
+  private createSharedTable(capacity: number, memory: SharedMemory): VisitedTable {
+    const table = createTable(capacity, memory)
+    table.signals![allocatedAt] = this.visited.allocated
+    return table
+  }
+}

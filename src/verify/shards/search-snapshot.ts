@@ -1,0 +1,134 @@
+import { frontierHeader } from '../order/frontier.ts'
+import { sleepSetHeader } from '../reduction/sleep-sets.ts'
+import type { CandidateFinding } from './protocol.ts'
+import { unused } from './table.ts'
+import type { VisitedSet } from './visited.ts'
+import type { QueueSnapshot } from './queue-snapshot.ts'
+
+/**
+ * The states of a search, as plain data from which it can resume anywhere. Checkpoints of the first
+ * release have one part per thread; there, state `n` of part `p` has the global id `n * count + p`.
+ */
+export interface SearchSnapshot {
+  /** Per visited state: its fingerprint, and the global id of its parent. */
+  readonly high: Int32Array
+  readonly low: Int32Array
+  readonly parents: Int32Array
+  /** The parent's fingerprint for each next-level state. Those states come last. */
+  readonly parentHigh: Int32Array
+  readonly parentLow: Int32Array
+  readonly waiting: readonly QueueSnapshot[]
+  readonly violations: readonly CandidateFinding[]
+  readonly reached: readonly CandidateFinding[]
+}
+
+/** A record type with each `Int32Array` field replaced by another type. */
+export type WithArrays<Record, Replacement> = {
+  readonly [Name in keyof Record]: Record[Name] extends Int32Array ? Replacement : Record[Name]
+}
+
+/** A snapshot with each `Int32Array` replaced by another type. */
+export type PartWithArrays<Replacement> = Omit<WithArrays<SearchSnapshot, Replacement>, 'waiting'> & {
+  readonly waiting: readonly WithArrays<QueueSnapshot, Replacement>[]
+}
+
+/** Converts each array of a snapshot, in a fixed order. */
+export function mapArrays<From, To>(
+  part: PartWithArrays<From>,
+  convert: (array: From) => To,
+): PartWithArrays<To> {
+  return {
+    high: convert(part.high),
+    low: convert(part.low),
+    parents: convert(part.parents),
+    parentHigh: convert(part.parentHigh),
+    parentLow: convert(part.parentLow),
+    waiting: part.waiting.map(({ definitions, current, next, currentAsleep, nextAsleep }) => ({
+      definitions,
+      current: convert(current),
+      next: convert(next),
+      currentAsleep: convert(currentAsleep),
+      nextAsleep: convert(nextAsleep),
+    })),
+    violations: part.violations,
+    reached: part.reached,
+  }
+}
+
+/** Exports the visited states as columns, including unused ids. */
+export function exportVisited(
+  visited: VisitedSet,
+): Omit<SearchSnapshot, 'waiting' | 'violations' | 'reached'> {
+  const numbers = new Int32Array(visited.allocated)
+  const parents = numbers.map((_, number) => visited.getParent(number))
+  const nextLevelParents = parents.subarray(visited.levelStart)
+  return {
+    high: numbers.map((_, number) => visited.getHigh(number)),
+    low: numbers.map((_, number) => visited.getLow(number)),
+    parents,
+    parentHigh: nextLevelParents.map((parent) => (parent < 0 ? 0 : visited.getHigh(parent))),
+    parentLow: nextLevelParents.map((parent) => (parent < 0 ? 0 : visited.getLow(parent))),
+  }
+}
+
+/**
+ * Adds the snapshots' states to an empty table. Returns the queued states and findings with their
+ * new ids.
+ */
+export function importSnapshots(
+  parts: readonly SearchSnapshot[],
+  visited: VisitedSet,
+): Pick<SearchSnapshot, 'waiting' | 'violations' | 'reached'> {
+  const forEachState = (isNextLevel: boolean, visit: (part: number, state: number) => void) => {
+    for (const [part, { parents, parentHigh }] of parts.entries()) {
+      const levelStart = parents.length - parentHigh.length
+      for (
+        let state = isNextLevel ? levelStart : 0;
+        state < (isNextLevel ? parents.length : levelStart);
+        state++
+      )
+        if (parents[state] !== unused) visit(part, state)
+    }
+  }
+  const numbers = parts.map(({ high }) => new Int32Array(high.length))
+  let count = 0
+  for (const isNextLevel of [false, true])
+    forEachState(isNextLevel, (part, state) => {
+      numbers[part]![state] = count++
+    })
+  const renumber = (number: number) =>
+    number < 0 ? -1 : numbers[number % parts.length]![Math.floor(number / parts.length)]!
+  const add = (part: number, state: number) => {
+    const { high, low, parents } = parts[part]!
+    visited.add(high[state]!, low[state]!, renumber(parents[state]!))
+  }
+  visited.makeRoom(count)
+  forEachState(false, add)
+  visited.startLevel(visited.allocated)
+  forEachState(true, add)
+  const renumberParent = (candidate: CandidateFinding) => ({
+    ...candidate,
+    parent: renumber(candidate.parent),
+  })
+  return {
+    waiting: parts.flatMap(({ waiting }, part) =>
+      waiting.map(({ definitions, current, next, currentAsleep, nextAsleep }) => ({
+        definitions,
+        current: renumberRecords(current, frontierHeader, numbers[part]!),
+        next: renumberRecords(next, frontierHeader, numbers[part]!),
+        currentAsleep: renumberRecords(currentAsleep, sleepSetHeader, numbers[part]!),
+        nextAsleep: renumberRecords(nextAsleep, sleepSetHeader, numbers[part]!),
+      })),
+    ),
+    violations: parts.flatMap(({ violations }) => violations.map(renumberParent)),
+    reached: parts.flatMap(({ reached }) => reached.map(renumberParent)),
+  }
+}
+
+/** Replaces the state ids in records. Each record starts with its payload length and its id. */
+function renumberRecords(records: Int32Array, header: number, numbers: Int32Array): Int32Array {
+  const copy = records.slice()
+  for (let offset = 0; offset < copy.length; offset += header + copy[offset]!)
+    copy[offset + 1] = numbers[copy[offset + 1]!]!
+  return copy
+}

@@ -1,0 +1,66 @@
+import type { CheckedModel } from '../states/checked-model.ts'
+import {
+  type SuccessorBatch,
+  successorIdAt,
+  successorNodeAt,
+  successorStride,
+  successorVectorAt,
+} from '../states/successor-batch.ts'
+import type { LevelFindings } from './findings.ts'
+import type { SearchPosition } from './position.ts'
+
+/** Checks invariants and `sometimes` targets on new states, and records the findings. */
+export class StateChecker {
+  private readonly model: CheckedModel
+  private readonly findings: LevelFindings
+  private readonly position: SearchPosition
+
+  constructor(model: CheckedModel, findings: LevelFindings, position: SearchPosition) {
+    this.model = model
+    this.findings = findings
+    this.position = position
+  }
+
+  /**
+   * Checks the state whose vector is in `vectors` at `offset`. `changed` is the node that changed,
+   * or -1 for any. Returns false if the state is outside the `within` constraint.
+   */
+  checkState(vectors: Int32Array, changed: number, offset: number): boolean {
+    const { model, findings, position } = this
+    for (const property of model.invariants) {
+      if (!findings.mayViolate(property.name, position)) continue
+      const message = property.check(vectors, changed, offset)
+      if (message !== null) findings.recordViolation(property.name, position, message)
+    }
+    const { within } = model
+    if (within !== null && within.check(vectors, changed, offset) !== null) return false
+    for (const target of model.reachTargets)
+      if (findings.mayReach(target.name, position) && target.check(vectors, -1, offset) === null)
+        findings.recordReached(target.name, position)
+    return true
+  }
+
+  /** Checks a batch of new states, whose vectors are in `vectors`. */
+  checkBatch(batch: SuccessorBatch, vectors: Int32Array): void {
+    const { model, findings, position } = this
+    const { items, end } = batch
+    for (const property of model.invariants) {
+      for (let row = 0; ; row += successorStride) {
+        row = property.findUncached(batch, row, vectors)
+        if (row >= end) break
+        position.moveToSuccessor(items[row + successorIdAt]!)
+        if (!findings.mayViolate(property.name, position)) continue
+        const offset = items[row + successorVectorAt]!
+        const message = property.check(vectors, items[row + successorNodeAt]!, offset)
+        if (message !== null) findings.recordViolation(property.name, position, message)
+      }
+    }
+    for (const target of model.reachTargets)
+      for (let row = 0; row < end; row += successorStride) {
+        position.moveToSuccessor(items[row + successorIdAt]!)
+        if (!findings.mayReach(target.name, position)) continue
+        if (target.check(vectors, -1, items[row + successorVectorAt]!) === null)
+          findings.recordReached(target.name, position)
+      }
+  }
+}

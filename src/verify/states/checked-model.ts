@@ -1,0 +1,127 @@
+import type { Property } from '../../checkers/property.ts'
+import { UsageError } from '../../kernel/errors.ts'
+import type { Scenario } from '../../simulation/scenario/scenario.ts'
+import type { VerifyBounds } from '../../simulation/scenario/verify-bounds.ts'
+import type { CallLog } from '../audit/calls.ts'
+import { Symmetry } from '../reduction/symmetry.ts'
+import type { NextState } from './next-state.ts'
+import { compileGoals, compileStateProperties, type Goal, StateProperty } from './properties/state-properties.ts'
+import { type Reductions, type SearchReductions, TransitionSystem } from './transition-system.ts'
+
+/** The name of the property that a terminal state violates if it does not satisfy `mayEnd`. */
+export const deadlock = 'deadlock'
+
+/** A scenario's transition system, together with the properties and constraints checked on it. */
+export class CheckedModel {
+  readonly system: TransitionSystem
+  readonly invariants: readonly StateProperty[]
+  /** The `sometimes` properties with a predicate. */
+  readonly reachTargets: readonly StateProperty[]
+  /** The liveness properties. */
+  readonly goals: readonly Goal[]
+  /** The `sometimes` properties that are note labels. */
+  readonly labels: readonly string[]
+  readonly within: StateProperty | null
+  readonly mayEnd: StateProperty | null
+  /** The result of the last `fingerprint` call. */
+  high = 0
+  low = 0
+  readonly symmetry: Symmetry | null
+  /** The reductions in use. */
+  readonly reductions: readonly (keyof Reductions)[]
+
+  constructor(
+    scenario: Scenario,
+    bounds: VerifyBounds,
+    operations: Readonly<Record<string, readonly unknown[]>>,
+    reductions: SearchReductions,
+  ) {
+    const checked: readonly Property[] = [...scenario.holds, ...scenario.violates]
+    this.system = new TransitionSystem(scenario, bounds, operations, checked, reductions)
+    const { symmetry } = bounds
+    // Renaming nodes changes the order of keys, so symmetry needs layouts to be merged.
+    const mayRename = reductions.symmetry !== false && reductions.layout !== false
+    const isSymmetric = symmetry !== undefined && symmetry.length > 0 && mayRename
+    this.symmetry = isSymmetric ? new Symmetry(symmetry, bounds, this.system) : null
+    this.reductions = [...(isSymmetric ? ['symmetry' as const] : []), ...this.system.reductions]
+    const { configurations } = this.system
+    this.invariants = compileStateProperties(checked, configurations)
+    // A run checks invariants after each boot, when later nodes have not started yet.
+    this.system.onBoot = (node, vector) => {
+      for (const property of this.invariants) {
+        const message = property.check(vector, node)
+        if (message !== null) this.system.violations.push({ property: property.name, message, node })
+      }
+    }
+    this.goals = compileGoals(checked, configurations)
+    if (this.goals.length > 0 && this.symmetry !== null)
+      throw new UsageError(
+        `Expected no symmetry with a liveness property ('${this.goals[0]!.property.name}'), because fairness applies to each node separately; leave symmetry out.`,
+      )
+    this.reachTargets = compileStateProperties(scenario.reaches, configurations)
+    this.labels = scenario.reaches.flatMap(({ name, rule }) => (rule?.type === 'note' ? [name] : []))
+    const condition = (name: string, holds: VerifyBounds['within']) =>
+      holds === undefined
+        ? null
+        : new StateProperty(
+            name,
+            null,
+            configurations,
+            ({ states }) =>
+              () =>
+                holds(states as never),
+          )
+    this.within = condition('within', bounds.within)
+    this.mayEnd = condition('mayEnd', bounds.mayEnd)
+  }
+
+  /** The properties and conditions whose results the search reuses. */
+  get callLogs(): readonly CallLog[] {
+    const { system, invariants, reachTargets, goals: livenessGoals, within, mayEnd } = this
+    const conditions = [within, mayEnd].filter((condition) => condition !== null)
+    const properties = [
+      ...invariants,
+      ...system.memories,
+      ...reachTargets,
+      ...livenessGoals.map(({ property }) => property),
+    ]
+    return [...properties, ...conditions, system.local.guards]
+  }
+
+  /**
+   * Memory use of the interned values, memoized transitions and cached property results, in bytes.
+   */
+  get bytes(): number {
+    const { system, invariants, reachTargets, goals: livenessGoals, within, mayEnd, symmetry } = this
+    const { memories, histories } = system
+    const parts = [
+      system,
+      ...memories,
+      histories,
+      ...invariants,
+      ...reachTargets,
+      ...livenessGoals.map(({ property }) => property),
+      within,
+      mayEnd,
+      symmetry,
+    ]
+    return parts.reduce((sum, part) => sum + (part?.bytes ?? 0), 0)
+  }
+
+  /** Sets `high` and `low` to a state's fingerprint, which is canonical under symmetry. */
+  fingerprint(next: NextState): void {
+    this.high = next.high
+    this.low = next.low
+    if (this.symmetry === null) return
+    this.symmetry.fingerprint(next.vector, next.high, next.low)
+    this.high = this.symmetry.high
+    this.low = this.symmetry.low
+  }
+
+  /** Returns the violation message for a terminal state, or `null` if it is a valid end state. */
+  checkDeadlock(chunk: Int32Array, start: number, length: number): string | null {
+    if (this.mayEnd === null) return null
+    if (this.mayEnd.check(chunk.subarray(start, start + length), -1) === null) return null
+    return 'no step is enabled, and the state does not satisfy mayEnd'
+  }
+}

@@ -1,0 +1,39 @@
+import { UsageError } from '../../../kernel/errors.ts'
+import { formatTime } from '../../../kernel/time.ts'
+import type { VerifyClock } from '../../../simulation/scenario/verify-bounds.ts'
+import type { LocalState } from '../local-state.ts'
+import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
+
+/**
+ * Narrows a timer's range to whole ticks.
+ * @throws UsageError, naming the timer and node kind, if the range contains none.
+ */
+export function roundToTicks(
+  [min, max]: DurationRange,
+  { tick }: VerifyClock,
+  name: string,
+  kind: string,
+): DurationRange {
+  const wait = [Math.ceil(min / tick) * tick, Math.floor(max / tick) * tick] as const
+  if (wait[0] <= wait[1]) return wait
+  throw new UsageError(
+    `Expected the timers of '${kind}' to run for whole ticks of ${formatTime(tick)} when they are verified with a clock, but that of '${name}' is set for ${formatTime(min)}${min === max ? '' : ` to ${formatTime(max)}`}; choose a tick that divides it.`,
+  )
+}
+
+/** Returns the node's state one tick later. */
+export function advanceOneTick(before: LocalState, { tick }: VerifyClock): LocalState {
+  const timers = before.timers.map((timer) => {
+    const [label, [min, max]] = decodeTimer(timer)
+    return encodeTimer(label, [Math.max(0, min - tick), max - tick])
+  })
+  return { ...before, timers, now: before.now! + tick }
+}
+
+/**
+ * Whether a tick can pass at a node: the clock has not reached its end, and no timer must fire
+ * first.
+ */
+export function canTick({ now = 0, timers }: LocalState, { tick, until }: VerifyClock): boolean {
+  return now + tick <= until && timers.every((timer) => decodeTimer(timer)[1][1] >= tick)
+}

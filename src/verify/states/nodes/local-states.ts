@@ -1,0 +1,224 @@
+import type { Property } from '../../../checkers/property.ts'
+import { stateFingerprint } from '../../../data/fingerprint.ts'
+import { formatValue } from '../../../data/format.ts'
+import { mapPacked } from '../../../kernel/map-packed.ts'
+import type { NodeId } from '../../../node/context.ts'
+import type { NodeSpec } from '../../../node/definition.ts'
+import { ignore } from '../../../node/ignore.ts'
+import { GrowingInts } from '../../order/growing-ints.ts'
+import { EnvelopeTable } from '../envelope-table.ts'
+import { Interned } from '../interned.ts'
+import {
+  bootInput,
+  crashInput,
+  type Fields,
+  isDelivery,
+  type LocalRules,
+  type StepViolation,
+  tickInput,
+} from '../local-state.ts'
+import { LocalStateTable, TimerTable } from '../local-state-table.ts'
+import { NodeRunner, type Stimulus } from './node-runner.ts'
+import { PairTable } from '../pair-table.ts'
+import { ReceiveGuards } from './receive-guards.ts'
+import type { HistoryStep } from './recording-context.ts'
+import { isFailure, isLost } from './segments.ts'
+import { Transitions } from './transitions.ts'
+
+/** The effects of a transition, other than the next state. */
+interface TransitionEffects {
+  /** All messages sent, including those that the receiver would ignore. */
+  readonly sent: readonly number[]
+  /** The timers that were set, in order. */
+  readonly settings: readonly string[]
+  readonly violations: readonly StepViolation[]
+  readonly isUnobserved: boolean
+}
+
+/** The estimated size of a record with its lists, most of which are short or shared. */
+const bytesPerEffects = 200
+
+const emptyEffects: TransitionEffects = { sent: [], settings: [], violations: [], isUnobserved: false }
+
+/**
+ * Interns node states, messages and timers, and memoizes local transitions. A handler runs once per
+ * pair of local state and input, however many global states contain that pair.
+ */
+export class LocalStates {
+  readonly ids: readonly NodeId[]
+  readonly locals: LocalStateTable
+  readonly envelopes: EnvelopeTable
+  readonly timers = new TimerTable()
+  /** The invocations and returns of one step. Id 0 is the empty list. */
+  readonly histories = new Interned<readonly HistoryStep[]>()
+  /** Called for every new transition. */
+  onTransition: ((transition: number, before: number, input: number) => void) | null = null
+  /** The labels that some handler has noted. */
+  readonly noted = new Set<string>()
+
+  readonly transitions = new Transitions()
+  /** By transition. */
+  readonly transitionEffects: TransitionEffects[] = []
+
+  /** By transition, the local state and the input that it was taken from. */
+  readonly sources = new GrowingInts()
+  readonly inputs = new GrowingInts()
+  readonly runner: NodeRunner
+  readonly guards: ReceiveGuards
+  readonly rules: LocalRules
+
+  private readonly specs: readonly NodeSpec[]
+  private readonly transitionIds = new PairTable()
+  /** By node, its initial state without replaced fields. */
+  private readonly initial: number[] = []
+
+  constructor(
+    nodes: Readonly<Record<NodeId, NodeSpec>>,
+    operations: Readonly<Record<NodeId, readonly unknown[]>>,
+    properties: readonly Property[],
+    rules: LocalRules,
+  ) {
+    this.rules = rules
+    this.ids = Object.keys(nodes)
+    this.specs = Object.values(nodes)
+    this.histories.getOrAdd('', () => [])
+    this.runner = new NodeRunner(nodes, operations, properties, rules)
+    this.locals = new LocalStateTable(this.ids, rules, this.runner.sharing, this.timers)
+    this.envelopes = new EnvelopeTable(this.ids, rules, this.runner.sharing)
+    this.guards = new ReceiveGuards(this.ids, rules.receives, this.locals, this.envelopes)
+  }
+
+  /** Memory use in bytes, partly estimated. */
+  get bytes(): number {
+    const { locals, envelopes, timers, histories, transitions, transitionIds } = this
+    const columns = [locals.isUp, envelopes.receivers, envelopes.links, this.sources, this.inputs]
+    const parts = [locals, envelopes, timers, histories, transitions, transitionIds, ...columns]
+    const all = parts.reduce((sum, { bytes }) => sum + bytes, 0)
+    return all + transitions.sends.length * 8 + this.transitionEffects.length * bytesPerEffects
+  }
+
+  getSpec(node: number): NodeSpec {
+    return this.specs[node]!
+  }
+
+  /** Returns the local state of a node before its first boot, with some fields overridden. */
+  getInitialState(node: number, fields?: Fields): number {
+    if (fields !== undefined) return this.locals.intern(this.runner.createInitial(node, fields))
+    this.initial[node] ??= this.locals.intern(this.runner.createInitial(node, {}))
+    return this.initial[node]
+  }
+
+  /** Signals progress to the watchdog, outside any handler. */
+  heartbeat(): void {
+    const { progressCounters } = this.runner
+    if (progressCounters === null) return
+    progressCounters[0]!++
+    progressCounters[1] = -1
+  }
+
+  /** Returns the id of the transition from a local state on an input. */
+  transition(local: number, input: number): number {
+    const known = this.transitionIds.get(local, input)
+    return known >= 0 ? known : this.computeTransition(local, input)
+  }
+
+  /** Whether a message can arrive at a node in a local state. */
+  isReadyFor(local: number, envelope: number): boolean {
+    const { up, ends } = this.locals.values[local]!
+    const packet = this.envelopes.values[envelope]!
+    if (isFailure(packet)) return ends?.open[packet.over!] !== undefined
+    if (!up || (packet.brings ?? 'message') !== 'message') return true
+    return this.guards.admits(local, envelope)
+  }
+
+  /** Filters out the pending messages that were lost with their connections. */
+  removeLost(local: number, messages: Int32Array): number[] {
+    const { node, ends } = this.locals.values[local]!
+    const all = [...messages]
+    const waiting = all.map((envelope) => this.envelopes.values[envelope]!)
+    return all.filter((_, index) => !isLost(waiting, index, this.ids[node]!, ends))
+  }
+
+  /** Whether a transition changes nothing, sends nothing and violates nothing. */
+  isIdle(local: number, transition: number): boolean {
+    const { transitions } = this
+    return (
+      transitions.next(transition) === local &&
+      transitions.sendsFrom(transition) === transitions.sendsEnd(transition) &&
+      transitions.history(transition) === 0 &&
+      this.transitionEffects[transition]!.violations.length === 0
+    )
+  }
+
+  /** Decodes an input. */
+  decodeInput(input: number): Stimulus {
+    if (input < 0) return { type: input === crashInput ? 'crash' : input === bootInput ? 'boot' : 'tick' }
+    if (isDelivery(input)) return { type: 'deliver', envelope: this.envelopes.values[input / 2]! }
+    return { type: 'timer', label: this.timers.values[(input - 1) / 2]! }
+  }
+
+  /** Decodes an input once for each layout, or each shape, of its message. */
+  listInputVariants(input: number, variants: 'layouts' | 'shapes'): Stimulus[] {
+    if (!isDelivery(input)) return [this.decodeInput(input)]
+    const envelopeLayouts = this.envelopes.layouts
+    const id = input / 2
+    const envelopes = variants === 'shapes' ? envelopeLayouts.getShapes(id) : envelopeLayouts.get(id)
+    return envelopes.map((envelope) => ({ type: 'deliver', envelope }))
+  }
+
+  private computeTransition(local: number, input: number): number {
+    const before = this.locals.values[local]!
+    const outcome = this.runner.run(before, this.decodeInput(input))
+    // The handler may have changed a message that it keeps outside its state.
+    this.envelopes.clearTextCache()
+    const { effects, violations, isUnobserved = false } = outcome
+    const next = this.locals.intern(outcome.next)
+    const sent = mapPacked(outcome.sent, (envelope) => this.envelopes.intern(envelope))
+    const sends = sent.filter((envelope, index) => this.isHandled(envelope) && this.isCounted(sent, index))
+    const id = this.transitions.size
+    this.transitionIds.add(local, input, id)
+    this.transitions.add({ next, sends, history: this.historyId(before.node, effects.history) })
+    this.sources.push(local)
+    this.inputs.push(input)
+    const { notes, settings } = effects
+    for (const label of notes) this.noted.add(label)
+    const hasNoEffects = violations.length + sent.length + settings.length === 0 && !isUnobserved
+    this.transitionEffects.push(hasNoEffects ? emptyEffects : { sent, settings, violations, isUnobserved })
+    this.onTransition?.(id, local, input)
+    return id
+  }
+
+  /**
+   * False for a message that can be dropped, because its receiver has no handler for it or ignores
+   * it.
+   */
+  private isHandled(envelope: number): boolean {
+    if (!this.rules.dropsUnhandled || this.envelopes.isOnConnection(envelope)) return true
+    const { to, message } = this.envelopes.values[envelope]!
+    return (this.specs[to]!.definition.on.get(message.type) ?? ignore) !== ignore
+  }
+
+  /** False for a repeated message in a set network. */
+  private isCounted(sent: readonly number[], index: number): boolean {
+    return (
+      !this.rules.isSet || sent.indexOf(sent[index]!) === index || this.envelopes.isLoopback(sent[index]!)
+    )
+  }
+
+  /** Describes an input for an error message. */
+  describeInput(input: number): string {
+    if (input === crashInput) return 'a crash'
+    if (input === bootInput) return 'its boot'
+    if (input === tickInput) return 'a tick of its clock'
+    if (input % 2 === 1) return `the timer '${this.timers.values[(input - 1) / 2]!.replace('\n', "' of '")}'`
+    const { from, message } = this.envelopes.values[input / 2]!
+    return `${formatValue(message)} from ${this.ids[from]}`
+  }
+
+  /** Interns the invocations and returns of one step. */
+  historyId(node: number, steps: readonly HistoryStep[]): number {
+    if (steps.length === 0) return 0
+    const text = stateFingerprint(steps, () => `an operation of ${this.ids[node]}`)
+    return this.histories.getOrAdd(`${node} ${text}`, () => steps)
+  }
+}

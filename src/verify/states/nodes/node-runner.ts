@@ -1,0 +1,350 @@
+import { type Property, toViolationMessage } from '../../../checkers/property.ts'
+import { clone, cloneGraph } from '../../../data/clone.ts'
+import { identical } from '../../../data/equal.ts'
+import { findUnsupported, validate } from '../../../data/validate.ts'
+import { UsageError } from '../../../kernel/errors.ts'
+import { mapPacked } from '../../../kernel/map-packed.ts'
+import { didYouMean } from '../../../kernel/nearest.ts'
+import { type Disconnected, getPeer } from '../../../node/connection.ts'
+import type { AnyMessage, NodeId } from '../../../node/context.ts'
+import type { NodeSpec } from '../../../node/definition.ts'
+import { createState, describeCrash, type NodeInput, recoverState, step } from '../../../node/step.ts'
+import { getPersistentState } from '../../../node/persistent-state.ts'
+import { withDeterminismGuard } from '../../../simulation/determinism-guard.ts'
+import { noCrash } from '../../../simulation/properties/property-checker.ts'
+import { advanceOneTick, roundToTicks } from './clock.ts'
+import {
+  completeFsync,
+  dropUnsynced,
+  type Files,
+  isDiskTimer,
+  listDiskTimers,
+  ModelDisk,
+  writeBack,
+  writeBackTimer,
+} from './files.ts'
+import type { Envelope, Fields, LocalRules, LocalState, StepViolation } from '../local-state.ts'
+import { createEffects, type Effects, RecordingContext } from './recording-context.ts'
+import { breakTimer, ModelConnections, type Outgoing } from './model-connections.ts'
+import { type DurationRange, decodeTimer, encodeTimer } from './timer-encoding.ts'
+import { type Sharing, SharingAnalysis } from './sharing.ts'
+
+/** The input to a node in one step. */
+export type Stimulus =
+  | { readonly type: 'boot' | 'crash' | 'tick' }
+  | { readonly type: 'deliver'; readonly envelope: Envelope }
+  /** A timeout, or a pseudo-timer for a disk event or a connection break. */
+  | { readonly type: 'timer'; readonly label: string }
+
+/** The result of a step, as values. */
+export interface StepOutcome {
+  readonly next: LocalState
+  readonly sent: readonly Envelope[]
+  readonly effects: Effects
+  readonly violations: readonly StepViolation[]
+  /** No node code ran, so, as in a simulation, properties do not observe the step. */
+  readonly isUnobserved?: true
+}
+
+/** Private copies of a state and a message, for a handler to mutate. */
+interface Copies {
+  readonly state: Record<string, unknown>
+  readonly message: AnyMessage | undefined
+}
+
+/** Computes one step of one node. It changes neither the state nor the message that it is given. */
+export class NodeRunner {
+  readonly sharing = new SharingAnalysis()
+  /** The number of handler executions. */
+  runs = 0
+  /** Shared with a watchdog thread: `[progress counter, running node]`. */
+  progressCounters: Int32Array | null = null
+
+  private readonly ids: readonly NodeId[]
+  private readonly specs: readonly NodeSpec[]
+  private readonly contexts: readonly RecordingContext[]
+  private readonly rules: LocalRules
+  private readonly stepProperties: readonly Property[]
+
+  constructor(
+    nodes: Readonly<Record<NodeId, NodeSpec>>,
+    operations: Readonly<Record<NodeId, readonly unknown[]>>,
+    properties: readonly Property[],
+    rules: LocalRules,
+  ) {
+    this.ids = Object.keys(nodes)
+    this.specs = Object.values(nodes)
+    this.rules = rules
+    this.stepProperties = properties.filter(({ rule }) => rule?.type === 'step')
+    this.contexts = this.ids.map(
+      (id) => new RecordingContext(id, nodes, operations[id] ?? [], rules.locations),
+    )
+    withDeterminismGuard(() => {
+      for (const [node, ctx] of this.contexts.entries()) {
+        this.sharing.addExternal([ctx.options, ctx.operations, ctx.nodes, ctx.peers])
+        const state = createState(this.specs[node]!, ctx.self)
+        validate(state, () => `the state of ${ctx.self}`)
+        this.sharing.addResult(state)
+      }
+    })
+  }
+
+  /** A node that has never run, with some fields of its initial state replaced. */
+  createInitial(node: number, fields: Fields): LocalState {
+    const spec = this.specs[node]!
+    const state = withDeterminismGuard(() => createState(spec, this.ids[node]!))
+    for (const field of Object.keys(fields))
+      if (!(field in state))
+        throw new UsageError(
+          `Expected the initial states of ${this.ids[node]} to use only fields that '${spec.kind}' has (${Object.keys(state).join(', ')}), got '${field}'.${didYouMean(field, Object.keys(state))}`,
+        )
+    Object.assign(state, clone(fields))
+    const [sharing] = this.sharing.analyze([state], [])
+    const local = { node, up: false, state, timers: [], invoked: 0, ...sharing }
+    return this.rules.clock === undefined ? local : { ...local, now: 0 }
+  }
+
+  /**
+   * @param merged Objects that the handler gets in place of some shared ones, uncopied.
+   * @throws UsageError if the handler does what a search cannot follow.
+   */
+  run(before: LocalState, stimulus: Stimulus, merged?: ReadonlyMap<object, object>): StepOutcome {
+    const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
+    const envelope = stimulus.type === 'deliver' ? stimulus.envelope : undefined
+    if (!this.runsCode(before, stimulus)) return this.runUnobserved(before, stimulus, effects)
+    // Copy them separately: an object that the state and the message both contain is two objects in
+    // this step.
+    const shared: object[] = []
+    const state = copyWithShared(before.state, before, shared, merged) as Copies['state']
+    const message = envelope && copyWithShared(envelope.message, envelope, shared, merged)
+    const { next, violations } = this.execute(before, stimulus, { state, message }, effects)
+    this.checkShared(before, envelope, shared)
+    return this.complete(before, next, effects, shared, violations)
+  }
+
+  /**
+   * Runs the handler and the step properties on instrumented copies, and discards the results.
+   * @returns False if the handler threw.
+   * @throws UsageError if the handler does what a search cannot follow.
+   */
+  runInstrumented(before: LocalState, stimulus: Stimulus, copy: <Value>(value: Value) => Value): boolean {
+    if (!this.runsCode(before, stimulus)) return true
+    const effects = createEffects(mapPacked(before.timers, decodeTimer), before.invoked)
+    const state = copy(before.state) as Copies['state']
+    const message = stimulus.type === 'deliver' ? copy(stimulus.envelope.message) : undefined
+    const { next, violations } = this.execute(before, stimulus, { state, message }, effects)
+    if (this.stepProperties.length > 0) this.checkStep({ ...before, state: copy(before.state) }, next)
+    return violations.length === 0
+  }
+
+  /** Neither handlers nor properties see time pass, a connection arrive, or an unhandled message. */
+  private runsCode({ node }: LocalState, stimulus: Stimulus): boolean {
+    if (stimulus.type !== 'deliver') return stimulus.type !== 'tick'
+    const { brings, over, message } = stimulus.envelope
+    return brings !== 'connect' && (over !== undefined || this.specs[node]!.definition.on.has(message.type))
+  }
+
+  private runUnobserved(before: LocalState, stimulus: Stimulus, effects: Effects): StepOutcome {
+    if (stimulus.type === 'deliver' && stimulus.envelope.brings === 'connect')
+      return this.accept(before, stimulus.envelope, effects)
+    const next = stimulus.type === 'tick' ? advanceOneTick(before, this.rules.clock!) : before
+    return { next, sent: [], effects, violations: [], isUnobserved: true }
+  }
+
+  private execute(
+    before: LocalState,
+    stimulus: Stimulus,
+    copies: Copies,
+    effects: Effects,
+  ): Pick<StepOutcome, 'next' | 'violations'> {
+    return withDeterminismGuard(() =>
+      stimulus.type === 'crash'
+        ? { next: this.crash({ ...before, state: copies.state }, effects), violations: [] }
+        : this.handle(before, stimulus, copies, effects),
+    )
+  }
+
+  private accept(before: LocalState, { over, message }: Envelope, effects: Effects): StepOutcome {
+    const connections = this.openConnections(before, effects.sent)!
+    if (before.up) connections.accept(over!, message)
+    else connections.fail(over!, 'break')
+    const sent = mapPacked(effects.sent, (outgoing) => this.toEnvelope(before.node, outgoing))
+    return { next: { ...before, ends: connections.ends }, sent, effects, violations: [], isUnobserved: true }
+  }
+
+  private handle(
+    before: LocalState,
+    stimulus: Stimulus,
+    { state, message }: Copies,
+    effects: Effects,
+  ): Pick<StepOutcome, 'next' | 'violations'> {
+    const { node } = before
+    const { kind, definition } = this.specs[node]!
+    const ctx = this.contexts[node]!
+    const files = clone(before.files ?? {})
+    ctx.enter(effects, before.now ?? null, this.openConnections(before, effects.sent))
+    if (this.rules.hasDisks) ctx.files = new ModelDisk(files, (label) => effects.settings.push(label))
+    const input = this.prepareInput(stimulus, message, ctx, files)
+    this.runs++
+    if (this.progressCounters !== null) {
+      this.progressCounters[0]!++
+      this.progressCounters[1] = node
+    }
+    const violations: StepViolation[] = []
+    try {
+      if (input !== null) step(definition, state, input, ctx)
+    } catch (error) {
+      violations.push({ property: noCrash.name, ...describeCrash(ctx.self, kind, error) })
+    }
+    // The handler may have caught it.
+    if (ctx.refusal !== null) throw ctx.refusal
+    const ends = ctx.connections && { ends: ctx.connections.ends }
+    const after = { ...before, up: true, state, invoked: effects.invoked, ...withFiles(files), ...ends }
+    // Effects from before the exception stand; then the node crashes.
+    if (violations.length > 0) return { next: this.crash(after, effects), violations }
+    const timers = listDiskTimers(files)
+    for (const [label, wait] of effects.timers)
+      if (!isDiskTimer(label)) timers.push(this.encodeTimerFor(kind, label, wait))
+    return { next: { ...after, timers }, violations }
+  }
+
+  /**
+   * Updates connections, timers and files for an input. Returns `null` if no handler should run.
+   */
+  private prepareInput(
+    stimulus: Stimulus,
+    copy: AnyMessage | undefined,
+    ctx: RecordingContext,
+    files: Files,
+  ): NodeInput | null {
+    const receive = (from: NodeId, message: AnyMessage, over = ''): NodeInput => {
+      ctx.from = from
+      ctx.connection = over
+      return { type: 'message', name: message.type, message }
+    }
+    if (stimulus.type === 'deliver') {
+      const { from, over, brings = 'message' } = stimulus.envelope
+      const message =
+        brings === 'message' ? copy! : ctx.connections!.end(over!, (copy as Disconnected).reason)
+      return receive(this.ids[from]!, message, over)
+    }
+    if (stimulus.type !== 'timer') return { type: 'boot' }
+    const { label } = stimulus
+    const [name, key = ''] = label.split('\n') as [string, string?]
+    if (name === breakTimer)
+      return receive(getPeer(key, ctx.self), ctx.connections!.end(key, 'timed out'), key)
+    ctx.effects.timers.delete(label)
+    if (!isDiskTimer(label)) return { type: 'timeout', name, key }
+    if (name !== writeBackTimer)
+      return { type: 'synced', completion: completeFsync(files[key]!), synced: { file: key, ok: true } }
+    writeBack(files[key]!)
+    return null
+  }
+
+  /** Drops volatile state, timers and connections, leaving the state that a restart begins with. */
+  private crash(before: LocalState, effects: Effects): LocalState {
+    const { files = {}, ...rest } = before
+    const spec = this.specs[before.node]!
+    const state = recoverState(
+      spec,
+      this.ids[before.node]!,
+      getPersistentState(spec, before.state as Copies['state']),
+    )
+    const connections = this.openConnections(before, effects.sent)
+    connections?.crash()
+    const ends = connections && { ends: connections.ends }
+    return { ...rest, up: false, state, timers: [], ...withFiles(dropUnsynced(files)), ...ends }
+  }
+
+  /** Adds the sharing analysis and the violations of step properties. */
+  private complete(
+    before: LocalState,
+    after: LocalState,
+    effects: Effects,
+    inherited: readonly object[],
+    violations: readonly StepViolation[],
+  ): StepOutcome {
+    const messages = mapPacked(effects.sent, ({ message }) => message)
+    // A duplicated message is shared between its deliveries, like a broadcast between its
+    // recipients.
+    const duplicates = this.rules.mayDuplicate
+      ? effects.sent.flatMap(({ to, over, message }) =>
+          over === undefined && to !== this.ids[before.node] ? [message] : [],
+        )
+      : []
+    const sharing = this.sharing.analyze([after.state, ...messages, ...duplicates], inherited)
+    const { shared } = sharing[0]!
+    const next = shared === after.shared ? after : { ...after, shared }
+    const sent = mapPacked(effects.sent, (outgoing, index) =>
+      this.toEnvelope(before.node, outgoing, sharing[index + 1]),
+    )
+    if (this.stepProperties.length === 0) return { next, sent, effects, violations }
+    return { next, sent, effects, violations: [...violations, ...this.checkStep(before, next)] }
+  }
+
+  private toEnvelope(from: number, { to, message, over, brings }: Outgoing, sharing?: Sharing): Envelope {
+    // Field by field: a rest pattern or a spread takes many times as long.
+    const envelope = { from, to: this.ids.indexOf(to), message, shared: sharing?.shared }
+    return over === undefined ? envelope : { ...envelope, over, ...(brings && { brings }) }
+  }
+
+  /**
+   * @param shared The copies of the shared objects of the state, then those of the message.
+   * @throws UsageError if the handler has mutated an object that the node does not own.
+   */
+  private checkShared(before: LocalState, envelope: Envelope | undefined, shared: readonly object[]): void {
+    if (shared.length === 0) return
+    const originals = [...(before.shared ?? []), ...(envelope?.shared ?? [])]
+    const mutated = originals.findLast((original, index) => !identical(original, shared[index]))
+    if (mutated === undefined) return
+    const roots = { state: before.state, message: envelope?.message }
+    const found = findUnsupported(roots, (part) => (part === mutated ? 'shared' : null))
+    throw new UsageError(
+      `Expected the handlers of '${this.specs[before.node]!.kind}' to mutate only objects that the node owns when they are verified, but ${this.ids[before.node]} mutated ${found?.path}, which is shared: it is part of a message that the sender or other recipients can reach too, or of the options, or a constant. In a run, others would see that change. Send or store a copy, such as [...list] or { ...entry }.`,
+    )
+  }
+
+  private checkStep(before: LocalState, after: LocalState): StepViolation[] {
+    const { kind } = this.specs[after.node]!
+    return this.stepProperties.flatMap(({ name, kinds, rule }) => {
+      if (rule?.type !== 'step' || !kinds.includes(kind)) return []
+      const view = { id: this.ids[after.node]!, index: after.node, up: after.up, state: after.state }
+      const message = toViolationMessage(rule.holds(rule.view(before.state), rule.view(after.state), view))
+      return message === null ? [] : [{ property: name, message }]
+    })
+  }
+
+  private openConnections({ node, ends }: LocalState, sent: Outgoing[]): ModelConnections | null {
+    return this.rules.hasConnections ? new ModelConnections(this.ids[node]!, ends, sent) : null
+  }
+
+  private encodeTimerFor(kind: string, label: string, wait: DurationRange): string {
+    const { keepsDurations, clock } = this.rules
+    if (clock === undefined && !keepsDurations) return encodeTimer(label, null)
+    const [name] = label.split('\n')
+    if (clock !== undefined) return encodeTimer(label, roundToTicks(wait, clock, name!, kind))
+    if (wait[0] === wait[1]) return encodeTimer(label, wait)
+    throw new UsageError(
+      `Expected the timers of '${kind}' to be set for a fixed time when they are verified as synchronous, as the shorter fires before the longer, but that of '${name}' is drawn; give it one time.`,
+    )
+  }
+}
+
+/** Copies a state or a message, and appends the copies of its shared objects to a list. */
+function copyWithShared<Value extends object>(
+  value: Value,
+  { shared }: Sharing,
+  copies: object[],
+  merged?: ReadonlyMap<object, object>,
+): Value {
+  if (shared === undefined) return clone(value)
+  const originals = [value, ...shared]
+  const all = merged === undefined ? clone(originals) : cloneGraph(originals, merged).copy
+  for (let index = 1; index < all.length; index++) copies.push(all[index]!)
+  return all[0] as Value
+}
+
+/** Omits the `files` field if there are no files. */
+function withFiles(files: Files): { readonly files?: Files } {
+  return Object.keys(files).length === 0 ? {} : { files }
+}

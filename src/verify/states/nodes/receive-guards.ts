@@ -1,0 +1,65 @@
+import type { AnyMessage, NodeId } from '../../../node/context.ts'
+import type { Call, CallLog } from '../../audit/calls.ts'
+import type { EnvelopeTable } from '../envelope-table.ts'
+import type { LocalRules, LocalState } from '../local-state.ts'
+import type { LocalStateTable } from '../local-state-table.ts'
+import { PairTable } from '../pair-table.ts'
+import { callPredicate } from '../user-callback.ts'
+
+/** The guards of `verify.receives`, each evaluated once for a local state and a message. */
+export class ReceiveGuards implements CallLog {
+  readonly name = 'receives'
+  private readonly ids: readonly NodeId[]
+  private readonly receives: LocalRules['receives']
+  private readonly locals: LocalStateTable
+  private readonly envelopes: EnvelopeTable
+  private readonly resultCache = new PairTable()
+  private readonly log: (readonly [local: number, envelope: number])[] = []
+
+  constructor(
+    ids: readonly NodeId[],
+    receives: LocalRules['receives'],
+    locals: LocalStateTable,
+    envelopes: EnvelopeTable,
+  ) {
+    this.ids = ids
+    this.receives = receives
+    this.locals = locals
+    this.envelopes = envelopes
+  }
+
+  /** Whether a node is ready for a message. */
+  admits(local: number, envelope: number): boolean {
+    if (this.receives === undefined) return true
+    const known = this.resultCache.get(local, envelope)
+    if (known >= 0) return known === 1
+    const { locals, envelopes } = this
+    const isReady = this.evaluate(locals.values[local]!, envelopes.values[envelope]!.message)
+    this.resultCache.add(local, envelope, isReady ? 1 : 0)
+    this.log.push([local, envelope])
+    return isReady
+  }
+
+  *calls(): Iterable<Call> {
+    for (const [local, envelope] of this.log) {
+      const { message } = this.envelopes.values[envelope]!
+      yield { locals: [local], repeat: ([state], rename) => this.evaluate(state!, rename(message)) }
+    }
+  }
+
+  /** Whether each guard has the same result for every layout of its message. */
+  agreesOnLayouts(): boolean {
+    return this.log.every(([local, envelope]) => {
+      const envelopes = this.envelopes.layouts.getStructures(envelope)
+      const agreesIn = (state: LocalState) =>
+        envelopes.every(({ message }) => this.evaluate(state, message) === this.admits(local, envelope))
+      return envelopes.length === 1 || this.locals.layouts.getStructures(local).every(agreesIn)
+    })
+  }
+
+  private evaluate({ node, state }: LocalState, message: AnyMessage): boolean {
+    const id = this.ids[node]!
+    const guard = this.receives?.[id]
+    return guard === undefined || Boolean(callPredicate(`receives.${id}`, () => guard(state, message)))
+  }
+}

@@ -1,0 +1,281 @@
+import { clone } from '../../../data/clone.ts'
+import { UsageError } from '../../../kernel/errors.ts'
+import type { Random } from '../../../kernel/random.ts'
+import type { Micros } from '../../../kernel/time.ts'
+import type { Location } from '../../../network/topology.ts'
+import {
+  checkConnect,
+  checkDelay,
+  checkEmptyBroadcast,
+  checkMeasurement,
+  checkMessage,
+  failUnknownNode,
+} from '../../../node/argument-checks.ts'
+import type { Arrivals } from '../../../node/arrivals.ts'
+import { disconnected, isConnection } from '../../../node/connection.ts'
+import type { AnyMessage, Caller, Connection, Context, Delay, Disk, NodeId } from '../../../node/context.ts'
+import type { NodeSpec } from '../../../node/definition.ts'
+import type { SameKindCheck } from '../../../node/parts/part-context.ts'
+import type { Load } from '../../../node/work.ts'
+import type { ModelConnections, Outgoing } from './model-connections.ts'
+import type { DurationRange } from './timer-encoding.ts'
+
+/** An invocation or a return of a client operation. Operations are numbered from 0 per node. */
+export type HistoryStep =
+  | { readonly type: 'invoke'; readonly operation: number; readonly input: unknown }
+  | {
+      readonly type: 'return'
+      readonly operation: number
+      readonly outcome: 'ok' | 'failed'
+      readonly output?: unknown
+    }
+
+/** The effects of a handler, other than changes to its state. */
+export interface Effects {
+  readonly sent: Outgoing[]
+  readonly notes: string[]
+  readonly history: HistoryStep[]
+  /**
+   * The durations of the timers that are set. A label is a name, then a newline and a key if there
+   * is one.
+   */
+  readonly timers: Map<string, DurationRange>
+  /** The total number of operations that the node has invoked. */
+  invoked: number
+  /** The timers set by this handler, in order. A replay uses it to identify which setting fired. */
+  readonly settings: string[]
+}
+
+/** The `Context` that handlers get under model checking. It only records their effects. */
+export class RecordingContext implements Context, SameKindCheck {
+  readonly self: NodeId
+  readonly nodes: readonly NodeId[]
+  readonly peers: readonly NodeId[]
+  readonly options: unknown
+  readonly operations: readonly unknown[]
+  from: NodeId
+  connection: Connection = ''
+  effects: Effects
+  /** The error for an unsupported feature, kept here because the handler may swallow it. */
+  refusal: UsageError | null = null
+  /** The node's clock in µs; `null` if time is not modelled. */
+  time: Micros | null = null
+  /** The node's disk; `null` if disks are not modelled. */
+  files: Disk | null = null
+  /** The node's connections; `null` if they are not modelled. */
+  connections: ModelConnections | null = null
+  private readonly spec: NodeSpec
+  private readonly specs: readonly NodeSpec[]
+  private readonly locations: readonly Location[]
+
+  constructor(
+    self: NodeId,
+    nodes: Readonly<Record<NodeId, NodeSpec>>,
+    operations: readonly unknown[],
+    locations: readonly Location[] = [],
+  ) {
+    this.self = self
+    this.from = self
+    this.spec = nodes[self]!
+    this.specs = Object.values(nodes)
+    this.nodes = Object.keys(nodes)
+    this.peers = this.nodes.filter((peer) => peer !== self && nodes[peer]!.kind === this.spec.kind)
+    this.options = this.spec.options
+    this.operations = operations
+    this.locations = locations
+    this.effects = createEffects([], 0)
+  }
+
+  /** Resets the context for a new step, with the node itself as the sender. */
+  enter(effects: Effects, time: Micros | null, connections: ModelConnections | null): void {
+    this.effects = effects
+    this.time = time
+    this.connections = connections
+    this.from = this.self
+    this.connection = ''
+    this.refusal = null
+  }
+
+  isSameKind(node: NodeId): boolean {
+    return node === this.self || this.peers.includes(node)
+  }
+
+  get now(): Micros {
+    return this.requireTime('ctx.now')
+  }
+
+  get steadyNow(): Micros {
+    return this.requireTime('ctx.steadyNow')
+  }
+
+  private requireTime(feature: string): Micros {
+    if (this.time !== null) return this.time
+    throw this.refuse(
+      feature,
+      'no time passes: any timer may fire at any moment. Decide by timers alone, or let time pass with verify: { clock: { tick: ms(50), until: ms(500) } }',
+    )
+  }
+
+  get random(): Random {
+    throw this.refuse(
+      'ctx.random',
+      'the model checker does not explore random choices. For a random delay write ctx.after([min, max], …); let other choices be drawn by operations, or be different nodes',
+    )
+  }
+
+  randomPeer(): NodeId {
+    return this.random.pick(this.peers)
+  }
+
+  get disk(): Disk {
+    if (this.files !== null) return this.files
+    throw this.refuse(
+      'ctx.disk',
+      'files are searched only where any timer may fire at any moment, and nodes are not exchanged. Leave out clock, synchronous and symmetry, or keep what must survive in fields named by persistent',
+    )
+  }
+
+  get load(): Load {
+    throw this.refuseWork('ctx.load')
+  }
+
+  work(): boolean {
+    throw this.refuseWork('ctx.work')
+  }
+
+  addNode(): null {
+    throw this.refuseChange('ctx.addNode')
+  }
+
+  removeNode(): void {
+    throw this.refuseChange('ctx.removeNode')
+  }
+
+  cancelWork(): number {
+    throw this.refuseWork('ctx.cancelWork')
+  }
+
+  get caller(): Caller {
+    return { node: this.connection || this.from, call: 0 }
+  }
+
+  locate(node: NodeId): Location {
+    return this.locations[this.indexOf(node, 'locate(node)')]!
+  }
+
+  send(to: NodeId, message: AnyMessage): void {
+    const isOnConnection = this.connections !== null && isConnection(to)
+    if (!isOnConnection) this.indexOf(to, 'send(to, …)')
+    checkMessage(message)
+    // Not a copy: as in a run, the recipient sees what the handler does to it afterwards.
+    if (isOnConnection) this.connections!.send(to, message)
+    else this.effects.sent.push({ to, message })
+  }
+
+  reply(message: AnyMessage): void {
+    this.send(this.connection || this.from, message)
+  }
+
+  replyTo(caller: Caller, message: AnyMessage): void {
+    this.send(caller.node, message)
+  }
+
+  broadcast(message: AnyMessage, to: readonly NodeId[] = this.peers): void {
+    if (to.length === 0 && to === this.peers) checkEmptyBroadcast(this.self, this.spec, message, this.specs)
+    for (const node of to) this.send(node, message)
+  }
+
+  connect(to: NodeId, ending = disconnected, farEnding = disconnected): Connection {
+    if (this.connections === null)
+      throw this.refuse(
+        'ctx.connect',
+        'the bounds do not say how many connections may break. Write verify: { breaks: 1 }, or breaks: 0',
+      )
+    this.indexOf(to, 'connect(to)')
+    checkConnect(this.self, to)
+    return this.connections.connect(to, ending, farEnding)
+  }
+
+  close(connection: Connection): void {
+    this.connections?.close(connection)
+  }
+
+  after(delay: Delay | Arrivals, timeout: string, key = ''): void {
+    if (typeof delay === 'object' && 'type' in delay)
+      throw this.refuse(
+        `arrivals at a rate (${delay.type})`,
+        'the model checker explores possibilities, not rates. Write ctx.after([min, max], …)',
+      )
+    const wait: DurationRange = typeof delay === 'number' ? [delay, delay] : [delay[0], delay[1]]
+    for (const bound of wait) checkDelay(bound, timeout)
+    const label = key === '' ? timeout : `${timeout}\n${key}`
+    this.effects.timers.set(label, wait)
+    this.effects.settings.push(label)
+  }
+
+  cancel(timeout: string, key = ''): void {
+    this.effects.timers.delete(key === '' ? timeout : `${timeout}\n${key}`)
+  }
+
+  note(label: string): void {
+    this.effects.notes.push(label)
+  }
+
+  /** Measurements are not part of the state. */
+  measure(name: string, value: number): void {
+    checkMeasurement(this.self, name, value)
+  }
+
+  invoke(input: unknown): number {
+    const operation = this.effects.invoked++
+    this.effects.history.push({ type: 'invoke', operation, input: clone(input) })
+    return operation
+  }
+
+  complete(operation: number, output?: unknown): void {
+    this.recordReturn(operation, 'ok', output)
+  }
+
+  fail(operation: number, reason?: unknown): void {
+    this.recordReturn(operation, 'failed', reason)
+  }
+
+  private indexOf(node: NodeId, call: string): number {
+    const index = this.nodes.indexOf(node)
+    return index >= 0 ? index : failUnknownNode(this.self, call, node, this.nodes)
+  }
+
+  private recordReturn(operation: number, outcome: 'ok' | 'failed', output: unknown): void {
+    this.effects.history.push({
+      type: 'return',
+      operation,
+      outcome,
+      ...(output !== undefined && { output: clone(output) }),
+    })
+  }
+
+  private refuseWork(feature: string): UsageError {
+    return this.refuse(
+      feature,
+      'the model checker does not model CPU time. Add a node option that does the work immediately',
+    )
+  }
+
+  private refuseChange(feature: string): UsageError {
+    return this.refuse(
+      feature,
+      'the model checker cannot add or remove nodes. Add a node option that skips the call',
+    )
+  }
+
+  private refuse(feature: string, reason: string): UsageError {
+    this.refusal ??= new UsageError(
+      `Expected the handlers of '${this.spec.kind}' to do without ${feature} when they are verified, as ${reason}.`,
+    )
+    return this.refusal
+  }
+}
+
+export function createEffects(timers: Iterable<readonly [string, DurationRange]>, invoked: number): Effects {
+  return { sent: [], notes: [], history: [], timers: new Map(timers), invoked, settings: [] }
+}

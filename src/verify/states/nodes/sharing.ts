@@ -1,0 +1,87 @@
+/**
+ * Tracks which objects a node does not own.
+ *
+ * The simulator passes messages by reference, so a node that mutates an object that it has sent, or
+ * that other nodes also received, changes what they see. The same applies to options and module
+ * constants stored in its state. The model checker keeps nodes separate and cannot model such a
+ * change. Each state and message therefore lists its shared objects, and mutating one is an error.
+ */
+import { isObject, listChildren } from '../../../data/kind.ts'
+
+/** The sharing information of a state or a message. */
+export interface Sharing {
+  /** The objects in it that others can reach too, outermost first; absent if there are none. */
+  readonly shared?: readonly object[] | undefined
+}
+
+/** The most objects of earlier results that are remembered in order to detect module constants. */
+const earlierMax = 50_000
+
+/** The owner of an object that is reachable from several results. */
+const multipleOwners = -1
+
+const nothingShared: Sharing = {}
+
+export class SharingAnalysis {
+  /** Objects that outlive handlers: options, operations, and those that were seen in two results. */
+  readonly external = new Set<object>()
+  /** Handlers work on copies, so one of these can be in a later result only if it is external. */
+  private readonly earlier = new Set<object>()
+
+  addExternal(value: unknown): void {
+    collect(value, this.external)
+  }
+
+  /** Remembers the objects of a state or a message that the search keeps. */
+  addResult(value: unknown): void {
+    if (this.earlier.size > earlierMax) this.earlier.clear()
+    collect(value, this.earlier)
+  }
+
+  /**
+   * The shared objects in each of the results of one step: the state, and each message once for
+   * every recipient.
+   *
+   * @param inherited The objects that were shared before the step.
+   */
+  analyze(results: readonly unknown[], inherited: readonly object[]): Sharing[] {
+    const owners = new Map<object, number>()
+    for (const object of inherited) owners.set(object, multipleOwners)
+    let isAnyShared = inherited.length > 0
+    const visit = (value: unknown, owner: number): void => {
+      if (!isObject(value)) return
+      const before = owners.get(value)
+      if (before === owner || before === multipleOwners) return
+      const after = before !== undefined || this.isExternal(value) ? multipleOwners : owner
+      owners.set(value, after)
+      isAnyShared ||= after === multipleOwners
+      for (const part of listChildren(value)) visit(part, after)
+    }
+    for (const [index, result] of results.entries()) visit(result, index)
+    const list = (result: unknown): Sharing => {
+      const shared: object[] = []
+      for (const object of collect(result, new Set()))
+        if (owners.get(object) === multipleOwners) shared.push(object)
+      return shared.length === 0 ? nothingShared : { shared }
+    }
+    let sharing = nothingShared
+    return results.map((result, index) => {
+      // A broadcast repeats its message.
+      if (isAnyShared && result !== results[index - 1]) sharing = list(result)
+      return sharing
+    })
+  }
+
+  private isExternal(object: object): boolean {
+    if (this.earlier.has(object)) this.external.add(object)
+    // Copies are mutable, so mutating one of a frozen object would not throw as it does in a run.
+    return this.external.has(object) || Object.isFrozen(object)
+  }
+}
+
+function collect(value: unknown, objects: Set<object>): Set<object> {
+  if (!isObject(value) || objects.has(value)) return objects
+  objects.add(value)
+  for (const part of listChildren(value)) collect(part, objects)
+  return objects
+}

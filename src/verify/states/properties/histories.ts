@@ -1,0 +1,150 @@
+import type { Operation, Outcome } from '../../../checkers/history.ts'
+import { type Property, undecided } from '../../../checkers/property.ts'
+import { stateFingerprint } from '../../../data/fingerprint.ts'
+import { UsageError } from '../../../kernel/errors.ts'
+import { Interned } from '../interned.ts'
+import type { StepViolation } from '../local-state.ts'
+import type { LocalStates } from '../nodes/local-states.ts'
+import { PairTable } from '../pair-table.ts'
+
+/** An operation, with its real-time predecessors in place of timestamps. */
+interface Entry {
+  readonly input: unknown
+  /** For each client, the index after its last operation that had returned at this invocation. */
+  readonly after: readonly number[]
+  readonly outcome: Outcome
+  readonly output?: unknown
+}
+
+/** The operations of each node, in the order in which it invoked them. */
+export type ClientHistories = readonly (readonly Entry[])[]
+
+/**
+ * Interns client histories. Event orders with the same real-time precedence between operations are
+ * one history, because linearizability depends on nothing else (Herlihy & Wing 1990).
+ */
+export class Histories {
+  readonly values = new Interned<ClientHistories>()
+  readonly initial: number
+  private readonly local: LocalStates
+  private readonly properties: readonly Property[]
+  private readonly transitionCache = new PairTable()
+  private readonly violations: (readonly StepViolation[])[] = []
+
+  constructor(local: LocalStates, properties: readonly Property[]) {
+    this.local = local
+    this.properties = properties
+    this.initial = this.id(local.ids.map(() => []))
+  }
+
+  /** Memory use in bytes, partly estimated. */
+  get bytes(): number {
+    return this.values.bytes + this.transitionCache.bytes + this.violations.length * 8
+  }
+
+  /** Returns the history after a node's invocations and returns of one step. */
+  next(history: number, node: number, steps: number): number {
+    const cached = this.transitionCache.get(history, steps)
+    if (cached >= 0) return cached
+    const next = this.extend(history, node, steps)
+    this.transitionCache.add(history, steps, next)
+    return next
+  }
+
+  getViolations(history: number): readonly StepViolation[] {
+    return this.violations[history]!
+  }
+
+  private extend(history: number, node: number, steps: number): number {
+    const clients = this.values.values[history]!.map((entries) => [...entries])
+    const own = clients[node]!
+    for (const step of this.local.histories.values[steps]!)
+      if (step.type === 'invoke') {
+        const after = clients.map(
+          (entries) => entries.findLastIndex(({ outcome }) => outcome !== 'indeterminate') + 1,
+        )
+        own.push({ input: step.input, after, outcome: 'indeterminate' })
+      } else {
+        const entry = own[step.operation]
+        if (entry === undefined || entry.outcome !== 'indeterminate')
+          throw new UsageError(
+            `Expected ctx.complete or ctx.fail once for each number that ctx.invoke(…) gave, got ${step.operation} at ${this.local.ids[node]}${entry === undefined ? '' : ' twice'}.`,
+          )
+        if (step.operation !== own.length - 1)
+          throw new UsageError(
+            `Expected each client to have at most one operation in flight when it is verified, but operation ${step.operation} of ${this.local.ids[node]} returned after another was invoked.`,
+          )
+        const { outcome, output } = step
+        own[step.operation] = { ...entry, outcome, ...(output !== undefined && { output }) }
+      }
+    return this.id(clients)
+  }
+
+  /** Interns a history, and checks it if it is new. */
+  id(clients: ClientHistories): number {
+    const id = this.values.getOrAdd(
+      `history ${stateFingerprint(clients, () => 'an operation')}`,
+      () => clients,
+    )
+    if (id === this.violations.length)
+      this.violations.push(
+        this.properties.flatMap(({ name, rule }) => {
+          const message = rule?.type === 'history' ? rule.judge(toHistory(clients, this.local.ids)) : null
+          if (message === undecided)
+            throw new UsageError(
+              `Expected '${name}' to be decided within its budget, but a history needs more; give it a larger one.`,
+            )
+          return message === null ? [] : [{ property: name, message: message || `${name} does not hold` }]
+        }),
+      )
+    return id
+  }
+}
+
+/** Builds a total order of invocations and returns that has exactly the recorded precedence. */
+function toHistory(clients: ClientHistories, ids: readonly string[]): Operation[] {
+  const operations: Operation[][] = clients.map(() => [])
+  /** For each client, the index after its last operation that has returned. */
+  const returned = clients.map(() => 0)
+  let position = 0
+  const mayInvoke = (client: number) => {
+    const entry = clients[client]![operations[client]!.length]
+    return entry?.after.every((index, other) => returned[other]! >= index) ?? false
+  }
+  /**
+   * Whether the client's last operation can return: no remaining invocation must come before that.
+   */
+  const mayReturn = (client: number) => {
+    const last = operations[client]!.length - 1
+    const entry = clients[client]![last]
+    if (entry === undefined || entry.outcome === 'indeterminate' || returned[client] === last + 1)
+      return false
+    return clients.every((entries, other) =>
+      entries
+        .slice(operations[other]!.length)
+        .every(({ after }) => other === client || after[client]! > last),
+    )
+  }
+  for (;;) {
+    const invoking = clients.findIndex((_, client) => mayInvoke(client))
+    if (invoking >= 0) {
+      const own = operations[invoking]!
+      const { input, outcome, output } = clients[invoking]![own.length]!
+      const incarnation = own.filter((operation) => operation.outcome === 'indeterminate').length
+      own.push({
+        process: incarnation === 0 ? ids[invoking]! : `${ids[invoking]}#${incarnation}`,
+        input,
+        outcome,
+        ...(output !== undefined && { output }),
+        invoked: position++,
+        returned: null,
+      })
+      continue
+    }
+    const returning = clients.findIndex((_, client) => mayReturn(client))
+    if (returning < 0) return operations.flat().sort((a, b) => a.invoked - b.invoked)
+    const own = operations[returning]!
+    own[own.length - 1] = { ...own.at(-1)!, returned: position++ }
+    returned[returning] = own.length
+  }
+}

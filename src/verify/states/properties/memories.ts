@@ -1,0 +1,225 @@
+import {
+  type Answer,
+  type NodeView,
+  type Property,
+  type Rule,
+  toViolationMessage,
+} from '../../../checkers/property.ts'
+import { clone } from '../../../data/clone.ts'
+import { equal, identical } from '../../../data/equal.ts'
+import { stateFingerprint } from '../../../data/fingerprint.ts'
+import type { Call, CallLog } from '../../audit/calls.ts'
+import { describeLayout, Layouts } from '../../audit/layouts.ts'
+import { FingerprintSet } from '../../order/fingerprints.ts'
+import { GrowingInts } from '../../order/growing-ints.ts'
+import type { Configurations } from '../configurations.ts'
+import { Interned } from '../interned.ts'
+import type { LocalState } from '../local-state.ts'
+import type { LocalStates } from '../nodes/local-states.ts'
+import { PairTable } from '../pair-table.ts'
+import type { Sharing } from '../nodes/sharing.ts'
+import { StateViews } from './state-views.ts'
+import { callPredicate } from '../user-callback.ts'
+
+/** Cache entry for an observation whose result depends on other nodes. */
+const dependsOnOthers = -2
+
+const scratchMax = 256
+
+/**
+ * Interns the values of one property's memory (its history variable), and memoizes their updates.
+ */
+export class PropertyMemory implements CallLog {
+  readonly name: string
+  readonly values = new Interned<object>()
+  readonly layouts = new Layouts<Sharing & { readonly memory: object }>(({ memory }) => memory)
+  readonly initial: number
+  /** The violation message of the last `next` call, or `null`. */
+  message: string | null = null
+  /** Whether the last `next` call read other nodes or found a violation. */
+  isEntangled = false
+
+  private readonly views: StateViews
+  private readonly observe: (memory: object, state: unknown, node: NodeView) => Answer | null
+  private readonly observesNode: readonly boolean[]
+  /** From a memory and a local state to a result, or to `dependsOnOthers`. */
+  private readonly resultCache = new PairTable()
+  /** The results of observations that read other nodes, by a hash of the memory and all nodes. */
+  private readonly contexts = new FingerprintSet()
+  private readonly contextResults = new GrowingInts()
+  /**
+   * For each observation: the memory, a count, and that many local states, the observed one first.
+   */
+  private readonly log = new GrowingInts()
+  private readonly configurations: Configurations
+  private readonly allNodes: Int32Array
+  private readonly sum = { high: 0, low: 0 }
+  /** A result of 0 or more is the next memory; a result r below -2 is entry -3 - r of this list. */
+  private readonly violations: { readonly next: number; readonly message: string }[] = []
+  private readonly local: LocalStates
+  /** Mutable copies of recently used memories: most observations change nothing. */
+  private readonly scratch = new Map<number, object>()
+
+  constructor(property: Property, rule: Extract<Rule, { type: 'memory' }>, configurations: Configurations) {
+    this.name = property.name
+    const { local } = configurations
+    this.local = local
+    this.configurations = configurations
+    this.allNodes = Int32Array.from(local.ids.keys())
+    this.views = new StateViews(configurations)
+    this.observe = rule.observer(this.views.nodes)
+    this.observesNode = local.ids.map((_, node) => property.kinds.includes(local.getSpec(node).kind))
+    this.initial = this.internByKey(rule.memory())
+  }
+
+  /** Memory use in bytes, partly estimated. */
+  get bytes(): number {
+    const { values, resultCache, contexts, contextResults, log } = this
+    return values.bytes + resultCache.bytes + contexts.bytes + contextResults.bytes + log.bytes
+  }
+
+  /** Whether the property observes this node. */
+  reads(node: number): boolean {
+    return this.observesNode[node]!
+  }
+
+  /**
+   * Returns the memory after a node enters a local state, and sets `message`. The vector is read
+   * only if the result is not cached.
+   */
+  next(memory: number, local: number, current: { readonly vector: Int32Array }): number {
+    this.message = null
+    this.isEntangled = false
+    const known = this.resultCache.get(memory, local)
+    if (known >= 0) return known
+    const result = known < dependsOnOthers ? known : this.findResult(memory, local, current.vector, known)
+    this.isEntangled = result < 0 || this.resultCache.get(memory, local) === dependsOnOthers
+    if (result >= 0) return result
+    const { next, message } = this.violations[-3 - result]!
+    this.message = message
+    return next
+  }
+
+  *calls(): Iterable<Call> {
+    const { log, views } = this
+    for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!) {
+      const memory = this.values.values[log.items[offset]!]!
+      const repeat: Call['repeat'] = (states: readonly LocalState[], rename) => {
+        const after = clone(rename(memory))
+        views.loadStates(states)
+        const isViolated = this.observeNode(after, states[0]!.node) !== null
+        // Other nodes' states are supplied only if the original observation read them.
+        return { isViolated, after, readsOthers: states.length === 1 && views.hasReadOthers }
+      }
+      yield {
+        locals: Array.from(log.items.subarray(offset + 2, offset + 2 + log.items[offset + 1]!)),
+        repeat,
+      }
+    }
+  }
+
+  /** Whether every observation has the same result in every layout of its memory that can occur. */
+  agreesOnLayouts(): boolean {
+    const { log, layouts } = this
+    for (let known = -1; known < layouts.all.length; ) {
+      known = layouts.all.length
+      for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!)
+        if (!this.agreesAt(offset)) return false
+    }
+    return true
+  }
+
+  /** Repeats the observation at an index of the log, and records the layouts that it leaves. */
+  private agreesAt(offset: number): boolean {
+    const { log, views, local } = this
+    const memories = this.layouts.get(log.items[offset]!)
+    // The memory may take on the layout of the state that it observes.
+    const observed = local.locals.layouts.getStructures(log.items[offset + 2]!)
+    if (memories.length === 1 && observed.length === 1) return true
+    local.heartbeat()
+    const others = log.items.subarray(offset + 3, offset + 2 + log.items[offset + 1]!)
+    views.loadStates(Array.from(others, (id) => local.locals.values[id]!))
+    const [first, ...rest] = memories.flatMap(({ memory }) =>
+      observed.map((state) => {
+        views.loadStates([state])
+        const after = clone(memory)
+        const isViolated = this.observeNode(after, state.node) !== null
+        const readsOthers = others.length === 0 && views.hasReadOthers
+        return { isViolated, readsOthers, next: this.internByKey(after) }
+      }),
+    )
+    return rest.every((result) => equal(result, first))
+  }
+
+  private findResult(memory: number, local: number, vector: Int32Array, known: number): number {
+    const { views, contexts, sum, log } = this
+    const { node } = this.local.locals.values[local]!
+    this.configurations.sumLocals(vector, 0, this.allNodes, sum)
+    const high = (sum.high + this.values.high.items[memory]! + node) | 0
+    const low = (sum.low + this.values.low.items[memory]!) | 0
+    const context = known === dependsOnOthers ? contexts.find(high, low) : -1
+    if (context >= 0) return this.contextResults.items[context]!
+
+    views.load(vector)
+    const after = this.scratch.get(memory) ?? clone(this.values.values[memory]!)
+    this.scratch.delete(memory)
+    const message = this.observeNode(after, node)
+    const isUnchanged = identical(after, this.values.values[memory])
+    if (isUnchanged) this.keepScratch(memory, after)
+    const next = isUnchanged ? memory : this.internByKey(after)
+    const result = message === null ? next : -3 - (this.violations.push({ next, message }) - 1)
+
+    const { hasReadOthers } = views
+    if (known !== dependsOnOthers)
+      this.resultCache.add(memory, local, hasReadOthers ? dependsOnOthers : result)
+    log.push(memory)
+    log.push(hasReadOthers ? this.allNodes.length : 1)
+    log.push(local)
+    if (!hasReadOthers) return result
+    for (const other of this.allNodes)
+      if (other !== node) log.push(this.configurations.getLocal(vector[other]!))
+    if (contexts.add(high, low)) this.contextResults.push(result)
+    return result
+  }
+
+  /**
+   * Runs the observer on one node of the current view. Returns the violation message, or `null`.
+   */
+  private observeNode(memory: object, node: number): string | null {
+    const { views } = this
+    views.observedNode = node
+    views.hasReadOthers = false
+    const view = views.nodes[node]!
+    const result = callPredicate(this.name, () => this.observe(memory, view.state, view))
+    return result === null ? null : toViolationMessage(result)
+  }
+
+  /**
+   * Returns the cached result of `next`: `null` if there is none, and -1 if it depends on other
+   * nodes or is a violation.
+   */
+  getCached(memory: number, local: number): number | null {
+    const known = this.resultCache.get(memory, local)
+    return known >= 0 ? known : known === -1 ? null : -1
+  }
+
+  private keepScratch(memory: number, copy: object): void {
+    if (this.scratch.size >= scratchMax) this.scratch.clear()
+    this.scratch.set(memory, copy)
+  }
+
+  /** Returns the interning key of a memory. */
+  toKey(memory: object): string {
+    const text = stateFingerprint(memory, () => `what the property '${this.name}' remembers`)
+    return `${this.name} ${text}${this.local.rules.keepsLayouts ? describeLayout(memory) : ''}`
+  }
+
+  /** Interns a memory, which must not be mutated afterwards. */
+  internByKey(memory: object): number {
+    const { values } = this
+    const count = values.values.length
+    const id = values.getOrAdd(this.toKey(memory), () => clone(memory))
+    this.layouts.add(id, { memory: id === count ? values.values[id]! : memory })
+    return id
+  }
+}

@@ -1,0 +1,125 @@
+import { type Answer, type Property, toViolationMessage } from '../../../checkers/property.ts'
+import type { Call, CallLog } from '../../audit/calls.ts'
+import { FingerprintSet } from '../../order/fingerprints.ts'
+import { GrowingInts } from '../../order/growing-ints.ts'
+import type { Configurations } from '../configurations.ts'
+import { type SuccessorBatch, successorNodeAt, successorStride, successorVectorAt } from '../successor-batch.ts'
+import { StateViews } from './state-views.ts'
+import { callPredicate } from '../user-callback.ts'
+
+/**
+ * A predicate over the states of some nodes. Combinations of local states that satisfy it are
+ * cached.
+ */
+export class StateProperty implements CallLog {
+  readonly name: string
+  private readonly evaluate: () => Answer
+  private readonly configurations: Configurations
+  private readonly views: StateViews
+  private readonly reads: readonly boolean[]
+  private readonly nodes: Int32Array
+  private readonly sum = { high: 0, low: 0 }
+  private readonly holds = new FingerprintSet()
+  private readonly fails = new FingerprintSet()
+  /** The local states of `nodes` in each combination that it was evaluated on. */
+  private readonly log = new GrowingInts()
+
+  /** @param kinds the node kinds that it reads; `null` for all */
+  constructor(
+    name: string,
+    kinds: readonly string[] | null,
+    configurations: Configurations,
+    createEvaluator: (views: StateViews) => () => Answer,
+  ) {
+    this.name = name
+    this.configurations = configurations
+    this.views = new StateViews(configurations)
+    this.evaluate = createEvaluator(this.views)
+    const { local } = configurations
+    this.reads = local.ids.map((_, node) => kinds?.includes(local.getSpec(node).kind) ?? true)
+    this.nodes = Int32Array.from(local.ids.flatMap((_, node) => (this.reads[node] ? [node] : [])))
+  }
+
+  /**
+   * Returns the offset of the first successor at or after `from` that is not cached as satisfying
+   * the predicate, or the end of the batch.
+   */
+  findUncached({ items, end }: SuccessorBatch, from: number, vectors: Int32Array): number {
+    const { configurations, reads, nodes, sum, holds } = this
+    for (let offset = from; offset < end; offset += successorStride) {
+      if (!reads[items[offset + successorNodeAt]!]) continue
+      configurations.sumLocals(vectors, items[offset + successorVectorAt]!, nodes, sum)
+      if (holds.find(sum.high, sum.low) < 0) return offset
+    }
+    return end
+  }
+
+  /** Memory use of the caches, in bytes. */
+  get bytes(): number {
+    return this.holds.bytes + this.fails.bytes + this.log.bytes
+  }
+
+  /**
+   * Returns the violation message for the state in `vector` at `start`, or `null` if the predicate
+   * holds. `changed` is the only node that changed since it last held, or -1 if that is unknown.
+   */
+  check(vector: Int32Array, changed: number, start = 0): string | null {
+    if (changed >= 0 && !this.reads[changed]) return null
+    const { configurations, nodes, sum } = this
+    configurations.sumLocals(vector, start, nodes, sum)
+    const { high, low } = sum
+    if (this.holds.find(high, low) >= 0) return null
+    this.views.load(start === 0 ? vector : vector.subarray(start))
+    const message = toViolationMessage(callPredicate(this.name, this.evaluate))
+    if ((message === null ? this.holds : this.fails).add(high, low))
+      for (const node of nodes) this.log.push(configurations.getLocal(vector[start + node]!))
+    return message
+  }
+
+  *calls(): Iterable<Call> {
+    const { log, nodes, views } = this
+    const repeat: Call['repeat'] = (states) => {
+      views.loadStates(states)
+      return toViolationMessage(callPredicate(this.name, this.evaluate)) === null
+    }
+    for (let offset = 0; offset < log.length; offset += nodes.length) {
+      const locals: number[] = []
+      for (let index = 0; index < nodes.length; index++) locals.push(log.items[offset + index]!)
+      yield { locals, repeat }
+    }
+  }
+}
+
+/** A liveness property. */
+export interface Goal {
+  readonly property: StateProperty
+  /**
+   * - `reach`: `eventually`.
+   * - `stay`: `eventuallyAlways`.
+   * - `progress`: it must hold infinitely often, even if crashed nodes never restart.
+   */
+  readonly type: 'reach' | 'stay' | 'progress'
+}
+
+/** Compiles the liveness properties among `properties`. */
+export function compileGoals(properties: readonly Property[], configurations: Configurations): Goal[] {
+  return properties.flatMap(({ name, type, kinds, rule }): Goal[] => {
+    if (rule?.type !== 'progress' && !(rule?.type === 'state' && type === 'eventually')) return []
+    // A node may be waiting for nodes of any kind.
+    const read = rule.type === 'progress' ? null : kinds
+    const property = new StateProperty(name, read, configurations, ({ nodes }) => rule.begin(nodes))
+    return [{ property, type: rule.type === 'progress' ? 'progress' : rule.mustStay ? 'stay' : 'reach' }]
+  })
+}
+
+/** Compiles the non-liveness properties that are predicates on one state. */
+export function compileStateProperties(
+  properties: readonly Property[],
+  configurations: Configurations,
+): StateProperty[] {
+  return properties.flatMap(({ name, type, kinds, rule }) =>
+    rule?.type === 'state' && type !== 'eventually'
+      ? [new StateProperty(name, kinds, configurations, ({ nodes }) => rule.begin(nodes))]
+      : [],
+  )
+}

@@ -1,0 +1,75 @@
+import type { WatchedNodes } from '../../../checkers/property.ts'
+import type { Configurations } from '../configurations.ts'
+import type { LocalState } from '../local-state.ts'
+
+/** Reusable node views that present one global state at a time to properties. */
+export class StateViews {
+  readonly nodes: WatchedNodes
+  /** The node states by name, as `within` and `mayEnd` receive them. */
+  readonly states: Readonly<Record<string, unknown>>
+  /** The node being observed, and whether the property has read any other node. */
+  observedNode = -1
+  hasReadOthers = false
+  private readonly views: readonly TrackingView[]
+  private readonly configurations: Configurations
+
+  constructor(configurations: Configurations) {
+    const { local } = configurations
+    this.configurations = configurations
+    this.views = local.ids.map((id, node) => new TrackingView(this, node, id, local.getSpec(node).kind))
+    for (const node of local.ids.keys()) this.loadNode(local.getInitialState(node))
+    this.nodes = this.views
+    const states = {}
+    for (const view of this.views)
+      Object.defineProperty(states, view.id, { enumerable: true, get: () => view.state })
+    this.states = states
+  }
+
+  /** Loads a state vector into the views. */
+  load(vector: Int32Array): void {
+    for (let node = 0; node < this.views.length; node++)
+      this.loadNode(this.configurations.getLocal(vector[node]!))
+  }
+
+  /** Loads the states of some nodes, leaving the others unchanged. */
+  loadStates(states: readonly LocalState[]): void {
+    for (const { node, up, state } of states) this.views[node]!.update(up, state)
+  }
+
+  private loadNode(local: number): void {
+    const { node, up, state } = this.configurations.local.locals.values[local]!
+    this.views[node]!.update(up, state)
+  }
+}
+
+/** A node view that records reads of nodes other than the observed one. */
+class TrackingView {
+  readonly id: string
+  readonly index: number
+  readonly kind: string
+  private readonly owner: StateViews
+  private isUp = false
+  private currentState: unknown = null
+
+  constructor(owner: StateViews, index: number, id: string, kind: string) {
+    this.owner = owner
+    this.index = index
+    this.id = id
+    this.kind = kind
+  }
+
+  get up(): boolean {
+    if (this.index !== this.owner.observedNode) this.owner.hasReadOthers = true
+    return this.isUp
+  }
+
+  get state(): unknown {
+    if (this.index !== this.owner.observedNode) this.owner.hasReadOthers = true
+    return this.currentState
+  }
+
+  update(up: boolean, state: unknown): void {
+    this.isUp = up
+    this.currentState = state
+  }
+}

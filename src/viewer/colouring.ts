@@ -1,0 +1,84 @@
+import { computed, effect, signal } from '@preact/signals'
+import { type Field, listFieldChanges } from './model/field-changes.ts'
+import { computeFieldMarks } from './model/field-marks.ts'
+import { assignHues, type Hues } from './model/hues.ts'
+import { computeLaneMarks, type LaneMark } from './model/lane-marks.ts'
+import type { ShownRun } from './model/shown-run.ts'
+import type { RunSelection } from './run-selection.ts'
+import { getNodeStatus } from './views/shared/node-status.ts'
+
+/** The colours of lanes and messages: by role and message type, or by the value of a followed field. */
+export class Colouring {
+  private readonly runs: RunSelection
+  /** The state field whose values colour the lanes. */
+  readonly watchedField = signal<Field | null>(null)
+  readonly watchedFieldChanges = computed(() =>
+    this.watchedField.value === null ? [] : listFieldChanges(this.runs.run.value, this.watchedField.value),
+  )
+  /** Each node's roles over time, for the runs analysed so far. */
+  readonly marks = signal<ReadonlyMap<ShownRun, readonly (readonly LaneMark[])[]>>(new Map())
+  /** Message types by descending frequency; types that occur only in the branch come last. */
+  readonly types = computed(() => {
+    const branch = this.runs.branch.value
+    return [
+      ...new Set([
+        ...listMessageTypes(this.runs.original),
+        ...(branch && 'run' in branch ? listMessageTypes(branch.run) : []),
+      ]),
+    ]
+  })
+  /** The assignment of colours to epochs, message types or field values. */
+  readonly hues = computed((): Hues => {
+    const hues = assignHues(this.runs.original.flights, this.types.value)
+    if (this.watchedField.value === null) return hues
+    return {
+      by: 'value',
+      name: this.watchedField.value.path.join('.'),
+      hueByKey: new Map(),
+      getFlightHue: () => 0,
+    }
+  })
+  private readonly fieldMarksCache = new WeakMap<ShownRun, { field: Field; marks: readonly LaneMark[][] }>()
+
+  constructor(runs: RunSelection) {
+    this.runs = runs
+  }
+
+  /** Keeps `marks` up to date for the shown runs, computing them after the next frame. */
+  trackMarks(): void {
+    effect(() => {
+      const runs = [this.runs.run.value, this.runs.otherRun.value].filter((run) => run !== null)
+      whenIdle(() => {
+        const cached = this.marks.peek()
+        this.marks.value = new Map(
+          runs.map((run) => [run, cached.get(run) ?? computeLaneMarks(run, getNodeStatus)] as const),
+        )
+      })
+    })
+  }
+
+  /** The lane marks of a run: values of the watched field if there is one, otherwise roles. */
+  getLaneMarks(run: ShownRun): readonly (readonly LaneMark[])[] | null {
+    const watchedField = this.watchedField.value
+    return watchedField === null ? (this.marks.value.get(run) ?? null) : this.getFieldMarks(run, watchedField)
+  }
+
+  private getFieldMarks(run: ShownRun, field: Field): readonly (readonly LaneMark[])[] {
+    const cached = this.fieldMarksCache.get(run)
+    if (cached?.field === field) return cached.marks
+    const marks = computeFieldMarks(run, field)
+    this.fieldMarksCache.set(run, { field, marks })
+    return marks
+  }
+}
+
+function listMessageTypes({ flights }: ShownRun): string[] {
+  const counts = new Map<string, number>()
+  for (const { message } of flights) counts.set(message.type, (counts.get(message.type) ?? 0) + 1)
+  return [...counts].sort((a, b) => b[1] - a[1]).map(([type]) => type)
+}
+
+/** Defers expensive work until after the next frame is painted. */
+export function whenIdle(work: () => void): void {
+  requestAnimationFrame(() => setTimeout(work, 30))
+}

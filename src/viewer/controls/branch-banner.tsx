@@ -1,0 +1,53 @@
+import { describeChange } from '../model/what-if/changes.ts'
+import { describeDifference } from '../model/what-if/difference.ts'
+import type { ShownRun } from '../model/shown-run.ts'
+import { RunSwitch } from './run-switch.tsx'
+import { useViewer } from '../viewer-context.ts'
+
+/** Lists the what-if changes, summarizes their effect and switches between the two runs. */
+export function BranchBanner() {
+  const viewer = useViewer()
+  const branch = viewer.runs.branch.value
+  if (branch === null) return null
+  const changes = viewer.runs.changes.value
+  const userChanges = changes.filter(({ type }) => type !== 'shrunk')
+  const baseline = viewer.runs.baseline.value.recording
+  return (
+    <section class="other-future" aria-label="What-if branch">
+      <RunSwitch />
+      {userChanges.length > 0 && (
+        <p role="status">
+          What if{' '}
+          {userChanges.map((change) => describeChange(change, viewer.runs.basePlan, baseline)).join('; ')}?{' '}
+          {'problem' in branch ? (
+            <b class="violated">{branch.problem}</b>
+          ) : (
+            <Difference branch={branch.run} />
+          )}{' '}
+          <button
+            type="button"
+            title="Undo the last change"
+            onClick={() => viewer.setChanges(changes.slice(0, -1), true)}
+          >
+            Undo
+          </button>
+        </p>
+      )}
+    </section>
+  )
+}
+
+function Difference({ branch }: { branch: ShownRun }) {
+  const viewer = useViewer()
+  const divergence = viewer.runs.divergence.value
+  if (divergence === null) return <b>It is the same run, to the last event.</b>
+  const withMarks = (run: ShownRun) => ({ run, marks: viewer.colours.marks.value.get(run) ?? null })
+  const { times } = branch.timeline
+  const at = times[Math.min(divergence, times.length - 1)]!
+  const [first, ...more] = describeDifference(withMarks(branch), withMarks(viewer.runs.baseline.value), at)
+  return (
+    <>
+      <b class={branch.recording.verdict}>{first}</b> {more.join(' ')}
+    </>
+  )
+}

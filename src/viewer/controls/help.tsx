@@ -1,0 +1,38 @@
+import { useEffect, useRef } from 'preact/hooks'
+import { keyBindings } from '../key-bindings.ts'
+import { useViewer } from '../viewer-context.ts'
+
+/** The dialog that lists keyboard shortcuts. */
+export function Help() {
+  const viewer = useViewer()
+  const dialog = useRef<HTMLDialogElement>(null)
+  const isOpen = viewer.display.helpIsOpen.value
+  useEffect(() => {
+    if (isOpen) dialog.current?.showModal()
+    else dialog.current?.close()
+  }, [isOpen])
+  return (
+    <dialog
+      ref={dialog}
+      aria-label="Keys"
+      onClose={() => {
+        viewer.display.helpIsOpen.value = false
+      }}
+    >
+      <h2>Keys</h2>
+      <dl>
+        {keyBindings.map(({ label, description }) => (
+          <div key={label}>
+            <dt>
+              <kbd>{label}</kbd>
+            </dt>
+            <dd>{description}</dd>
+          </div>
+        ))}
+      </dl>
+      <form method="dialog">
+        <button type="submit">Close</button>
+      </form>
+    </dialog>
+  )
+}

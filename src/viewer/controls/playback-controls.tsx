@@ -1,0 +1,122 @@
+import { formatTime } from '../../kernel/time.ts'
+import { describeEvent } from '../../trace/transcript.ts'
+import { formatCount } from '../format-count.ts'
+import { Icon } from './icon.tsx'
+import { findNextStop, type StopKind } from '../navigation.ts'
+import { Overview } from './overview.tsx'
+import { speeds } from '../playback.ts'
+import { useViewer } from '../viewer-context.ts'
+
+/** The scrubber and the step, play and zoom buttons. */
+export function PlaybackControls() {
+  const viewer = useViewer()
+  const { timeline } = viewer.run.value
+  const cursor = viewer.cursor.value
+  const event = timeline.event(cursor)
+  const stepTo = (stop: StopKind, direction: 1 | -1) => () =>
+    viewer.select(findNextStop(timeline, cursor, stop, direction, viewer.display.folded.value))
+  const isPlaying = viewer.isPlaying.value
+  return (
+    <section class="transport" aria-label="Time">
+      <div class="scrubber">
+        <Overview />
+        <input
+          type="range"
+          aria-label="Event"
+          min={0}
+          max={timeline.length - 1}
+          value={cursor}
+          aria-valuetext={`${formatTime(event.at)}, event ${cursor + 1} of ${timeline.length}: ${describeEvent(event)}`}
+          onInput={(input) => viewer.select(Number(input.currentTarget.value))}
+        />
+      </div>
+      <div class="buttons">
+        <button
+          type="button"
+          title="Previous fault (Shift+F)"
+          aria-label="Previous fault"
+          onClick={stepTo('fault', -1)}
+        >
+          <Icon name="previousStop" />
+          <span> fault</span>
+        </button>
+        <button
+          type="button"
+          title="Previous event (←)"
+          aria-label="Previous event"
+          onClick={stepTo('event', -1)}
+        >
+          <Icon name="previous" />
+        </button>
+        <button
+          type="button"
+          class="play"
+          title="Play (space)"
+          aria-label={isPlaying ? 'Pause' : 'Play'}
+          onClick={() => {
+            viewer.isPlaying.value = !isPlaying
+          }}
+        >
+          <Icon name={isPlaying ? 'pause' : 'play'} />
+        </button>
+        <button type="button" title="Next event (→)" aria-label="Next event" onClick={stepTo('event', 1)}>
+          <Icon name="next" />
+        </button>
+        <button type="button" title="Next fault (F)" aria-label="Next fault" onClick={stepTo('fault', 1)}>
+          <span>fault </span>
+          <Icon name="nextStop" />
+        </button>
+        <label class="speed" title="At 1×, one event a second, however long nothing happens in between">
+          <span>Speed</span>
+          <select
+            value={viewer.speed.value}
+            onChange={(change) => {
+              viewer.speed.value = Number(change.currentTarget.value)
+            }}
+          >
+            {speeds.map((speed) => (
+              <option key={speed} value={speed}>
+                {speed}×
+              </option>
+            ))}
+          </select>
+        </label>
+        <output class="now">
+          <b>{formatTime(viewer.playhead.value)}</b>
+          <small>
+            event {formatCount(cursor + 1)} of {formatCount(timeline.length)}
+          </small>
+        </output>
+        <span class="zooms">
+          <button
+            type="button"
+            title="Zoom out (−)"
+            aria-label="Zoom out"
+            onClick={() => viewer.viewport.zoomBy(0.5)}
+          >
+            −
+          </button>
+          <button
+            type="button"
+            title="Zoom in (+)"
+            aria-label="Zoom in"
+            onClick={() => viewer.viewport.zoomBy(2)}
+          >
+            +
+          </button>
+          <button type="button" title="Show the whole run (0)" onClick={() => viewer.viewport.fit()}>
+            All
+          </button>
+          <button
+            type="button"
+            title="Draw time to scale, or give every event the same room (O)"
+            aria-pressed={viewer.viewport.axisKind.value === 'order'}
+            onClick={() => viewer.viewport.switchAxis()}
+          >
+            {viewer.viewport.axisKind.value === 'time' ? 'to scale' : 'event by event'}
+          </button>
+        </span>
+      </div>
+    </section>
+  )
+}

@@ -1,0 +1,98 @@
+import { formatTime } from '../../kernel/time.ts'
+import { copyLink } from '../clipboard.ts'
+import { formatCount } from '../format-count.ts'
+import { Notice } from './notice.tsx'
+import { useViewer } from '../viewer-context.ts'
+
+/** The run's title, verdict, seed and hash, and the global buttons. */
+export function TopBar() {
+  const viewer = useViewer()
+  const { recording } = viewer.run.value
+  const { origin, live } = viewer.embedded
+  const [first] = recording.violations
+  const verdict = first ? `✗ ${first.property}` : recording.verdict === 'passed' ? '✓ passed' : '? undecided'
+  return (
+    <header class="top">
+      <div class="title">
+        <h1>{recording.title}</h1>
+        <p>
+          <span class={`verdict ${recording.verdict}`}>{verdict}</span>
+          <span>{origin.scenario}</span>
+          <span>
+            seed <b>{recording.plan.seed}</b>
+          </span>
+          <span>
+            {formatCount(recording.events)} events in {formatTime(recording.endedAt)}
+          </span>
+          <span title="Trace hash over all events: equal hashes mean identical runs">
+            hash <code>{recording.hash}</code>
+          </span>
+          <ReplayBadge />
+          {live === null && <span class="badge">recording only</span>}
+        </p>
+      </div>
+      <div class="actions">
+        <button type="button" title="Copy a link to this view (Y)" onClick={() => copyLink(viewer)}>
+          Copy link
+        </button>
+        <SchemeSwitch />
+        <button
+          type="button"
+          title="Big letters, for a projector (B)"
+          aria-label="Big letters"
+          aria-pressed={viewer.display.isLarge.value}
+          onClick={() => {
+            viewer.display.isLarge.value = !viewer.display.isLarge.value
+          }}
+        >
+          A
+        </button>
+        <button
+          type="button"
+          title="Keys (?)"
+          onClick={() => {
+            viewer.display.helpIsOpen.value = true
+          }}
+        >
+          ?
+        </button>
+        <Notice />
+      </div>
+    </header>
+  )
+}
+
+/** Shows whether replaying in this browser reproduces the recorded trace hash. */
+function ReplayBadge() {
+  const viewer = useViewer()
+  const replayHash = viewer.replayHash.value
+  if (replayHash === null) return null
+  if (replayHash === viewer.runs.original.recording.hash)
+    return (
+      <span class="reproduced" title="This browser has run it again and come to the same hash">
+        ✓ run again here
+      </span>
+    )
+  return (
+    <span class="badge bad" role="alert">
+      this browser comes to another run, {replayHash}: the recording is shown, its states are not to be
+      trusted
+    </span>
+  )
+}
+
+function SchemeSwitch() {
+  const toggle = () => {
+    const root = document.documentElement
+    const isDark =
+      root.dataset.scheme === undefined
+        ? matchMedia('(prefers-color-scheme: dark)').matches
+        : root.dataset.scheme === 'dark'
+    root.dataset.scheme = isDark ? 'light' : 'dark'
+  }
+  return (
+    <button type="button" title="Light or dark" aria-label="Light or dark" onClick={toggle}>
+      ◐
+    </button>
+  )
+}

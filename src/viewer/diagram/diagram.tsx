@@ -1,0 +1,44 @@
+import { useSignal, useSignalEffect } from '@preact/signals'
+import { useEffect, useRef } from 'preact/hooks'
+import { useViewer } from '../viewer-context.ts'
+import { type Colours, readColours } from './colours.ts'
+import { Legend } from './legend.tsx'
+import { Track } from './track.tsx'
+
+/** The space-time diagram. A what-if branch is drawn below the baseline run. */
+export function Diagram() {
+  const viewer = useViewer()
+  const section = useRef<HTMLElement>(null)
+  const colours = useSignal<Colours | null>(null)
+  useEffect(() => {
+    const read = () => {
+      colours.value = readColours(section.current!)
+    }
+    read()
+    const dark = matchMedia('(prefers-color-scheme: dark)')
+    dark.addEventListener('change', read)
+    // On small screens, leave the space to the diagram.
+    viewer.display.showsLegend.value = matchMedia('(min-width: 700px) and (min-height: 800px)').matches
+    const themes = new MutationObserver(read)
+    themes.observe(document.documentElement, {
+      attributes: true,
+      attributeFilter: ['data-scheme', 'data-size'],
+    })
+    return () => {
+      themes.disconnect()
+      dark.removeEventListener('change', read)
+    }
+  }, [])
+  useSignalEffect(() => {
+    if (viewer.display.isLarge.value) viewer.display.showsLegend.value = false
+  })
+  const branch = viewer.runs.branch.value
+  const branchRun = branch !== null && 'run' in branch ? branch.run : null
+  return (
+    <section ref={section} class="diagram" aria-label="Space–time diagram">
+      <Track key="original" run={viewer.runs.baseline.value} colours={colours} />
+      {branchRun && <Track key="branch" run={branchRun} colours={colours} />}
+      <Legend colours={colours} />
+    </section>
+  )
+}

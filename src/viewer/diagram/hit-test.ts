@@ -1,0 +1,86 @@
+import type { Fold } from '../model/folds.ts'
+import type { Flight } from '../model/flights.ts'
+import type { MenuTarget } from '../model/what-if/change-options.ts'
+import { findFoldAt } from './paint/paint-folds.ts'
+import { computeFlightPath } from './flight-paths.ts'
+import { entryToX, getOpacity, type Scene } from './scene.ts'
+
+/** The object under the pointer: an event, a message or a group of folded messages. */
+export type Hit =
+  | Exclude<MenuTarget, { readonly type: 'moment' }>
+  | { readonly type: 'fold'; readonly fold: Fold }
+
+/** In pixels; larger on touch screens. */
+const hitRadius = globalThis.matchMedia?.('(pointer: coarse)').matches ? 18 : 9
+
+/** The fold, event or message nearest to a point (in pixels), in that order of preference. */
+export function hitTest(scene: Scene, x: number, y: number): Hit | null {
+  const fold = findFoldAt(scene, x, y)
+  if (fold !== null) return { type: 'fold', fold }
+  const entry = findNearestEvent(scene, x, y)
+  if (entry !== null) return { type: 'event', entry }
+  const flight = findNearestFlight(scene, x, y)
+  return flight === null ? null : { type: 'flight', flight }
+}
+
+export function getTimeAndNodeAt(scene: Scene, x: number, y: number): MenuTarget {
+  const { axis, view, width, lanes } = scene
+  const at = axis.timeAt(view.from + (x / width) * (view.to - view.from))
+  const node = lanes.y.findIndex((middle) => Math.abs(middle - y) <= lanes.pitch / 2)
+  return { type: 'moment', at, node: node < 0 ? null : node }
+}
+
+function findNearestEvent(scene: Scene, x: number, y: number): number | null {
+  const { run, lanes, axis, view, width } = scene
+  const { timeline } = run
+  const margin = ((view.to - view.from) / width) * hitRadius
+  const position = view.from + (x / width) * (view.to - view.from)
+  let best: number | null = null
+  let distance = hitRadius
+  for (let entry = axis.entryAt(position - margin); entry < timeline.length; entry++) {
+    const dx = entryToX(scene, entry) - x
+    if (dx > hitRadius) break
+    const node = timeline.entryNodes[entry]!
+    const kind = timeline.kind(entry)
+    const isWide = kind === 'violation'
+    const isAbove = kind === 'fault' && y < lanes.headroom
+    if (
+      getOpacity(scene, entry) === 0 ||
+      scene.folding.entries[entry] !== 0 ||
+      (node < 0 && !isWide && !isAbove)
+    )
+      continue
+    if (kind === 'lost' || kind === 'held' || kind === 'duplicate') continue
+    const dy = isAbove || (isWide && y < lanes.headroom) ? 0 : lanes.y[node]! - y
+    const candidateDistance = Math.hypot(dx, dy)
+    if (candidateDistance < distance || (candidateDistance === distance && kind === 'deliver')) {
+      distance = candidateDistance
+      best = entry
+    }
+  }
+  return best
+}
+
+function findNearestFlight(scene: Scene, x: number, y: number): Flight | null {
+  let best: Flight | null = null
+  let distance = 6
+  const { axis, view, run } = scene
+  for (const flight of run.flightIndex.between(axis.timeAt(view.from), axis.timeAt(view.to) + 1)) {
+    if (scene.hiddenTypes.has(flight.message.type) || scene.folding.isFolded(flight)) continue
+    const { x0, y0, x1, y1 } = computeFlightPath(scene, flight)
+    if (x < Math.min(x0, x1) - 6 || x > Math.max(x0, x1) + 6) continue
+    const candidateDistance = distanceToSegment(x, y, x0, y0, x1, y1)
+    if (candidateDistance < distance) {
+      distance = candidateDistance
+      best = flight
+    }
+  }
+  return best
+}
+
+function distanceToSegment(x: number, y: number, x0: number, y0: number, x1: number, y1: number): number {
+  const [dx, dy] = [x1 - x0, y1 - y0]
+  const squared = dx * dx + dy * dy
+  const fraction = squared === 0 ? 0 : Math.max(0, Math.min(1, ((x - x0) * dx + (y - y0) * dy) / squared))
+  return Math.hypot(x - x0 - fraction * dx, y - y0 - fraction * dy)
+}

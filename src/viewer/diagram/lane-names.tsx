@@ -1,0 +1,87 @@
+import type { ReadonlySignal } from '@preact/signals'
+import { useRef } from 'preact/hooks'
+import { findMarkAt } from '../model/lane-marks.ts'
+import type { ShownRun } from '../model/shown-run.ts'
+import { useViewer } from '../viewer-context.ts'
+import { hideLane, moveLane, shiftLane, showAllLanes } from './lane-actions.ts'
+import type { Lanes } from './lanes.ts'
+
+/** Each node's name and current role beside its lane. Dragging reorders the lanes. */
+export function LaneNames({
+  run,
+  lanes,
+  zoom,
+}: {
+  run: ShownRun
+  lanes: ReadonlySignal<Lanes>
+  zoom: ReadonlySignal<number>
+}) {
+  const viewer = useViewer()
+  const list = useRef<HTMLUListElement>(null)
+  const dragged = useRef<{ id: string; from: number; hasMoved: boolean } | null>(null)
+  const { nodes } = run.recording
+  const marks = viewer.colours.getLaneMarks(run)
+  const { y, height, order, pitch, headroom } = lanes.value
+  const hiddenCount = nodes.length - order.length
+  const onDrag = (event: PointerEvent) => {
+    const dragState = dragged.current
+    if (dragState === null || Math.abs(event.clientY - dragState.from) < 6) return
+    dragState.hasMoved = true
+    list.current!.setPointerCapture(event.pointerId)
+    const at = (event.clientY - list.current!.getBoundingClientRect().top) / zoom.value - headroom
+    moveLane(viewer, dragState.id, Math.floor(at / pitch))
+  }
+  const onDrop = () => {
+    dragged.current = null
+  }
+  return (
+    <ul
+      ref={list}
+      class="lane-names"
+      style={{ height: `${height * zoom.value}px` }}
+      aria-label="Nodes"
+      onPointerMove={onDrag}
+      onPointerUp={onDrop}
+      onPointerCancel={onDrop}
+    >
+      {hiddenCount > 0 && (
+        <li class="hidden-lanes">
+          <button type="button" title="Show all lanes (Shift+I)" onClick={() => showAllLanes(viewer)}>
+            {hiddenCount} hidden
+          </button>
+        </li>
+      )}
+      {order.map((node) => {
+        const { id, kind, client } = nodes[node]!
+        const mark = marks && findMarkAt(marks[node]!, viewer.playhead.value)
+        return (
+          <li
+            key={id}
+            style={{ top: `${y[node]! * zoom.value}px` }}
+            class={client ? 'client' : ''}
+            title={`${id} (${kind}); drag it to order the lanes`}
+            onPointerDown={(event) => {
+              dragged.current = { id, from: event.clientY, hasMoved: false }
+            }}
+          >
+            <button type="button" onClick={(event) => viewer.openNodeMenu(node, event, run)}>
+              <b>{id}</b>
+              <small>{mark?.role ?? kind}</small>
+            </button>
+            <span class="lane-tools">
+              <button type="button" aria-label={`Move ${id} up`} onClick={() => shiftLane(viewer, id, -1)}>
+                ↑
+              </button>
+              <button type="button" aria-label={`Move ${id} down`} onClick={() => shiftLane(viewer, id, 1)}>
+                ↓
+              </button>
+              <button type="button" aria-label={`Hide ${id}`} onClick={() => hideLane(viewer, id)}>
+                ×
+              </button>
+            </span>
+          </li>
+        )
+      })}
+    </ul>
+  )
+}

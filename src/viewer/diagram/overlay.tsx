@@ -1,0 +1,153 @@
+import type { ReadonlySignal } from '@preact/signals'
+import { formatTime } from '../../kernel/time.ts'
+import { formatMessage } from '../../trace/message-text.ts'
+import { describeEvent } from '../../trace/transcript.ts'
+import type { Flight } from '../model/flights.ts'
+import type { Timeline } from '../model/timeline.ts'
+import { SearchHighlights } from '../panels/search-highlights.tsx'
+import { useViewer } from '../viewer-context.ts'
+import type { Hit } from './hit-test.ts'
+import { HistoryDrawing } from './history-drawing.tsx'
+import { locateInFlight } from './paint/paint-flights.ts'
+import { listFoldLabels } from './paint/paint-folds.ts'
+import { computeFlightPath } from './flight-paths.ts'
+import { entryToX, positionToX, type Scene, timeToX } from './scene.ts'
+
+/** An SVG layer over the canvas for the selection and the hover highlight. */
+export function Overlay({
+  scene: sceneSignal,
+  hovered,
+  isMain,
+}: {
+  scene: ReadonlySignal<Scene | null>
+  hovered: ReadonlySignal<Hit | null>
+  /** Whether the cursor is in this run. The other run shows only the playhead. */
+  isMain: ReadonlySignal<boolean>
+}) {
+  const viewer = useViewer()
+  const scene = sceneSignal.value
+  if (scene === null) return null
+  const cursor = viewer.cursor.value
+  const { run, lanes, width } = scene
+  const { zoom } = scene.colours
+  const isSelectedRun = isMain.value
+  const isBetweenEvents = viewer.isPlaying.value || !isSelectedRun
+  const x = isBetweenEvents ? timeToX(scene, viewer.playhead.value) : entryToX(scene, cursor)
+  const node = isBetweenEvents ? -1 : run.timeline.entryNodes[cursor]!
+  const selectedFlight = isSelectedRun ? viewer.runs.flightEndingAt(cursor) : null
+  const sent = isSelectedRun ? viewer.runs.flightsFrom(cursor) : []
+  const divergence = viewer.runs.divergence.value
+  const hit = hovered.value
+  return (
+    <>
+      <svg
+        class="overlay"
+        width={width * zoom}
+        height={lanes.height * zoom}
+        viewBox={`0 0 ${width} ${lanes.height}`}
+        aria-hidden="true"
+      >
+        {divergence !== null && divergence < run.timeline.length && (
+          <g class="parting">
+            <line
+              x1={entryToX(scene, divergence)}
+              x2={entryToX(scene, divergence)}
+              y1={16}
+              y2={lanes.height}
+            />
+            <text x={entryToX(scene, divergence) + 5} y={lanes.height - 6}>
+              first divergence
+            </text>
+          </g>
+        )}
+        {viewer.historyOverlay.value && isSelectedRun && (
+          <HistoryDrawing scene={scene} {...viewer.historyOverlay.value} />
+        )}
+        <SearchHighlights scene={scene} />
+        <line class="cursor" x1={x} x2={x} y1={14} y2={lanes.height} />
+        <path class="cursor-handle" d={`M${x - 5} 14 h10 l-5 7 z`} />
+        {sent.map((flight) => (
+          <FlightLine key={flight.end} scene={scene} flight={flight} kind="sent" />
+        ))}
+        {selectedFlight && <FlightLine scene={scene} flight={selectedFlight} kind="chosen" />}
+        {locateInFlight(scene, viewer.playhead.value)
+          .slice(0, 200)
+          .map(({ flight, x: at, y }, index) => (
+            <circle key={index} class="airborne" cx={at} cy={y} r="3.5" fill={scene.getColour(flight)} />
+          ))}
+        {node >= 0 && <circle class="chosen" cx={x} cy={lanes.y[node]} r="8" />}
+        {hit?.type === 'flight' && <FlightLine scene={scene} flight={hit.flight} kind="hovered" />}
+        {hit?.type === 'event' && run.timeline.entryNodes[hit.entry]! >= 0 && (
+          <circle
+            class="hovered"
+            cx={entryToX(scene, hit.entry)}
+            cy={lanes.y[run.timeline.entryNodes[hit.entry]!]}
+            r="7"
+          />
+        )}
+      </svg>
+      {hit && <Tooltip scene={scene} hit={hit} />}
+    </>
+  )
+}
+
+function FlightLine({ scene, flight, kind }: { scene: Scene; flight: Flight; kind: string }) {
+  const { x0, y0, x1, y1, x2 } = computeFlightPath(scene, flight)
+  const wait = x2 - x1 > 1 ? ` L${x2} ${y1}` : ''
+  return (
+    <path
+      class={`flight ${kind} ${flight.status}`}
+      d={`M${x0} ${y0} L${x1} ${y1}${wait}`}
+      stroke={scene.getColour(flight)}
+    />
+  )
+}
+
+function Tooltip({ scene, hit }: { scene: Scene; hit: Hit }) {
+  const { timeline } = scene.run
+  const [x, y, text] = ((): [number, number, string] => {
+    if (hit.type === 'event') {
+      const node = timeline.entryNodes[hit.entry]!
+      const event = timeline.event(hit.entry)
+      return [
+        entryToX(scene, hit.entry),
+        node < 0 ? 40 : scene.lanes.y[node]!,
+        `${formatTime(event.at)}  ${describeEvent(event)}`,
+      ]
+    }
+    if (hit.type === 'fold') {
+      const { fold } = hit
+      const [label] = listFoldLabels(fold, timeline.recording.nodes)
+      const x = Math.max(0, positionToX(scene, fold.start))
+      const span = `${formatTime(fold.flights[0]!.sentAt)} – ${formatTime(fold.flights.at(-1)!.sentAt)}`
+      return [x, scene.lanes.y[fold.from]! + 18, `${label}\n${span}. Click to open.`]
+    }
+    const { x0, x1, y0, y1 } = computeFlightPath(scene, hit.flight)
+    return [(x0 + x1) / 2, (y0 + y1) / 2, describeFlight(timeline, hit.flight)]
+  })()
+  const isRight = x > scene.width / 2
+  const { zoom } = scene.colours
+  const style = isRight
+    ? { right: `${(scene.width - x) * zoom + 12}px`, top: `${y * zoom + 12}px` }
+    : { left: `${x * zoom + 12}px`, top: `${y * zoom + 12}px` }
+  return (
+    <div class="hint" style={style}>
+      {text}
+    </div>
+  )
+}
+
+export function describeFlight(timeline: Timeline, flight: Flight): string {
+  const { nodes } = timeline.recording
+  const summary = formatMessage(flight.message)
+  const when = `${formatTime(flight.sentAt)} – ${flight.end < 0 ? '' : formatTime(flight.endedAt)}`
+  const lost = flight.status === 'lost' ? (timeline.detail(flight.end) as { reason: string }).reason : ''
+  const statusText = {
+    delivered: '',
+    late: ', held up',
+    damaged: ', damaged',
+    flying: ', still in flight',
+    lost: `, lost (${lost})`,
+  }
+  return `${nodes[flight.from]!.id} → ${nodes[flight.to]!.id}  ${summary}\n${when}${statusText[flight.status]}${flight.duplicated ? ', sent twice' : ''}`
+}

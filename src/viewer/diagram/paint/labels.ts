@@ -1,0 +1,105 @@
+import type { Colours } from '../colours.ts'
+
+interface Box {
+  readonly left: number
+  readonly top: number
+  readonly right: number
+  readonly bottom: number
+}
+
+/** Places text labels without overlap. A label that does not fit is omitted. */
+export class Labels {
+  private readonly context: CanvasRenderingContext2D
+  private readonly colours: Colours
+  private readonly occupied: Box[] = []
+
+  constructor(context: CanvasRenderingContext2D, colours: Colours) {
+    this.context = context
+    this.colours = colours
+  }
+
+  /** Keeps labels out of a rectangle. */
+  reserve(left: number, top: number, width: number, height: number): void {
+    this.occupied.push({ left, top, right: left + width, bottom: top + height })
+  }
+
+  /**
+   * Writes text centred on `y`, at the leftmost free position between `from` and `to`. Returns
+   * whether it fit.
+   */
+  write(text: string, from: number, to: number, y: number, colour = this.colours.muted): boolean {
+    const { context, colours } = this
+    const height = colours.fontSize + 2
+    context.font = `${colours.fontSize}px system-ui, sans-serif`
+    const width = context.measureText(text).width
+    const top = y - height / 2
+    for (let left = from; left + width <= to; ) {
+      const other = this.occupied.find(
+        (box) => box.left < left + width && box.right > left && box.top < top + height && box.bottom > top,
+      )
+      if (other === undefined) {
+        this.reserve(left - 3, top, width + 6, height)
+        this.paint(text, left, y, colour)
+        return true
+      }
+      left = other.right + 2
+    }
+    return false
+  }
+
+  /** Writes text along a line, near its midpoint. Returns whether it fit. */
+  writeAlong(text: string, x0: number, y0: number, x1: number, y1: number, colour: string): boolean {
+    const { context, colours } = this
+    context.font = `${colours.fontSize - 1}px system-ui, sans-serif`
+    const width = context.measureText(text).width
+    const length = Math.hypot(x1 - x0, y1 - y0)
+    if (length < width + 36) return false
+    const [dx, dy] = [(x1 - x0) / length, (y1 - y0) / length]
+    const half = colours.fontSize * 0.62
+    for (const fraction of [0.5, 0.32, 0.68]) {
+      const [x, y] = [x0 + (x1 - x0) * fraction, y0 + (y1 - y0) * fraction]
+      const start = length * fraction - width / 2
+      if (start < 14 || start + width > length - 14) continue
+      const boxes: Box[] = []
+      for (let at = -width / 2; at <= width / 2; at += half) {
+        const [centreX, centreY] = [x + dx * at, y + dy * at]
+        boxes.push({
+          left: centreX - half,
+          right: centreX + half,
+          top: centreY - half,
+          bottom: centreY + half,
+        })
+      }
+      if (boxes.some((box) => this.isOccupied(box))) continue
+      this.occupied.push(...boxes)
+      context.save()
+      context.translate(x, y)
+      // Keep the text upright.
+      const angle = Math.atan2(dy, dx)
+      context.rotate(Math.abs(angle) > Math.PI / 2 + 0.01 ? angle + Math.PI : angle)
+      context.textAlign = 'center'
+      this.paint(text, 0, 0, colour)
+      context.restore()
+      return true
+    }
+    return false
+  }
+
+  private isOccupied(box: Box): boolean {
+    return this.occupied.some(
+      (other) =>
+        other.left < box.right && other.right > box.left && other.top < box.bottom && other.bottom > box.top,
+    )
+  }
+
+  /** Outlines the text in the background colour, so that lines do not cross the letters. */
+  private paint(text: string, x: number, y: number, colour: string): void {
+    const { context, colours } = this
+    context.lineJoin = 'round'
+    context.lineWidth = 4
+    context.strokeStyle = colours.surface
+    context.strokeText(text, x, y)
+    context.fillStyle = colour
+    context.fillText(text, x, y)
+  }
+}

@@ -1,0 +1,148 @@
+import { type Band, getMinority } from '../../model/fault-bands.ts'
+import type { Labels } from './labels.ts'
+import { type Scene, timeToX } from '../scene.ts'
+
+/** Layout of the partition and link bars, in pixels. */
+const [barTop, barHeight, barRows] = [17, 14, 2]
+
+/**
+ * Paints faults with a duration: blocks on node lanes, and bars above them for links and
+ * partitions.
+ */
+export function paintBands(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
+  const bars: Bar[] = []
+  for (const band of scene.run.bands) {
+    const [from, to] = [timeToX(scene, band.from), timeToX(scene, band.to)]
+    if (to < 0 || from > scene.width) continue
+    if (band.kind === 'cut') paintPartition(context, scene, band, from, to)
+    else if (band.kind !== 'link')
+      for (const node of band.nodes) paintBlock(context, scene, band, node, from, to, labels)
+    if (band.kind === 'cut' || band.kind === 'link') addBar(bars, band, from, to)
+  }
+  for (const bar of bars) paintBar(context, scene, bar)
+}
+
+/**
+ * Diagonal hatching for down, vertical stripes for paused, otherwise a frame, so that colour is not
+ * needed.
+ */
+function paintBlock(
+  context: CanvasRenderingContext2D,
+  { lanes, colours, width }: Scene,
+  { kind, label }: Band,
+  node: number,
+  from: number,
+  to: number,
+  labels: Labels,
+): void {
+  const height = Math.min(lanes.pitch * 0.6, 30)
+  const top = lanes.y[node]! - height / 2
+  const [left, right] = [Math.max(-4, from), Math.min(width + 4, to)]
+  const isHalted = kind === 'down' || kind === 'paused'
+  context.save()
+  context.beginPath()
+  context.rect(left, top, Math.max(1.5, right - left), height)
+  context.fillStyle = colours.band
+  if (isHalted) context.fill()
+  context.strokeStyle = colours.muted
+  context.lineWidth = 1
+  context.globalAlpha = 0.45
+  if (!isHalted) {
+    context.setLineDash([2, 3])
+    context.stroke()
+  }
+  context.clip()
+  context.beginPath()
+  const gap = kind === 'paused' ? 6 : 8
+  const slant = kind === 'paused' ? 0 : height
+  if (isHalted)
+    for (let x = Math.floor((left - slant) / gap) * gap; x < right; x += gap) {
+      context.moveTo(x, top + height)
+      context.lineTo(x + slant, top)
+    }
+  context.stroke()
+  context.restore()
+  const text = kind === 'down' ? 'down' : kind === 'paused' ? 'paused' : label
+  labels.write(text, Math.max(4, left + 12), right - 2, lanes.y[node]! + height / 2 - 1)
+}
+
+/**
+ * Draws a dashed line between adjacent lanes on different sides, and shades all but the largest
+ * side.
+ */
+function paintPartition(
+  context: CanvasRenderingContext2D,
+  { lanes, colours, width }: Scene,
+  band: Band,
+  from: number,
+  to: number,
+): void {
+  const [left, right] = [Math.max(0, from), Math.min(width, to)]
+  const { sides = new Map() } = band
+  context.fillStyle = colours.band
+  for (const node of getMinority(band))
+    if (lanes.isShown(node))
+      context.fillRect(left, lanes.y[node]! - lanes.pitch / 2, right - left, lanes.pitch)
+  context.strokeStyle = colours.muted
+  context.lineWidth = right - left < 40 ? 0.75 : 1.25
+  context.setLineDash([6, 4])
+  context.beginPath()
+  for (const [position, node] of lanes.order.entries()) {
+    const next = lanes.order[position + 1]
+    const [side, other] = [sides.get(node), sides.get(next ?? -1)]
+    if (next === undefined || side === undefined || other === undefined || side === other) continue
+    const y = lanes.y[node]! + lanes.pitch / 2
+    context.moveTo(left, y)
+    context.lineTo(right, y)
+  }
+  context.stroke()
+  context.setLineDash([])
+}
+
+interface Bar {
+  from: number
+  to: number
+  row: number
+  readonly bands: Band[]
+}
+
+/** Puts a band in the first free row, or merges it into an existing bar. */
+function addBar(bars: Bar[], band: Band, from: number, to: number): void {
+  const lastInRow = Array.from({ length: barRows }, (_, row) => bars.findLast((bar) => bar.row === row))
+  const row = lastInRow.findIndex((bar) => bar === undefined || bar.to <= from)
+  if (row >= 0) {
+    const previous = lastInRow[row]
+    const isTiny = previous !== undefined && to - previous.from < 24
+    if (!isTiny) bars.push({ from, to, row, bands: [band] })
+    else mergeIntoBar(previous, band, to)
+  } else mergeIntoBar(lastInRow.at(-1)!, band, to)
+}
+
+function mergeIntoBar(bar: Bar, band: Band, to: number): void {
+  bar.to = Math.max(bar.to, to)
+  bar.bands.push(band)
+}
+
+function paintBar(
+  context: CanvasRenderingContext2D,
+  { colours, width }: Scene,
+  { from, to, row, bands }: Bar,
+): void {
+  const [left, right] = [Math.max(0, from), Math.min(width, to)]
+  const top = barTop + row * (barHeight + 1)
+  context.fillStyle = colours.band
+  context.fillRect(left, top, Math.max(2, right - left - 1), barHeight)
+  context.fillStyle = colours.muted
+  context.fillRect(left, top, 2, barHeight)
+  context.font = `${colours.fontSize - 1}px system-ui, sans-serif`
+  context.textAlign = 'left'
+  context.fillStyle = colours.ink
+  // Omit the duration: the bar's length shows it.
+  const names = bands.map(
+    ({ kind, label }) =>
+      `${kind === 'cut' ? '✂ ' : ''}${label.replace(/^partition /, '').replace(/ for [\d.]+ \S+$/, '')}`,
+  )
+  const texts = [names.join('; '), `${bands.length > 1 ? bands.length : ''}✂`]
+  const text = texts.find((text) => context.measureText(text).width < right - left - 10)
+  if (text !== undefined) context.fillText(text, left + 6, top + barHeight / 2 + 0.5)
+}

@@ -1,0 +1,48 @@
+import type { EventKind } from '../../../trace/journal.ts'
+import { landmarkKinds, paintMark } from './event-marks.ts'
+import type { Labels } from './labels.ts'
+import { entriesInView, entryToX, getOpacity, type Scene } from '../scene.ts'
+
+/** A marker closer than this to the previous one is drawn as a tick, in pixels. */
+const minMarkGap = 5
+/** The same threshold for timer events, in pixels. */
+const minTimerGap = 15
+
+/** Paints node events as markers, or as ticks where they are folded or crowded. */
+export function paintEvents(context: CanvasRenderingContext2D, scene: Scene, labels: Labels): void {
+  const { run, lanes, folding, colours } = scene
+  const { timeline } = run
+  const lastMark = lanes.y.map(() => Number.NEGATIVE_INFINITY)
+  const lastTick = lanes.y.map(() => Number.NEGATIVE_INFINITY)
+  const lastTimer = lanes.y.map(() => Number.NEGATIVE_INFINITY)
+  const ticks = new Path2D()
+  for (const entry of entriesInView(scene)) {
+    const kind = timeline.kind(entry)
+    const node = timeline.entryNodes[entry]!
+    if (!lanes.isShown(node) || isPaintedElsewhere(kind) || landmarkKinds.has(kind)) continue
+    const alpha = getOpacity(scene, entry)
+    if (alpha === 0) continue
+    const x = entryToX(scene, entry)
+    const y = lanes.y[node]!
+    const isFrequentTimer = kind === 'timeout' && x - lastTimer[node]! < minTimerGap
+    if (kind === 'timeout') lastTimer[node] = x
+    if (folding.entries[entry] !== 0 || isFrequentTimer || x - lastMark[node]! < minMarkGap) {
+      if (x - lastTick[node]! < 1.5) continue
+      lastTick[node] = x
+      ticks.rect(x - 0.5, y - 3, 1, 6)
+      continue
+    }
+    lastMark[node] = x
+    context.globalAlpha = alpha
+    paintMark(context, scene, kind, x, y)
+    if (kind === 'note') labels.reserve(x - 1, y - 14, 9, 12)
+  }
+  context.globalAlpha = 0.55
+  context.fillStyle = colours.ink
+  context.fill(ticks)
+  context.globalAlpha = 1
+}
+
+function isPaintedElsewhere(kind: EventKind): boolean {
+  return kind === 'lost' || kind === 'held' || kind === 'duplicate' || kind === 'return' || kind === 'invoke'
+}

@@ -1,0 +1,202 @@
+import type { DeliveryStatus, Flight } from '../../model/flights.ts'
+import type { Labels } from './labels.ts'
+import { computeFlightPath, type FlightPath } from '../flight-paths.ts'
+import { getOpacity, type Scene, timeToX } from '../scene.ts'
+
+const dashes: Readonly<Record<DeliveryStatus, number[]>> = {
+  delivered: [],
+  late: [],
+  damaged: [],
+  lost: [5, 4],
+  flying: [1, 3],
+}
+
+/** With more messages in view than this, none is labelled. */
+const maxLabelled = 400
+/** Minimum pixels between labels of the same sender and message type. */
+const minLabelGap = 150
+
+/**
+ * Paints unfolded messages as slanted lines, styled by delivery status.
+ * @returns a callback that labels them; call it after all other labels are placed
+ */
+export function paintFlights(context: CanvasRenderingContext2D, scene: Scene): (labels: Labels) => void {
+  const batches = new Map<string, { flight: Flight; alpha: number; paths: FlightPath[] }>()
+  const lines: { flight: Flight; path: FlightPath }[] = []
+  for (const flight of listVisibleFlights(scene)) {
+    const alpha = scene.cone === null ? 1 : getFlightOpacity(scene, flight)
+    if (alpha === 0) continue
+    const path = computeFlightPath(scene, flight)
+    if (alpha === 1) lines.push({ flight, path })
+    const key = `${scene.getColour(flight)} ${flight.status} ${flight.duplicated} ${alpha}`
+    const batch = batches.get(key)
+    if (batch) batch.paths.push(path)
+    else batches.set(key, { flight, alpha, paths: [path] })
+  }
+  context.lineCap = 'round'
+  for (const { flight, alpha, paths } of batches.values()) {
+    context.globalAlpha = alpha * 0.9
+    paintBatch(context, scene, flight, paths)
+  }
+  context.globalAlpha = 1
+  context.setLineDash([])
+  return (labels) => {
+    if (lines.length <= maxLabelled) labelFlights(scene, lines, labels)
+  }
+}
+
+/** Labels rare message types first, since they are the most informative. */
+function labelFlights(
+  scene: Scene,
+  lines: readonly { readonly flight: Flight; readonly path: FlightPath }[],
+  labels: Labels,
+): void {
+  const counts = new Map<string, number>()
+  for (const { flight } of lines) counts.set(flight.message.type, (counts.get(flight.message.type) ?? 0) + 1)
+  const getTypeCount = ({ flight }: { readonly flight: Flight }) => counts.get(flight.message.type)!
+  const labelPositions = new Map<string, number[]>()
+  for (const { flight, path } of lines.toSorted((a, b) => getTypeCount(a) - getTypeCount(b))) {
+    const { type } = flight.message
+    const positions = labelPositions.get(`${flight.from} ${type}`) ?? []
+    if (positions.some((x) => Math.abs(x - path.x0) < minLabelGap)) continue
+    if (!labels.writeAlong(type, path.x0, path.y0, path.x1, path.y1, scene.getColour(flight))) continue
+    labelPositions.set(`${flight.from} ${type}`, [...positions, path.x0])
+  }
+}
+
+function listVisibleFlights({ run, hiddenTypes, folding, lanes, view, axis }: Scene): Flight[] {
+  return run.flightIndex
+    .between(axis.timeAt(view.from), axis.timeAt(view.to) + 1)
+    .filter(
+      (flight) =>
+        !folding.isFolded(flight) &&
+        !hiddenTypes.has(flight.message.type) &&
+        lanes.isShown(flight.from) &&
+        lanes.isShown(flight.to),
+    )
+}
+
+function getFlightOpacity(scene: Scene, { origin, end }: Flight): number {
+  return Math.min(getOpacity(scene, origin), end < 0 ? 1 : getOpacity(scene, end))
+}
+
+function paintBatch(
+  context: CanvasRenderingContext2D,
+  scene: Scene,
+  flight: Flight,
+  paths: readonly FlightPath[],
+): void {
+  const { colours } = scene
+  const { status, duplicated } = flight
+  const colour = scene.getColour(flight)
+  context.strokeStyle = colour
+  context.fillStyle = colour
+  context.lineWidth = 1.4
+  context.setLineDash(duplicated && status === 'delivered' ? [9, 3, 2, 3] : dashes[status])
+  context.beginPath()
+  for (const path of paths) {
+    if (status === 'damaged') traceZigzag(context, path)
+    else {
+      context.moveTo(path.x0, path.y0)
+      context.lineTo(path.x1, path.y1)
+    }
+  }
+  context.stroke()
+  const queued = paths.filter(({ x1, x2 }) => x2 - x1 > 1)
+  if (queued.length > 0) {
+    context.setLineDash([1.5, 3])
+    context.beginPath()
+    for (const { x1, y0, y1, x2 } of queued) {
+      const queueY = y1 + (y0 < y1 ? -5 : 5)
+      context.moveTo(x1, queueY)
+      context.lineTo(x2, queueY)
+      context.lineTo(x2, y1)
+    }
+    context.stroke()
+  }
+  context.setLineDash([])
+  if (status === 'lost') paintCrosses(context, paths, 3.5, colours.bad)
+  else for (const path of paths) paintArrowhead(context, path, status, duplicated, colours.surface)
+}
+
+/** A zigzag line marks a corrupted message. */
+function traceZigzag(context: CanvasRenderingContext2D, { x0, y0, x1, y1 }: FlightPath): void {
+  const length = Math.hypot(x1 - x0, y1 - y0)
+  const [dx, dy] = [(x1 - x0) / (length || 1), (y1 - y0) / (length || 1)]
+  context.moveTo(x0, y0)
+  for (let at = 6, side = 1; at < length - 6; at += 6, side = -side)
+    context.lineTo(x0 + dx * at - dy * 3 * side, y0 + dy * at + dx * 3 * side)
+  context.lineTo(x1, y1)
+}
+
+function paintCrosses(
+  context: CanvasRenderingContext2D,
+  paths: readonly FlightPath[],
+  size: number,
+  colour: string,
+): void {
+  context.strokeStyle = colour
+  context.lineWidth = 1.6
+  context.beginPath()
+  for (const { x1: x, y1: y } of paths) {
+    context.moveTo(x - size, y - size)
+    context.lineTo(x + size, y + size)
+    context.moveTo(x - size, y + size)
+    context.lineTo(x + size, y - size)
+  }
+  context.stroke()
+}
+
+/**
+ * An arrow if delivered, a ring if duplicated, a square if queued, an open ring if still in flight.
+ */
+function paintArrowhead(
+  context: CanvasRenderingContext2D,
+  { x0, y0, x1, y1, x2 }: FlightPath,
+  fate: DeliveryStatus,
+  duplicated: boolean,
+  surface: string,
+): void {
+  const length = Math.hypot(x1 - x0, y1 - y0)
+  if (fate !== 'flying' && length < 14) return
+  context.lineWidth = 1.4
+  context.beginPath()
+  if (fate === 'flying') {
+    context.arc(x1, y1, 3, 0, 2 * Math.PI)
+    context.stroke()
+    return
+  }
+  if (x2 - x1 > 1) {
+    context.rect(x1 - 2.5, y1 + (y0 < y1 ? -7.5 : 2.5), 5, 5)
+    context.fill()
+    return
+  }
+  const [dx, dy] = [(x1 - x0) / length, (y1 - y0) / length]
+  const [tipX, tipY] = [x1 - dx * 5, y1 - dy * 5]
+  if (duplicated) {
+    context.arc(tipX, tipY, 3, 0, 2 * Math.PI)
+    context.fillStyle = surface
+    context.fill()
+    context.stroke()
+    context.fillStyle = context.strokeStyle
+    return
+  }
+  context.moveTo(tipX, tipY)
+  context.lineTo(tipX - dx * 7 - dy * 3, tipY - dy * 7 + dx * 3)
+  context.lineTo(tipX - dx * 7 + dy * 3, tipY - dy * 7 - dx * 3)
+  context.closePath()
+  context.fill()
+}
+
+/** The positions of the messages in flight at `time`, for animation. */
+export function locateInFlight(scene: Scene, time: number): { flight: Flight; x: number; y: number }[] {
+  const x = timeToX(scene, time)
+  return scene.run.flightIndex
+    .at(time)
+    .filter(({ message }) => !scene.hiddenTypes.has(message.type))
+    .map((flight) => {
+      const { x0, y0, x1, y1 } = computeFlightPath(scene, flight)
+      const progress = x1 - x0 < 0.01 ? 1 : Math.max(0, Math.min(1, (x - x0) / (x1 - x0)))
+      return { flight, x, y: y0 + (y1 - y0) * progress }
+    })
+}

@@ -1,0 +1,71 @@
+import { formatTime } from '../../../kernel/time.ts'
+import type { Axis } from '../../model/axis.ts'
+import type { VisibleRange } from '../../viewport.ts'
+import { Labels } from './labels.ts'
+import { paintBands } from './paint-bands.ts'
+import { paintEvents } from './paint-events.ts'
+import { paintFlights } from './paint-flights.ts'
+import { layOutFolds, paintFolds } from './paint-folds.ts'
+import { paintLandmarks } from './paint-landmarks.ts'
+import { labelLanes, paintLanes } from './paint-lanes.ts'
+import { paintOperations } from './paint-operations.ts'
+import { positionToX, type Scene } from '../scene.ts'
+
+/** Paints the whole diagram. The selection is drawn separately, by `Overlay`. */
+export function paint(context: CanvasRenderingContext2D, scene: Scene): void {
+  const ratio = globalThis.devicePixelRatio || 1
+  const scale = ratio * scene.colours.zoom
+  context.setTransform(scale, 0, 0, scale, 0, 0)
+  context.clearRect(0, 0, scene.width, scene.lanes.height)
+  context.font = `${scene.colours.fontSize}px system-ui, sans-serif`
+  context.textBaseline = 'middle'
+  const labels = new Labels(context, scene.colours)
+  for (const { left, top, width, height } of layOutFolds(scene)) labels.reserve(left, top, width, height)
+  paintAxis(context, scene)
+  paintBands(context, scene, labels)
+  paintLanes(context, scene)
+  const labelFlights = paintFlights(context, scene)
+  paintFolds(context, scene)
+  paintOperations(context, scene, labels)
+  paintEvents(context, scene, labels)
+  paintLandmarks(context, scene, labels)
+  labelLanes(scene, labels)
+  labelFlights(labels)
+}
+
+/** Pixels reserved for a tick's label. */
+const tickSpacing = 96
+
+/** Paints the time labels and their grid lines. */
+function paintAxis(context: CanvasRenderingContext2D, scene: Scene): void {
+  const { axis, view, width, lanes, colours } = scene
+  context.textAlign = 'left'
+  for (const { at, label } of computeTicks(axis, view, Math.max(2, width / tickSpacing))) {
+    const x = Math.round(positionToX(scene, at)) + 0.5
+    context.strokeStyle = colours.line
+    context.lineWidth = 1
+    context.beginPath()
+    context.moveTo(x, 4)
+    context.lineTo(x, lanes.height)
+    context.stroke()
+    context.fillStyle = colours.muted
+    if (x < width - 8 * label.length) context.fillText(label, x + 4, 9)
+  }
+}
+
+interface Tick {
+  readonly at: number
+  readonly label: string
+}
+
+/** Round positions in view, about `count` of them: steps of 1, 2 or 5 times a power of ten. */
+function computeTicks(axis: Axis, { from, to }: VisibleRange, count: number): Tick[] {
+  const rough = Math.max((to - from) / Math.max(1, count), 1)
+  let step = 1
+  while (step * 10 <= rough) step *= 10
+  const size = [1, 2, 5, 10].find((factor) => step * factor >= rough)! * step
+  const ticks: Tick[] = []
+  for (let at = Math.max(0, Math.ceil(from / size) * size); at <= Math.min(to, axis.end); at += size)
+    ticks.push({ at, label: axis.kind === 'time' ? formatTime(at) : formatTime(axis.timeAt(at)) })
+  return ticks
+}

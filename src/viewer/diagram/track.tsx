@@ -1,0 +1,181 @@
+import { type ReadonlySignal, useComputed, useSignal, useSignalEffect } from '@preact/signals'
+import { useEffect, useRef } from 'preact/hooks'
+import { Axis } from '../model/axis.ts'
+import { type Fold, foldFlights } from '../model/folds.ts'
+import type { ShownRun } from '../model/shown-run.ts'
+import { useViewer } from '../viewer-context.ts'
+import type { Colours } from './colours.ts'
+import { getTimeAndNodeAt, type Hit, hitTest } from './hit-test.ts'
+import { animateViewTo } from './animate-view.ts'
+import { LaneNames } from './lane-names.tsx'
+import { layOutLanes } from './lanes.ts'
+import { Overlay } from './overlay.tsx'
+import { paint } from './paint/paint.ts'
+import type { Scene } from './scene.ts'
+import { useZoom } from './zoom.ts'
+
+/** The diagram of one run: a canvas, with an SVG overlay for the selection. */
+export function Track({ run, colours }: { run: ShownRun; colours: ReadonlySignal<Colours | null> }) {
+  const viewer = useViewer()
+  const currentRun = useSignal(run)
+  currentRun.value = run
+  const track = useRef<HTMLDivElement>(null)
+  const frame = useRef<HTMLDivElement>(null)
+  const canvas = useRef<HTMLCanvasElement>(null)
+  const size = useSignal({ width: 0, height: 0 })
+  const hovered = useSignal<Hit | null>(null)
+  const isMain = useComputed(() => viewer.run.value === currentRun.value)
+  const axis = useComputed(() =>
+    isMain.value
+      ? viewer.viewport.axis.value
+      : new Axis(currentRun.value.timeline, viewer.viewport.axisKind.value),
+  )
+  /** The visible range in units of this run's axis. */
+  const view = useComputed(() => {
+    const { from, to } = viewer.viewport.view.value
+    if (isMain.value || viewer.viewport.axisKind.value === 'time') return { from, to }
+    const toOwnAxis = (position: number) =>
+      axis.value.timePosition(viewer.viewport.axis.value.timeAt(position))
+    return { from: toOwnAxis(from), to: Math.max(toOwnAxis(to), toOwnAxis(from) + 1) }
+  })
+  const zoom = useComputed(() => colours.value?.zoom ?? 1)
+  const width = useComputed(() => size.value.width / zoom.value)
+  const lanes = useComputed(() =>
+    layOutLanes(
+      currentRun.value.recording.nodes,
+      size.value.height / zoom.value,
+      viewer.display.arrangement.value,
+      currentRun.value.bands,
+    ),
+  )
+  /** Pixels per axis unit, quantized so that folds stay stable while panning. */
+  const scale = useComputed(() => {
+    const { from, to } = view.value
+    return 2 ** (Math.round(4 * Math.log2(Math.max(1, width.value) / (to - from))) / 4)
+  })
+  const folding = useComputed(() => {
+    const { timeline, flights } = currentRun.value
+    const visibleFlights = flights.filter(
+      ({ message, from, to }) =>
+        !viewer.display.hiddenTypes.value.has(message.type) &&
+        lanes.value.isShown(from) &&
+        lanes.value.isShown(to),
+    )
+    return foldFlights(timeline, axis.value, visibleFlights, scale.value)
+  })
+  const scene = useComputed((): Scene | null => {
+    if (colours.value === null || size.value.width === 0) return null
+    const { hues } = colours.value
+    return {
+      run: currentRun.value,
+      axis: axis.value,
+      view: view.value,
+      lanes: lanes.value,
+      width: width.value,
+      colours: colours.value,
+      cone: isMain.value ? viewer.cone.value : null,
+      hidesOutside: viewer.display.hidesOutside.value,
+      hiddenTypes: viewer.display.hiddenTypes.value,
+      getColour: (flight) => hues[viewer.colours.hues.value.getFlightHue(flight)]!,
+      folding: folding.value,
+      marks: viewer.colours.getLaneMarks(currentRun.value),
+    }
+  })
+
+  useEffect(() => {
+    const [element, trackElement] = [frame.current!, track.current!]
+    const measure = () => {
+      size.value = { width: element.clientWidth, height: trackElement.clientHeight }
+    }
+    const observer = new ResizeObserver(measure)
+    observer.observe(element)
+    observer.observe(trackElement)
+    measure()
+    return () => observer.disconnect()
+  }, [])
+
+  useSignalEffect(() => {
+    const currentScene = scene.value
+    const element = canvas.current
+    if (currentScene === null || element === null) return
+    const ratio = devicePixelRatio || 1
+    const [pixelWidth, pixelHeight] = [currentScene.width, currentScene.lanes.height].map((length) =>
+      Math.round(length * ratio * currentScene.colours.zoom),
+    )
+    if (element.width !== pixelWidth || element.height !== pixelHeight)
+      Object.assign(element, { width: pixelWidth, height: pixelHeight })
+    paint(element.getContext('2d')!, currentScene)
+  })
+
+  useSignalEffect(() => {
+    if (isMain.value) viewer.display.folded.value = folding.value.entries
+  })
+
+  useSignalEffect(() => {
+    frame.current!.style.cursor = hovered.value?.type === 'fold' ? 'zoom-in' : ''
+  })
+
+  useZoom(viewer, frame, size)
+
+  const hitTestEvent = (event: { clientX: number; clientY: number }): Hit | null => {
+    if (scene.value === null) return null
+    const { left, top } = canvas.current!.getBoundingClientRect()
+    return hitTest(scene.value, (event.clientX - left) / zoom.value, (event.clientY - top) / zoom.value)
+  }
+  /** Zooms in at the click until the fold's messages are drawn individually. */
+  const expandFold = (fold: Fold, x: number) => {
+    const { from, to } = view.value
+    const at = from + (x / size.value.width) * (to - from)
+    const { flights, gap, types } = fold
+    const nearest = flights.findLast(({ origin }) => origin >= 0 && axis.value.entryPosition(origin) <= at)
+    viewer.select(nearest?.origin ?? currentRun.value.timeline.lastAt(flights[0]!.sentAt))
+    const span = (width.value * gap) / (types.length === 1 ? 90 : 30)
+    animateViewTo(viewer, at - span / 2, at + span / 2)
+  }
+  const onClick = (event: MouseEvent) => {
+    const hit = hitTestEvent(event)
+    hovered.value = null
+    if (!isMain.value) viewer.switchRun(currentRun.value !== viewer.runs.baseline.value)
+    const { left, top } = canvas.current!.getBoundingClientRect()
+    const [x, y] = [event.clientX - left, event.clientY - top]
+    if (hit?.type === 'fold') return expandFold(hit.fold, x)
+    const { from, to } = view.value
+    if (hit === null) viewer.select(axis.value.entryAt(from + (x / size.value.width) * (to - from)))
+    else if (hit.type === 'event') viewer.select(hit.entry)
+    else viewer.select(hit.flight.end >= 0 ? hit.flight.end : Math.max(0, hit.flight.origin))
+    const target = hit ?? getTimeAndNodeAt(scene.value!, x / zoom.value, y / zoom.value)
+    viewer.menuAnchor.value = { target, x: event.clientX, y: event.clientY }
+  }
+
+  return (
+    <div ref={track} class={`track ${isMain.value ? 'main' : 'beside'}`} data-run={run.name}>
+      <div class="track-scroll">
+        <LaneNames run={run} lanes={lanes} zoom={zoom} />
+        {/* biome-ignore lint/a11y/noStaticElementInteractions: the keys and the table of events do all that a pointer does here */}
+        <div
+          ref={frame}
+          class="diagram-frame"
+          style={{ minHeight: `${lanes.value.height * zoom.value}px` }}
+          role="presentation"
+          onPointerMove={(event) => {
+            hovered.value = hitTestEvent(event)
+          }}
+          onPointerLeave={() => {
+            hovered.value = null
+          }}
+          onClick={onClick}
+          onDblClick={(event) => event.preventDefault()}
+        >
+          <canvas
+            ref={canvas}
+            style={{ width: `${size.value.width}px`, height: `${lanes.value.height * zoom.value}px` }}
+            role="img"
+            aria-label={`The ${run.name} run as a diagram; the panel Events has the same as a table.`}
+          />
+          <Overlay scene={scene} hovered={hovered} isMain={isMain} />
+        </div>
+      </div>
+      {viewer.runs.branch.value !== null && <span class="track-name">{run.name}</span>}
+    </div>
+  )
+}

@@ -1,0 +1,45 @@
+import { deserialize } from '../data/serialize.ts'
+import type { LiveScenario } from '../explore/recording/live-scenario.ts'
+import type { ReportOrigin } from '../explore/recording/report-origin.ts'
+import type { Recording } from '../explore/recording/recording.ts'
+
+export interface EmbeddedData {
+  readonly origin: ReportOrigin
+  readonly recording: Recording
+  /** `null` if the page does not embed the scenario's code. */
+  readonly live: LiveScenario | null
+}
+
+declare global {
+  /** Set by the embedded bundle of the scenario and the engine. */
+  var lightconeLive: LiveScenario | undefined
+  /** Set when the course site creates the page, which avoids serializing the recording. */
+  var lightconeRecording: Recording | undefined
+}
+
+/**
+ * Reads the data embedded in the HTML file.
+ * @throws Error if any of it is missing or corrupt.
+ */
+export async function readEmbeddedData(): Promise<EmbeddedData> {
+  const origin = deserialize(readElementText('lightcone-origin')) as ReportOrigin
+  const recording =
+    globalThis.lightconeRecording ??
+    (deserialize(await decompress(readElementText('lightcone-recording'))) as Recording)
+  return { origin, recording, live: globalThis.lightconeLive ?? null }
+}
+
+function readElementText(id: string): string {
+  const text = document.getElementById(id)?.textContent
+  if (!text) throw new Error(`Expected the page to carry ${id}, but it is missing; was the file cut off?`)
+  return text
+}
+
+/** Decodes base64-encoded, gzipped text. */
+async function decompress(base64: string): Promise<string> {
+  const binary = atob(base64)
+  const bytes = new Uint8Array(binary.length)
+  for (let index = 0; index < binary.length; index++) bytes[index] = binary.charCodeAt(index)
+  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))
+  return new Response(stream).text()
+}

@@ -1,0 +1,51 @@
+import { signal } from '@preact/signals'
+import type { LiveScenario } from '../../explore/recording/live-scenario.ts'
+import { FuturesWorker } from './futures-worker.ts'
+import { type FailureSample, sampleFailureProbability } from '../model/what-if/failure-probability.ts'
+import type { ShownRun } from '../model/shown-run.ts'
+
+/** The estimated failure probability over the course of a run, possibly still incomplete. */
+export interface Forecast {
+  readonly run: ShownRun
+  readonly samples: readonly FailureSample[]
+  readonly state: 'running' | 'whole' | 'stopped'
+  /** The error that stopped the estimation. */
+  readonly error?: string
+}
+
+/** Samples alternative futures of a failing run in a worker. */
+export class Forecaster {
+  /** The most recently requested forecast; `null` before the first. */
+  readonly forecast = signal<Forecast | null>(null)
+  private worker: FuturesWorker | null = null
+
+  async start(run: ShownRun, live: LiveScenario): Promise<void> {
+    this.stop()
+    const { property } = run.recording.violations[0]!
+    const worker = new FuturesWorker()
+    this.worker = worker
+    let forecast: Forecast = { run, samples: [], state: 'running' }
+    const update = (next: Partial<Forecast>) => {
+      forecast = { ...forecast, ...next }
+      if (this.worker === worker) this.forecast.value = forecast
+    }
+    update({})
+    try {
+      const fails: Parameters<typeof sampleFailureProbability>[2] = (plans) =>
+        worker.checkPlans(plans, property)
+      for await (const samples of sampleFailureProbability(run, live, fails)) update({ samples })
+      update({ state: 'whole' })
+    } catch (error) {
+      update({ state: 'stopped', error: (error as Error).message })
+    }
+    if (this.worker === worker) this.stop()
+  }
+
+  stop(): void {
+    const { worker } = this
+    this.worker = null
+    worker?.terminate()
+    const { value } = this.forecast
+    if (value?.state === 'running') this.forecast.value = { ...value, state: 'stopped' }
+  }
+}

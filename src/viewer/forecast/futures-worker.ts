@@ -1,0 +1,46 @@
+import type { Plan } from '../../simulation/scenario/plan.ts'
+
+const messageHandler = `
+globalThis.onmessage = ({ data: { plans, property } }) =>
+  globalThis.postMessage(plans.map((plan) => globalThis.lightconeLive.fails(plan, property)))
+`
+
+/**
+ * A Web Worker that runs plans in the background. It loads the page's embedded code from a blob,
+ * because a `file:` page can load nothing else.
+ */
+export class FuturesWorker {
+  private readonly worker: Worker
+  private readonly url: string
+  private rejectPending = (_: Error): void => {}
+
+  constructor() {
+    const code = document.getElementById('lightcone-live')!.textContent!
+    // A classic script in strict mode: browsers refuse module workers on `file:` pages.
+    this.url = URL.createObjectURL(
+      new Blob(["'use strict';", code, messageHandler], { type: 'text/javascript' }),
+    )
+    this.worker = new Worker(this.url)
+  }
+
+  /**
+   * Returns, for each plan, whether it violates `property`.
+   * @throws Error if the worker cannot start or is terminated.
+   */
+  checkPlans(plans: readonly Plan[], property: string): Promise<readonly boolean[]> {
+    const { worker } = this
+    return new Promise((resolve, reject) => {
+      this.rejectPending = reject
+      worker.onmessage = ({ data }: MessageEvent<readonly boolean[]>) => resolve(data)
+      worker.onerror = ({ message }) =>
+        reject(new Error(message || 'This browser does not allow Web Workers on this page.'))
+      worker.postMessage({ plans, property })
+    })
+  }
+
+  terminate(): void {
+    this.worker.terminate()
+    URL.revokeObjectURL(this.url)
+    this.rejectPending(new Error('The worker was terminated.'))
+  }
+}

@@ -1,0 +1,72 @@
+import {
+  describeTurningPoint,
+  type FailureSample,
+  findSteepestRise,
+  findTurningPoint,
+  futuresPerSample,
+  getTransitionEntry,
+} from '../model/what-if/failure-probability.ts'
+import { ForecastCurve } from './forecast-curve.tsx'
+import { useViewer } from '../viewer-context.ts'
+
+/** Estimates, on request and in the background, when the failure became inevitable. */
+export function InevitabilityPanel() {
+  const viewer = useViewer()
+  const run = viewer.run.value
+  const { live } = viewer.embedded
+  const { forecaster } = viewer
+  const forecast = forecaster.forecast.value
+  if (live === null || run.recording.violations.length === 0) return null
+  if (forecast === null || forecast.run !== run)
+    return (
+      <p class="inevitable asks">
+        <button type="button" onClick={() => forecaster.start(run, live)}>
+          When did it become inevitable?
+        </button>
+      </p>
+    )
+  const { samples, state, error } = forecast
+  if (state === 'running')
+    return (
+      <p class="inevitable">
+        <ForecastCurve isByEvent /> {samples.length * futuresPerSample} futures tried{' '}
+        <button type="button" onClick={() => forecaster.stop()}>
+          Stop
+        </button>
+      </p>
+    )
+  if (state === 'stopped')
+    return (
+      <p class="inevitable">
+        {error ?? `Stopped after ${samples.length * futuresPerSample} futures.`}{' '}
+        <button type="button" onClick={() => forecaster.start(run, live)}>
+          Try again
+        </button>
+      </p>
+    )
+  const { before } = findTurningPoint(samples)
+  return (
+    <p class="inevitable" role="status">
+      <ForecastCurve isByEvent />
+      <button
+        type="button"
+        class="told"
+        title="Go to the event that raised the failure probability most"
+        onClick={() => viewer.select(getTransitionEntry(findSteepestRise(samples)))}
+      >
+        {describeTurningPoint(run, samples)}
+      </button>
+      {before?.passingSeed && <PassingFutureButton {...before} passingSeed={before.passingSeed} />}
+    </p>
+  )
+}
+
+/** Branches to an alternative future in which the property holds. */
+function PassingFutureButton({ at, passingSeed }: FailureSample & { passingSeed: string }) {
+  const viewer = useViewer()
+  return (
+    <button type="button" onClick={() => viewer.addChange({ type: 'chances', at, seed: passingSeed })}>
+      See it go well
+    </button>
+  )
+}

@@ -1,0 +1,255 @@
+import { copyLink } from './clipboard.ts'
+import { hideLane, moveLane, shiftLane, showAllLanes } from './diagram/lane-actions.ts'
+import { panels, panelTitles } from './display-options.ts'
+import { findNextStop, type StopKind } from './navigation.ts'
+import { openMenuAtCursor } from './panels/what-if-menu.tsx'
+import type { Viewer } from './viewer.ts'
+
+export interface KeyBinding {
+  /** Values of `KeyboardEvent.key`. */
+  readonly keys: readonly string[]
+  /** The key's name in the help dialog. */
+  readonly label: string
+  readonly description: string
+  run(viewer: Viewer): unknown
+}
+
+const goToStop =
+  (stop: StopKind, direction: 1 | -1) =>
+  (viewer: Viewer): void =>
+    viewer.select(
+      findNextStop(
+        viewer.run.value.timeline,
+        viewer.cursor.value,
+        stop,
+        direction,
+        viewer.display.folded.value,
+      ),
+    )
+
+const goToFieldChange =
+  (direction: 1 | -1) =>
+  (viewer: Viewer): void => {
+    const cursor = viewer.cursor.value
+    const entries = viewer.colours.watchedFieldChanges.value.map(({ entry }) => entry)
+    const next =
+      direction > 0 ? entries.find((entry) => entry > cursor) : entries.findLast((entry) => entry < cursor)
+    if (next !== undefined) viewer.select(next)
+  }
+
+const goToTraceStep =
+  (direction: 1 | -1) =>
+  (viewer: Viewer): void => {
+    const at = viewer.currentTraceStep.value ?? (direction > 0 ? -1 : viewer.traceSteps.length)
+    viewer.showTraceStep(at + direction)
+  }
+
+const pan =
+  (fraction: number) =>
+  (viewer: Viewer): void => {
+    const { from, to } = viewer.viewport.view.value
+    viewer.viewport.setView(from + fraction * (to - from), to + fraction * (to - from))
+  }
+
+/** Applies an action to the lane of the selected event's node. */
+const withCurrentLane =
+  (action: (viewer: Viewer, id: string) => void) =>
+  (viewer: Viewer): void => {
+    const { recording, timeline } = viewer.run.value
+    const node = recording.nodes[timeline.entryNodes[viewer.cursor.value]!]
+    if (node !== undefined) action(viewer, node.id)
+  }
+
+/** All keyboard shortcuts, as listed by `?`. */
+export const keyBindings: readonly KeyBinding[] = [
+  { keys: ['ArrowRight'], label: '→', description: 'next event', run: goToStop('event', 1) },
+  { keys: ['ArrowLeft'], label: '←', description: 'previous event', run: goToStop('event', -1) },
+  {
+    keys: ['ArrowDown', 'n'],
+    label: '↓ or N',
+    description: 'next event at the same node',
+    run: goToStop('same node', 1),
+  },
+  {
+    keys: ['ArrowUp', 'p'],
+    label: '↑ or P',
+    description: 'previous event at the same node',
+    run: goToStop('same node', -1),
+  },
+  { keys: ['f'], label: 'F', description: 'next fault', run: goToStop('fault', 1) },
+  { keys: ['F'], label: 'Shift+F', description: 'previous fault', run: goToStop('fault', -1) },
+  { keys: ['v'], label: 'V', description: 'next violation', run: goToStop('violation', 1) },
+  { keys: ['V'], label: 'Shift+V', description: 'previous violation', run: goToStop('violation', -1) },
+  { keys: ['s'], label: 'S', description: 'next step of the story', run: goToTraceStep(1) },
+  { keys: ['S'], label: 'Shift+S', description: 'previous step of the story', run: goToTraceStep(-1) },
+  { keys: ['x'], label: 'X', description: 'next change of the followed field', run: goToFieldChange(1) },
+  {
+    keys: ['X'],
+    label: 'Shift+X',
+    description: 'previous change of the followed field',
+    run: goToFieldChange(-1),
+  },
+  {
+    keys: ['c'],
+    label: 'C',
+    description: 'the event that caused this one',
+    run: (viewer) => {
+      const cause = viewer.run.value.timeline.entryCauses[viewer.cursor.value]!
+      if (cause >= 0) viewer.select(cause)
+    },
+  },
+  { keys: ['Home'], label: 'Home', description: 'the first event', run: (viewer) => viewer.select(0) },
+  {
+    keys: ['End'],
+    label: 'End',
+    description: 'the last event',
+    run: (viewer) => viewer.select(viewer.run.value.timeline.length - 1),
+  },
+  {
+    keys: [' '],
+    label: 'Space',
+    description: 'play and pause',
+    run: (viewer) => {
+      viewer.isPlaying.value = !viewer.isPlaying.value
+    },
+  },
+  {
+    keys: ['l'],
+    label: 'L',
+    description: 'light cones of the chosen event on and off',
+    run: (viewer) => {
+      viewer.display.showsCone.value = !viewer.display.showsCone.value
+    },
+  },
+  {
+    keys: ['h'],
+    label: 'H',
+    description: 'hide and show what is outside the light cones',
+    run: (viewer) => {
+      viewer.display.hidesOutside.value = !viewer.display.hidesOutside.value
+      if (viewer.display.hidesOutside.value) viewer.display.showsCone.value = true
+    },
+  },
+  {
+    keys: ['d'],
+    label: 'D',
+    description: 'compare states with this moment, and stop comparing',
+    run: (viewer) => {
+      viewer.comparedTo.value = viewer.comparedTo.value === null ? viewer.cursor.value : null
+      viewer.display.panel.value = 'state'
+    },
+  },
+  { keys: ['+', '='], label: '+', description: 'zoom in', run: (viewer) => viewer.viewport.zoomBy(2) },
+  { keys: ['-'], label: '−', description: 'zoom out', run: (viewer) => viewer.viewport.zoomBy(0.5) },
+  { keys: ['0'], label: '0', description: 'show the whole run', run: (viewer) => viewer.viewport.fit() },
+  { keys: ['['], label: '[', description: 'move the view to the left', run: pan(-0.4) },
+  { keys: [']'], label: ']', description: 'move the view to the right', run: pan(0.4) },
+  {
+    keys: ['t'],
+    label: 'T',
+    description: 'the lane of this event to the top',
+    run: withCurrentLane((viewer, id) => moveLane(viewer, id, 0)),
+  },
+  {
+    keys: [','],
+    label: ',',
+    description: 'its lane up',
+    run: withCurrentLane((viewer, id) => shiftLane(viewer, id, -1)),
+  },
+  {
+    keys: ['.'],
+    label: '.',
+    description: 'its lane down',
+    run: withCurrentLane((viewer, id) => shiftLane(viewer, id, 1)),
+  },
+  { keys: ['i'], label: 'I', description: 'hide its lane', run: withCurrentLane(hideLane) },
+  { keys: ['I'], label: 'Shift+I', description: 'show all lanes', run: showAllLanes },
+  {
+    keys: ['b'],
+    label: 'B',
+    description: 'big letters, for a projector',
+    run: (viewer) => {
+      viewer.display.isLarge.value = !viewer.display.isLarge.value
+    },
+  },
+  {
+    keys: ['k'],
+    label: 'K',
+    description: 'the legend: all that is drawn',
+    run: (viewer) => {
+      viewer.display.showsLegend.value = !viewer.display.showsLegend.value
+    },
+  },
+  {
+    keys: ['o'],
+    label: 'O',
+    description: 'time to scale, or event by event',
+    run: (viewer) => viewer.viewport.switchAxis(),
+  },
+  ...panels.map((panel, index) => ({
+    keys: [String(index + 1)],
+    label: String(index + 1),
+    description: `the panel “${panelTitles[panel]}”`,
+    run: (viewer: Viewer) => {
+      viewer.display.panel.value = panel
+    },
+  })),
+  {
+    keys: ['Enter', 'e'],
+    label: 'Enter or E',
+    description: 'what else could have happened at the chosen event',
+    run: openMenuAtCursor,
+  },
+  {
+    keys: ['/'],
+    label: '/',
+    description: 'search the events; Enter or ↓ leads to the next, Shift+Enter or ↑ to the one before',
+    run: (viewer) => {
+      viewer.display.panel.value = 'events'
+      viewer.isSearching.value = true
+    },
+  },
+  {
+    keys: ['Escape'],
+    label: 'Escape',
+    description: 'close the menu; end the search',
+    run: (viewer) => {
+      if (viewer.menuAnchor.value === null) viewer.query.value = ''
+      viewer.menuAnchor.value = null
+    },
+  },
+  { keys: ['y'], label: 'Y', description: 'copy the address of what you see', run: copyLink },
+  {
+    keys: ['?'],
+    label: '?',
+    description: 'this list',
+    run: (viewer) => {
+      viewer.display.helpIsOpen.value = !viewer.display.helpIsOpen.value
+    },
+  },
+]
+
+/** Installs the shortcuts globally, except for keys that the focused element handles itself. */
+export function listenToKeys(viewer: Viewer): () => void {
+  const onKey = (event: KeyboardEvent) => {
+    if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return
+    if (viewer.display.helpIsOpen.value && event.key !== '?') return
+    if (handlesKeyItself(event.target, event.key)) return
+    const binding = keyBindings.find(({ keys }) => keys.includes(event.key))
+    if (!binding) return
+    event.preventDefault()
+    binding.run(viewer)
+  }
+  addEventListener('keydown', onKey)
+  return () => removeEventListener('keydown', onKey)
+}
+
+function handlesKeyItself(target: EventTarget | null, key: string): boolean {
+  if (!(target instanceof HTMLElement)) return false
+  if (target instanceof HTMLInputElement && target.type === 'range')
+    return key.startsWith('Arrow') || key === 'Home' || key === 'End'
+  if (target instanceof HTMLInputElement && target.type === 'checkbox') return key === ' '
+  if (target.matches('input, select, textarea')) return true
+  if (target.matches('button, summary, a')) return key === ' ' || key === 'Enter'
+  return false
+}

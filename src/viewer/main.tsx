@@ -1,0 +1,14 @@
+import { render } from 'preact'
+import { readEmbeddedData } from './embedded-data.ts'
+import { Page } from './page.tsx'
+import { Viewer } from './viewer.ts'
+import './style/page.css'
+
+const root = document.getElementById('page')!
+try {
+  const viewer = new Viewer(await readEmbeddedData())
+  render(<Page viewer={viewer} />, root)
+} catch (error) {
+  root.textContent = `This page cannot be shown: ${error instanceof Error ? error.message : String(error)}`
+  throw error
+}

@@ -1,0 +1,37 @@
+import { clone } from '../../data/clone.ts'
+import { equal } from '../../data/equal.ts'
+import { listNamedChildren } from '../../trace/named-children.ts'
+import type { ShownRun } from './shown-run.ts'
+
+/** A field of a node's state. */
+export interface Field {
+  readonly node: number
+  /** Property names from the root of the state. */
+  readonly path: readonly string[]
+}
+
+export interface FieldChange {
+  readonly entry: number
+  readonly value: unknown
+}
+
+/** A field's values over time, found by replaying the whole run once. */
+export function listFieldChanges({ timeline, rewinder }: ShownRun, { node, path }: Field): FieldChange[] {
+  if (rewinder === null) return []
+  const changes: FieldChange[] = []
+  let lastStep = -1
+  for (const entry of timeline.entriesByNode[node]!) {
+    const step = timeline.entrySteps[entry]!
+    if (step === lastStep) continue
+    lastStep = step
+    rewinder.peek(step, node, (state) => {
+      const value = valueAt(state, path)
+      if (!equal(value, changes.at(-1)?.value)) changes.push({ entry, value: clone(value) })
+    })
+  }
+  return changes
+}
+
+function valueAt(state: unknown, path: readonly string[]): unknown {
+  return path.reduce((value, name) => listNamedChildren(value)?.get(name), state)
+}

@@ -1,0 +1,165 @@
+import type { Axis } from './axis.ts'
+import { getEpoch } from './epochs.ts'
+import type { Flight } from './flights.ts'
+import type { Timeline } from './timeline.ts'
+
+/** Consecutive similar messages from one node, collapsed into a single box in the diagram. */
+export interface Fold {
+  readonly from: number
+  /** The recipients, in node order. */
+  readonly to: readonly number[]
+  /** Message counts by type, most frequent first. */
+  readonly types: readonly (readonly [type: string, count: number])[]
+  /** The message that determines the colour. */
+  readonly typical: Flight
+  readonly lost: number
+  readonly flights: readonly Flight[]
+  /** Send positions of the first and last message, in axis units. */
+  readonly start: number
+  readonly end: number
+  /** Mean distance between bursts, in axis units. */
+  readonly gap: number
+}
+
+export interface Folding {
+  readonly folds: readonly Fold[]
+  readonly isFolded: (flight: Flight) => boolean
+  /**
+   * Per journal entry: 1 if it only sends or receives folded messages, 2 if it is also the first of
+   * its fold.
+   */
+  readonly entries: Uint8Array
+}
+
+/** Messages of one type that a node sends at the same instant. */
+interface Burst {
+  readonly at: number
+  readonly key: string
+  readonly epoch: string
+  /** The most recent epoch in any of the sender's messages. */
+  readonly lastEpoch: string
+  readonly flights: Flight[]
+  isLost: boolean
+}
+
+/** Fold at least `rounds` consecutive bursts of one type that are at most `gap` pixels apart. */
+const repetitionRule = { gap: 76, rounds: 6 }
+/** Fold bursts of any type that are too close to tell apart. Short sequences stay unfolded. */
+const crowdingRules = [
+  { gap: 7, rounds: 10 },
+  { gap: 3, rounds: 4 },
+] as const
+
+/** Folds repeated or crowded messages. `scale` is in pixels per axis unit. */
+export function foldFlights(
+  timeline: Timeline,
+  axis: Axis,
+  flights: readonly Flight[],
+  scale: number,
+): Folding {
+  const folds: Fold[] = []
+  let remaining = groupIntoBursts(timeline, axis, flights)
+  for (const { gap, rounds, belong } of [
+    ...crowdingRules.map((rule) => ({ ...rule, belong: isSameEpoch })),
+    { ...repetitionRule, belong: isRepetition },
+  ]) {
+    const found = remaining.map((sequence) => findChains(sequence, gap / scale, rounds, belong))
+    folds.push(...found.flatMap(({ chained }) => chained.map(createFold)))
+    remaining = found.flatMap((chain) => chain.left)
+  }
+  const folded = new Set(folds.flatMap(({ flights }) => flights))
+  const entries = new Uint8Array(timeline.length)
+  for (const { origin, end } of folded) {
+    if (origin >= 0) entries[origin] = 1
+    if (end >= 0) entries[end] = 1
+  }
+  for (const flight of flights) {
+    if (folded.has(flight)) continue
+    if (flight.origin >= 0) entries[flight.origin] = 0
+    if (flight.end >= 0) entries[flight.end] = 0
+  }
+  for (const { flights } of folds) {
+    const first = flights.find(({ origin }) => entries[origin] === 1)?.origin
+    if (first !== undefined) entries[first] = 2
+  }
+  return { folds, isFolded: (flight) => folded.has(flight), entries }
+}
+
+/** Bursts by sender, in send order. */
+function groupIntoBursts(timeline: Timeline, axis: Axis, flights: readonly Flight[]): Burst[][] {
+  const senders: Burst[][] = timeline.recording.nodes.map(() => [])
+  for (const flight of flights) {
+    const { origin, sentAt, from, message, status } = flight
+    const isOrigin = origin >= 0 && timeline.times[origin] === sentAt
+    const at = isOrigin ? axis.entryPosition(origin) : axis.timePosition(sentAt)
+    const last = senders[from]!.at(-1)
+    const epoch = getEpoch(message)
+    const key = `${message.type} ${epoch}`
+    const isLost = status === 'lost'
+    const lastEpoch = epoch === '' ? (last?.lastEpoch ?? '') : epoch
+    if (last?.at === at && last.key === key) {
+      last.flights.push(flight)
+      last.isLost &&= isLost
+    } else senders[from]!.push({ at, key, epoch, lastEpoch, flights: [flight], isLost })
+  }
+  return senders
+}
+
+/**
+ * Splits bursts into chains of at least `minLength` related neighbours, and the sequences left
+ * between them.
+ */
+function findChains(
+  bursts: readonly Burst[],
+  gap: number,
+  minLength: number,
+  belong: (a: Burst, b: Burst) => boolean,
+): { chained: Burst[][]; left: Burst[][] } {
+  const chained: Burst[][] = []
+  const left: Burst[][] = []
+  let chain: Burst[] = []
+  let rest: Burst[] = []
+  const close = () => {
+    if (chain.length >= minLength) {
+      chained.push(chain)
+      if (rest.length > 0) left.push(rest)
+      rest = []
+    } else rest.push(...chain)
+    chain = []
+  }
+  for (const burst of bursts) {
+    const last = chain.at(-1)
+    if (last && (burst.at - last.at > gap || !belong(last, burst))) close()
+    chain.push(burst)
+  }
+  close()
+  if (rest.length > 0) left.push(rest)
+  return { chained, left }
+}
+
+function isSameEpoch(a: Burst, b: Burst): boolean {
+  return a.lastEpoch === b.lastEpoch || a.lastEpoch === ''
+}
+
+/** The point at which all messages start being lost is significant, so it ends a fold. */
+function isRepetition(a: Burst, b: Burst): boolean {
+  return a.key === b.key && a.isLost === b.isLost
+}
+
+function createFold(bursts: readonly Burst[]): Fold {
+  const flights = bursts.flatMap((burst) => burst.flights)
+  const types = new Map<string, number>()
+  for (const { message } of flights) types.set(message.type, (types.get(message.type) ?? 0) + 1)
+  const [start, end] = [bursts[0]!.at, bursts.at(-1)!.at]
+  return {
+    from: flights[0]!.from,
+    to: [...new Set(flights.map(({ to }) => to))].sort((a, b) => a - b),
+    types: [...types].sort(([, a], [, b]) => b - a),
+    typical: (bursts.find(({ epoch }) => epoch !== '') ?? bursts[0]!).flights[0]!,
+    lost: flights.filter(({ status }) => status === 'lost').length,
+    flights,
+    start,
+    end,
+    gap: (end - start) / (bursts.length - 1),
+  }
+}

@@ -1,0 +1,36 @@
+import type { LiveScenario } from '../../explore/recording/live-scenario.ts'
+import type { Recording } from '../../explore/recording/recording.ts'
+import type { Rewinder } from '../../explore/recording/rewinder.ts'
+import { type Band, computeBands } from './fault-bands.ts'
+import { FlightIndex } from './flight-index.ts'
+import { type Flight, reconstructFlights } from './flights.ts'
+import { listOperations, type ShownOperation } from './operations.ts'
+import { Timeline } from './timeline.ts'
+
+/** A recording with the derived data that the viewer draws. */
+export interface ShownRun {
+  readonly name: string
+  readonly recording: Recording
+  readonly timeline: Timeline
+  readonly flights: readonly Flight[]
+  readonly flightIndex: FlightIndex
+  readonly bands: readonly Band[]
+  readonly operations: readonly ShownOperation[]
+  /** Recomputes node states at any step; `null` without the scenario's code. */
+  readonly rewinder: Rewinder | null
+}
+
+export function createShownRun(name: string, recording: Recording, live: LiveScenario | null): ShownRun {
+  const timeline = new Timeline(recording)
+  const flights = reconstructFlights(timeline)
+  return {
+    name,
+    recording,
+    timeline,
+    flights,
+    flightIndex: new FlightIndex(flights),
+    bands: computeBands(timeline),
+    operations: listOperations(timeline),
+    rewinder: live?.rewinder(recording.plan) ?? null,
+  }
+}

@@ -1,0 +1,145 @@
+import { equal } from '../../../data/equal.ts'
+import type { Recording } from '../../../explore/recording/recording.ts'
+import { describeFault } from '../../../faults/describe.ts'
+import type { Fault, TimedFault } from '../../../faults/fault.ts'
+import { type Micros, ms } from '../../../kernel/time.ts'
+import type { Plan } from '../../../simulation/scenario/plan.ts'
+import { type Change, delayPin, dropPin } from './changes.ts'
+import type { Flight } from '../flights.ts'
+import { pinSentMessage } from './pins.ts'
+import type { ShownRun } from '../shown-run.ts'
+
+/**
+ * What the user clicked in the diagram: an event, a message, or a time (on a node's lane or not).
+ */
+export type MenuTarget =
+  | { readonly type: 'event'; readonly entry: number }
+  | { readonly type: 'flight'; readonly flight: Flight }
+  | { readonly type: 'moment'; readonly at: Micros; readonly node: number | null }
+
+/** An item of the what-if menu. */
+export interface ChangeOption {
+  readonly label: string
+  readonly change: Change
+}
+
+/** The what-if options for one subject. */
+export interface ChangeOptionGroup {
+  /** A description of the message, node or fault. */
+  readonly subject: string
+  readonly options: readonly ChangeOption[]
+}
+
+/** In µs. */
+export function getTargetTime({ timeline }: ShownRun, target: MenuTarget): Micros {
+  if (target.type === 'event') return timeline.times[target.entry]!
+  return target.type === 'flight' ? target.flight.sentAt : target.at
+}
+
+/**
+ * All what-if changes that apply to a target.
+ * @param basePlan the plan that fault indices refer to
+ */
+export function listChangeOptions(run: ShownRun, target: MenuTarget, basePlan: Plan): ChangeOptionGroup[] {
+  const flight = findTargetFlight(run, target)
+  const fault = findTargetFault(run, target)
+  const faultIndex = fault === null ? -1 : basePlan.faults.findIndex((planned) => isSameFault(planned, fault))
+  const at = getTargetTime(run, target)
+  const node = findTargetNode(run, target)
+  const { healAt, nodes } = run.recording
+  const canInject = healAt === null || at + 1 < healAt
+  const inject = (label: string, injected: Fault): ChangeOption => ({
+    label,
+    change: { type: 'inject', timed: { at: at + 1, fault: injected } },
+  })
+  const groups: ChangeOptionGroup[] = []
+  if (fault !== null && faultIndex >= 0)
+    groups.push({
+      subject: describeFault(fault.fault),
+      options: [{ label: 'It does not happen', change: { type: 'without', fault: faultIndex } }],
+    })
+  if (flight !== null) {
+    const [from, to] = [nodes[flight.from]!.id, nodes[flight.to]!.id]
+    const cut: Fault = { type: 'partition', cut: { shape: 'oneWay', from: [from], to: [to] } }
+    groups.push({
+      subject: `${from} → ${to} ${flight.message.type}`,
+      options: [
+        ...listDeliveryOptions(run, flight),
+        ...(canInject && from !== to ? [inject(`${from} → ${to} is cut from here on`, cut)] : []),
+      ],
+    })
+  }
+  if (node !== null && canInject)
+    groups.push({ subject: nodes[node]!.id, options: listNodeFaultOptions(run, node, at, inject) })
+  return groups.filter(({ options }) => options.length > 0)
+}
+
+function findTargetFlight({ flights }: ShownRun, target: MenuTarget): Flight | null {
+  if (target.type === 'flight') return target.flight
+  if (target.type === 'moment') return null
+  return flights.find(({ end }) => end === target.entry) ?? null
+}
+
+function findTargetNode({ timeline }: ShownRun, target: MenuTarget): number | null {
+  if (target.type === 'flight') return null
+  const node = target.type === 'moment' ? target.node : timeline.entryNodes[target.entry]!
+  return node === null || node < 0 ? null : node
+}
+
+/** The fault that an event injects or is caused by. */
+function findTargetFault({ timeline }: ShownRun, target: MenuTarget): TimedFault | null {
+  if (target.type !== 'event') return null
+  for (const entry of [target.entry, timeline.entryCauses[target.entry]!])
+    if (entry >= 0 && timeline.kind(entry) === 'fault')
+      return { at: timeline.times[entry]!, fault: timeline.detail(entry) as Fault }
+  return null
+}
+
+function isSameFault(a: TimedFault, b: TimedFault): boolean {
+  return a.at === b.at && equal(a.fault, b.fault)
+}
+
+const extraDelay = ms(100)
+
+function listDeliveryOptions({ recording, timeline }: ShownRun, flight: Flight): ChangeOption[] {
+  const { sent, status, end } = flight
+  if (sent < 0) return []
+  const pin = pinSentMessage(recording, sent)
+  if (status === 'lost') {
+    // A pin cannot deliver a message across a partition.
+    if ((timeline.detail(end) as { reason: string }).reason !== 'loss') return []
+    const arrives = { ...pin, arrivals: [estimateLatency(recording, flight)] }
+    return [{ label: 'It arrives', change: { type: 'pin', pin: arrives } }]
+  }
+  return [
+    { label: 'It is lost', change: { type: 'pin', pin: dropPin(pin) } },
+    { label: 'It takes 100 ms longer', change: { type: 'pin', pin: delayPin(pin, extraDelay) } },
+  ]
+}
+
+/** The latency of the first message delivered on the same link, in µs. */
+function estimateLatency({ sent }: Recording, { from, to }: Flight): Micros {
+  const arrived = sent.arrivals.find(
+    (arrivals, index) => sent.from[index] === from && sent.to[index] === to && arrivals.length > 0,
+  )
+  return arrived?.[0] ?? ms(5)
+}
+
+function listNodeFaultOptions(
+  { bands, recording }: ShownRun,
+  index: number,
+  at: Micros,
+  inject: (label: string, fault: Fault) => ChangeOption,
+): ChangeOption[] {
+  const node = recording.nodes[index]!.id
+  const activeBands = bands.filter(({ nodes, from, to }) => nodes.includes(index) && from <= at && at < to)
+  if (activeBands.some(({ kind }) => kind === 'down'))
+    return [inject('It starts again', { type: 'restart', node })]
+  return [
+    inject('It crashes', { type: 'crash', node }),
+    activeBands.some(({ kind }) => kind === 'paused')
+      ? inject('It resumes', { type: 'resume', node })
+      : inject('It pauses', { type: 'pause', node }),
+    inject('It is cut off', { type: 'partition', cut: { shape: 'isolate', node } }),
+  ]
+}

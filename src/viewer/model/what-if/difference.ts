@@ -1,0 +1,117 @@
+import { formatTime, type Micros } from '../../../kernel/time.ts'
+import type { Violation } from '../../../simulation/properties/lazy-message.ts'
+import type { LaneMark } from '../lane-marks.ts'
+import type { ShownRun } from '../shown-run.ts'
+
+/** A run with each node's roles over time; `marks` is `null` until computed. */
+export interface MarkedRun {
+  readonly run: ShownRun
+  readonly marks: readonly (readonly LaneMark[])[] | null
+}
+
+/**
+ * Describes how a branch differs from its baseline: violations, leaders and client responses.
+ * @param divergedAt time of the first divergence, in µs
+ */
+export function describeDifference(branch: MarkedRun, baseline: MarkedRun, divergedAt: Micros): string[] {
+  return [
+    ...compareViolations(branch.run, baseline.run),
+    ...compareLeaders(branch, baseline, divergedAt),
+    ...compareResponses(branch.run, baseline.run),
+  ]
+}
+
+function compareViolations({ recording: { violations } }: ShownRun, baseline: ShownRun): string[] {
+  const [current] = violations
+  const [previous] = baseline.recording.violations
+  if (current === undefined)
+    return [previous === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.']
+  const violated = `${current.property} is violated`
+  if (previous === undefined)
+    return [`Now ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`]
+  if (current.property !== previous.property)
+    return [
+      `Instead of ${previous.property}, ${violated}, at ${formatTime(current.at)}: ${getHeadline(current)}.`,
+    ]
+  if (current.at === previous.at && current.message === previous.message)
+    return [`Still, and in the same way, ${violated}.`]
+  const instead = current.at === previous.at ? '' : ` instead of ${formatTime(previous.at)}`
+  return [`Still ${violated}, at ${formatTime(current.at)}${instead}: ${getHeadline(current)}.`]
+}
+
+function getHeadline({ message }: Violation): string {
+  return message.split('\n')[0]!.replace(/\.$/, '')
+}
+
+/** Compares the first leader after the divergence or, if there is none, the final roles. */
+function compareLeaders(branch: MarkedRun, baseline: MarkedRun, divergedAt: Micros): string[] {
+  if (branch.marks === null || baseline.marks === null) return []
+  const current = findFirstLeader(branch, divergedAt)
+  const previous = findFirstLeader(baseline, divergedAt)
+  if (current === null && previous === null) return compareFinalRoles(branch, baseline)
+  if (current === null)
+    return [`${previous!.node} does not become ${previous!.role}${previous!.epoch} any more.`]
+  if (previous === null) return [`${current.node} becomes ${current.role}${current.epoch}.`]
+  if (current.role !== previous.role) return compareFinalRoles(branch, baseline)
+  if (current.node === previous.node && current.epoch === previous.epoch) return []
+  const instead = current.epoch === previous.epoch ? previous.node : `${previous.node}${previous.epoch}`
+  return [`${current.node} becomes ${current.role}${current.epoch} instead of ${instead}.`]
+}
+
+interface Leadership {
+  readonly node: string
+  readonly role: string
+  /** Such as ` in term 4`. */
+  readonly epoch: string
+}
+
+function findFirstLeader({ run, marks }: MarkedRun, after: Micros): Leadership | null {
+  let first: { readonly mark: LaneMark; readonly node: number } | null = null
+  for (const [node, all] of marks!.entries()) {
+    const mark = all.find(({ from, strong }) => strong && from >= after)
+    if (mark && (first === null || mark.entry < first.mark.entry)) first = { mark, node }
+  }
+  if (first === null) return null
+  const { mark, node } = first
+  return { node: run.recording.nodes[node]!.id, role: mark.role, epoch: formatEpoch(run, node, mark) }
+}
+
+/** Conventional names of epoch fields. */
+const epochFields = ['currentTerm', 'term', 'view', 'epoch', 'ballot']
+
+function formatEpoch(
+  { recording, rewinder, timeline }: ShownRun,
+  node: number,
+  { entry, epoch }: LaneMark,
+): string {
+  if (epoch === '') return ''
+  const declaredField = recording.nodes[node]!.lane?.[1]
+  const field = rewinder?.peek(timeline.entrySteps[entry]!, node, (state) =>
+    [declaredField ?? '', ...epochFields].find((name) => name in (state as object)),
+  )
+  return field === undefined ? ` (${epoch})` : ` in ${field.replace(/^current/, '').toLowerCase()} ${epoch}`
+}
+
+function compareFinalRoles(branch: MarkedRun, baseline: MarkedRun): string[] {
+  const changed = branch.run.recording.nodes.flatMap(({ id }, node) => {
+    const current = branch.marks![node]?.at(-1)?.role
+    const previous =
+      baseline.marks![baseline.run.recording.nodes.findIndex((candidate) => candidate.id === id)]?.at(
+        -1,
+      )?.role
+    return current === undefined || previous === undefined || current === previous
+      ? []
+      : [`${id} is ${current} instead of ${previous}`]
+  })
+  if (changed.length === 0) return []
+  const more = changed.length > 2 ? `, and ${changed.length - 2} more` : ''
+  return [`In the end ${changed.slice(0, 2).join(', ')}${more}.`]
+}
+
+function compareResponses({ recording: { history } }: ShownRun, baseline: ShownRun): string[] {
+  const countSuccessful = (operations: typeof history) =>
+    operations.filter(({ outcome }) => outcome === 'ok').length
+  const [current, previous] = [countSuccessful(history), countSuccessful(baseline.recording.history)]
+  if (current === previous) return []
+  return [`Clients get ${current} answers instead of ${previous}.`]
+}

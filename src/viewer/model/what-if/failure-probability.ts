@@ -1,0 +1,187 @@
+// Estimates when a failure became inevitable. At a branch point, the run is continued with several
+// other seeds ("futures") and the failures are counted. The search samples evenly spaced points,
+// then bisects twice: for the point after which 90% of futures fail, and for the steepest rise.
+
+import { truncateLine } from '../../../explore/explain/brief.ts'
+import { formatAnnotatedEvent } from '../../../explore/explain/event-text.ts'
+import type { LiveScenario } from '../../../explore/recording/live-scenario.ts'
+import { formatTime, type Micros } from '../../../kernel/time.ts'
+import type { Plan } from '../../../simulation/scenario/plan.ts'
+import { describeStateChanges } from '../../../trace/state-changes.ts'
+import { ConeRelation, computeCone } from '../cone.ts'
+import { createFuturePlan } from './future.ts'
+import type { ShownRun } from '../shown-run.ts'
+
+/** The number of failing futures that branch off at one point of a run. */
+export interface FailureSample {
+  /** The last entry before the branch. */
+  readonly entry: number
+  /** In µs. */
+  readonly at: Micros
+  readonly failed: number
+  /**
+   * The seed of a future that passes. Set only on the last sample before the failure is inevitable.
+   */
+  readonly passingSeed?: string
+}
+
+export const futuresPerSample = 20
+/** A failure counts as inevitable when this many futures fail (90%). */
+const inevitableThreshold = 18
+/** Evenly spaced samples taken before bisecting. */
+const initialSamples = 16
+/** Extra samples used to locate the steepest rise. */
+const maxRefinements = 12
+
+/** Returns, for each plan, whether it violates the same property as the run. */
+export type PlanChecker = (plans: readonly Plan[]) => Promise<readonly boolean[]>
+
+/** The entry of the first violation; −1 if there is none. */
+export function findViolationEntry({ timeline }: ShownRun): number {
+  return timeline.entryKinds.indexOf(timeline.kinds.indexOf('violation'))
+}
+
+/** Yields all samples so far, in time order, after each new sample. */
+export async function* sampleFailureProbability(
+  run: ShownRun,
+  live: Pick<LiveScenario, 'plan' | 'scenario'>,
+  checkPlans: PlanChecker,
+): AsyncGenerator<readonly FailureSample[]> {
+  const branchPoints = listBranchPoints(run, findViolationEntry(run))
+  if (branchPoints.length === 0) return
+  // A much later failure probably has a different cause.
+  const until = 2 * run.timeline.times[findViolationEntry(run)]!
+  const horizon = until < live.scenario.until ? { until } : {}
+  const alternatives = Array.from({ length: futuresPerSample }, (_, index) =>
+    live.plan(`future ${index + 1}`),
+  )
+  const sampled = new Map<number, FailureSample>()
+  const sortSamples = () => [...sampled.entries()].sort(([a], [b]) => a - b)
+  const sampleAt = async (point: number) => {
+    const entry = branchPoints[point]!
+    const at = run.timeline.times[entry]!
+    const plans = alternatives.map((plan) => ({ ...createFuturePlan(run.recording, at, plan), ...horizon }))
+    sampled.set(point, { entry, at, failed: (await checkPlans(plans)).filter(Boolean).length })
+    return sortSamples().map(([, sample]) => sample)
+  }
+  for (let index = 0; index < initialSamples; index++) {
+    const point = Math.round((index * (branchPoints.length - 1)) / (initialSamples - 1))
+    if (!sampled.has(point)) yield await sampleAt(point)
+  }
+  for (
+    let midpoint = bisectTurningPoint(sortSamples());
+    midpoint !== null;
+    midpoint = bisectTurningPoint(sortSamples())
+  )
+    yield await sampleAt(midpoint)
+  for (let refinements = 0; refinements < maxRefinements; refinements++) {
+    const midpoint = bisectSteepestRise(sortSamples())
+    if (midpoint === null) break
+    yield await sampleAt(midpoint)
+  }
+  const all = sortSamples().map(([, sample]) => sample)
+  const { before } = findTurningPoint(all)
+  if (before === null) return
+  const failures = await checkPlans(
+    alternatives.map((plan) => createFuturePlan(run.recording, before.at, plan)),
+  )
+  const passingSeed = alternatives[failures.indexOf(false)]?.seed
+  if (passingSeed !== undefined)
+    yield all.map((candidate) => (candidate === before ? { ...candidate, passingSeed } : candidate))
+
+  /**
+   * The midpoint between the last sample below the threshold and the next; `null` if they are
+   * adjacent.
+   */
+  function bisectTurningPoint(sorted: readonly (readonly [number, FailureSample])[]): number | null {
+    const last = sorted.findLastIndex(([, { failed }]) => failed < inevitableThreshold)
+    return last < 0 ? null : getMidpoint(sorted[last]![0], sorted[last + 1]?.[0])
+  }
+
+  /** The midpoint between the neighbouring samples that differ most. */
+  function bisectSteepestRise(sorted: readonly (readonly [number, FailureSample])[]): number | null {
+    const steepest = findSteepestRise(sorted.map(([, sample]) => sample))
+    const index = sorted.findIndex(([, sample]) => sample === steepest.before)
+    return index < 0 ? null : getMidpoint(sorted[index]![0], sorted[index + 1]?.[0])
+  }
+
+  function getMidpoint(below: number, above = branchPoints.length): number | null {
+    return above - below < 2 ? null : (below + above) >> 1
+  }
+}
+
+/** The last entry of each instant before the violation. */
+function listBranchPoints({ timeline: { times } }: ShownRun, violation: number): number[] {
+  const branchPoints: number[] = []
+  for (let entry = 0; entry < violation && times[entry]! < times[violation]!; entry++)
+    if (times[entry] !== times[entry + 1]) branchPoints.push(entry)
+  return branchPoints
+}
+
+/** A change in the failure count between two consecutive samples. */
+export interface Transition {
+  /** `null` for the beginning of the run. */
+  readonly before: FailureSample | null
+  /** Failing futures after the transition; all of them once the violation has occurred. */
+  readonly failed: number
+}
+
+/** The transition after which at least 90% of futures fail. */
+export function findTurningPoint(samples: readonly FailureSample[]): Transition {
+  const last = samples.findLastIndex(({ failed }) => failed < inevitableThreshold)
+  return { before: samples[last] ?? null, failed: samples[last + 1]?.failed ?? futuresPerSample }
+}
+
+export function findSteepestRise(samples: readonly FailureSample[]): Transition {
+  let steepest: Transition = { before: null, failed: samples[0]?.failed ?? futuresPerSample }
+  let rise = 0
+  for (const [index, before] of samples.entries()) {
+    const failed = samples[index + 1]?.failed ?? futuresPerSample
+    if (failed - before.failed <= rise) continue
+    rise = failed - before.failed
+    steepest = { before, failed }
+  }
+  return steepest
+}
+
+/** The first entry after `before`. */
+export function getTransitionEntry({ before }: Transition): number {
+  return before === null ? 0 : before.entry + 1
+}
+
+/** Describes when the failure became inevitable and which event contributed most. */
+export function describeTurningPoint(run: ShownRun, samples: readonly FailureSample[]): string {
+  const { times } = run.timeline
+  const [turn, steepest] = [findTurningPoint(samples), findSteepestRise(samples)]
+  if (turn.before === null)
+    return `It was inevitable from the beginning: ${turn.failed} of ${futuresPerSample} futures fail, whatever the seed.`
+  const from = times[getTransitionEntry(turn)]!
+  const isLast = from >= times[findViolationEntry(run)]!
+  const when = isLast
+    ? 'It was avoidable until the last event.'
+    : `From ${formatTime(from)} on, ${turn.failed} of ${futuresPerSample} futures fail.`
+  return `${when} Most decisive event: ${describeDecisiveEvent(run, getTransitionEntry(steepest))} (${steepest.before!.failed} of ${futuresPerSample} fail before it, ${steepest.failed} after it).`
+}
+
+/**
+ * Describes the last event of an instant that is in the violation's causal past, with its state
+ * changes.
+ */
+function describeDecisiveEvent(run: ShownRun, first: number): string {
+  const { timeline, rewinder } = run
+  const violation = findViolationEntry(run)
+  const cone = computeCone(timeline, violation)
+  let chosen = first
+  for (let entry = first; timeline.times[entry] === timeline.times[first] && entry < violation; entry++)
+    if (cone[entry] === ConeRelation.past && timeline.entryNodes[entry]! >= 0) chosen = entry
+  const [event, node, step] = [
+    timeline.event(chosen),
+    timeline.entryNodes[chosen]!,
+    timeline.entrySteps[chosen]!,
+  ]
+  const stateAfter = (steps: number) => rewinder?.getSnapshots(steps)[node]?.state
+  const changes = node < 0 || step === 0 ? [] : describeStateChanges(stateAfter(step - 1), stateAfter(step))
+  return truncateLine(
+    formatAnnotatedEvent({ event, changes: changes.slice(0, 2), source: null, scriptEntry: null }, 40),
+  )
+}

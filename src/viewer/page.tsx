@@ -1,0 +1,44 @@
+import { useSignalEffect } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
+import { Diagram } from './diagram/diagram.tsx'
+import { Help } from './controls/help.tsx'
+import { syncUrl } from './url-sync.ts'
+import { listenToKeys } from './key-bindings.ts'
+import { BranchBanner } from './controls/branch-banner.tsx'
+import { WhatIfMenu } from './panels/what-if-menu.tsx'
+import { SidePanel } from './panels/side-panel.tsx'
+import { startPlayback } from './playback.ts'
+import type { Viewer } from './viewer.ts'
+import { ViewerContext } from './viewer-context.ts'
+import { FailureSummary } from './controls/failure-summary.tsx'
+import { TopBar } from './controls/top-bar.tsx'
+import { PlaybackControls } from './controls/playback-controls.tsx'
+
+/** The viewer's root component. */
+export function Page({ viewer }: { viewer: Viewer }) {
+  useEffect(() => {
+    const disposers = [listenToKeys(viewer), startPlayback(viewer), syncUrl(viewer)]
+    return () => {
+      for (const dispose of disposers) dispose()
+    }
+  }, [viewer])
+  useSignalEffect(() => {
+    document.documentElement.dataset.size = viewer.display.isLarge.value ? 'large' : 'usual'
+  })
+  return (
+    <ViewerContext.Provider value={viewer}>
+      <TopBar />
+      <FailureSummary />
+      <BranchBanner />
+      <main>
+        <div class="stage">
+          <Diagram />
+          <PlaybackControls />
+        </div>
+        <SidePanel />
+      </main>
+      <WhatIfMenu />
+      <Help />
+    </ViewerContext.Provider>
+  )
+}

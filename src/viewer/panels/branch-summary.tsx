@@ -1,0 +1,80 @@
+import { serialize } from '../../data/serialize.ts'
+import { formatTime } from '../../kernel/time.ts'
+import { copy, copyLink } from '../clipboard.ts'
+import { formatCount } from '../format-count.ts'
+import { describeChange } from '../model/what-if/changes.ts'
+import { useViewer } from '../viewer-context.ts'
+
+/** Lists the what-if changes, the branch's verdict and the first divergence. */
+export function BranchSummary() {
+  const viewer = useViewer()
+  const changes = viewer.runs.changes.value
+  const branch = viewer.runs.branch.value
+  if (changes.length === 0) return null
+  return (
+    <section class="branch-summary" aria-label="The branch">
+      <ol>
+        {changes.map((change, index) => (
+          <li key={serialize(change)}>
+            <span>{describeChange(change, viewer.runs.basePlan, viewer.runs.baseline.value.recording)}</span>
+            <button
+              type="button"
+              aria-label="Undo this change"
+              title="Undo this change"
+              onClick={() => viewer.setChanges(changes.toSpliced(index, 1), viewer.runs.showsBranch.value)}
+            >
+              ✕
+            </button>
+          </li>
+        ))}
+      </ol>
+      {branch !== null && 'problem' in branch && (
+        <p class="problem" role="alert">
+          {branch.problem}
+        </p>
+      )}
+      {branch !== null && 'run' in branch && <BranchOutcome />}
+    </section>
+  )
+}
+
+function BranchOutcome() {
+  const viewer = useViewer()
+  const branch = viewer.runs.branch.value
+  if (branch === null || !('run' in branch)) return null
+  const { recording, timeline } = branch.run
+  const divergence = viewer.runs.divergence.value
+  const copyPlan = () => copy(viewer, serialize(recording.plan), 'The plan is copied, as JSON.')
+  return (
+    <>
+      <p role="status">
+        {divergence === null ? (
+          'It is the same run, to the last event.'
+        ) : (
+          <>
+            Both runs have the first {formatCount(divergence)} entries in common; they diverge at{' '}
+            <button type="button" class="link" onClick={() => viewer.select(divergence)}>
+              {formatTime(timeline.times[Math.min(divergence, timeline.length - 1)]!)}
+            </button>
+            .
+          </>
+        )}
+      </p>
+      <p>
+        Hash <code class="branch-hash">{recording.hash}</code>, {recording.verdict}
+        {recording.violations.map(({ property }) => ` ✗ ${property}`)}
+      </p>
+      <p>
+        <button type="button" onClick={copyPlan}>
+          Copy its plan
+        </button>{' '}
+        <button type="button" onClick={() => copyLink(viewer)}>
+          Copy the link
+        </button>{' '}
+        <button type="button" onClick={() => viewer.setChanges([], false)}>
+          Back to the original
+        </button>
+      </p>
+    </>
+  )
+}

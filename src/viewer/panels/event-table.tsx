@@ -1,0 +1,102 @@
+import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
+import { useEffect, useRef } from 'preact/hooks'
+import { formatTime } from '../../kernel/time.ts'
+import type { EventKind } from '../../trace/journal.ts'
+import { describeEvent } from '../../trace/transcript.ts'
+import { useViewer } from '../viewer-context.ts'
+import { Search } from './search.tsx'
+
+/** In pixels. */
+const rowHeight = 24
+const overscanRows = 8
+
+/** A virtualized table of all events, synchronized with the diagram. */
+export function EventTable() {
+  const viewer = useViewer()
+  const scroller = useRef<HTMLDivElement>(null)
+  const viewport = useSignal({ top: 0, height: 600 })
+  const rows = useComputed(() => {
+    const { timeline } = viewer.run.value
+    const cone = viewer.display.hidesOutside.value ? viewer.cone.value : null
+    const entries = viewer.matches.value ?? Array.from({ length: timeline.length }, (_, entry) => entry)
+    return cone === null ? entries : entries.filter((entry) => cone[entry] !== 0)
+  })
+  useEffect(() => {
+    const element = scroller.current!
+    const measure = () => {
+      viewport.value = { top: element.scrollTop, height: element.clientHeight }
+    }
+    const observer = new ResizeObserver(measure)
+    observer.observe(element)
+    measure()
+    return () => observer.disconnect()
+  }, [])
+  useSignalEffect(() => {
+    const element = scroller.current
+    const rowIndex = rows.value.indexOf(viewer.cursor.value)
+    if (element === null || rowIndex < 0) return
+    const top = rowIndex * rowHeight
+    const { scrollTop, clientHeight } = element
+    if (top < scrollTop + rowHeight || top > scrollTop + clientHeight - 3 * rowHeight)
+      element.scrollTop = top - clientHeight / 2
+  })
+  const { timeline } = viewer.run.value
+  const { top, height } = viewport.value
+  const first = Math.max(0, Math.floor(top / rowHeight) - overscanRows)
+  const last = Math.min(rows.value.length, Math.ceil((top + height) / rowHeight) + overscanRows)
+  return (
+    <div class="events">
+      <Search count={rows.value.length} matchIndex={rows.value.indexOf(viewer.cursor.value)} />
+      <div
+        ref={scroller}
+        class="rows"
+        onScroll={(event) => {
+          const { scrollTop, clientHeight } = event.currentTarget
+          viewport.value = { top: scrollTop, height: clientHeight }
+        }}
+      >
+        <table
+          aria-rowcount={rows.value.length + 1}
+          style={{
+            marginTop: `${first * rowHeight}px`,
+            marginBottom: `${(rows.value.length - last) * rowHeight}px`,
+          }}
+        >
+          <thead>
+            <tr aria-rowindex={1}>
+              <th scope="col">Time</th>
+              <th scope="col">Event</th>
+            </tr>
+          </thead>
+          <tbody>
+            {rows.value.slice(first, last).map((entry, rowIndex) => {
+              const event = timeline.event(entry)
+              const isSelected = entry === viewer.cursor.value
+              return (
+                <tr
+                  key={entry}
+                  aria-rowindex={first + rowIndex + 2}
+                  class={`${isSelected ? 'chosen' : ''} ${getRowClass(event.kind)}`}
+                  {...(isSelected && { 'aria-current': 'true' as const })}
+                >
+                  <td>{formatTime(event.at)}</td>
+                  <td>
+                    <button type="button" tabIndex={isSelected ? 0 : -1} onClick={() => viewer.select(entry)}>
+                      {describeEvent(event)}
+                    </button>
+                  </td>
+                </tr>
+              )
+            })}
+          </tbody>
+        </table>
+      </div>
+    </div>
+  )
+}
+
+function getRowClass(kind: EventKind): string {
+  if (kind === 'violation' || kind === 'crash' || kind === 'lost' || kind === 'corrupted') return 'bad'
+  if (kind === 'fault' || kind === 'fault-end' || kind === 'heal') return 'fault'
+  return kind === 'note' || kind === 'invoke' || kind === 'return' ? 'client' : ''
+}

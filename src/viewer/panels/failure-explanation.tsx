@@ -1,0 +1,69 @@
+import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
+import { formatTime } from '../../kernel/time.ts'
+import { useViewer } from '../viewer-context.ts'
+
+/** The shrunk failure: its fault script and causal trace, with each line linking to its event. */
+export function FailureExplanation({
+  told: { plan, script, minimal, necessary, story },
+}: {
+  told: ExplainedFailure
+}) {
+  const viewer = useViewer()
+  const isShown = viewer.showsExplainedRun.value
+  const { timeline } = viewer.run.value
+  return (
+    <section class="told">
+      <h3>{plan === null ? 'What happens' : 'The same failure, shrunk'}</h3>
+      {!minimal && (
+        <p class="compare">Shrinking stopped after a few seconds; “lightcone explain” shrinks further.</p>
+      )}
+      <details open={script.length <= 12}>
+        <summary>The script ({script.length} lines)</summary>
+        <ol class="script">
+          {script.map((line) => (
+            <li key={line}>
+              {necessary.includes(line.split(':')[0]!) && (
+                <span class="badge" title="Without it the property holds">
+                  necessary
+                </span>
+              )}{' '}
+              {line}
+            </li>
+          ))}
+        </ol>
+      </details>
+      {!isShown && viewer.embedded.live !== null && (
+        <p>
+          <button
+            type="button"
+            onClick={() => {
+              viewer.showExplainedRun()
+              viewer.select(story.at(-1)?.entry ?? 0)
+              viewer.viewport.fit()
+            }}
+          >
+            Look at it
+          </button>
+        </p>
+      )}
+      <ol class="story">
+        {story.map(({ entry, text }) => (
+          <li key={entry}>
+            <button
+              type="button"
+              class={isShown && entry === viewer.cursor.value ? 'chosen' : ''}
+              disabled={!isShown && viewer.embedded.live === null}
+              onClick={() => {
+                viewer.showExplainedRun()
+                viewer.select(entry)
+              }}
+            >
+              {isShown && <span class="time">{formatTime(timeline.times[entry] ?? 0)} </span>}
+              {text}
+            </button>
+          </li>
+        ))}
+      </ol>
+    </section>
+  )
+}

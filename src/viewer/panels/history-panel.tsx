@@ -1,0 +1,129 @@
+import type { DrawnCycle, DrawnLinearization, HistoryPicture } from '../../checkers/history-diagram.ts'
+import { describeOperation } from '../model/operations.ts'
+import { useViewer } from '../viewer-context.ts'
+import { CycleGraph } from './cycle-graph.tsx'
+
+/**
+ * Shows how the client history was checked: a linearization, its longest valid prefix, or
+ * dependency cycles.
+ */
+export function HistoryPanel() {
+  const viewer = useViewer()
+  const { recording, operations } = viewer.run.value
+  const { pictures } = recording
+  const { property, part } = viewer.display.historySelection.value
+  const shown = pictures[property]?.picture
+  const counts = { ok: 0, failed: 0, indeterminate: 0 }
+  for (const { outcome } of recording.history) counts[outcome]++
+  if (recording.history.length === 0) return <p class="empty">There are no client operations.</p>
+  return (
+    <div class="history">
+      <p>
+        {recording.history.length} operations: {counts.ok} returned, {counts.failed} failed,{' '}
+        {counts.indeterminate} without a response, which may have taken effect or not.
+      </p>
+      {pictures.length > 1 && (
+        <p>
+          {pictures.map(({ property: name }, index) => (
+            <button
+              key={name}
+              type="button"
+              aria-pressed={index === property}
+              onClick={() => {
+                viewer.display.historySelection.value = { property: index, part: 0 }
+              }}
+            >
+              {name}
+            </button>
+          ))}
+        </p>
+      )}
+      {shown && <PartSelector picture={shown} />}
+      {shown?.linearizations[part] && <LinearizationOrder linearization={shown.linearizations[part]} />}
+      {shown?.cycles[part] && <Cycle cycle={shown.cycles[part]} />}
+      {shown === undefined && (
+        <ol class="story">
+          {operations.map(({ operation, invoked }) => (
+            <li key={invoked}>
+              <button type="button" onClick={() => viewer.select(invoked)}>
+                <b>{operation.process}</b> {describeOperation(operation)}
+              </button>
+            </li>
+          ))}
+        </ol>
+      )}
+    </div>
+  )
+}
+
+/** Selects one of several objects or cycles. */
+function PartSelector({ picture }: { picture: HistoryPicture }) {
+  const viewer = useViewer()
+  const { property, part } = viewer.display.historySelection.value
+  const names = [
+    ...picture.linearizations.map(({ object }) => object || 'the object'),
+    ...picture.cycles.map(({ name }, index) => `${name} (${index + 1})`),
+  ]
+  if (names.length < 2) return null
+  return (
+    <p class="choices">
+      {names.map((name, index) => (
+        <button
+          key={name}
+          type="button"
+          aria-pressed={index === part}
+          onClick={() => {
+            viewer.display.historySelection.value = { property, part: index }
+          }}
+        >
+          {name}
+        </button>
+      ))}
+    </p>
+  )
+}
+
+function LinearizationOrder({
+  linearization: { operations, stuck, object },
+}: {
+  linearization: DrawnLinearization
+}) {
+  const viewer = useViewer()
+  const renderOperation = ({ place, text }: { readonly place: number; readonly text: string }) => {
+    const operation = viewer.run.value.operations[place]
+    return (
+      <button type="button" onClick={() => operation && viewer.select(operation.invoked)}>
+        <b>{operation?.operation.process}</b> {text}
+      </button>
+    )
+  }
+  return (
+    <>
+      <p class="compare">
+        {stuck === null
+          ? `A linearization${object === '' ? '' : ` of ${object}`}: a single sequential copy could have given these responses in this order. The diagram marks each point.`
+          : 'The longest linearizable prefix. The diagram marks each point.'}
+      </p>
+      <ol class="story numbered">
+        {operations.map((operation) => (
+          <li key={operation.place}>{renderOperation(operation)}</li>
+        ))}
+      </ol>
+      {stuck && (
+        <div class="stuck">
+          <p>Here every order gets stuck. It leaves {stuck.states.join(', or ')}, which does not allow:</p>
+          {renderOperation(stuck)}
+        </div>
+      )}
+    </>
+  )
+}
+
+function Cycle({ cycle }: { cycle: DrawnCycle }) {
+  return (
+    <>
+      <CycleGraph cycle={cycle} />
+      <pre>{cycle.explanation}</pre>
+    </>
+  )
+}

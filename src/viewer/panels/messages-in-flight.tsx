@@ -1,0 +1,40 @@
+import { formatTime } from '../../kernel/time.ts'
+import { shortJson } from '../../trace/short-json.ts'
+import type { Flight } from '../model/flights.ts'
+import { useViewer } from '../viewer-context.ts'
+
+/** Lists the messages in flight at the current time, with their eventual outcomes. */
+export function MessagesInFlight() {
+  const viewer = useViewer()
+  const { flightIndex, recording } = viewer.run.value
+  const now = viewer.playhead.value
+  const inFlight = flightIndex.at(now)
+  if (inFlight.length === 0) return <p class="empty">No message is in flight at {formatTime(now)}.</p>
+  return (
+    <ol class="flights">
+      {inFlight.map((flight, index) => {
+        const { type, ...payload } = flight.message
+        return (
+          <li key={index}>
+            <button type="button" onClick={() => flight.end >= 0 && viewer.select(flight.end)}>
+              <b>
+                {recording.nodes[flight.from]!.id} → {recording.nodes[flight.to]!.id}
+              </b>{' '}
+              {type} <span class="value">{shortJson(payload, 70)}</span>
+              <small>{describeDelivery(flight, now)}</small>
+            </button>
+          </li>
+        )
+      })}
+    </ol>
+  )
+}
+
+function describeDelivery({ status, sentAt, endedAt, due }: Flight, now: number): string {
+  const sent = `sent ${formatTime(now - sentAt)} ago`
+  if (status === 'flying') return `${sent}; still in flight when the run ends`
+  const end = formatTime(endedAt - now)
+  if (status === 'lost') return `${sent}; will be lost in ${end}`
+  const damaged = status === 'damaged' ? ', damaged' : ''
+  return `${sent}; arrives in ${end}${damaged}${due < endedAt ? ', after queueing at the receiver' : ''}`
+}

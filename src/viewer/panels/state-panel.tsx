@@ -1,0 +1,82 @@
+import { formatTime } from '../../kernel/time.ts'
+import { describeEvent } from '../../trace/transcript.ts'
+import { useViewer } from '../viewer-context.ts'
+import { WatchedField } from './watched-field.tsx'
+import { StateTree } from './state-tree.tsx'
+
+/** Each node's state at the cursor, with differences from the comparison point highlighted. */
+export function StatePanel() {
+  const viewer = useViewer()
+  const { timeline } = viewer.run.value
+  const cursor = viewer.cursor.value
+  const event = timeline.event(cursor)
+  const states = viewer.nodeStates.value
+  const comparisonStates = viewer.comparisonStates.value
+  const compared = viewer.comparedTo.value
+  return (
+    <>
+      <p class="event-line">
+        <span class="time">{formatTime(event.at)}</span> {describeEvent(event)}
+      </p>
+      <p class="compare">
+        {compared === null ? (
+          <>
+            Marked: what this event changed.{' '}
+            <button
+              type="button"
+              onClick={() => {
+                viewer.comparedTo.value = cursor
+              }}
+            >
+              Compare with this moment
+            </button>
+          </>
+        ) : (
+          <>
+            Marked: the difference from{' '}
+            <button type="button" class="link" onClick={() => viewer.select(compared)}>
+              {formatTime(timeline.times[compared]!)}
+            </button>{' '}
+            <button
+              type="button"
+              onClick={() => {
+                viewer.comparedTo.value = null
+              }}
+            >
+              Stop comparing
+            </button>
+          </>
+        )}
+      </p>
+      <WatchedField />
+      {states === null ? (
+        <p class="empty">
+          This page shows a recording without its code, so there are no states to see.{' '}
+          {viewer.embedded.origin.notLive}
+        </p>
+      ) : (
+        states.map((node, index) => {
+          const before = comparisonStates?.[index]
+          const isSelectedNode = timeline.entryNodes[cursor] === index
+          return (
+            <details key={node.id} class={`node ${isSelectedNode ? 'here' : ''}`} open>
+              <summary>
+                <b>{node.id}</b>
+                {!node.up && <span class="badge bad">down</span>}
+                {node.paused && <span class="badge">paused</span>}
+                {isSelectedNode && <span class="badge accent">here</span>}
+              </summary>
+              <StateTree
+                value={node.state}
+                before={before ? before.state : node.state}
+                watch={(path) => {
+                  viewer.colours.watchedField.value = { node: index, path }
+                }}
+              />
+            </details>
+          )
+        })
+      )}
+    </>
+  )
+}

@@ -1,0 +1,133 @@
+import { useSignal } from '@preact/signals'
+import { equal } from '../../data/equal.ts'
+import { listNamedChildren } from '../../trace/named-children.ts'
+import { shortJson } from '../../trace/short-json.ts'
+
+/** Longer lists show only their last items until expanded. */
+const maxItems = 12
+
+/** Starts watching the field at a path. */
+type WatchField = (path: readonly string[]) => void
+
+/** Renders a value as a tree, highlighting its differences from `before`. */
+export function StateTree({ value, before, watch }: { value: unknown; before: unknown; watch: WatchField }) {
+  if (listNamedChildren(value) === null) return <Leaf value={value} before={before} />
+  return (
+    <ul class="tree">
+      <Fields value={value} before={before} path={[]} ancestors={[]} watch={watch} />
+    </ul>
+  )
+}
+
+interface FieldsProps {
+  readonly value: unknown
+  readonly before: unknown
+  readonly path: readonly string[]
+  /** The enclosing objects, for detecting cycles. */
+  readonly ancestors: readonly unknown[]
+  readonly watch: WatchField
+}
+
+function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
+  const showsAll = useSignal(false)
+  const previousParts = listNamedChildren(before) ?? new Map<string, unknown>()
+  const parts = listNamedChildren(value)!
+  const entries = [...parts]
+  const removedKeys = [...previousParts.keys()].filter((key) => !parts.has(key))
+  const skipped = showsAll.value || entries.length <= maxItems + 2 ? 0 : entries.length - maxItems
+  return (
+    <>
+      {skipped > 0 && (
+        <li>
+          <button
+            type="button"
+            class="link"
+            onClick={() => {
+              showsAll.value = true
+            }}
+          >
+            … {skipped} more above
+          </button>
+        </li>
+      )}
+      {entries.slice(skipped).map(([key, part]) => (
+        <Field
+          key={key}
+          value={part}
+          before={previousParts.get(key)}
+          path={[...path, key]}
+          ancestors={[...ancestors, value]}
+          watch={watch}
+        />
+      ))}
+      {removedKeys.map((key) => (
+        <li key={key} class="gone">
+          <span class="key">{key}</span> <del>{shortJson(previousParts.get(key), 60)}</del>
+        </li>
+      ))}
+    </>
+  )
+}
+
+function Field({ value, before, path, ancestors, watch }: FieldsProps) {
+  const isChanged = !equal(value, before)
+  const name = <FieldName path={path} watch={watch} />
+  const count = listNamedChildren(value)?.size ?? 0
+  if (count === 0 || ancestors.includes(value))
+    return (
+      <li class={isChanged ? 'changed' : ''}>
+        {name} <Leaf value={value} before={before} />
+      </li>
+    )
+  const text = shortJson(value, 56)
+  const isShort = !text.endsWith('…') && !text.includes('items]')
+  if (isShort && !isChanged)
+    return (
+      <li>
+        {name} <span class="value">{text}</span>
+      </li>
+    )
+  return (
+    <li class={isChanged ? 'within' : ''}>
+      <details open={isChanged || path.length < 2}>
+        <summary>
+          {name} <span class="count">{Array.isArray(value) ? `[${count}]` : `{${count}}`}</span>
+        </summary>
+        <ul>
+          <Fields value={value} before={before} path={path} ancestors={ancestors} watch={watch} />
+        </ul>
+      </details>
+    </li>
+  )
+}
+
+/** A field's name; clicking it watches the field. */
+function FieldName({ path, watch }: { path: readonly string[]; watch: WatchField }) {
+  return (
+    <button
+      type="button"
+      class="key"
+      title="Follow this field"
+      onClick={(event) => {
+        event.preventDefault()
+        watch(path)
+      }}
+    >
+      {path.at(-1)}
+    </button>
+  )
+}
+
+function Leaf({ value, before }: { value: unknown; before: unknown }) {
+  const isChanged = !equal(value, before)
+  return (
+    <>
+      {isChanged && before !== undefined && (
+        <>
+          <del>{shortJson(before, 40)}</del>{' '}
+        </>
+      )}
+      <span class={isChanged ? 'value new' : 'value'}>{shortJson(value, 90)}</span>
+    </>
+  )
+}

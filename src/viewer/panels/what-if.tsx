@@ -1,0 +1,184 @@
+import { useSignal } from '@preact/signals'
+import { describeTimedFault } from '../../faults/describe.ts'
+import type { Fault } from '../../faults/fault.ts'
+import { formatTime, type Micros } from '../../kernel/time.ts'
+import { delayPin, dropPin } from '../model/what-if/changes.ts'
+import { pinSentMessage } from '../model/what-if/pins.ts'
+import { useViewer } from '../viewer-context.ts'
+import { BranchSummary } from './branch-summary.tsx'
+import { PartitionForm } from './partition-form.tsx'
+
+const durations: readonly (readonly [label: string, lasts: Micros | null])[] = [
+  ['until the end', null],
+  ['for 50 ms', 50_000],
+  ['for 200 ms', 200_000],
+  ['for 1 s', 1_000_000],
+  ['for 5 s', 5_000_000],
+]
+
+/** The form for injecting what-if changes at the current time. */
+export function WhatIf() {
+  const viewer = useViewer()
+  const { recording } = viewer.run.value
+  const node = useSignal(recording.nodes[0]!.id)
+  const duration = useSignal<Micros | null>(null)
+  const seed = useSignal('')
+  const now = viewer.playhead.value
+  if (viewer.embedded.live === null)
+    return (
+      <p class="empty">
+        What-if changes need the scenario's code, which this page lacks. {viewer.embedded.origin.notLive}
+      </p>
+    )
+  const inject = (fault: Fault) => viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
+  const lasts = duration.value === null ? {} : { lasts: duration.value }
+  const removedFaults = new Set(
+    viewer.runs.changes.value.flatMap((c) => (c.type === 'without' ? [c.fault] : [])),
+  )
+  return (
+    <div class="what-if">
+      <BranchSummary />
+      <p class="moment">
+        What if, from <b>{formatTime(now)}</b> on …
+      </p>
+      <fieldset>
+        <legend>a node</legend>
+        <select
+          aria-label="Node"
+          value={node.value}
+          onChange={(event) => {
+            node.value = event.currentTarget.value
+          }}
+        >
+          {recording.nodes.map(({ id }) => (
+            <option key={id}>{id}</option>
+          ))}
+        </select>{' '}
+        <select
+          aria-label="How long"
+          value={String(duration.value)}
+          onChange={(event) => {
+            duration.value =
+              durations.find(([, time]) => String(time) === event.currentTarget.value)?.[1] ?? null
+          }}
+        >
+          {durations.map(([label, time]) => (
+            <option key={label} value={String(time)}>
+              {label}
+            </option>
+          ))}
+        </select>
+        <div class="choices">
+          <button type="button" onClick={() => inject({ type: 'crash', node: node.value, ...lasts })}>
+            crashes
+          </button>
+          <button type="button" onClick={() => inject({ type: 'restart', node: node.value })}>
+            restarts
+          </button>
+          <button type="button" onClick={() => inject({ type: 'pause', node: node.value, ...lasts })}>
+            is paused
+          </button>
+          <button type="button" onClick={() => inject({ type: 'resume', node: node.value })}>
+            resumes
+          </button>
+          <button
+            type="button"
+            onClick={() =>
+              inject({ type: 'partition', cut: { shape: 'isolate', node: node.value }, ...lasts })
+            }
+          >
+            is cut off
+          </button>
+          <button type="button" onClick={() => inject({ type: 'wipe', node: node.value, ...lasts })}>
+            loses its disk
+          </button>
+          <button type="button" onClick={() => inject({ type: 'clockJump', node: node.value, by: 500_000 })}>
+            has its clock set 500 ms forward
+          </button>
+        </div>
+      </fieldset>
+      <fieldset>
+        <legend>the network</legend>
+        <PartitionForm nodes={recording.nodes} cut={(cut) => inject({ type: 'partition', cut, ...lasts })} />
+        <button type="button" onClick={() => inject({ type: 'heal' })}>
+          Heal all links
+        </button>
+      </fieldset>
+      <fieldset>
+        <legend>a message in flight</legend>
+        <MessageChanges />
+      </fieldset>
+      {recording.plan.faults.length > 0 && viewer.run.value === viewer.runs.original && (
+        <fieldset>
+          <legend>a fault was not injected</legend>
+          <ul class="plain">
+            {recording.plan.faults.map((timed, index) => {
+              const line = describeTimedFault(timed)
+              return (
+                <li key={line}>
+                  <button
+                    type="button"
+                    disabled={removedFaults.has(index)}
+                    onClick={() => viewer.addChange({ type: 'without', fault: index })}
+                  >
+                    without
+                  </button>{' '}
+                  {line}
+                </li>
+              )
+            })}
+          </ul>
+        </fieldset>
+      )}
+      <fieldset>
+        <legend>the whole run had another seed</legend>
+        <form
+          onSubmit={(event) => {
+            event.preventDefault()
+            if (seed.value.trim() !== '') viewer.addChange({ type: 'seed', seed: seed.value.trim() })
+          }}
+        >
+          <input
+            aria-label="Seed"
+            placeholder={recording.plan.seed}
+            value={seed.value}
+            onInput={(event) => {
+              seed.value = event.currentTarget.value
+            }}
+          />{' '}
+          <button type="submit">Run it</button>
+        </form>
+      </fieldset>
+    </div>
+  )
+}
+
+/** Drops or delays one of the messages in flight. */
+function MessageChanges() {
+  const viewer = useViewer()
+  const { flightIndex, recording } = viewer.run.value
+  const now = viewer.playhead.value
+  const inFlight = flightIndex.at(now).filter(({ sent, status }) => sent >= 0 && status !== 'lost')
+  if (inFlight.length === 0) return <p class="empty">None is in flight at this moment.</p>
+  return (
+    <ul class="plain">
+      {inFlight.map((flight) => {
+        const pin = pinSentMessage(recording, flight.sent)
+        return (
+          <li key={`${flight.sent} ${flight.due}`}>
+            <button type="button" onClick={() => viewer.addChange({ type: 'pin', pin: dropPin(pin) })}>
+              drop
+            </button>{' '}
+            <button
+              type="button"
+              onClick={() => viewer.addChange({ type: 'pin', pin: delayPin(pin, 100_000) })}
+            >
+              +100 ms
+            </button>{' '}
+            {pin.from} → {pin.to} {flight.message.type}
+          </li>
+        )
+      })}
+    </ul>
+  )
+}

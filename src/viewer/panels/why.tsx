@@ -1,0 +1,90 @@
+import { formatTime } from '../../kernel/time.ts'
+import { describeEvent } from '../../trace/transcript.ts'
+import { ConeRelation } from '../model/cone.ts'
+import { useViewer } from '../viewer-context.ts'
+import { PlanScript } from './plan-script.tsx'
+import { Properties } from './properties.tsx'
+import { FailureExplanation } from './failure-explanation.tsx'
+
+/**
+ * Explains the run: properties, the shrunk failure, the plan and the causes of the selected event.
+ */
+export function Why() {
+  const viewer = useViewer()
+  const { timeline } = viewer.run.value
+  const { told, commands } = viewer.embedded.origin
+  const cone = viewer.cone.value
+  return (
+    <>
+      <Properties />
+      {told && <FailureExplanation told={told} />}
+      <PlanScript />
+      <section>
+        <h3>Its causes</h3>
+        <p>
+          <label>
+            <input
+              type="checkbox"
+              checked={viewer.display.showsCone.value}
+              onChange={(event) => {
+                viewer.display.showsCone.value = event.currentTarget.checked
+              }}
+            />{' '}
+            Light cones of the chosen event
+          </label>{' '}
+          <label>
+            <input
+              type="checkbox"
+              checked={viewer.display.hidesOutside.value}
+              onChange={(event) => {
+                viewer.display.hidesOutside.value = event.currentTarget.checked
+                if (event.currentTarget.checked) viewer.display.showsCone.value = true
+              }}
+            />{' '}
+            Hide what is outside
+          </label>
+        </p>
+        {cone !== null && <p class="cone-counts">{describeCone(cone)}</p>}
+        <ol class="story">
+          {listCausalChain(viewer.cursor.value, timeline.entryCauses).map((entry) => {
+            const event = timeline.event(entry)
+            return (
+              <li key={entry}>
+                <button
+                  type="button"
+                  class={entry === viewer.cursor.value ? 'chosen' : ''}
+                  onClick={() => viewer.select(entry)}
+                >
+                  <span class="time">{formatTime(event.at)}</span> {describeEvent(event)}
+                </button>
+              </li>
+            )
+          })}
+        </ol>
+      </section>
+      <section>
+        <h3>To see it again</h3>
+        {commands.map((command) => (
+          <pre key={command}>{command}</pre>
+        ))}
+      </section>
+    </>
+  )
+}
+
+function describeCone(cone: Uint8Array): string {
+  let [past, future] = [0, 0]
+  for (const relation of cone) {
+    if (relation === ConeRelation.past) past++
+    else if (relation === ConeRelation.future) future++
+  }
+  const outside = cone.length - past - future - 1
+  return `${past} events may have led to it, ${future} may follow from it, ${outside} are concurrent with it.`
+}
+
+/** The chain of direct causes of an entry, earliest first. */
+function listCausalChain(entry: number, causes: Int32Array): number[] {
+  const chain: number[] = []
+  for (let at = entry; at >= 0 && chain.length < 12; at = causes[at]!) chain.unshift(at)
+  return chain
+}

@@ -1,0 +1,117 @@
+import { computed, signal } from '@preact/signals'
+import { serialize } from '../data/serialize.ts'
+import type { LiveScenario } from '../explore/recording/live-scenario.ts'
+import type { NodeSnapshot } from '../explore/recording/rewinder.ts'
+import type { Plan } from '../simulation/scenario/plan.ts'
+import type { EmbeddedData } from './embedded-data.ts'
+import { applyChanges, type Change, selectBasePlan } from './model/what-if/changes.ts'
+import type { Flight } from './model/flights.ts'
+import { findDivergence } from './model/what-if/divergence.ts'
+import { createShownRun, type ShownRun } from './model/shown-run.ts'
+
+/** The run with the what-if changes applied, or the error that prevented it. */
+type Branch = { readonly run: ShownRun } | { readonly problem: string }
+
+/** Size of the LRU cache of branches. */
+const maxCachedBranches = 4
+
+/** The original run, the what-if branch made from it, and which of the two is shown. */
+export class RunSelection {
+  private readonly embedded: EmbeddedData
+  readonly original: ShownRun
+  private readonly branches = new Map<string, Branch>()
+  /** The what-if changes that define the branch. */
+  readonly changes = signal<readonly Change[]>([])
+  readonly showsBranch = signal(false)
+  /** `null` if there are no changes. */
+  readonly branch = computed(() => this.getBranch(this.changes.value))
+  /**
+   * The run that the branch is compared with: the original, or the shrunk run if the changes apply
+   * to that.
+   */
+  readonly baseline = computed(() => {
+    const [first, ...more] = this.changes.value
+    const shrunk = first?.type === 'shrunk' && more.length > 0 ? this.getBranch([first]) : null
+    return shrunk !== null && 'run' in shrunk ? shrunk.run : this.original
+  })
+  /** The displayed run. */
+  readonly run = computed(() => {
+    const branch = this.branch.value
+    return this.showsBranch.value && branch !== null && 'run' in branch ? branch.run : this.baseline.value
+  })
+  /** The run that is not selected; `null` without a branch. */
+  readonly otherRun = computed(() => {
+    const branch = this.branch.value
+    if (branch === null || !('run' in branch)) return null
+    return this.run.value === branch.run ? this.baseline.value : branch.run
+  })
+  /** The first entry at which the baseline and the branch differ. */
+  readonly divergence = computed(() => {
+    const otherRun = this.otherRun.value
+    return otherRun === null ? null : findDivergence(this.run.value.timeline, otherRun.timeline)
+  })
+  private readonly flightsByEntry = computed(() => indexFlightsByEntry(this.run.value))
+
+  constructor(embedded: EmbeddedData) {
+    this.embedded = embedded
+    this.original = createShownRun('original', embedded.recording, embedded.live)
+  }
+
+  /** The plan that the changes' fault indices refer to. */
+  get basePlan(): Plan {
+    const { live, recording, origin } = this.embedded
+    const originalPlan = recording.plan
+    return live === null
+      ? originalPlan
+      : selectBasePlan(originalPlan, this.changes.value, live, origin.told?.plan ?? null)
+  }
+
+  /** The message that an entry delivers or drops. */
+  flightEndingAt(entry: number): Flight | null {
+    return this.flightsByEntry.value.ending.get(entry) ?? null
+  }
+
+  /** The messages sent while an entry was handled. */
+  flightsFrom(entry: number): readonly Flight[] {
+    return this.flightsByEntry.value.from.get(entry) ?? []
+  }
+
+  getStatesAfter(step: number): readonly NodeSnapshot[] | null {
+    return this.run.value.rewinder?.getSnapshots(step) ?? null
+  }
+
+  private getBranch(changes: readonly Change[]): Branch | null {
+    const { live } = this.embedded
+    if (changes.length === 0 || live === null) return null
+    const key = serialize(changes)
+    const cached = this.branches.get(key) ?? this.createBranch(changes, live)
+    this.branches.delete(key)
+    this.branches.set(key, cached)
+    if (this.branches.size > maxCachedBranches) this.branches.delete(this.branches.keys().next().value!)
+    return cached
+  }
+
+  private createBranch(changes: readonly Change[], live: LiveScenario): Branch {
+    const { recording, origin } = this.embedded
+    const isShrunk = changes.length === 1 && changes[0]!.type === 'shrunk'
+    try {
+      const plan = applyChanges(recording.plan, changes, live, origin.told?.plan ?? null)
+      return { run: createShownRun(isShrunk ? 'shrunk' : 'branch', live.record(plan), live) }
+    } catch (error) {
+      if (error instanceof Error) return { problem: error.message }
+      throw error
+    }
+  }
+}
+
+function indexFlightsByEntry({ flights }: ShownRun) {
+  const ending = new Map<number, Flight>()
+  const from = new Map<number, Flight[]>()
+  for (const flight of flights) {
+    if (flight.end >= 0) ending.set(flight.end, flight)
+    const others = from.get(flight.origin)
+    if (others) others.push(flight)
+    else if (flight.origin >= 0) from.set(flight.origin, [flight])
+  }
+  return { ending, from }
+}

@@ -1,0 +1,107 @@
+import { deserialize, serialize } from '../data/serialize.ts'
+import type { AxisKind } from './model/axis.ts'
+import type { Change } from './model/what-if/changes.ts'
+
+/** The part of the viewer's state that is stored in the URL fragment. */
+export interface UrlState {
+  readonly event?: number
+  readonly panel?: string
+  readonly axis?: AxisKind
+  /** The diagram's visible range, in axis units. */
+  readonly view?: readonly [from: number, to: number]
+  readonly cone?: boolean
+  readonly changes?: readonly Change[]
+  /** The search query. */
+  readonly find?: string
+  /** Nodes whose lanes are pinned to the top. */
+  readonly lanes?: readonly string[]
+  readonly hidden?: readonly string[]
+  /** Whether the large font for projectors is on. */
+  readonly isLarge?: boolean
+  /** The displayed run. */
+  readonly run?: 'original' | 'branch'
+}
+
+/** Formats as `#event=812&axis=order&change={…}`, with one parameter per change. */
+export function formatUrlState({
+  event,
+  panel,
+  axis,
+  view,
+  cone,
+  lanes = [],
+  hidden = [],
+  isLarge,
+  changes = [],
+  run,
+  find,
+}: UrlState): string {
+  const parameters = new URLSearchParams()
+  if (event !== undefined) parameters.set('event', String(event + 1))
+  if (run === 'branch') parameters.set('run', run)
+  if (panel !== undefined && panel !== 'cluster') parameters.set('panel', panel)
+  if (axis === 'order') parameters.set('axis', axis)
+  if (view) parameters.set('view', view.map((position) => Math.round(position)).join('..'))
+  if (find) parameters.set('find', find)
+  if (cone) parameters.set('cone', 'on')
+  for (const id of lanes) parameters.append('lane', id)
+  for (const id of hidden) parameters.append('hide', id)
+  if (isLarge) parameters.set('size', 'large')
+  for (const change of changes) parameters.append('change', serialize(change))
+  return `#${parameters}`
+}
+
+/** Whether two fragments select the same run, event and panel, ignoring zoom and layout. */
+export function isSameLocation(first: string, second: string): boolean {
+  const toLocationKey = (hash: string) => {
+    const { event, panel, run, changes } = parseUrlState(hash)
+    return serialize([event, panel, run, changes])
+  }
+  return toLocationKey(first) === toLocationKey(second)
+}
+
+/** Parses a URL fragment, ignoring invalid parameters. */
+export function parseUrlState(hash: string): UrlState {
+  const parameters = new URLSearchParams(hash.replace(/^#/, ''))
+  const event = Number(parameters.get('event'))
+  const [from = Number.NaN, to = Number.NaN] = (parameters.get('view') ?? '').split('..').map(Number)
+  const panel = parameters.get('panel')
+  const find = parameters.get('find')
+  const changes = parameters.getAll('change').flatMap(parseChange)
+  const [lanes, hidden] = [parameters.getAll('lane'), parameters.getAll('hide')]
+  return {
+    ...(Number.isSafeInteger(event) && event > 0 && { event: event - 1 }),
+    ...(panel !== null && { panel }),
+    ...(find !== null && find !== '' && { find }),
+    ...(parameters.get('axis') === 'order' && { axis: 'order' }),
+    ...(to > from && { view: [from, to] }),
+    ...(parameters.get('cone') === 'on' && { cone: true }),
+    ...(parameters.get('run') === 'branch' && { run: 'branch' }),
+    ...(lanes.length > 0 && { lanes }),
+    ...(hidden.length > 0 && { hidden }),
+    ...(parameters.get('size') === 'large' && { isLarge: true }),
+    ...(changes.length > 0 && { changes }),
+  }
+}
+
+function parseChange(text: string): Change[] {
+  try {
+    const change: unknown = deserialize(text)
+    return isChange(change) ? [change] : []
+  } catch {
+    return []
+  }
+}
+
+function isChange(value: unknown): value is Change {
+  if (typeof value !== 'object' || value === null || !('type' in value)) return false
+  const change = value as Readonly<Record<string, unknown>>
+  return (
+    change.type === 'shrunk' ||
+    (change.type === 'inject' && typeof change.timed === 'object' && change.timed !== null) ||
+    (change.type === 'without' && Number.isSafeInteger(change.fault)) ||
+    (change.type === 'pin' && typeof change.pin === 'object' && change.pin !== null) ||
+    (change.type === 'chances' && Number.isSafeInteger(change.at) && typeof change.seed === 'string') ||
+    (change.type === 'seed' && typeof change.seed === 'string' && change.seed !== '')
+  )
+}

@@ -1,0 +1,89 @@
+import { effect } from '@preact/signals'
+import { equal } from '../data/equal.ts'
+import { formatUrlState, isSameLocation, parseUrlState } from './url-state.ts'
+import { type Panel, panels } from './display-options.ts'
+import type { Viewer } from './viewer.ts'
+
+/** How long the state must be unchanged before the URL is updated. */
+const debounceMs = 150
+/** How long a location must be viewed to get its own browser history entry. */
+const historyDwellMs = 1_000
+
+export function getCurrentFragment(viewer: Viewer): string {
+  const { from, to } = viewer.viewport.view.value
+  return formatUrlState({
+    event: viewer.cursor.value,
+    panel: viewer.display.panel.value,
+    axis: viewer.viewport.axisKind.value,
+    view: [from, to],
+    cone: viewer.display.showsCone.value,
+    find: viewer.query.value,
+    lanes: viewer.display.arrangement.value.first,
+    hidden: [...viewer.display.arrangement.value.hidden],
+    isLarge: viewer.display.isLarge.value,
+    changes: viewer.runs.changes.value,
+    run: viewer.runs.showsBranch.value ? 'branch' : 'original',
+  })
+}
+
+/**
+ * Applies the URL fragment to the viewer, then keeps the two in sync so that Back works. Returns a
+ * function that stops syncing.
+ */
+export function syncUrl(viewer: Viewer): () => void {
+  applyFragment(location.hash)
+  let currentHash = location.hash
+  let enteredAt = performance.now()
+  /** When the state first differed from the URL; `null` while they match. */
+  let leftAt: number | null = null
+  let timer = 0
+  const dispose = effect(() => {
+    const hash = getCurrentFragment(viewer)
+    clearTimeout(timer)
+    if (hash !== currentHash) leftAt ??= performance.now()
+    timer = window.setTimeout(() => updateUrl(hash), debounceMs)
+  })
+  const onHash = () => {
+    currentHash = location.hash
+    enteredAt = performance.now()
+    leftAt = null
+    applyFragment(currentHash)
+  }
+  addEventListener('hashchange', onHash)
+  return () => {
+    dispose()
+    clearTimeout(timer)
+    removeEventListener('hashchange', onHash)
+  }
+
+  function updateUrl(hash: string): void {
+    const isNewHistoryEntry =
+      leftAt !== null && leftAt - enteredAt >= historyDwellMs && !isSameLocation(currentHash, hash)
+    if (isNewHistoryEntry) history.pushState(null, '', hash)
+    else if (hash !== currentHash) history.replaceState(null, '', hash)
+    if (hash !== currentHash) enteredAt = performance.now()
+    currentHash = hash
+    leftAt = null
+  }
+
+  function applyFragment(hash: string): void {
+    if (hash === '') return
+    const urlState = parseUrlState(hash)
+    const { event, panel, axis = 'time', view, cone = false, changes = [], run, find = '' } = urlState
+    const isSame = equal(changes, viewer.runs.changes.value)
+    if (!isSame || (run === 'branch') !== viewer.runs.showsBranch.value)
+      viewer.setChanges(changes, run === 'branch')
+    if (viewer.viewport.axisKind.value !== axis) viewer.viewport.switchAxis()
+    if (view) viewer.viewport.setView(...view)
+    if (event !== undefined) viewer.select(event)
+    viewer.display.panel.value = isPanel(panel) ? panel : 'cluster'
+    viewer.display.showsCone.value = cone
+    viewer.query.value = find
+    viewer.display.arrangement.value = { first: urlState.lanes ?? [], hidden: new Set(urlState.hidden) }
+    viewer.display.isLarge.value = urlState.isLarge ?? false
+  }
+}
+
+function isPanel(name: string | undefined): name is Panel {
+  return panels.some((panel) => panel === name)
+}

@@ -1,0 +1,65 @@
+import type { Database } from '../../systems/caching/database.ts'
+import type { Memcached } from '../../systems/caching/memcached.ts'
+import { Heading } from './shared/grid-heading.tsx'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+
+const keysMax = 20
+
+/** Caching: the version of each key in every database and cache. */
+export default {
+  title: 'Versions in databases and caches',
+  kinds: ['cached-database', 'memcached'],
+  getStatus(rawState) {
+    const state = rawState as Database | Memcached
+    if ('log' in state)
+      return { role: state.isReplica ? 'replica' : 'master', epoch: '', strong: !state.isReplica }
+    return { role: state.items.count === 0 ? 'empty' : 'cache', epoch: '', strong: false }
+  },
+  Panel: Versions,
+} satisfies ProtocolView
+
+function Versions({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const latest = new Map<string, number>()
+  const recordVersion = (key: string, version: number) =>
+    latest.set(key, Math.max(version, latest.get(key) ?? 0))
+  for (const state of nodes.map((node) => node.state as Database | Memcached))
+    if ('log' in state) for (const [index, { key }] of state.log.entries()) recordVersion(key, index + 1)
+    else for (const key of Object.keys({ ...state.items.byKey, ...state.leases })) recordVersion(key, 0)
+  if (latest.size === 0) return <p class="empty">No key has been asked for.</p>
+  const lastWritten = [...latest].sort((a, b) => b[1] - a[1]).slice(0, keysMax)
+  return (
+    <table class="grid">
+      <Heading
+        titles={[
+          latest.size > keysMax ? `${keysMax} of ${latest.size} keys` : 'key',
+          ...nodes.map(({ id }) => id),
+        ]}
+      />
+      <tbody>
+        {lastWritten.map(([key, version]) => (
+          <tr key={key}>
+            <th scope="row">{key}</th>
+            {nodes.map((node) => (
+              <VersionCell key={node.id} has={getCachedVersion(key, node)} latest={version} />
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  )
+}
+
+function VersionCell({ has, latest }: { has: number | string; latest: number }) {
+  if (typeof has === 'string') return <td class={has === 'lease' ? 'open' : ''}>{has}</td>
+  return has === latest ? <td class="good">{has}</td> : <td class="bad">{has}, stale</td>
+}
+
+function getCachedVersion(key: string, node: ViewedNode): number | string {
+  const state = node.state as Database | Memcached
+  if (!node.up) return 'down'
+  if ('log' in state) return state.versions[key] ?? 0
+  if (key in state.leases) return 'lease'
+  const item = state.items.byKey[key]
+  if (item === undefined || (item.expiresAt !== null && item.expiresAt <= node.steadyNow)) return ''
+  return item.isDeleted ? 'gone' : item.version
+}

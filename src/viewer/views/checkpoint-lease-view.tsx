@@ -1,0 +1,36 @@
+import type { Lease } from '../../systems/checkpoint-lease/leases.ts'
+import type { CheckpointingReplica } from '../../systems/checkpoint-lease/replica.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { getNestedRaftServers, getNestedRaftStatus } from './shared/nested-raft.ts'
+import { type GridRow, StateGrid } from './shared/state-grid.tsx'
+
+/**
+ * Checkpoint leases: the latest lease that each replica knows, and which replicas are
+ * checkpointing.
+ */
+export default {
+  title: 'Turns at checkpoints',
+  kinds: ['checkpointing-replica'],
+  getStatus: getNestedRaftStatus,
+  Panel: CheckpointLeases,
+} satisfies ProtocolView
+
+function CheckpointLeases({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const busy = nodes.filter(({ state }) => (state as CheckpointingReplica).isTaking).length
+  const rows = nodes.map(({ id, up, state }): GridRow => {
+    const { isTaking, executed, checkpointed } = state as CheckpointingReplica
+    const lease = (getNestedRaftServers(state, 'log')[0]!.replica.machine as Lease[]).at(-1)
+    return {
+      id,
+      up,
+      cells: [
+        lease ? `${lease.number}, of ${lease.holder}` : '',
+        isTaking ? [executed, busy > 1 ? 'bad' : 'good'] : '',
+        checkpointed || '',
+      ],
+    }
+  })
+  return (
+    <StateGrid headings={['Replica', 'Latest lease', 'Takes checkpoint', 'Knows as complete']} rows={rows} />
+  )
+}

@@ -1,0 +1,78 @@
+import type { MultiPaxosNode } from '../../protocols/paxos/multi/state.ts'
+import type { Database, FileNode } from '../../systems/chubby/database.ts'
+import type { SessionId } from '../../systems/chubby/messages.ts'
+import type { ChubbyReplica, Master } from '../../systems/chubby/state.ts'
+import type { NodeStatus } from '../model/lane-marks.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+
+/**
+ * A Chubby cell: its files according to the latest master, with lock holders and caching clients.
+ */
+export default {
+  title: 'Files of the Chubby cell',
+  kinds: ['chubby'],
+  getStatus(state): NodeStatus {
+    const { master } = state as ChubbyReplica
+    if (master === null) return { role: 'replica', epoch: '', strong: false }
+    const isTakingOver = master.unawareCount > 0
+    return { role: isTakingOver ? 'taking over' : 'master', epoch: String(master.epoch), strong: true }
+  },
+  Panel: Files,
+} satisfies ProtocolView
+
+function Files({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const [latest] = nodes
+    .filter(({ up, state }) => up && (state as ChubbyReplica).master !== null)
+    .sort((a, b) => getMaster(b).epoch - getMaster(a).epoch)
+  if (latest === undefined) return <p class="empty">The cell has no master.</p>
+  const master = getMaster(latest)
+  const { files, sessions } = getDatabase(latest.state)
+  const formatClients = (ids: readonly SessionId[]) => ids.map((id) => sessions[id]?.client ?? id).join(' ')
+  return (
+    <table class="grid">
+      <thead>
+        <tr>
+          <th scope="col">File, as {latest.id} has it</th>
+          <th scope="col">Contents</th>
+          <th scope="col">Lock</th>
+          <th scope="col">Copies</th>
+        </tr>
+      </thead>
+      <tbody>
+        {Object.entries(files).map(([path, file]) => {
+          const usage = master.files[path]
+          const isChanging = usage !== undefined && usage.changes.length + usage.underWay > 0
+          return (
+            <tr key={path}>
+              <th scope="row">{path}</th>
+              <td class={isChanging ? 'open' : ''}>
+                {file.contents === '' ? '' : `${file.contents} (${file.contentGeneration})`}
+              </td>
+              <td class={file.mode === null ? (file.isDelayed ? 'open' : '') : 'good'}>
+                {formatLock(file, formatClients)}
+              </td>
+              <td>{formatClients(usage?.cachedBy ?? [])}</td>
+            </tr>
+          )
+        })}
+      </tbody>
+    </table>
+  )
+}
+
+function formatLock(
+  { holders, mode, isDelayed, lockGeneration }: FileNode,
+  formatClients: (ids: readonly SessionId[]) => string,
+): string {
+  if (isDelayed) return 'in lock-delay'
+  return mode === null ? '' : `${formatClients(holders)}, ${mode} (${lockGeneration})`
+}
+
+function getMaster({ state }: ViewedNode): Master {
+  return (state as ChubbyReplica).master!
+}
+
+function getDatabase(state: unknown): Database {
+  const { parts } = state as { parts: { log: { '': { state: MultiPaxosNode } } } }
+  return parts.log[''].state.replica.machine as Database
+}

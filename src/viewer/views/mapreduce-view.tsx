@@ -1,0 +1,29 @@
+import type { MapReduceMaster } from '../../systems/mapreduce/state.ts'
+import { createWorkerRow, Outcomes } from './shared/batch-tables.tsx'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { createProgressRow, getWorkerStatus, progressColumns, Table } from './shared/task-tables.tsx'
+
+/** MapReduce: the progress of map and reduce tasks, and each worker's activity. */
+export default {
+  title: 'Maps and reducers',
+  kinds: ['mapreduce-master', 'mapreduce-worker'],
+  getStatus: getWorkerStatus,
+  Panel: Jobs,
+} satisfies ProtocolView
+
+function Jobs({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const master = nodes.find(({ kind }) => kind === 'mapreduce-master')?.state as MapReduceMaster | undefined
+  return (
+    <>
+      <Table
+        columns={['tasks', ...progressColumns]}
+        rows={Object.values(master?.scheduler.sets ?? {}).map(createProgressRow)}
+      />
+      <Table
+        columns={['worker', 'runs', 'map outputs']}
+        rows={nodes.filter(({ kind }) => kind === 'mapreduce-worker').map(createWorkerRow)}
+      />
+      {master && <Outcomes master={master} />}
+    </>
+  )
+}

@@ -1,0 +1,45 @@
+import type { Server } from '../../protocols/raft/state.ts'
+import { shortJson } from '../../trace/short-json.ts'
+import { inferStatus } from '../model/lane-marks.ts'
+import { LogBoxes } from './shared/log-boxes.tsx'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+
+/** Raft: each server's log as boxes by term, the committed part filled. */
+export default {
+  title: 'Logs of Raft',
+  kinds: ['raft'],
+  getStatus: inferStatus,
+  Panel: RaftLogs,
+} satisfies ProtocolView
+
+function RaftLogs({ nodes }: { nodes: readonly ViewedNode[] }) {
+  return (
+    <LogBoxes
+      rows={nodes.map(({ id, up, state }) => {
+        const { log, snapshot, commitIndex, currentTerm, votedFor, role } = state as Server
+        return {
+          id,
+          up,
+          note: `term ${currentTerm}${votedFor === null ? '' : `, voted for ${votedFor}`}${formatVotes(role)}`,
+          first: snapshot.lastIndex + 1,
+          boxes: log.map((entry, offset) => {
+            const index = snapshot.lastIndex + 1 + offset
+            return {
+              text: String(entry.term),
+              epoch: String(entry.term),
+              isCommitted: index <= commitIndex,
+              title: `index ${index}, term ${entry.term}: ${shortJson(entry, 120)}${index <= commitIndex ? ', committed' : ''}`,
+            }
+          }),
+        }
+      })}
+      explanation="A box is an entry, by its term; the committed ones are filled."
+    />
+  )
+}
+
+function formatVotes(role: Server['role']): string {
+  return role.type === 'candidate' || role.type === 'preCandidate'
+    ? `, has votes of ${role.votes.join(' ')}`
+    : ''
+}

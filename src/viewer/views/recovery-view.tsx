@@ -1,0 +1,28 @@
+import type { Recoverable } from '../../protocols/checkpointing/recovery/state.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { type GridRow, StateGrid } from './shared/state-grid.tsx'
+
+/** Rollback recovery: each process's progress and checkpoints. */
+export default {
+  title: 'Checkpoints and logs',
+  kinds: ['recoverable'],
+  getStatus(state) {
+    const { status, epoch } = state as Recoverable
+    return { role: status, epoch: String(epoch), strong: false }
+  },
+  Panel: RecoveryPoints,
+} satisfies ProtocolView
+
+function RecoveryPoints({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const rows = nodes.map(({ id, up, state }): GridRow => {
+    const { status, now, checkpoints, log, rollbacks } = state as Recoverable
+    const points = checkpoints.map(({ events }) => events)
+    const shown = points.length > 8 ? [points[0], '…', ...points.slice(-6)] : points
+    return {
+      id,
+      up,
+      cells: [[now.events, status === 'running' ? 'good' : 'open'], shown.join(' '), log.length, rollbacks],
+    }
+  })
+  return <StateGrid headings={['Process', 'Events', 'Checkpoints at', 'Logged', 'Rollbacks']} rows={rows} />
+}

@@ -1,0 +1,69 @@
+import { formatTime, type Micros, ms } from '../../kernel/time.ts'
+import type { Instance } from '../../systems/redlock/instance.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+
+/** Redlock: each instance's value for a key, and the client that holds a majority. */
+export default {
+  title: 'Keys of Redlock',
+  kinds: ['redlock-instance'],
+  getStatus(state) {
+    const holders = Object.values((state as Instance).keys).map(({ value }) => value)
+    return { role: holders.length === 0 ? 'no key' : `keeps ${holders.join(' ')}`, epoch: '', strong: false }
+  },
+  Panel: Keys,
+} satisfies ProtocolView
+
+function Keys({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const names = [...new Set(nodes.flatMap(({ state }) => Object.keys((state as Instance).keys)))].sort()
+  if (names.length === 0) return <p class="empty">No key is set.</p>
+  return names.map((name) => {
+    const holder = findHolder(name, nodes)
+    return (
+      <table key={name} class="grid">
+        <thead>
+          <tr>
+            <th scope="col">{name}</th>
+            <th scope="col">is set to</th>
+            <th scope="col">expires in</th>
+          </tr>
+        </thead>
+        <tbody>
+          {nodes.map((node) => {
+            const [value, remaining] = readKey(name, node)
+            return (
+              <tr key={node.id} class={node.up ? '' : 'down'}>
+                <th scope="row">{node.id}</th>
+                <td class={remaining <= 0 ? '' : value === holder ? 'good' : 'open'}>{value}</td>
+                <td>{value && (remaining > 0 ? formatTime(ms(Math.ceil(remaining / ms(1)))) : 'over')}</td>
+              </tr>
+            )
+          })}
+          <tr>
+            <th scope="row">majority</th>
+            <td colSpan={2}>{holder ?? 'nobody has a majority'}</td>
+          </tr>
+        </tbody>
+      </table>
+    )
+  })
+}
+
+/** The value held by a majority of instances, if any. */
+function findHolder(name: string, nodes: readonly ViewedNode[]): string | null {
+  const counts = new Map<string, number>()
+  for (const node of nodes) {
+    const [value, remaining] = readKey(name, node)
+    if (node.up && remaining > 0) counts.set(value, (counts.get(value) ?? 0) + 1)
+  }
+  return [...counts].find(([, count]) => 2 * count > nodes.length)?.[0] ?? null
+}
+
+/** A key's value at an instance and its remaining lifetime in µs. */
+function readKey(name: string, { state, now, steadyNow }: ViewedNode): [value: string, left: Micros] {
+  const key = (state as Instance).keys[name]
+  if (key === undefined) return ['', 0]
+  const [bySteadyClock, byWallClock] = [key.until - steadyNow, key.until - now]
+  // The expiry is on the steady or (with a planted bug) the wall clock. They are minutes apart and
+  // keys live for seconds, so the nearer one is the right one.
+  return [key.value, Math.abs(bySteadyClock) < Math.abs(byWallClock) ? bySteadyClock : byWallClock]
+}

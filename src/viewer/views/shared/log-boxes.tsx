@@ -1,0 +1,78 @@
+import { useEffect, useRef } from 'preact/hooks'
+import { getEpochHue } from '../../model/hues.ts'
+
+/** One log entry. */
+export interface LogBox {
+  readonly text: string
+  /** Determines the colour. */
+  readonly epoch: string
+  /** Committed, or chosen. */
+  readonly isCommitted: boolean
+  readonly title: string
+}
+
+export interface LogRow {
+  readonly id: string
+  readonly up: boolean
+  readonly note: string
+  /** The index of the first box. */
+  readonly first: number
+  readonly boxes: readonly (LogBox | null)[]
+}
+
+const maxBoxes = 24
+
+/** Draws logs as rows, aligned by index. */
+export function LogBoxes({ rows, explanation }: { rows: readonly LogRow[]; explanation: string }) {
+  const last = Math.max(0, ...rows.map(({ first, boxes }) => first + boxes.length - 1))
+  const start = Math.max(last - maxBoxes + 1, Math.min(...rows.map(({ first }) => first)))
+  const indexes = Array.from({ length: Math.max(0, last - start + 1) }, (_, offset) => start + offset)
+  const scroller = useRef<HTMLDivElement>(null)
+  // Keep the newest entries in view.
+  useEffect(() => {
+    scroller.current!.scrollLeft = scroller.current!.scrollWidth
+  }, [last, start])
+  return (
+    <figure class="log-boxes">
+      <div ref={scroller} class="log-scroll">
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">{start > 1 ? `from ${start}` : ''}</th>
+              {indexes.map((index) => (
+                <th key={index} scope="col">
+                  {index % 5 === 0 || index === start ? index : ''}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(({ id, up, note, first, boxes }) => (
+              <tr key={id} class={up ? '' : 'down'}>
+                <th scope="row" title={note}>
+                  <b>{id}</b>
+                  <small>{note}</small>
+                </th>
+                {indexes.map((index) => {
+                  const box = boxes[index - first]
+                  if (index < first) return <td key={index} class="compacted" title="in the snapshot" />
+                  return <td key={index}>{box && <Box {...box} />}</td>
+                })}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      <figcaption>{explanation}</figcaption>
+    </figure>
+  )
+}
+
+function Box({ text, epoch, isCommitted, title }: LogBox) {
+  const colour = `var(--hue-${getEpochHue(epoch)})`
+  return (
+    <span class={`box ${isCommitted ? 'settled' : ''}`} style={{ '--colour': colour }} title={title}>
+      {text}
+    </span>
+  )
+}

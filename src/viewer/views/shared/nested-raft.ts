@@ -1,0 +1,14 @@
+import type { Server } from '../../../protocols/raft/state.ts'
+import type { NodeStatus } from '../../model/lane-marks.ts'
+
+/** The Raft servers nested in a node's state under `name`. */
+export function getNestedRaftServers(state: unknown, name: string): Server[] {
+  const { parts } = state as { parts: Record<string, Record<string, { state: Server }>> }
+  return Object.values(parts[name]!).map((part) => part.state)
+}
+
+/** The status of a node whose only Raft server is nested under `log`. */
+export function getNestedRaftStatus(state: unknown): NodeStatus {
+  const { role, currentTerm } = getNestedRaftServers(state, 'log')[0]!
+  return { role: role.type, epoch: String(currentTerm), strong: role.type === 'leader' }
+}

@@ -1,0 +1,19 @@
+import type { RecordedNode } from '../../../explore/recording/recording.ts'
+import { getStatusFromFields, inferStatus, type NodeStatus } from '../../model/lane-marks.ts'
+import { embeddedViews } from './embedded-views.ts'
+
+/**
+ * A node's role and epoch: from its declared `lane` fields, else its protocol view, else
+ * conventional field names.
+ */
+export function getNodeStatus({ id, kind, lane }: RecordedNode, state: unknown): NodeStatus | null {
+  if (lane) return getStatusFromFields(lane, state)
+  const view = embeddedViews.find(({ kinds }) => kinds.includes(kind))
+  if (!view) return inferStatus(state)
+  try {
+    return view.getStatus(state, id)
+  } catch {
+    // A user's protocol may reuse a built-in kind name with a different state shape.
+    return inferStatus(state)
+  }
+}

@@ -1,0 +1,40 @@
+import type { SnapshotProcess } from '../../protocols/checkpointing/snapshots/state.ts'
+import { shortJson } from '../../trace/short-json.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { type GridRow, StateGrid } from './shared/state-grid.tsx'
+
+/** Chandy–Lamport: each process's recorded state and channels, and the markers it still awaits. */
+export default {
+  title: 'Snapshots',
+  kinds: ['chandy-lamport'],
+  getStatus(state) {
+    const isRecording = Object.values((state as SnapshotProcess).recordings).some(
+      ({ open }) => open.length > 0,
+    )
+    return { role: isRecording ? 'records' : 'runs', epoch: '', strong: isRecording }
+  },
+  Panel: Records,
+} satisfies ProtocolView
+
+function Records({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const rows = nodes.flatMap(({ id, up, state }) =>
+    Object.entries((state as SnapshotProcess).recordings).map(
+      ([initiator, { number, record, open }]): GridRow => {
+        const channelStates = Object.entries(record.channels).flatMap(([from, messages]) =>
+          messages.length === 0 ? [] : `${from}: ${shortJson(messages, 30)}`,
+        )
+        return {
+          id: `${id}, for ${initiator}'s no. ${number}`,
+          up,
+          cells: [
+            shortJson(record.state, 40),
+            channelStates.join(' '),
+            open.length > 0 ? [open.join(' '), 'open'] : ['none', 'good'],
+          ],
+        }
+      },
+    ),
+  )
+  if (rows.length === 0) return <p class="empty">No snapshot has begun.</p>
+  return <StateGrid headings={['Record of', 'State', 'In flight from', 'Markers missing']} rows={rows} />
+}

@@ -1,0 +1,50 @@
+import type { SparkExecutor } from '../../systems/spark/executor.ts'
+import type { SparkDriver } from '../../systems/spark/state.ts'
+import { createWorkerRow, Outcomes } from './shared/batch-tables.tsx'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { createProgressRow, getWorkerStatus, progressColumns, type Row, Table } from './shared/task-tables.tsx'
+
+/** Spark: unfinished stages, and each executor's tasks and cached partitions. */
+export default {
+  title: 'Stages and caches',
+  kinds: ['spark-driver', 'spark-executor'],
+  getStatus: getWorkerStatus,
+  Panel: Stages,
+} satisfies ProtocolView
+
+function Stages({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const driver = nodes.find(({ kind }) => kind === 'spark-driver')?.state as SparkDriver | undefined
+  return (
+    <>
+      {driver && <Table columns={['stage', ...progressColumns]} rows={createStageRows(driver)} />}
+      <Table
+        columns={['executor', 'runs', 'shuffle files', 'caches']}
+        rows={nodes.filter(({ kind }) => kind === 'spark-executor').map(createExecutorRow)}
+      />
+      {driver && <Outcomes master={driver} />}
+    </>
+  )
+}
+
+function createStageRows({ applications, scheduler: { sets } }: SparkDriver): Row[] {
+  const stages = Object.values(applications).flatMap(({ stages }) =>
+    Object.values(stages).sort((a, b) => a.rdd - b.rdd),
+  )
+  return stages.map(({ name, status }) => {
+    const row = sets[name] === undefined ? { cells: ['', '', ''] } : createProgressRow(sets[name])
+    return status === 'running'
+      ? { ...row, name }
+      : { ...row, name: `${name}, ${status}`, tone: status === 'failed' ? 'bad' : '' }
+  })
+}
+
+function createExecutorRow(node: ViewedNode): Row {
+  const row = createWorkerRow(node)
+  const cached = Object.values((node.state as SparkExecutor).cache)
+    .flatMap(({ ids }) => ids)
+    .map((id) => id.split('/').slice(1, 3).join('.'))
+  return {
+    ...row,
+    cells: [...row.cells, cached.length > 8 ? `${cached.length} partitions` : cached.join(' ')],
+  }
+}

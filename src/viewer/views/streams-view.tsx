@@ -1,0 +1,42 @@
+import type { StreamTask } from '../../protocols/checkpointing/streams/state.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { type GridRow, StateGrid } from './shared/state-grid.tsx'
+
+/** Streams: the records queued at each task, and the inputs blocked by barrier alignment. */
+export default {
+  title: 'Tasks of the stream',
+  kinds: ['stream-task'],
+  getStatus(state) {
+    const { isRunning, blocked, attempt } = state as StreamTask
+    const isAligning = blocked.length > 0
+    return {
+      role: !isRunning ? 'stopped' : isAligning ? 'aligns' : 'runs',
+      epoch: String(attempt),
+      strong: isAligning,
+    }
+  },
+  Panel: Tasks,
+} satisfies ProtocolView
+
+function Tasks({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const rows = nodes.map(({ id, up, state }): GridRow => {
+    const { checkpoint, waiting, blocked, published } = state as StreamTask
+    const publishedCount = Object.values(published).reduce((sum, { count }) => sum + count, 0)
+    return {
+      id,
+      up,
+      cells: [
+        checkpoint,
+        waiting.filter(({ type }) => type === 'record').length,
+        blocked.length > 0 ? [blocked.join(' '), 'open'] : '',
+        publishedCount || '',
+      ],
+    }
+  })
+  return (
+    <StateGrid
+      headings={['Task', 'Checkpoint', 'Records waiting', 'Inputs held up', 'Published']}
+      rows={rows}
+    />
+  )
+}

@@ -1,0 +1,37 @@
+import {
+  isOpen,
+  type Site,
+  type TransactionState as SiteStanding,
+} from '../../protocols/three-phase-commit/site.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { TransactionTable } from './shared/transaction-table.tsx'
+
+/** Three-phase commit: each transaction's status at each site. */
+export default {
+  title: 'Transactions of three-phase commit',
+  kinds: ['three-phase-commit'],
+  getStatus(state) {
+    const transactions = Object.values((state as Site).transactions)
+    const open = transactions.find(isOpen)
+    if (open) return { role: open.round ? 'coordinates' : open.status, epoch: '', strong: true }
+    return { role: transactions.at(-1)?.status ?? 'idle', epoch: '', strong: false }
+  },
+  Panel: Transactions,
+} satisfies ProtocolView
+
+function Transactions({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const listTransactions = (state: unknown) => Object.keys((state as Site).transactions)
+  const describeStatus = (state: unknown, name: string) => formatStatus((state as Site).transactions[name])
+  return (
+    <TransactionTable nodes={nodes} listTransactions={listTransactions} describeStatus={describeStatus} />
+  )
+}
+
+function formatStatus(transaction: SiteStanding | undefined): [tone: string, text: string] {
+  if (transaction === undefined) return ['', '']
+  if (!isOpen(transaction)) return transaction.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
+  const { status, round, recovered } = transaction
+  const label = status === 'committable' ? 'pre-committed' : '? voted yes'
+  if (round) return ['open', `${label}; waits for ${round.awaits}`]
+  return ['open', recovered ? `${label}; recovers` : label]
+}

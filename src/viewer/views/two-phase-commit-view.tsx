@@ -1,0 +1,56 @@
+import type { Coordinator } from '../../protocols/two-phase-commit/coordinator.ts'
+import type { Participant } from '../../protocols/two-phase-commit/participant.ts'
+import type { NodeStatus } from '../model/lane-marks.ts'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+import { TransactionTable } from './shared/transaction-table.tsx'
+
+/** Two-phase commit: each transaction's status at each site. */
+export default {
+  title: 'Transactions of two-phase commit',
+  kinds: ['coordinator', 'participant'],
+  getStatus(state): NodeStatus | null {
+    if (isCoordinator(state)) {
+      const [voting, committed] = [Object.keys(state.voting).length, Object.keys(state.committed).length]
+      if (voting > 0) return { role: 'voting', epoch: '', strong: true }
+      return { role: committed > 0 ? 'committing' : 'idle', epoch: '', strong: committed > 0 }
+    }
+    const transactions = Object.values((state as Participant).transactions)
+    const uncertain = transactions.filter(({ status }) => status === 'uncertain').length
+    if (uncertain > 0) return { role: 'uncertain', epoch: '', strong: true }
+    return { role: transactions.at(-1)?.status ?? 'idle', epoch: '', strong: false }
+  },
+  Panel: Transactions,
+} satisfies ProtocolView
+
+function Transactions({ nodes }: { nodes: readonly ViewedNode[] }) {
+  return (
+    <TransactionTable nodes={nodes} listTransactions={listTransactions} describeStatus={describeStatus} />
+  )
+}
+
+function isCoordinator(state: unknown): state is Coordinator {
+  return typeof state === 'object' && state !== null && 'voting' in state
+}
+
+function listTransactions(state: unknown): string[] {
+  if (!isCoordinator(state)) return Object.keys((state as Participant).transactions)
+  const logged = [...state.log, ...state.tail].map(({ transaction }) => transaction)
+  return [...logged, ...Object.keys(state.voting), ...Object.keys(state.committed)]
+}
+
+/** A transaction's status at a site, as a CSS class and text. */
+function describeStatus(state: unknown, transaction: string): [tone: string, text: string] {
+  if (isCoordinator(state)) {
+    const voting = state.voting[transaction]
+    if (voting) return ['open', `${voting.yes.length} of ${voting.participants.length} voted yes`]
+    const missing = state.committed[transaction]
+    if (missing) return ['good', `commit; waits for ${missing.join(' ')}`]
+    const last = [...state.log, ...state.tail].findLast((record) => record.transaction === transaction)
+    if (last === undefined) return ['', '']
+    return last.type === 'abort' ? ['bad', '✗ abort'] : ['good', '✓ commit, done']
+  }
+  const record = (state as Participant).transactions[transaction]
+  if (record === undefined) return ['', '']
+  if (record.status === 'uncertain') return ['open', '? voted yes']
+  return record.status === 'commit' ? ['good', '✓ commit'] : ['bad', '✗ abort']
+}

@@ -1,0 +1,122 @@
+import type { ZookeeperServer } from '../../systems/zookeeper/state.ts'
+import { isAfter } from '../../systems/zookeeper/zab/history.ts'
+import type { ZabServer } from '../../systems/zookeeper/zab/state.ts'
+import { shortJson } from '../../trace/short-json.ts'
+import { LogBoxes } from './shared/log-boxes.tsx'
+import type { ProtocolView, ViewedNode } from './shared/protocol-view.ts'
+
+/** ZooKeeper: each server's history by epoch, and the resulting znodes and sessions. */
+export default {
+  title: 'Servers of ZooKeeper',
+  kinds: ['zookeeper', 'zab'],
+  getStatus(state) {
+    const { role, currentEpoch } = getZabState(state)
+    const isReady = role.type === 'looking' || role.phase === 'broadcast'
+    return {
+      role: isReady ? role.type : `${role.type}: ${role.phase}`,
+      epoch: String(currentEpoch),
+      strong: role.type === 'leading',
+    }
+  },
+  Panel: Ensemble,
+} satisfies ProtocolView
+
+function Ensemble({ nodes }: { nodes: readonly ViewedNode[] }) {
+  const servers = nodes.filter(({ kind, up }) => kind === 'zookeeper' && up)
+  return (
+    <>
+      <LogBoxes
+        rows={nodes.map(({ id, up, state }) => {
+          const { history, purged, lastCommitted, role, currentEpoch } = getZabState(state)
+          const committed = lastCommitted - purged.length
+          return {
+            id,
+            up,
+            note: `${role.type}, epoch ${currentEpoch}`,
+            first: purged.length + 1,
+            boxes: history.map(({ zxid: [epoch, counter], value }, offset) => ({
+              text: String(epoch),
+              epoch: String(epoch),
+              isCommitted: offset < committed,
+              title: `zxid ${epoch}.${counter}: ${shortJson(value, 120)}${offset < committed ? ', committed' : ''}`,
+            })),
+          }
+        })}
+        explanation="A box is a transaction, by its epoch; the committed ones are filled."
+      />
+      {servers.length > 0 && <Znodes servers={servers} />}
+    </>
+  )
+}
+
+/** The znodes of the most up-to-date server, with the sessions of clients at any server. */
+function Znodes({ servers }: { servers: readonly ViewedNode[] }) {
+  const latest = servers.reduce((best, server) =>
+    isAfter(getServer(server).lastZxid, getServer(best).lastZxid) ? server : best,
+  )
+  const { znodes, sessions } = getServer(latest).tree
+  const clients = servers.flatMap((server) =>
+    Object.values(getServer(server).clients).map(({ session, isConnected, watches }) => {
+      return { session, at: isConnected ? server.id : null, watched: Object.values(watches).flat() }
+    }),
+  )
+  // Creation order, which is also queue order. A watch may be on a znode that does not exist yet.
+  const paths = new Set([...Object.keys(znodes), ...clients.flatMap(({ watched }) => watched)])
+  return (
+    <>
+      <table class="grid">
+        <thead>
+          <tr>
+            <th scope="col">Znode, as {latest.id} has it</th>
+            <th scope="col">Data</th>
+            <th scope="col">Ephemeral owner</th>
+            <th scope="col">Watched by</th>
+          </tr>
+        </thead>
+        <tbody>
+          {[...paths].map((path) => {
+            const znode = znodes[path]
+            const watchers = clients.filter(({ watched }) => watched.includes(path))
+            return (
+              <tr key={path} class={znode ? '' : 'down'}>
+                <th scope="row">{path}</th>
+                <td>{znode && znode.data !== '' && `${znode.data} (${znode.stat.version})`}</td>
+                <td>{znode?.owner}</td>
+                <td>{watchers.map(({ session }) => session).join(' ')}</td>
+              </tr>
+            )
+          })}
+        </tbody>
+      </table>
+      <table class="grid">
+        <thead>
+          <tr>
+            <th scope="col">Session</th>
+            <th scope="col">Its client is at</th>
+          </tr>
+        </thead>
+        <tbody>
+          {Object.keys(sessions).map((session) => {
+            const at = clients.find((client) => client.session === session)?.at
+            return (
+              <tr key={session}>
+                <th scope="row">{session}</th>
+                <td class={at ? 'good' : 'open'}>{at ?? 'no server'}</td>
+              </tr>
+            )
+          })}
+        </tbody>
+      </table>
+    </>
+  )
+}
+
+function getServer({ state }: ViewedNode): ZookeeperServer {
+  return state as ZookeeperServer
+}
+
+/** Zab runs either standalone or nested in ZooKeeper. */
+function getZabState(state: unknown): ZabServer {
+  const { parts } = state as { readonly parts?: { readonly zab: { '': { readonly state: ZabServer } } } }
+  return parts?.zab[''].state ?? (state as ZabServer)
+}

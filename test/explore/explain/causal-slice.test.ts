@@ -1,0 +1,106 @@
+import { describe, expect, it } from 'vitest'
+import { always } from '../../../src/checkers/always.ts'
+import {
+  computeCausalSlice,
+  listSuppressibleEvents,
+  runWithSuppression,
+} from '../../../src/explore/explain/causal-slice.ts'
+import { shrink } from '../../../src/explore/shrink/shrink.ts'
+import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
+import { at, crash } from '../../../src/faults/fault.ts'
+import { ms, seconds } from '../../../src/kernel/time.ts'
+import { constant } from '../../../src/network/latency.ts'
+import { cluster, defineNode } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import type { Scenario } from '../../../src/simulation/scenario/scenario.ts'
+import { simulate } from '../../../src/simulation/simulate.ts'
+import lock, { mutualExclusion } from '../../testing/lock-server.ts'
+import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
+
+type Message = { type: 'set'; value: number } | { type: 'ask' } | { type: 'value'; value: number }
+
+/** Replies with a value that other nodes have set. */
+const source = defineNode<{ value: number }, Message>('source', {
+  initial: () => ({ value: 0 }),
+  on: {
+    set(state, { value }) {
+      state.value = value
+    },
+    ask: (state, _message, ctx) => ctx.reply({ type: 'value', value: state.value }),
+  },
+})
+const reader = defineNode<{ read: number }, Message, Record<never, never>, 'set' | 'ask'>('reader', {
+  initial: () => ({ read: 0 }),
+  boot(_state, ctx) {
+    for (const time of [10, 20, 30]) ctx.after(ms(time), 'set', String(time))
+    ctx.after(ms(40), 'ask')
+  },
+  on: {
+    value(state, { value }) {
+      state.read = value
+    },
+  },
+  timeout: {
+    set: (_state, ctx, key) => ctx.send('source', { type: 'set', value: Number(key) }),
+    ask: (_state, ctx) => ctx.send('source', { type: 'ask' }),
+  },
+})
+const small = always('small', reader, (all) => all.every(({ read }) => read < 5))
+const forwarding = scenario({
+  title: 'What is read was written by somebody else',
+  nodes: { source: source(), ...cluster(1, reader(), 'r') },
+  network: { latency: constant(ms(1)) },
+  until: seconds(1),
+  holds: [small],
+})
+
+function failing(fullScenario: Scenario, property: string, plan = planOf(fullScenario, 1)) {
+  const restricted = restrictToProperty(fullScenario, property)
+  const run = simulate(restricted, { plan, record: true, states: 'immutable' })
+  const [violation] = run.violations
+  const events = [...run.trace!.events]
+  return { restricted, plan, violation: violation!, events }
+}
+
+const leaders = 'one leader a term'
+const faults = [at(ms(80), crash('server', { lasts: ms(2) }))]
+
+describe('the causal slice of a failure', () => {
+  it('contains the writes that handlers read, and the events that triggered them', () => {
+    const { restricted, plan, events, violation } = failing(forwarding, 'small')
+    const needed = computeCausalSlice(restricted, plan, events, violation)!
+    expect([...needed].map((index) => `${events[index]!.kind} ${events[index]!.at / 1000}`)).toEqual([
+      'timeout 30',
+      'deliver 31',
+      'timeout 40',
+      'deliver 41',
+      'deliver 42',
+    ])
+  })
+
+  it.each([
+    ['a value that is handed on', failing(forwarding, 'small')],
+    [
+      'two leaders',
+      failing(forgetfulVoters, leaders, shrink(forgetfulVoters, planOf(forgetfulVoters, 11), leaders).plan),
+    ],
+    ['a lock that is lent twice', failing(lock, mutualExclusion.name, { ...planOf(lock, 1), faults })],
+  ])('is sufficient and minimal: %s', (_name, { restricted, plan, events, violation }) => {
+    const needed = computeCausalSlice(restricted, plan, events, violation)!
+    const names = listSuppressibleEvents(restricted, events).flatMap(({ index, name }) =>
+      needed.has(index) ? [name] : [],
+    )
+    const { at: until, node, message } = violation
+    const same = expect.objectContaining({ at: until, node, message })
+    expect(
+      runWithSuppression(restricted, plan, until, (name) => names.includes(name)).violationFound,
+    ).toEqual(same)
+    expect(names.length).toBeGreaterThan(0)
+    for (const left of names)
+      expect(
+        runWithSuppression(restricted, plan, until, (name) => name !== left && names.includes(name))
+          .violationFound,
+      ).not.toEqual(same)
+  })
+})

@@ -1,0 +1,90 @@
+import { expect, it } from 'vitest'
+import { always } from '../../../src/checkers/always.ts'
+import { eventually } from '../../../src/checkers/eventually.ts'
+import { explain } from '../../../src/explore/explain/explain.ts'
+import { shrink } from '../../../src/explore/shrink/shrink.ts'
+import { at, crash, restart } from '../../../src/faults/fault.ts'
+import { ms, seconds } from '../../../src/kernel/time.ts'
+import { cluster, defineNode, defineProgram } from '../../../src/node/define-node.ts'
+import { scenario } from '../../../src/simulation/define-scenario.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import type { FaultSource } from '../../../src/simulation/scenario/scenario.ts'
+import { check } from '../../../src/testing/fast-check.ts'
+
+type Message = { type: 'ping' } | { type: 'pong' }
+
+const server = defineNode<{ pings: number }, Message>('server', {
+  initial: () => ({ pings: 0 }),
+  on: {
+    ping(state, _message, ctx) {
+      state.pings++
+      ctx.reply({ type: 'pong' })
+    },
+  },
+})
+
+const client = defineProgram<{ served: number }, Message>('client', {
+  client: true,
+  initial: () => ({ served: 0 }),
+  operations: () => [1, 2, 3, 4, 5],
+  *run(state, ctx) {
+    for (const _ of ctx.operations) {
+      yield* ctx.sleep(ms(5))
+      if (yield* ctx.call('server', { type: 'ping' }, ms(50))) state.served++
+    }
+  },
+})
+
+const allServed = eventually('all five served', client, ([only]) => only!.served === 5)
+
+const createScenario = (faults: readonly FaultSource[]) =>
+  scenario({
+    title: 'The client is served five times',
+    nodes: { server: server(), spare: server(), client: client() },
+    faults: faults as readonly FaultSource<'server'>[],
+    until: seconds(1),
+    holds: [allServed],
+  })
+
+it('keeps operations whose removal alone would violate the property, and shows the crash', () => {
+  const dies = createScenario([at(ms(12), crash('server'))])
+  const { plan, story } = explain(dies, planOf(dies, 1), allServed.name)
+  expect(plan.operations.client).toHaveLength(5)
+  expect(plan.faults.map(({ fault }) => fault)).toEqual([crash('server')])
+  expect(story.join('\n')).toContain('server crashes')
+})
+
+it('keeps the recovery action of a fault that must end', () => {
+  const comesBack = createScenario([
+    at(ms(1), crash('spare')),
+    at(ms(2), restart('spare')),
+    at(ms(12), crash('server')),
+    at(ms(30), restart('server')),
+  ])
+  const { plan } = shrink(comesBack, planOf(comesBack, 1), allServed.name)
+  expect(plan.faults.map(({ fault }) => fault)).toEqual([crash('server'), restart('server')])
+})
+
+it('keeps a node without which the property fails from the start', () => {
+  const keeper = defineNode<{ holds: boolean }, { type: 'none' }>('keeper', {
+    initial: (_options, self) => ({ holds: self === 'n1' }),
+    boot(state, ctx) {
+      if (ctx.now > 0) state.holds = false
+    },
+  })
+  const somebodyHolds = always('somebody holds it', keeper, (all) => all.some(({ holds }) => holds))
+  const lost = scenario({
+    title: 'What n1 holds is lost when it restarts',
+    nodes: cluster(3, keeper()),
+    faults: [at(ms(5), crash('n1', { lasts: ms(1) })), at(ms(6), crash('n2'))],
+    until: ms(10),
+    holds: [somebodyHolds],
+  })
+  const { plan } = shrink(lost, planOf(lost, 1), somebodyHolds.name)
+  expect(plan.nodes).toContain('n1')
+  expect(plan.faults.map(({ fault }) => 'node' in fault && fault.node)).toEqual(['n1'])
+})
+
+it('check keeps the operations that a liveness property needs', () => {
+  check(createScenario([]), { seed: 1, runs: 20 })
+})

@@ -1,0 +1,253 @@
+import { writeFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { type ProgramOptions, program, signal } from '../../src/entries/host.ts'
+import * as probe from '../../src/entries/probe.ts'
+import {
+  always,
+  at,
+  clockJump,
+  cluster,
+  crash,
+  defineNode,
+  explain,
+  ms,
+  type NodeSpec,
+  pause,
+  rewind,
+  type ScenarioParts,
+  Simulation,
+  scenario,
+  seconds,
+  simulate,
+  upgrade,
+  verify,
+} from '../../src/index.ts'
+import { findImportedFiles } from '../../src/runner/loader/imported-files.ts'
+import '../../src/testing/vitest.ts'
+import { inlineProgram, runAndGetOutput, writeTempFile } from './inline-programs.ts'
+
+function singleNodeScenario(n1: NodeSpec, more: Partial<ScenarioParts<{ n1: NodeSpec }>> = {}) {
+  return scenario({ title: 'A program', nodes: { n1 }, until: seconds(5), ...more })
+}
+
+const getOutput = (code: string, options?: ProgramOptions) =>
+  runAndGetOutput(singleNodeScenario(inlineProgram(code, options)))
+
+describe('a Node.js program', () => {
+  it('gets its time and randomness from the seed', () => {
+    const world = singleNodeScenario(
+      inlineProgram(
+        `log(new Date()); log(Math.random(), crypto.randomUUID(), process.pid, process.hrtime())`,
+      ),
+    )
+    expect(runAndGetOutput(world, 1)[0]).toBe('2025-01-01T00:00:00.000Z')
+    expect(runAndGetOutput(world, 1)).toEqual(runAndGetOutput(world, 1))
+    expect(runAndGetOutput(world, 2)).not.toEqual(runAndGetOutput(world, 1))
+  })
+
+  it('shares no globals or modules with other nodes, other incarnations or the simulator', () => {
+    const node = inlineProgram(
+      `log(typeof leaked, fs.patched, Math.patched); leaked = fs.patched = Math.patched = 1`,
+    )
+    const faults = [at(ms(1), crash('n1', { lasts: ms(1) }))]
+    expect(
+      runAndGetOutput(scenario({ title: 'Two', nodes: cluster(2, node), faults, until: ms(9) })),
+    ).toEqual(Array(3).fill('undefined undefined undefined'))
+    expect('leaked' in globalThis).toBe(false)
+  })
+
+  it('has timers that a pause delays, and a jump of the clock does not', () => {
+    const node = inlineProgram(
+      `const begun = Date.now(); for (const delay of [100, 300]) setTimeout(() => log(performance.now(), Date.now() - begun), delay)`,
+    )
+    const faults = [at(ms(50), clockJump('n1', seconds(9))), at(ms(200), pause('n1', { lasts: ms(500) }))]
+    expect(runAndGetOutput(singleNodeScenario(node, { faults }))).toEqual(['100 9100', '700 9700'])
+  })
+
+  it('sees virtual timestamps on events, including those that Node.js creates', () => {
+    const code = `setTimeout(() => log(new Event('a').timeStamp), 3)
+      AbortSignal.timeout(2).onabort = (event) => log(event.timeStamp)`
+    expect(getOutput(code)).toEqual(['2', '3'])
+    expect(new Event('outside').timeStamp).toBeGreaterThan(3)
+  })
+
+  it('fires many timers by time, and then in the order in which they were set', () => {
+    const code = `const fired = []
+      for (let i = 0; i < 500; i++) { const delay = Math.ceil(Math.random() * 30); setTimeout(() => fired.push(delay * 1000 + i), delay) }
+      process.on('exit', () => log(fired.length, fired.every((n, i) => i === 0 || fired[i - 1] < n)))`
+    expect(getOutput(code)).toEqual(['500 true'])
+  })
+
+  it('keeps its files across an upgrade', () => {
+    const versions = { next: inlineProgram(`log(fs.readFileSync('a', 'utf8'))`) }
+    const faults = [at(seconds(1), upgrade('n1', 'next'))]
+    expect(
+      runAndGetOutput(
+        singleNodeScenario(inlineProgram(`fs.writeFileSync('a', 'old', { flush: true })`), {
+          versions,
+          faults,
+        }),
+      ),
+    ).toEqual(['old'])
+  })
+
+  it('imports by the paths of its tsconfig.json', () => {
+    const file = writeTempFile(`import '@/other'`, 'main.ts')
+    writeFileSync(resolve(file, '../other.ts'), `console.log('found')`)
+    writeFileSync(resolve(file, '../tsconfig.json'), `{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }`)
+    expect(runAndGetOutput(singleNodeScenario(program(file)))).toEqual(['found'])
+  })
+
+  it('is TypeScript, and its stacks have its lines', () => {
+    const file = writeTempFile(
+      `enum Role { Leader }\ninterface A {\n}\nawait 0\nthrow new Error(Role[0] as string)`,
+      'typed.ts',
+    )
+    expect(simulate(singleNodeScenario(program(file)), { seed: 1 }).violations[0]!.stack).toMatch(
+      /Leader\n.*typed\.ts:5:/,
+    )
+  })
+})
+
+describe('the end of a process', () => {
+  it.each([
+    [`setTimeout(() => null.a)`, 'TypeError'],
+    [`Promise.reject(new RangeError('lost'))`, 'RangeError: lost'],
+    [`console.error('no config'); process.exit(2)`, 'exited with 2: no config'],
+    [`process.exitCode = 3`, 'exited with 3'],
+    [`await new Promise(() => {})`, 'exited with 13: it awaits'],
+    [`require('left-out')`, "Cannot find module 'left-out' from /app/main.js"],
+  ])('by %s is a violation', (code, message) => {
+    expect(getOutput(code)).toEqual([expect.stringContaining(message)])
+  })
+
+  it('under a supervisor causes a restart that keeps unsynced files', () => {
+    expect(
+      getOutput(`fs.appendFileSync('a', 'x'); log(fs.readFileSync('a', 'utf8')); throw 1`, {
+        restartAfter: seconds(2),
+      }),
+    ).toEqual(['x', 'xx', 'xxx'])
+  })
+
+  it('is caused by an unhandled signal or SIGKILL', () => {
+    const code = `setInterval(log, 1000, 'alive'); process.on('SIGTERM', log); process.on('SIGKILL', log)`
+    const n1 = inlineProgram(code, { signals: [{ at: ms(1_500), signal: 'SIGKILL' }] })
+    const operator = defineNode('operator', {
+      initial: () => ({}),
+      boot: (_, ctx) => ctx.send('n1', signal('SIGTERM')),
+    })
+    expect(
+      runAndGetOutput(scenario({ title: 'Signals', nodes: { n1, operator: operator() }, until: seconds(5) })),
+    ).toEqual(['SIGTERM', 'alive'])
+    expect(getOutput(code, { signals: [{ at: 1, signal: 'SIGINT' }] })).toEqual([])
+  })
+})
+
+describe('an unsupported feature is reported even if the program catches the error', () => {
+  it.each([
+    [`require('child_process').spawnSync()`, 'child_process.spawnSync; make each process a node'],
+    [`new (require('node:worker_threads').Worker)()`, 'worker_threads.Worker'],
+    [`require('tls').createServer()`, 'tls.createServer'],
+    [`require('zlib').createGzip().flush()`, 'flush() of a stream of zlib'],
+    [`require('crypto').generateKeyPairSync('ed25519')`, "OpenSSL's entropy"],
+    [`crypto.subtle.digest()`, 'crypto.subtle.digest'],
+    [`WebAssembly.compileStreaming()`, 'WebAssembly.compileStreaming'],
+    [`fs.watch('.')`, 'fs.watch'],
+    [`Promise.resolve(eval('(async () => {})()'))`, 'a promise of Node itself'],
+    [`while (performance.now() < 1);`, 'a loop that waits for the clock'],
+  ])('%s', (code, message) => {
+    expect(getOutput(`try { ${code} } catch {} log('went on')`, { restartAfter: ms(1) })).toEqual([
+      expect.stringContaining(message),
+    ])
+  })
+})
+
+describe('the tools of the simulator', () => {
+  const counting = () =>
+    inlineProgram(
+      `let count = 0; probe.expose(() => ({ count })); setInterval(async () => { count += await 1 })`,
+      {
+        state: { count: 0 },
+      },
+    )
+
+  it('rewind and replay a program', () => {
+    const world = singleNodeScenario(counting(), { until: seconds(2) })
+    expect(rewind(simulate(world, { seed: 1, record: true }).trace!, ms(1_800))).toEqual({
+      n1: { count: 1_800 },
+    })
+    expect({ scenario: world, seed: 1 }).toReplayIdentically()
+  })
+
+  it('see the sets, maps and bigints that it exposes', () => {
+    const code = `const seen = new Set(); probe.expose(() => ({ seen, sums: new Map([['a', 5n]]), at: new Date(0) }))
+      setTimeout(() => seen.add(Infinity), 1)`
+    const simulation = new Simulation(singleNodeScenario(inlineProgram(code)), { seed: 1 })
+    simulation.run()
+    expect(simulation.states.n1).toEqual({
+      seen: new Set([Infinity]),
+      sums: new Map([['a', 5n]]),
+      at: '1970-01-01T00:00:00.000Z',
+    })
+  })
+
+  it('shrink its operations', () => {
+    const node = inlineProgram(`for (const n of probe.operations()) setTimeout(probe.expose, n, { n })`, {
+      state: { n: 0 },
+      operations: () => [1, 5, 13, 20],
+    })
+    const world = singleNodeScenario(node, { holds: [always('lucky', node, ([state]) => state!.n !== 13)] })
+    expect(explain(world, simulate(world, { seed: 1 }).plan, 'lucky').plan.operations).toEqual({ n1: [13] })
+  })
+
+  it('explain only the events that its failure needs', () => {
+    const code = `setInterval(Math.random, 1); let n = 0
+      setTimeout(() => { n = Math.random() }, 10); setTimeout(() => probe.expose({ n }), 20)`
+    const node = inlineProgram(code, { state: { n: 0 } })
+    const world = singleNodeScenario(node, {
+      holds: [always('none', node, ([state]) => state!.n === 0 || `${state!.n}`)],
+    })
+    const { story } = explain(world, simulate(world, { seed: 1 }).plan, 'none')
+    expect(story.map((line) => Number.parseFloat(line))).toEqual([10, 20, 20])
+  })
+
+  it('check it with matchers', async () => {
+    const node = counting()
+    const world = singleNodeScenario(node, {
+      until: ms(10),
+      holds: [always('few', node, ([state]) => state!.count <= 10)],
+    })
+    await expect(world).toUphold('few', { seeds: 3 })
+  })
+
+  it('watch its files', async () => {
+    expect(
+      await findImportedFiles(resolve('scenarios/maelstrom/a-broadcast-crosses-partitions.ts')),
+    ).toContain(resolve('examples/maelstrom/node.js'))
+  })
+
+  it('do not model-check it', () => {
+    expect(() => verify(singleNodeScenario(counting(), { verify: {} }))).toThrow(
+      /n1 \(main\) is a real program/,
+    )
+  })
+})
+
+it('the probe does nothing outside the simulator', () => {
+  expect([probe.isSimulated, probe.invoke({}).complete(1), probe.operations()]).toEqual([
+    false,
+    undefined,
+    [],
+  ])
+})
+
+it.each([
+  [() => program('./srever.ts'), /at .*test.host.srever\.ts, got no such file/],
+  [() => program(writeTempFile('\nlet let')), /main\.js:2, but/],
+  [() => inlineProgram('', { evn: {} } as object), /'evn' .* Did you mean 'env'/],
+  [() => inlineProgram('', { env: { PORT: 7 } } as object), /env.PORT of .* a string/],
+  [() => signal('TERM'), /such as 'SIGTERM'/],
+])('an invalid program or option is reported when the scenario loads (%#)', (make, message) => {
+  expect(make).toThrow(message)
+})

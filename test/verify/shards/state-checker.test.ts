@@ -1,0 +1,65 @@
+import fc from 'fast-check'
+import { always, sometimes } from 'lightcone'
+import { expect, it } from 'vitest'
+import { Frontier } from '../../../src/verify/order/frontier.ts'
+import { LevelFindings } from '../../../src/verify/shards/findings.ts'
+import { StateChecker } from '../../../src/verify/shards/state-checker.ts'
+import { SearchPosition } from '../../../src/verify/shards/position.ts'
+import { VisitedSet } from '../../../src/verify/shards/visited.ts'
+import { CheckedModel } from '../../../src/verify/states/checked-model.ts'
+import { Lookahead } from '../../../src/verify/states/lookahead.ts'
+import {
+  successorIdAt,
+  successorNodeAt,
+  successorStride,
+  successorVectorAt,
+} from '../../../src/verify/states/successor-batch.ts'
+import { createScenario, randomProtocol, tableNode } from '../random-protocol.ts'
+
+const tables = tableNode({ rows: [], fuel: 0 })
+const modes = always('one mode', tables, (states) => states.every(({ mode }) => mode === states[0]!.mode))
+const kept = sometimes('all keep', tables, (states) => states.every((state) => state.kept === 1))
+
+it('checking states in a batch gives the same findings as checking them one by one', () => {
+  fc.assert(
+    fc.property(randomProtocol, (protocol) => {
+      const scenario = createScenario(protocol, { holds: [modes], reaches: [kept] })
+      const model = new CheckedModel(scenario, scenario.verify!, {}, {})
+      const { system } = model
+      fc.pre(system.isPredictable)
+      const level = new Frontier()
+      const visited = new VisitedSet()
+      system.visitInitial({
+        found: ({ vector, length, high, low }) => {
+          visited.add(high, low, -1)
+          level.push(vector, length, 0, high, low)
+        },
+        stayed: () => {},
+      })
+      visited.startLevel(1)
+      const reader = level.createReader()
+      reader.countContiguous(1)
+      const lookahead = new Lookahead(system)
+      const { batch } = lookahead
+      lookahead.predict(reader.chunk, reader.nextStart, reader.stride, 1)
+      visited.makeRoom(batch.end)
+      visited.addAll(batch, reader.chunk)
+      const next = new Frontier()
+      next.addAll(batch, reader.chunk, system.length)
+      lookahead.applySteps(next.last)
+      const [alone, together] = [new LevelFindings(), new LevelFindings()]
+      const position = new SearchPosition(visited)
+      const { items, end } = batch
+      const one = new StateChecker(model, alone, position)
+      for (let at = 0; at < end; at += successorStride) {
+        position.moveToSuccessor(items[at + successorIdAt]!)
+        expect(one.checkState(next.last, items[at + successorNodeAt]!, items[at + successorVectorAt]!)).toBe(
+          true,
+        )
+      }
+      new StateChecker(model, together, position).checkBatch(batch, next.last)
+      expect([...together.violations]).toEqual([...alone.violations])
+      expect([...together.reached]).toEqual([...alone.reached])
+    }),
+  )
+})

@@ -1,0 +1,45 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { Axis } from '../../../src/viewer/model/axis.ts'
+import { Timeline } from '../../../src/viewer/model/timeline.ts'
+import { rumourWorld } from '../../browser/rumour-world.ts'
+
+const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 1)))
+const anEntry = fc.nat(timeline.length - 1)
+
+it.each(['the %s axis never places a later entry further left', 'order'] as const)(
+  'by %s puts later entries no further left',
+  (kind) => {
+    const axis = new Axis(timeline, kind)
+    for (let entry = 1; entry < timeline.length; entry++)
+      expect(axis.entryPosition(entry)).toBeGreaterThanOrEqual(axis.entryPosition(entry - 1))
+  },
+)
+
+it.each(['the %s axis finds an entry at its position', 'order'] as const)(
+  'by %s finds an entry where it has put it',
+  (kind) => {
+    const axis = new Axis(timeline, kind)
+    fc.assert(
+      fc.property(anEntry, (entry) => {
+        const position = axis.entryPosition(entry)
+        expect(axis.entryPosition(axis.entryAt(position))).toBe(position)
+        const before = axis.firstEntryFrom(position)
+        expect(axis.entryPosition(before)).toBe(position)
+        expect(axis.countBetween(axis.entryPosition(0) - 1, position)).toBeGreaterThan(before)
+      }),
+    )
+  },
+)
+
+it('the order axis spaces steps evenly and round-trips times', () => {
+  const axis = new Axis(timeline, 'order')
+  expect(axis.entryPosition(timeline.length - 1)).toBe(timeline.recording.steps.length - 1)
+  fc.assert(
+    fc.property(fc.nat(timeline.end), (time) => {
+      expect(Math.abs(axis.timeAt(axis.timePosition(time)) - time)).toBeLessThanOrEqual(1)
+    }),
+  )
+})

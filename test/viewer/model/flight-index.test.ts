@@ -1,0 +1,30 @@
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
+import { planOf } from '../../../src/simulation/scenario/plan.ts'
+import { FlightIndex } from '../../../src/viewer/model/flight-index.ts'
+import { reconstructFlights } from '../../../src/viewer/model/flights.ts'
+import { Timeline } from '../../../src/viewer/model/timeline.ts'
+import { rumourWorld } from '../../browser/rumour-world.ts'
+
+const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 1)))
+const flights = reconstructFlights(timeline)
+const index = new FlightIndex(flights)
+const aTime = fc.nat(timeline.end)
+
+it('finds the same messages as a linear scan', () => {
+  expect(flights.length).toBeGreaterThan(300)
+  fc.assert(
+    fc.property(aTime, aTime, (a, b) => {
+      const [from, to] = [Math.min(a, b), Math.max(a, b)]
+      expect(index.between(from, to)).toEqual(
+        flights.filter(({ sentAt, endedAt }) => sentAt <= to && endedAt >= from),
+      )
+      expect(index.at(a)).toEqual(flights.filter(({ sentAt, endedAt }) => sentAt <= a && endedAt > a))
+    }),
+  )
+})
+
+it('finds nothing in an empty index', () => {
+  expect(new FlightIndex([]).at(0)).toEqual([])
+})

@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest'
+import raftWorld from '../../../../scenarios/raft/bugs/forgets-its-vote.ts'
+import commitWorld from '../../../../scenarios/two-phase-commit/all-vote-yes.ts'
+import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
+import { ms } from '../../../../src/kernel/time.ts'
+import { planOf } from '../../../../src/simulation/scenario/plan.ts'
+import type { Scenario } from '../../../../src/simulation/scenario/scenario.ts'
+import { applyChanges, type Change } from '../../../../src/viewer/model/what-if/changes.ts'
+import { describeDifference } from '../../../../src/viewer/model/what-if/difference.ts'
+import { computeLaneMarks, inferStatus, type NodeStatus } from '../../../../src/viewer/model/lane-marks.ts'
+import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
+
+function differenceAfter(scenario: Scenario, change: Change, divergedAt: number): string[] {
+  const live = liveScenario(scenario, null)
+  const plan = planOf(scenario, 1)
+  const [after, before] = [applyChanges(plan, [change], live), plan].map((one) => {
+    const run = createShownRun('', live.record(one), live)
+    return {
+      run,
+      marks: computeLaneMarks(run, (_node, state) => inferStatus(state) ?? getFirstTransactionStatus(state)),
+    }
+  })
+  return describeDifference(after!, before!, divergedAt)
+}
+
+/** The status of a participant's first transaction. */
+function getFirstTransactionStatus(state: unknown): NodeStatus {
+  const { transactions = {} } = state as { transactions?: Record<string, { status: string }> }
+  return { role: Object.values(transactions)[0]?.status ?? 'idle', epoch: '', strong: false }
+}
+
+const crash = (node: string, at: number): Change => ({
+  type: 'inject',
+  timed: { at, fault: { type: 'crash', node } },
+})
+
+it('reports that a property now holds, and the change of leader', () => {
+  expect(differenceAfter(raftWorld, crash('n1', ms(230)), ms(230)).slice(0, 2)).toEqual([
+    'Nothing is violated any more.',
+    'n3 becomes leader in term 3 instead of n1.',
+  ])
+})
+
+it("reports a new violation and, without a leader, the nodes' final roles", () => {
+  const [violated, ends, ...more] = differenceAfter(commitWorld, crash('alice', 1), 1)
+  expect(violated).toMatch(/^Now non-blocking is violated, at 200 ms: no decision within 30 ms: carol is/)
+  expect(ends).toBe(
+    'In the end alice is idle instead of commit, bob is uncertain instead of commit, and 1 more.',
+  )
+  expect(more).toEqual([])
+})
